@@ -4,6 +4,7 @@ import type { ProtocolName } from '../../packages/redis-store/src/config.js';
 import { Door } from '../../packages/redis-store/src/server/door.js';
 import { DEFAULT_SETTINGS } from '../../packages/redis-store/src/server/settings.js';
 import { STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
+import { FIRST } from '../../packages/redis-store/src/store/lua/editions.js';
 import { Interpreter } from '../../packages/redis-store/src/store/lua/interpreter.js';
 import { PRELUDE } from '../../packages/redis-store/src/store/lua/prelude.js';
 import { backendOf, LocalClient } from './support/local-client.js';
@@ -181,7 +182,7 @@ test('a script finds the same whatever ran before it: addresses, chance and memo
 
   const nothing = (): number => 0;
   const names = ['find', 'match', 'seek', 'gsub', 'spend', 'sha1hex', 'call', 'pcall', 'encode', 'decode', 'null'];
-  const lua = new Interpreter(Object.fromEntries(names.map((name) => [name, nothing])), PRELUDE);
+  const lua = new Interpreter(Object.fromEntries(names.map((name) => [name, nothing])), PRELUDE, FIRST.texts);
   const heap = Buffer.from(lua.api.memory.buffer, lua.api.emscripten_stack_get_base());
   const data = Buffer.from(lua.api.memory.buffer, 0, lua.api.emscripten_stack_get_end());
   const pristine = [Buffer.from(heap), Buffer.from(data)];

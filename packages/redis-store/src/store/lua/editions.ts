@@ -1,9 +1,10 @@
 import { releasedWhyAbsent, whyAbsent } from '../absent-commands.js';
+import { MAX_SCRIPT_STEPS } from '../limits.js';
 import { type Failure, type Reply, Status } from '../reply.js';
 import { ADDITION } from './addition.js';
 import { BIT_FUNCTIONS } from './bits.js';
 import { problemInFirstLine } from './first-line.js';
-import type { HostFunction } from './interpreter.js';
+import type { HostFunction, Texts } from './interpreter.js';
 import { json, read, write } from './json.js';
 import { PACKING, PACKING_FUNCTIONS } from './packing.js';
 import { PRELUDE, preludeWith } from './prelude.js';
@@ -16,8 +17,7 @@ export interface Edition {
   readonly prelude: string;
   /** What the prelude needs of the host besides. */
   readonly functions: Readonly<Record<string, HostFunction>>;
-  /** See `Interpreter`. */
-  readonly texts: 'in blocks' | 'in place';
+  readonly texts: Texts;
   /** What is wrong with a script before it is compiled. */
   readonly problemIn: (source: string) => Failure | undefined;
   /** Whether scripts go the quick way, if they can. */
@@ -30,10 +30,13 @@ export interface Edition {
   readonly whyAbsent: (command: string) => string;
 }
 
+/** Nodes without such a limit run out of steps when they hand so much back to Lua, at a step for 64 bytes. */
+const RELEASED_TEXTS: Texts = { way: 'in blocks', most: 64 * MAX_SCRIPT_STEPS };
+
 export const FIRST: Edition = {
   prelude: PRELUDE,
   functions: {},
-  texts: 'in blocks',
+  texts: RELEASED_TEXTS,
   problemIn: () => undefined,
   isQuick: false,
   seeded: false,
@@ -44,7 +47,7 @@ export const FIRST: Edition = {
 export const SECOND: Edition = {
   prelude: preludeWith(ADDITION),
   functions: { ...BIT_FUNCTIONS, json, read, write },
-  texts: 'in blocks',
+  texts: RELEASED_TEXTS,
   problemIn: () => undefined,
   isQuick: false,
   seeded: true,
@@ -60,7 +63,7 @@ export const THIRD: Edition = {
   ...SECOND,
   prelude: preludeWith(`${ADDITION}${PACKING}`),
   functions: { ...SECOND.functions, ...PACKING_FUNCTIONS },
-  texts: 'in place',
+  texts: { way: 'in place', most: 32 << 20 },
   isQuick: true,
   problemIn: problemInFirstLine,
   whyAbsent,

@@ -36,6 +36,14 @@ export class LuaError extends Error {
   }
 }
 
+/** How texts come into Lua's memory, and out of it. */
+export interface Texts {
+  /** Blocks of their own cost more, and move what scripts allocate behind them: where that lies must stay as it was released. */
+  readonly way: 'in blocks' | 'in place';
+  /** Bytes that one function of the host may take out; then the script is out of steps. Lua has a text once, however many tables hold it. */
+  readonly most: number;
+}
+
 /** What Lua's memory held at one moment. */
 export interface Image {
   readonly data: Buffer;
@@ -65,12 +73,15 @@ export class Interpreter {
   #given = 0;
   /** Where texts are written for Lua to copy; 0 if each has a block of its own. */
   readonly #scratch: number;
+  /** Bytes of texts that were taken out since the host was last called. */
+  #takenOut = 0;
 
-  /**
-   * `prelude` is a chunk that gets the host's functions as a table, and prepares what scripts find. `texts`: how they come in and out. Blocks of their own
-   * cost more, and move what scripts allocate behind them: where that lies must stay as it was released.
-   */
-  constructor(functions: Readonly<Record<string, HostFunction>>, prelude: string, texts: 'in blocks' | 'in place' = 'in blocks') {
+  /** `prelude` is a chunk that gets the host's functions as a table, and prepares what scripts find. */
+  constructor(
+    functions: Readonly<Record<string, HostFunction>>,
+    prelude: string,
+    private readonly texts: Texts,
+  ) {
     this.api = instantiate();
     const { api } = this;
     this.#bytes = Buffer.from(api.memory.buffer);
@@ -83,7 +94,7 @@ export class Interpreter {
     });
     this.#caller = call!;
     this.#steps = Number.POSITIVE_INFINITY;
-    this.#scratch = texts === 'in place' ? this.#allocate(0, 0, SCRATCH) : 0;
+    this.#scratch = texts.way === 'in place' ? this.#allocate(0, 0, SCRATCH) : 0;
     this.state = api.lua_newstate(allocate!, 0);
     api.luaL_openlibs(this.state);
     this.load(this.state, prelude, 'prelude');
@@ -104,6 +115,7 @@ export class Interpreter {
   run<T>(steps: number, work: (state: number) => T, image = this.#first): T {
     this.#restore(image);
     this.#given = this.#steps = steps;
+    this.#takenOut = 0;
     this.spend(image.steps);
     return work(this.state);
   }
@@ -163,7 +175,7 @@ export class Interpreter {
     const { api } = this;
     if (this.#scratch > 0 && api.lua_type(state, index) === STRING) {
       const start = api.lua_tolstring(state, index, 0);
-      return this.#bytes.toString('latin1', start, start + api.lua_objlen(state, index));
+      return this.#read(start, start + api.lua_objlen(state, index));
     }
     // Lua would turn the number itself into a string, and lose its way in a table whose key it is.
     api.lua_pushvalue(state, index);
@@ -171,7 +183,7 @@ export class Interpreter {
     const text = api.lua_tolstring(state, -1, length);
     const end = text + this.#bytes.readUInt32LE(length);
     api.free(length);
-    const copy = this.#bytes.toString('latin1', text, end);
+    const copy = this.#read(text, end);
     api.lua_settop(state, -2);
     return copy;
   }
@@ -179,6 +191,12 @@ export class Interpreter {
   /** The number at `index`, or `otherwise` if there is none. */
   numberOr(state: number, index: number, otherwise: number): number {
     return this.api.lua_type(state, index) === NUMBER ? this.api.lua_tonumber(state, index) : otherwise;
+  }
+
+  #read(start: number, end: number): string {
+    this.#takenOut += end - start;
+    if (this.#takenOut > this.texts.most) throw new OutOfSteps();
+    return this.#bytes.toString('latin1', start, end);
   }
 
   #write(text: string): number {
@@ -203,6 +221,7 @@ export class Interpreter {
 
   #call(state: number): number {
     const { api } = this;
+    this.#takenOut = 0;
     try {
       return this.#functions[api.lua_tonumber(state, FIRST_UPVALUE)]!(this, state);
     } catch (error) {
