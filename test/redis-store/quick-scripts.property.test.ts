@@ -1,3 +1,4 @@
+import { createRequire } from 'node:module';
 import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { afterAll, expect, test, vi } from 'vitest';
@@ -72,6 +73,11 @@ of two lines ]] return a .. "\\65\\n\\\\" -- the end
   local t = {1, 2, 3} t[#t] = nil t[#t] = nil t[#t + 1] = 'x' return t
   local t = {[1] = 'a', [2] = 'b'} t[3] = 'c' return {#t, t}
   return 1 2
+  break
+  for i = 1, 2 do local f = function() break end end
+  local function f(a,) end return 1
+  local a = 1 local function f() a = 2 return 1 end return a + f()
+  local i, t = 0, {} local function f() i = i + 1 return 'x' end t[i] = f() return t
   x = 1
   return y
   local function f(n) return n == 0 and 0 or 1 + f(n - 1) end return f(150)
@@ -91,6 +97,46 @@ test('scripts that go the quick way answer and leave what they do in Lua', () =>
     if (isQuick) goQuickly++;
   }
   expect(goQuickly).toBeGreaterThan(scripts.length * 0.6);
+});
+
+const SEVEN_THOUSAND = 'local t = {} for i = 1, 7000 do t[i] = pcall end';
+const MEGABYTE = "local s = 'x' for i = 1, 20 do s = s .. s end local t = {} for i = 1, 5000 do t[i] = s end";
+
+test.each([
+  ['a long sum', `local a = 1 return a${' + a'.repeat(3000)}`],
+  ['sums within sums', `local a = 1 return ${'('.repeat(40)}a${`${' + a'.repeat(100)})`.repeat(40)}`],
+  ['a long way through tables', `local a = {} a.a = a return #a${'.a'.repeat(5000)}`],
+  ['many branches', `if false then ${'elseif false then '.repeat(5000)}end`],
+  ['loops that never close', 'repeat '.repeat(15_000)],
+  ['many locals', `${'do local a, b, c, d, e, f, g, h end '.repeat(30_000)}return 1`],
+  ['pcall of pcall, and so on', `${SEVEN_THOUSAND} return (pcall(unpack(t)))`],
+  [
+    'many values that are handed on',
+    `${SEVEN_THOUSAND} local function f(n, ...) return n == 0 or f(n - 1, ...) end return f(90, unpack(t))`,
+  ],
+  ['a text of gigabytes', `${MEGABYTE} return #table.concat(t)`],
+  ['JSON of gigabytes', `${MEGABYTE} return #cjson.encode(t)`],
+  ['MessagePack of gigabytes', `${MEGABYTE} return #cmsgpack.pack(t)`],
+  ['a command of gigabytes', `${MEGABYTE} return redis.call('RPUSH', 'list', unpack(t))`],
+  ['more room after a range that ends before it begins', "unpack({}, 1e15, 0) local s = 'x' for i = 1, 31 do s = s .. s end return #s"],
+  ['the first of many fields, again and again', "local t = {} for i = 1, 20000 do t['k' .. i] = i end for i = 1, 500 do next(t) end"],
+])('%s is left to Lua, where it does not depend on what a machine has', (_, script) => {
+  const [quickly, inLua, isQuick] = bothWays(script);
+  expect(quickly).toEqual(inLua);
+  expect(isQuick).toBe(false);
+});
+
+test('a script that puts one large text into its reply thousands of times is stopped, and leaves nothing', () => {
+  const replica = new Replica();
+  expect(replica.run('EVAL', `local _ = _G redis.call('SET', 'before', 1) ${MEGABYTE} return t`, 0)).toMatch(/steps.*nothing happened/);
+  expect(replica.ask('GET', 'before')).toBeNull();
+});
+
+test('the scripts of BullMQ for each job are translated', () => {
+  const scripts: Readonly<Record<string, { readonly content: string }>> = createRequire(import.meta.url)('bullmq/dist/cjs/scripts');
+  const translations = new QuickScripts(() => null);
+  const names = ['addStandardJob', 'addDelayedJob', 'addPrioritizedJob', 'moveToActive', 'moveToFinished', 'extendLock'];
+  expect(names.filter((name) => translations.get(scripts[name]!.content) === undefined)).toEqual([]);
 });
 
 const {

@@ -3,8 +3,12 @@ import { unsure } from './unsure.js';
 /** Bytes that a script may take altogether. With more it is Lua's, which counts what is free again. */
 const ROOM = 8 << 20;
 
-/** Functions that may be under way within each other. */
-const MAX_DEPTH = 100;
+/**
+ * Words of the stack that functions under way may take, and that each takes at least. It is far less than any machine has: where the stack really ends
+ * differs from replica to replica.
+ */
+export const MAX_STACK = 20_000;
+const FRAME = 200;
 
 /** Steps after which a script is Lua's, which says what is too long: 10 ms or so. */
 const MAX_STEPS = 2_000_000;
@@ -13,20 +17,23 @@ const MAX_STEPS = 2_000_000;
 export class Budget {
   #most = 0;
   #steps = 0;
-  depth = 0;
+  stack = 0;
   #room = 0;
 
   /** `steps`: so many are left to all scripts of a request. */
   begin(steps: number): void {
     this.#most = this.#steps = Math.min(steps, MAX_STEPS);
-    this.depth = 0;
+    this.stack = 0;
     this.#room = ROOM;
   }
 
-  /** A function begins, which takes so many steps without what it calls. */
-  enter(steps: number): void {
-    if (++this.depth > MAX_DEPTH) unsure();
+  /** A function begins, which takes so many steps and words of the stack without what it calls. Returns what `stack` must be set to at its end. */
+  enter(steps: number, words: number): number {
+    const before = this.stack;
+    this.stack += FRAME + words;
+    if (this.stack > MAX_STACK) unsure();
     this.spend(steps);
+    return before;
   }
 
   spend(steps: number): void {

@@ -34,17 +34,21 @@ const valueFrom = (value: unknown, depth: number): Value => {
 };
 
 export const encodeJson = (value: Value, budget: Budget, depth = 0): string => {
-  budget.spend(1);
-  if (typeof value === 'string') return quoted(value);
+  budget.spend(10);
+  if (typeof value === 'string') {
+    const json = quoted(value);
+    budget.take(json.length);
+    return json;
+  }
   if (typeof value === 'number') return Number.isFinite(value) ? written(value) : unsure();
   if (typeof value === 'boolean') return String(value);
   if (value === undefined || value === NULL) return 'null';
   if (!(value instanceof Table) || depth === MAX_DEPTH) return unsure();
-  const keys = budget.copied(value.keys());
+  const keys = value.keys(budget);
   if (value.items.length > 0) return `[${value.items.map((each) => encodeJson(each, budget, depth + 1)).join(',')}]`;
   const fields = keys.map((key) => {
     const name = typeof key === 'string' ? key : unsure();
-    return `${quoted(name)}:${encodeJson(value.get(key), budget, depth + 1)}`;
+    return `${encodeJson(name, budget)}:${encodeJson(value.get(key), budget, depth + 1)}`;
   });
   return `{${fields.join(',')}}`;
 };

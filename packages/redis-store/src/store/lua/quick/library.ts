@@ -49,7 +49,7 @@ const tostring = (value: Value): string => {
 export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Library => {
   const room = (count: number): void => {
     if (count > MAX_VALUES) unsure();
-    budget.take(16 * count);
+    budget.take(16 * Math.max(0, count));
   };
   return {
     type: (...args) => (args.length === 0 ? unsure() : type(args[0])),
@@ -71,7 +71,9 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
     assert: (...values) => (values[0] === undefined || values[0] === false ? unsure() : values),
     // Whatever goes wrong is Lua's.
     pcall: (work, ...args) => {
+      const stack = budget.enter(1, args.length);
       const returned: Returned = typeof work === 'function' ? work(...args) : unsure();
+      budget.stack = stack;
       return Array.isArray(returned) ? [true, ...returned] : [true, returned as Value];
     },
     error: () => unsure(),
@@ -95,12 +97,10 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
       concat: (from: Value, between: Value, ...more: readonly Value[]): string => {
         const { items } = more.length === 0 ? table(from) : unsure();
         // Its length must be known.
-        const joined = items
-          .slice(0, table(from).length)
-          .map(text)
-          .join(between === undefined ? '' : text(between));
-        budget.take(joined.length);
-        return joined;
+        budget.spend(10 * table(from).length);
+        const [parts, separator] = [items.map(text), between === undefined ? '' : text(between)];
+        budget.take(parts.reduce((sum, part) => sum + part.length + separator.length, 0));
+        return parts.join(separator);
       },
     },
     redis: {
@@ -122,11 +122,7 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
     },
     cjson: {
       null: NULL,
-      encode: (...args) => {
-        const json = args.length === 1 ? encodeJson(args[0], budget) : unsure();
-        budget.take(json.length);
-        return json;
-      },
+      encode: (...args) => (args.length === 1 ? encodeJson(args[0], budget) : unsure()),
       decode: (...args) => decodeJson(args.length === 1 && typeof args[0] === 'string' ? args[0] : unsure(), budget),
     },
     cmsgpack: {
@@ -144,7 +140,7 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
 };
 
 const firstIn = (from: Table, budget: Budget): Returned => {
-  const [key] = budget.copied(from.keys());
+  const [key] = from.keys(budget);
   return key === undefined ? undefined : [key, from.get(key)];
 };
 

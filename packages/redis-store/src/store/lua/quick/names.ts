@@ -14,6 +14,10 @@ interface Func {
 export class Names {
   readonly #functions: Func[] = [];
   #made = 0;
+  /** Locals that the statement has named since its last call. */
+  #named: string[] = [];
+  readonly #beforeCalls = new Set<string>();
+  readonly #changedByCalls = new Set<string>();
   /** Whether Lua could refuse the source for having too many of them. */
   areTooMany = false;
 
@@ -62,10 +66,35 @@ export class Names {
         const found = blocks[i]!.get(name);
         if (found === undefined) continue;
         for (const { outer } of this.#functions.slice(at + 1)) if (outer.add(found).size > MAX_OUTER) this.areTooMany = true;
+        this.#named.push(found);
         return found;
       }
     }
     return undefined;
+  }
+
+  /** A statement, which `read` reads. */
+  statement(read: () => string): string {
+    const around = this.#named;
+    this.#named = [];
+    const statement = read();
+    this.#named = around;
+    return statement;
+  }
+
+  /** The statement calls something here. */
+  calls(): void {
+    for (const local of this.#named.splice(0)) this.#beforeCalls.add(local);
+  }
+
+  /** A local, by what it is called in JavaScript, is given a value. */
+  changes(local: string): void {
+    if (this.#current.outer.has(local)) this.#changedByCalls.add(local);
+  }
+
+  /** Whether the order within a statement may matter: in `a + f()`, Lua reads `a` after the call, and JavaScript before. */
+  get dependOnOrder(): boolean {
+    return [...this.#changedByCalls].some((local) => this.#beforeCalls.has(local));
   }
 
   get takesRest(): boolean {

@@ -108,6 +108,6 @@ export const operationsWith = (budget: Budget, methods: Readonly<Record<string, 
       return Table.of(items);
     },
     tableIn: (value: Value): Table => (value instanceof Table ? value : unsure()),
-    keysOf: (table: Table): readonly Value[] => budget.copied(table.keys()),
+    keysOf: (table: Table): readonly Value[] => table.keys(budget),
   };
 };

@@ -1,3 +1,4 @@
+import type { Budget } from './budget.js';
 import { inOrder } from './order.js';
 import { unsure } from './unsure.js';
 
@@ -63,8 +64,10 @@ export class Table {
   }
 
   /** All keys, as `next` goes through them. */
-  keys(): readonly Value[] {
+  keys(budget: Budget): readonly Value[] {
     const { items } = this;
+    // The order of names is worked out each time, in as many places as the table was made for.
+    budget.spend(items.length + this.madeFor + 50 * (this.#fields?.size ?? 0));
     const names = this.#fields === undefined ? [] : [...this.#fields.keys()];
     if (this.#hasGaps || (names.length > 0 && items.length > 0) || (this.#hasRoom && names.length + items.length > 1)) unsure();
     if (names.length < 2) return names.length > 0 ? names : items.map((_, i) => i + 1);

@@ -12,8 +12,8 @@ const PIECE =
 
 const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v', '\n': '\n' };
 
-/** What the source says, or undefined if Lua itself had better read it. */
-export const tokensOf = (source: string): readonly Token[] | undefined => {
+/** What the source says, or undefined if Lua itself had better read it, or if it has more tokens than `most`. */
+export const tokensOf = (source: string, most: number): readonly Token[] | undefined => {
   // Lua counts ends of lines in its own way.
   if (/[\r\0]/.test(source)) return undefined;
   const tokens: Token[] = [];
@@ -35,7 +35,7 @@ export const tokensOf = (source: string): readonly Token[] | undefined => {
   while (at < source.length) {
     PIECE.lastIndex = at;
     const found = PIECE.exec(source);
-    if (found === null) return undefined;
+    if (found === null || tokens.length > most) return undefined;
     at = PIECE.lastIndex;
     const [whole, space, comment, name, number, bracket, sign, quote] = found;
     if (space !== undefined) isFirst ||= space.includes('\n');

@@ -1,5 +1,7 @@
+import { MAX_STACK } from './budget.js';
 import type { Library } from './library.js';
 import { Names } from './names.js';
+import { nestingOf } from './nesting.js';
 import { type Token, tokensOf } from './tokens.js';
 
 /** Where a value is kept that can be given another. */
@@ -48,6 +50,9 @@ const ENDS = new Set(['end', 'else', 'elseif', 'until']);
 /** As deep as a source may be nested, and values that one call may name. */
 const [MAX_DEPTH, MAX_VALUES] = [100, 100];
 
+/** As deep as a translation may be nested: V8 reads it by recursion, and `a + b + c` is a call within a call. */
+const MAX_NESTING = 150;
+
 const value = ({ js, kind }: Expression): string => (kind === 'call' ? `one(${js})` : kind === 'rest' ? `${js}[0]` : js);
 const test = (expression: Expression): string => (expression.kind === 'test' ? expression.js : `isTrue(${value(expression)})`);
 
@@ -73,6 +78,7 @@ export class Translator {
   #depth = 0;
   /** Operators and calls so far: about as many steps as they take. */
   #steps = 0;
+  #isInLoop = false;
 
   private constructor(
     tokens: readonly Token[],
@@ -87,7 +93,7 @@ export class Translator {
    * and the library as `library`.
    */
   static translate(source: string, library: Library, operations: readonly string[]): string | undefined {
-    const tokens = tokensOf(source);
+    const tokens = tokensOf(source, MAX_STACK);
     if (tokens === undefined) return undefined;
     try {
       return new Translator(tokens, library, operations).#script();
@@ -106,7 +112,7 @@ export class Translator {
       if (this.#token.kind !== 'end') this.#fail();
       return block;
     });
-    if (names.areTooMany) this.#fail();
+    if (names.areTooMany || names.dependOnOrder || nestingOf(body) > MAX_NESTING) this.#fail();
     const used = [...this.#used].map(([name, where]) => `const ${name} = library${where};\n`).join('');
     return `'use strict';
 const { ${this.operations.join(', ')} } = lua;
@@ -115,14 +121,30 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   /** The inside of a function, whose names have begun. */
   #function(read: () => string): string {
-    const before = this.#steps;
-    this.#steps = 1;
-    const block = read();
-    const steps = this.#steps;
-    this.#steps = before;
+    const first = this.#at;
+    const [block, steps] = this.#apart(read, { isInLoop: false });
     const places = this.#names.leave();
     const kept = places.length === 0 ? '' : `let ${places.join(', ')};`;
-    return `budget.enter(${steps});${kept}\n${block}budget.depth--; return NOTHING;`;
+    // No token needs more than a word or two of the stack.
+    const words = `${this.#at - first} + arguments.length`;
+    return `const stack = budget.enter(${steps}, ${words});${kept}\n${block}budget.stack = stack; return NOTHING;`;
+  }
+
+  /** The inside of a function or a loop, and the steps that it takes each time. */
+  #apart(read: () => string, { isInLoop }: { readonly isInLoop: boolean }): readonly [block: string, steps: number] {
+    const before = [this.#steps, this.#isInLoop] as const;
+    [this.#steps, this.#isInLoop] = [1, isInLoop];
+    const found = [read(), this.#steps] as const;
+    [this.#steps, this.#isInLoop] = before;
+    return found;
+  }
+
+  /** What lies within something else. */
+  #nested<T>(read: () => T): T {
+    if (++this.#depth > MAX_DEPTH) this.#fail();
+    const found = read();
+    this.#depth--;
+    return found;
   }
 
   get #token(): Token {
@@ -157,11 +179,9 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   /** What stands between here and the word that ends it, whose names are its own. */
   #block(): string {
-    if (++this.#depth > MAX_DEPTH) this.#fail();
     this.#names.open();
     const block = this.#statements();
     this.#names.close();
-    this.#depth--;
     return block;
   }
 
@@ -169,7 +189,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     let text = '';
     while (!this.#isAtEnd()) {
       const isLast = this.#is('return') || this.#is('break');
-      text += `${this.#statement()}\n`;
+      text += `${this.#nested(() => this.#names.statement(() => this.#statement()))}\n`;
       this.#skip(';');
       if (isLast && !this.#isAtEnd()) this.#fail();
     }
@@ -203,7 +223,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
           return this.#return();
         case 'break':
           this.#at++;
-          return 'break;';
+          return this.#isInLoop ? 'break;' : this.#fail();
       }
     return this.#callOrAssignment();
   }
@@ -221,7 +241,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     let text = `if (${test(this.#expression())}) {`;
     this.#expect('then');
     text += this.#block();
-    if (this.#is('elseif')) return `${text}} else {${this.#if()}}`;
+    if (this.#is('elseif')) return `${text}} else {${this.#nested(() => this.#if())}}`;
     if (this.#skip('else')) text += `} else {${this.#block()}`;
     this.#expect('end');
     return `${text}}`;
@@ -229,18 +249,13 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   /** What a loop does each time, which costs so much each time. */
   #loop(read: () => string): string {
-    const before = this.#steps;
-    this.#steps = 1;
-    const block = read();
-    const steps = this.#steps;
-    this.#steps = before;
+    const [block, steps] = this.#apart(read, { isInLoop: true });
     return `budget.spend(${steps});\n${block}`;
   }
 
   #while(): string {
     this.#at++;
-    const condition = test(this.#expression());
-    return `while (${condition}) {${this.#loop(() => this.#body('do'))}}`;
+    return `for (;;) {${this.#loop(() => `if (!${test(this.#expression())}) break; {${this.#body('do')}}`)}}`;
   }
 
   /** The condition sees the names of the block. */
@@ -345,16 +360,16 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     const body = this.#functionBody(isMethod ? ['self'] : []);
     const last = keys.pop();
     const table = keys.reduce((of, key) => `get(${of}, ${key})`, local);
-    return last === undefined ? `${local} = ${body};` : `set(${table}, ${last}, ${body});`;
+    return last === undefined ? this.#assign({ local }, body) : `set(${table}, ${last}, ${body});`;
   }
 
   #return(): string {
     this.#at++;
     const values = this.#isAtEnd() || this.#is(';') ? [] : this.#expressions();
     const [first, ...more] = values;
-    if (first === undefined) return '{budget.depth--; return NOTHING;}';
+    if (first === undefined) return '{budget.stack = stack; return NOTHING;}';
     const returned = more.length > 0 ? `[${list(values)}]` : first.js;
-    return `{const returned = ${returned}; budget.depth--; return returned;}`;
+    return `{const returned = ${returned}; budget.stack = stack; return returned;}`;
   }
 
   #callOrAssignment(): string {
@@ -377,7 +392,9 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   }
 
   #assign(place: Place, js: string): string {
-    return 'local' in place ? `${place.local} = ${js};` : `set(${place.of}, ${place.key}, ${js});`;
+    if (!('local' in place)) return `set(${place.of}, ${place.key}, ${js});`;
+    this.#names.changes(place.local);
+    return `${place.local} = ${js};`;
   }
 
   #expressions(): readonly Expression[] {
@@ -388,16 +405,18 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   /** Up to the next operator that binds no tighter than `limit`. */
   #expression(limit = 0): Expression {
-    if (++this.#depth > MAX_DEPTH) this.#fail();
-    let left = this.#operand();
+    let left = this.#nested(() => this.#operand());
     for (;;) {
       const operator = this.#token.kind === 'text' || this.#token.kind === 'number' ? '' : this.#token.text;
       const [binds, onRight] = Object.hasOwn(BINDING, operator) ? BINDING[operator]! : [0, 0];
       if (binds <= limit) break;
       this.#at++;
-      left = this.#both(operator, left, this.#expression(onRight));
+      left = this.#both(
+        operator,
+        left,
+        this.#nested(() => this.#expression(onRight)),
+      );
     }
-    this.#depth--;
     return left;
   }
 
@@ -473,10 +492,9 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     this.#expect('(');
     const parameters = [...before];
     let takesRest = false;
-    while (!this.#is(')') && !takesRest) {
+    for (let goesOn = !this.#is(')'); goesOn; goesOn = !takesRest && this.#skip(',')) {
       takesRest = this.#skip('...');
       if (!takesRest) parameters.push(this.#name());
-      if (!this.#is(')')) this.#expect(',');
     }
     this.#expect(')');
     this.#names.enter(takesRest);
@@ -557,6 +575,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   #arguments(): string {
     this.#steps += 5;
+    this.#names.calls();
     const { kind, text } = this.#token;
     if (kind === 'text') {
       this.#at++;
