@@ -1,4 +1,4 @@
-import { errorFrom, OverloadedError, RefusedError } from '../../../../errors.js';
+import { RefusedError } from '../../../../errors.js';
 import { type Outcome, readResults } from '../../../../replication/batch.js';
 import type { ExecutedBatch } from '../../../../replication/change-log.js';
 import {
@@ -23,11 +23,10 @@ import type { GivesState } from '../../../../wiring/gives-state.js';
 import type { ClientPort } from '../../../../wiring/protocol.js';
 import { Pieces } from '../../../state-transfer/fragments.js';
 import type { ChangePage, ChangesRead, ReadChanges } from '../../messages.js';
+import { type ReadersDoor, Reading, Readings } from './readings.js';
 
 /** What the client needs of its node. */
-interface Door extends Pick<ClientPort, 'soon' | 'logs'> {
-  send(message: ReadChanges): void;
-}
+type Door = ReadersDoor<ReadChanges> & Pick<ClientPort, 'logs'>;
 
 /** How commands and results are read, and the state, where changes are forgotten. */
 export interface ReadsChanges {
@@ -50,21 +49,20 @@ type Told = Change | ChangedState;
 /** No log is so long: who asks for it is told after a while that there is nothing. */
 const NEVER = Number.MAX_SAFE_INTEGER;
 
-/** Somebody who follows the group. The client creates it, and the proposer returns the same object with each page; it never leaves the node. */
-export class ChangeReading {
-  settle: { resolve(found: ChangesRead['found'] | undefined): void; reject(error: Error): void } | undefined;
-  isOver = false;
-}
+/** Somebody who follows the group. */
+export class ChangeReading extends Reading<ChangesRead['found']> {}
 
 /** Those who follow what the group executes: each gets a page when it has taken in the last one. */
 export class ChangeCalls {
-  readonly #readings = new Set<ChangeReading>();
+  readonly #readings: Readings<ReadChanges, ChangesRead['found']>;
 
   constructor(
     private readonly door: Door,
     private readonly reads: ReadsChanges,
     private readonly asks: Asks,
-  ) {}
+  ) {
+    this.#readings = new Readings(door);
+  }
 
   /** Throws `ConfigurationError` (`BAD_OPTION`). */
   read(options: ChangesOptions = {}): Changes {
@@ -90,12 +88,10 @@ export class ChangeCalls {
 
   /** The node stops. */
   stop(error: Error): void {
-    for (const { settle } of this.#readings) settle?.reject(error);
-    this.#readings.clear();
+    this.#readings.stop(error);
   }
 
   async *#read(reading: ChangeReading, from: Position | ReturnType<typeof readBeginning>): AsyncGenerator<Told, void, undefined> {
-    this.#readings.add(reading);
     try {
       const [log, ...former] = await this.#logs(reading);
       if (log === undefined) return;
@@ -156,30 +152,10 @@ export class ChangeCalls {
   }
 
   /** What was executed from `slot` on; undefined if the reader has ended. */
-  #ask(reading: ChangeReading, slot: number): Promise<ChangePage | 'forgotten' | undefined> {
-    return new Promise((resolve, reject) => {
-      if (reading.isOver) return resolve(undefined);
-      reading.settle = { resolve: (found) => (found === 'silent' ? reject(SILENT()) : resolve(found)), reject };
-      // In the next round of the event loop, so that a fast reader leaves time to all others.
-      const sendSoon = (): void => {
-        try {
-          this.door.soon(send);
-        } catch (error) {
-          reject(errorFrom(error));
-        }
-      };
-      const send = (): void => {
-        if (reading.isOver) return;
-        try {
-          this.door.send({ kind: 'readChanges', reading, slot });
-        } catch (error) {
-          // The queue of this node is full: others go first.
-          if (error instanceof OverloadedError) sendSoon();
-          else reject(errorFrom(error));
-        }
-      };
-      sendSoon();
-    });
+  async #ask(reading: ChangeReading, slot: number): Promise<ChangePage | 'forgotten' | undefined> {
+    const found = await this.#readings.ask(reading, { kind: 'readChanges', reading, slot }, 'soon');
+    if (found === 'silent') throw SILENT();
+    return found;
   }
 
   /** The state after slot `atLeast - 1` or a later one; undefined if the reader has ended. */
@@ -223,15 +199,7 @@ export class ChangeCalls {
   }
 
   #end(reading: ChangeReading): void {
-    if (reading.isOver) return;
-    reading.isOver = true;
-    reading.settle?.resolve(undefined);
-    if (!this.#readings.delete(reading)) return;
-    try {
-      this.door.send({ kind: 'readChanges', reading, slot: undefined });
-    } catch {
-      // The node has stopped, or its queue is full: then the proposer has one more answer that nobody takes.
-    }
+    this.#readings.leave(reading, { kind: 'readChanges', reading, slot: undefined });
   }
 }
 
