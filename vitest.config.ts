@@ -24,8 +24,8 @@ const NEVER = ['**/node_modules/**', '**/dist/**'];
 const MINUTE = 60_000;
 
 /**
- * Files with a process to themselves would spend most of their time loading sources. With `--mode built`, as `npm test` has it, they load what was
- * built from them.
+ * Files with a process to themselves would spend most of their time loading sources. With `--mode built`, as `npm test` and `npm run test:long` have
+ * it, they load what was built from them.
  */
 const BUILT = {
   resolve: {
@@ -39,6 +39,9 @@ const BUILT = {
     ],
   },
 };
+
+/** Node loads it by itself: Vitest would make each use of an import a call. */
+const AS_BUILT = { server: { deps: { external: [/\/(?:packages|examples)\/[\w-]+\/dist\//] } } };
 
 export default defineConfig(({ mode }) => ({
   resolve: {
@@ -71,7 +74,7 @@ export default defineConfig(({ mode }) => ({
         ...(mode === 'built' && BUILT),
         test: {
           name: 'apart',
-          ...(mode === 'built' && { server: { deps: { external: [/\/(?:packages|examples)\/[\w-]+\/dist\//] } } }),
+          ...(mode === 'built' && AS_BUILT),
           include: APART,
           exclude: NEVER,
           globalSetup: SETUP,
@@ -81,8 +84,10 @@ export default defineConfig(({ mode }) => ({
       { extends: true, test: { name: 'browser', include: BROWSER, exclude: NEVER } },
       {
         extends: true,
+        ...(mode === 'built' && BUILT),
         test: {
           name: 'long',
+          ...(mode === 'built' && AS_BUILT),
           include: [...LONG, ...AGAIN],
           env: { SYNOD_TESTS: 'long' },
           exclude: NEVER,
