@@ -2,13 +2,15 @@ import { msgpack } from '@synod/core';
 import { extendDigest } from '@synod/core/consensus';
 import { type Connection, connect, type Statement } from './driver.js';
 import { bareOf } from './parameters.js';
+import { Reading } from './reading.js';
 import { answerTheSame, type Moment } from './same-everywhere.js';
 import { shapeOf, textOf } from './shape.js';
+import { harmIn } from './shared-transaction.js';
 import { Written } from './written.js';
 
 /** Each call is a transaction of its own, and a temporary table would be gone after a restart. */
 const NOT_YOURS =
-  /^\s*(begin|commit|end|rollback|savepoint|release|pragma|attach|detach|vacuum|create\s+(temp|table\s+(if\s+not\s+exists\s+)?temp\s*\.))/i;
+  /^[\s;]*(begin|commit|end|rollback|savepoint|release|pragma|attach|detach|vacuum|create\s+(temp|table\s+(if\s+not\s+exists\s+)?temp\s*\.))/i;
 /** Tables of this package, and what tells of the file. */
 const NOT_DATA = /_synod|\bpragma_/i;
 
@@ -50,6 +52,8 @@ export class Database {
   readonly #db: Connection;
   readonly #own: ReturnType<typeof ownStatements>;
   readonly #statements = new Map<string, Statement>();
+  /** Of the call under way. */
+  readonly #iterators: IterableIterator<unknown>[] = [];
   /** Below it, everything was there when it was opened. */
   readonly #found: number;
   readonly #known: Map<number, Uint8Array[]>;
@@ -137,14 +141,25 @@ export class Database {
     if (statement === undefined) {
       if (NOT_YOURS.test(bareOf(sql)) || NOT_DATA.test(sql))
         throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
+      const harm = harmIn(sql);
+      if (harm !== undefined) throw new Error(`this statement ${harm}: ${sql}`);
       const prepared = this.#db.prepareForCall?.(sql) ?? this.#db.prepare(sql);
-      statement = prepared.readonly ? prepared : new Written(prepared, sql, this.#wrote);
+      statement = prepared.readonly ? new Reading(prepared, this.#iterators) : new Written(prepared, sql, this.#wrote);
       // Whoever writes values into SQL has a new one each time.
       if (this.#statements.size >= MOST_STATEMENTS) this.#statements.clear();
       this.#statements.set(sql, statement);
     }
     // A call before may have asked for other rows, at the nodes that have not started again since.
     return statement.reader ? statement.raw(false).pluck(false) : statement;
+  }
+
+  /** Runs a function of the user, and ends what it has begun to read. */
+  using<T>(run: () => T): T {
+    try {
+      return run();
+    } finally {
+      while (this.#iterators.length > 0) this.#iterators.pop()?.return?.();
+    }
   }
 
   readonly #wrote = (digest: number): void => {
@@ -190,7 +205,7 @@ export class Database {
     this.#own.mark.run();
     this.#own.zero.run();
     try {
-      result = run();
+      result = this.using(run);
     } catch (error) {
       try {
         result = thrown(error);

@@ -1,4 +1,5 @@
 import { ConfigurationError } from '@synod/core';
+import { harmIn } from './shared-transaction.js';
 
 const FIRST = ['name', 'schema', 'write', 'read', 'settings'];
 const NEXT = ['version', 'before', 'migrate', 'write', 'read'];
@@ -17,6 +18,8 @@ export const checkOptions = (given: object): void => {
   const sql = isNext ? 'migrate' : 'schema';
   if (typeof options[sql] !== 'string')
     refuse(`${sql} is ${typeof options[sql]}; give it the SQL that ${isNext ? 'changes' : 'makes'} the tables`);
+  const harm = harmIn(options[sql] as string);
+  if (harm !== undefined) refuse(`${sql} ${harm}`);
   for (const kind of ['write', 'read']) {
     const functions = options[kind];
     if (typeof functions !== 'object' || functions === null) refuse(`${kind} is ${String(functions)}; give it functions by their names`);

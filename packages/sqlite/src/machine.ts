@@ -186,7 +186,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     const run = Object.hasOwn(read, name) ? read[name] : undefined;
     if (run === undefined) throw new Error(`version ${version} has no read ${JSON.stringify(name)}`);
     this.#moment = { time: Date.now(), random: Math.random };
-    return this.#long.watch(`read.${name}`, () => run(this.#toRead, argument as never));
+    return this.#long.watch(`read.${name}`, () => this.#open.using(() => run(this.#toRead, argument as never)));
   }
 
   snapshot(): Iterable<Uint8Array> {

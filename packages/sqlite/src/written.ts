@@ -55,12 +55,12 @@ export class Written implements Statement {
     return this.all(...given).values();
   }
 
-  pluck(isOn?: boolean): this {
+  pluck(isOn = true): this {
     this.statement.pluck(isOn);
     return this;
   }
 
-  raw(isOn?: boolean): this {
+  raw(isOn = true): this {
     this.statement.raw(isOn);
     return this;
   }

@@ -3,6 +3,7 @@ import type { Db, NamedCall, Reply } from '../../../packages/sqlite/dist/calls.j
 import { replyCodec } from '../../../packages/sqlite/dist/calls.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
+import { sqlite } from '../../../packages/sqlite/dist/sqlite.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver, 600_000);
@@ -20,6 +21,9 @@ const machineOf = (run: (db: Db, argument: never) => unknown, migrate = TABLES):
 test.each([
   'COMMIT',
   '/* all */ COMMIT',
+  '; COMMIT',
+  'INSERT OR ROLLBACK INTO items VALUES (1, 2)',
+  'CREATE TABLE parts (item REFERENCES items DEFERRABLE INITIALLY DEFERRED)',
   '-- all\n ROLLBACK',
   'CREATE TEMP TABLE t (id)',
   'CREATE TABLE IF NOT EXISTS temp.t (id)',
@@ -34,6 +38,32 @@ test.each([
 test('what only looks like that is taken', () => {
   const call = machineOf((db, name: string) => db.prepare('REPLACE INTO items VALUES (1, ?) -- COMMIT').run(name).changes);
   expect(call('BEGIN')).toEqual({ value: 1 });
+});
+
+test.each([
+  ['CREATE TABLE t (id UNIQUE ON CONFLICT ROLLBACK)', 'Write ABORT'],
+  [`${TABLES}; CREATE TRIGGER few BEFORE INSERT ON items BEGIN SELECT RAISE (rollback, 'no'); END`, 'Write ABORT'],
+  [`${TABLES}; CREATE TABLE parts (item REFERENCES items DEFERRABLE INITIALLY DEFERRED)`, 'Leave these words out'],
+])('tables by which one call could take back others are refused before a node starts: %s', (sql, advice) => {
+  const none = { write: {}, read: {} };
+  const before = sqlite({ schema: "CREATE TABLE t (id REFERENCES t NOT DEFERRABLE INITIALLY DEFERRED DEFAULT 'or rollback')", ...none });
+  expect(() => sqlite({ schema: sql, ...none })).toThrow(advice);
+  expect(() => sqlite({ version: 2, before, migrate: sql, ...none })).toThrow(advice);
+});
+
+test('rows that a write or a read leaves unread hold up no later call', () => {
+  const first = (db: Db): unknown => db.prepare('SELECT id FROM items ORDER BY id').pluck().iterate().next().value;
+  const add = (db: Db): unknown => db.prepare('INSERT INTO items VALUES (NULL, 1), (NULL, 2)').run().changes && first(db);
+  const machine = new SqliteMachine([{ version: 1, migrate: TABLES, write: { add }, read: { first } }], new MemoryPlace(), () => {});
+  for (const index of [0, 1]) {
+    expect(replyCodec.decode(replyCodec.encode(machine.apply(['add'], { index, time: 0 })))).toEqual({ value: 1 });
+    expect(machine.query(['first'])).toBe(1);
+  }
+});
+
+test('a write that returns rows can return their first column, or arrays', () => {
+  const insert = (db: Db) => db.prepare("INSERT INTO items VALUES (NULL, 'x') RETURNING id, name");
+  expect(machineOf((db) => [insert(db).pluck().get(), insert(db).raw().get()])()).toEqual({ value: [1, [2, 'x']] });
 });
 
 test('of a schema that was changed, and not by a later version, an operator is told', () => {
