@@ -12,13 +12,11 @@ import { Project } from '../packaging/project.js';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const run = promisify(execFile);
 
-/** Where npm finds each program, what it is called there, and what adds a package. */
+/** The oldest and the newest of each: where npm finds the program, what it is called there, and what adds a package. */
 const MANAGERS = {
   'npm 10': { from: 'npm@10', program: 'bin/npm-cli.js', add: 'install' },
-  'npm 11': { from: 'npm@11', program: 'bin/npm-cli.js', add: 'install' },
   'npm 12': { from: 'npm@12', program: 'bin/npm-cli.js', add: 'install' },
   'pnpm 10': { from: 'pnpm@10', program: 'bin/pnpm.cjs', add: 'add' },
-  'pnpm 11': { from: 'pnpm@11', program: 'bin/pnpm.mjs', add: 'add' },
   'pnpm 12': { from: `@pnpm/exe.${process.platform}-${process.arch}@12`, program: 'pnpm', add: 'add' },
   "yarn 4 with Plug'n'Play": { from: '@yarnpkg/cli-dist@4', program: 'bin/yarn.js', add: 'add', runs: ['node'] },
   'yarn 4 with node_modules': { from: '@yarnpkg/cli-dist@4', program: 'bin/yarn.js', add: 'add', settings: 'nodeLinker: node-modules\n' },
