@@ -24,29 +24,23 @@ const NEVER = ['**/node_modules/**', '**/dist/**'];
 const MINUTE = 60_000;
 
 /**
- * Files with a process to themselves would spend most of their time loading sources. With `--mode built`, as `npm test` and `npm run test:long` have
- * it, they load what was built from them.
+ * With `--mode built`, as `npm test` and `npm run test:long` have it, tests load what was built instead of the sources. Node loads that by itself:
+ * Vitest takes seconds for the sources, and makes each use of an import a call.
  */
-const BUILT = {
-  resolve: {
-    alias: [
-      { find: '@synod/example-custom-transport/testing', replacement: source('examples/custom-transport/dist/testing/index.js') },
-      { find: '@synod/example-custom-transport', replacement: source('examples/custom-transport/dist/index.js') },
-      { find: /^@synod\/core\/(multi-paxos|synod)$/, replacement: source('packages/core/dist/consensus/$1/index.js') },
-      { find: /^@synod\/([^/]+)\/([^/]+)$/, replacement: source('packages/$1/dist/$2/index.js') },
-      { find: /^@synod\/([^/]+)$/, replacement: source('packages/$1/dist/index.js') },
-      { find: /^(?:\.\.\/)+packages\/([\w-]+)\/(?:dist|src)\/(.+)\.js$/, replacement: source('packages/$1/dist/$2.js') },
-    ],
-  },
-};
-
-/** Node loads it by itself: Vitest would make each use of an import a call. */
-const AS_BUILT = { server: { deps: { external: [/\/(?:packages|examples)\/[\w-]+\/dist\//] } } };
+const BUILT = [
+  { find: '@synod/example-custom-transport/testing', replacement: source('examples/custom-transport/dist/testing/index.js') },
+  { find: '@synod/example-custom-transport', replacement: source('examples/custom-transport/dist/index.js') },
+  { find: /^@synod\/core\/(multi-paxos|synod)$/, replacement: source('packages/core/dist/consensus/$1/index.js') },
+  { find: /^@synod\/([^/]+)\/([^/]+)$/, replacement: source('packages/$1/dist/$2/index.js') },
+  { find: /^@synod\/([^/]+)$/, replacement: source('packages/$1/dist/index.js') },
+  { find: /^(?:\.\.\/)+packages\/([\w-]+)\/(?:dist|src)\/(.+)\.js$/, replacement: source('packages/$1/dist/$2.js') },
+];
 
 export default defineConfig(({ mode }) => ({
   resolve: {
-    // Tests run against the sources, so that a unit test may reach behind a package's exports and still see one copy of it.
+    // Either way, a unit test may reach behind a package's exports and still see one copy of it.
     alias: [
+      ...(mode === 'built' ? BUILT : []),
       { find: '@synod/example-custom-transport/testing', replacement: source('examples/custom-transport/src/testing/index.ts') },
       { find: '@synod/example-custom-transport', replacement: source('examples/custom-transport/src/index.ts') },
       // Its threads load what was built.
@@ -61,6 +55,7 @@ export default defineConfig(({ mode }) => ({
     ],
   },
   test: {
+    ...(mode === 'built' && { server: { deps: { external: [/\/(?:packages|examples)\/[\w-]+\/dist\//] } } }),
     // Only what hangs comes to that: tests wait for events, however busy the machine is.
     testTimeout: 4 * MINUTE,
     hookTimeout: 4 * MINUTE,
@@ -71,10 +66,8 @@ export default defineConfig(({ mode }) => ({
     projects: [
       {
         extends: true,
-        ...(mode === 'built' && BUILT),
         test: {
           name: 'apart',
-          ...(mode === 'built' && AS_BUILT),
           include: APART,
           exclude: NEVER,
           globalSetup: SETUP,
@@ -84,10 +77,8 @@ export default defineConfig(({ mode }) => ({
       { extends: true, test: { name: 'browser', include: BROWSER, exclude: NEVER } },
       {
         extends: true,
-        ...(mode === 'built' && BUILT),
         test: {
           name: 'long',
-          ...(mode === 'built' && AS_BUILT),
           include: [...LONG, ...AGAIN],
           env: { SYNOD_TESTS: 'long' },
           exclude: NEVER,

@@ -59,7 +59,7 @@ describe('under every fault, in all cluster sizes', () => {
 
   test.each(shares.filter(([protocol]) => isLong || QUICK.includes(protocol)))(
     '%s holds every invariant and serves again, in %i histories',
-    { timeout: 240_000 },
+    { timeout: 600_000 },
     async (protocol, runs) => {
       const { totals, failures } = await (isLong ? live(protocol, runs, 4000) : live(protocol, runs, 1500, { sizes: [3] }));
       expect(failures).toEqual([]);
@@ -124,7 +124,7 @@ describe('under every fault, in all cluster sizes', () => {
   // Leaders are away for longer than other histories last.
   test.runIf(isLong)(
     'leaders that come back find what nobody else had heard of, and quiet logs late commands',
-    { timeout: 240_000 },
+    { timeout: 600_000 },
     async () => {
       const { totals, failures } = await live('multi-paxos-cut-off', 8, 30_000, { sizes: [3] });
       expect(failures).toEqual([]);

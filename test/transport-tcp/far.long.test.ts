@@ -1,13 +1,14 @@
 import { spawn } from 'node:child_process';
+import dns from 'node:dns/promises';
 import { once } from 'node:events';
+import { syncBuiltinESMExports } from 'node:module';
 import { connect } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { dial } from '../../packages/transport-tcp/src/dial.js';
 
-vi.mock('node:dns/promises', async (original) => ({
-  ...(await original<typeof import('node:dns/promises')>()),
-  lookup: async () => ['127.0.0.1', '127.0.0.2'].map((address) => ({ address, family: 4 })),
-}));
+// In Node's module itself: what was built does not see the mocks of Vitest.
+vi.spyOn(dns, 'lookup').mockResolvedValue(['127.0.0.1', '127.0.0.2'].map((address) => ({ address, family: 4 })) as never);
+syncBuiltinESMExports();
 
 const LISTENER = `
 const server = require('node:net').createServer().listen({ port: 0, host: '127.0.0.1', backlog: 1 }, () => console.log(server.address().port));
