@@ -74,7 +74,7 @@ export default defineConfig(({ mode }) => ({
         },
       },
       { extends: true, test: { name: 'together', include: ALL, exclude: [...APART, ...LONG, ...BROWSER, ...NEVER], isolate: false } },
-      { extends: true, test: { name: 'browser', include: BROWSER, exclude: NEVER } },
+      { extends: true, test: { name: 'browser', include: BROWSER, exclude: NEVER, globalSetup: ['test/browser/site-setup.ts'] } },
       {
         extends: true,
         test: {

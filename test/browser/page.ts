@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { createReadStream } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -30,7 +29,7 @@ const browserPath = (): string => {
 export const startBrowser = (): Promise<Browser> =>
   chromium.launch({ executablePath: browserPath(), args: process.getuid?.() === 0 ? ['--no-sandbox'] : [] });
 
-/** Makes the page, serves it, and starts a browser, for all tests of a file. Returns what opens the page. */
+/** Serves the page, and starts a browser, for all tests of a file. Returns what opens the page. */
 export const playground = () => {
   let browser: Browser;
   let url: string;
@@ -42,7 +41,6 @@ export const playground = () => {
       .pipe(response);
   });
   beforeAll(async () => {
-    execFileSync(process.execPath, [join(root, 'scripts/playground.js'), '--build'], { stdio: ['ignore', 'ignore', 'inherit'] });
     await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
     url = `http://127.0.0.1:${(server.address() as AddressInfo).port}${PATH}`;
     browser = await startBrowser();
