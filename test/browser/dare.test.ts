@@ -33,7 +33,7 @@ test('the first page moves at once; without a majority its machines wait, and wi
 test('who answers is told with the next caption whether he was right, and some answers are on the picture', async () => {
   const { page, problems } = await open('#promise');
   await page.getByRole('button', { name: 'yes', exact: true }).click(PATIENT);
-  await page.getByText('✗ It was not “yes”.').waitFor(PATIENT);
+  await page.getByText('✗ “yes” was wrong.').waitFor(PATIENT);
   await machine(page, 'b').click();
   await page.getByText('✓ “node b” was right.').waitFor(PATIENT);
   await page.getByText('b is in both.').waitFor(PATIENT);

@@ -8,7 +8,7 @@ export const decision: Lesson = {
   captions: [
     {
       text: 'Three machines are to agree on one value, and to keep it for ever. Messages may get lost, and each machine may fail. Now a client asks node a for tea.',
-      asks: 'May a just decide that it is tea?',
+      asks: 'May node a decide on tea all alone?',
       answers: ['no', 'yes'],
       when: { a: { promised: undefined } },
     },
@@ -22,13 +22,13 @@ export const decision: Lesson = {
     {
       text: 'A majority: two of three, and its own promise counts. Nobody has accepted a value before, so a may propose what its client wants: “accept 1.a tea”.',
       asks: 'Tea is chosen as soon as …',
-      answers: ['two accept', 'a asks', 'all accept'],
+      answers: ['two accept', 'node a asks', 'all accept'],
       when: { a: { leading: 'leads', ballot: '1.a' } },
     },
     {
       text: '… a majority has accepted it. To accept is to vote, and to keep the vote on disk. Nodes a and b have done so. So tea is chosen, though nobody knows it yet: the blue shape is its majority.',
       asks: 'How do they find out?',
-      answers: ['they count votes', 'a tells them'],
+      answers: ['they count votes', 'node a tells them'],
       when: {
         a: { cells: [{ at: 'value', vote: { ballot: '1.a', text: 'tea', durable: true }, chosen: undefined }] },
         b: { cells: [{ at: 'value', vote: { ballot: '1.a', text: 'tea', durable: true }, chosen: undefined }] },

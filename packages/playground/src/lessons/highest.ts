@@ -41,7 +41,7 @@ export const highest: Lesson = {
     },
     {
       text: 'Now a can reach b again, and asks at 2.a. With the promise of b it will know of two votes: its own for tea at 1.a, and that of b for coffee at 1.c.',
-      asks: 'Which of the two may be chosen?',
+      asks: 'Node a knows only these two votes, and not what is chosen. Which value must it propose?',
       answers: ['coffee', 'tea'],
       when: { a: { leading: 'stands', ballot: '2.a' }, b: { promised: { ballot: '2.a', durable: true } } },
     },

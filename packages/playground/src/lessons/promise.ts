@@ -27,7 +27,7 @@ export const promise: Lesson = {
       },
     },
     {
-      text: 'Node c begins a ballot, too: 1.c. It is higher than 1.a, since letters count where rounds are equal. If c asked for votes at once, a majority might vote for coffee. So it must ask for promises first.',
+      text: 'Node c begins a ballot, too: 1.c. It is higher than 1.a, since the rounds are equal, and c comes after a. If c asked for votes at once, a majority might vote for coffee. So it must ask for promises first.',
       asks: 'Who can tell c of tea? Choose that node.',
       answers: { node: 'b' },
       when: { c: { leading: 'stands', ballot: '1.c' } },

@@ -11,7 +11,7 @@ const LEFT = 0.12;
 /** A message is never nearer to a node than this part of the way: there is room for its name. */
 const APART = 0.1;
 /** Of a message, beside its mark. */
-const MOST_LETTERS = 30;
+const MOST_LETTERS = 32;
 
 /** A message in few letters: of a log, its slot is in the transcript. */
 const nameOf = (words: string): string =>

@@ -32,6 +32,6 @@ export const Question = ({ caption: { answers }, answer }: Props) => {
 /** Whether somebody was right: told once the next caption explains it. */
 export const Verdict = ({ guess: { said, isRight }, isOpen }: { readonly guess: Guess; readonly isOpen: boolean }) => (
   <b class={isOpen ? 'guess' : isRight ? 'guess right' : 'guess wrong'}>
-    {isOpen ? `You say “${said}”. Watch.` : isRight ? `✓ “${said}” was right.` : `✗ It was not “${said}”.`}{' '}
+    {isOpen ? `You say “${said}”. Watch.` : isRight ? `✓ “${said}” was right.` : `✗ “${said}” was wrong.`}{' '}
   </b>
 );
