@@ -3,6 +3,7 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { endsWithItsNode } from './ends-with-its-node.js';
 import { formatAsAsked } from './format-as-asked.js';
 import { isOneList, sequentialRead } from './glances.js';
+import { LateHosts } from './late-hosts.js';
 import { leaseKept } from './lease-kept.js';
 import { LogTimeSteady } from './log-time-steady.js';
 import { Restless } from './restless.js';
@@ -19,6 +20,7 @@ export class Judge {
   readonly invariants: readonly Invariant[];
   /** Whether anybody has asked for another format of the log. */
   isUpgraded = false;
+  readonly #lateHosts: LateHosts;
   readonly #logTime: LogTimeSteady;
   readonly #restless: Restless;
   readonly #writeAhead = new WriteAhead();
@@ -32,7 +34,9 @@ export class Judge {
     const isHeld = (node: string): boolean => scene().world.network.holding.some(([from]) => from === node);
     this.#logTime = new LogTimeSteady(now, () => subject.topology.nodes.map((id) => scene().world.host(id).clocks.day));
     this.#restless = new Restless(() => ({ made: scene().clients.operations.length, open: scene().clients.pending }));
+    this.#lateHosts = new LateHosts((node) => subject.topology.plays(node, 'proposer'));
     this.invariants = [
+      this.#lateHosts.invariant,
       ...subject.invariants.filter(({ name }) => !SAMPLED.includes(name)),
       // Where members change, calls on those that leave end at once.
       ...(subject.newcomers === undefined ? [this.toldInTime.invariant] : []),
@@ -57,6 +61,9 @@ export class Judge {
   comes(step: Step): void {
     if (step.do === 'clock') this.#logTime.misled(step.nodes);
     else if (step.do === 'lose disk' || step.do === 'put back') this.#logTime.misled([step.node]);
-    else if (step.do === 'slow') this.toldInTime.slowed(step.node, step.ms);
+    else if (step.do === 'slow') {
+      this.toldInTime.slowed(step.node, step.ms);
+      this.#lateHosts.slowed(step.ms);
+    }
   }
 }

@@ -16,3 +16,16 @@ test('a caller whose clock stood still may be told early that nothing happened, 
   ];
   expect(await played({ protocol: 'register', nodes: 3, seed: 186_543, steps })).toBeUndefined();
 });
+
+test('a proposer of registers whose clock stood still works that much longer for a caller on another node', async () => {
+  const steps: readonly Step[] = [
+    { do: 'ask', node: 'a', what: 'command', times: 1, apart: 0, deadline: 30_000 },
+    { do: 'slow', node: 'a', ms: 3000 },
+    { do: 'ask', node: 'outside', what: 'command', times: 2, apart: 0, deadline: 2000 },
+    { do: 'hear', among: [['a', 'outside']], but: [] },
+    { do: 'pass', ms: 1497 },
+    { do: 'pass', ms: 1000 },
+    { do: 'ask', node: 'a', besides: ['b', 'c', 'outside'], what: 'other', times: 2, apart: 0, deadline: 2000 },
+  ];
+  expect(await played({ protocol: 'register', nodes: 3, seed: 438_546, steps })).toBeUndefined();
+});
