@@ -33,6 +33,8 @@ export class LogTimeSteady {
   #most: Seen | undefined;
   /** The least by which it was ahead of the clocks, since these were set. */
   #least: Seen | undefined;
+  /** The highest round in which a new entry was proposed. */
+  #round = 0;
 
   /** `now`: real time, ms. `clocks`: what they show now, ms since 1970. They may be behind real time: some stand still at times. */
   constructor(
@@ -72,7 +74,9 @@ export class LogTimeSteady {
     }
     if (event !== 'propose') return undefined;
     const gained = this.#gained({ at, ahead: time - at });
-    const lost = this.#lost({ at, ahead: time - this.#median });
+    this.#round = Math.max(this.#round, ballot.round);
+    // A leader that was replaced while it rested has followed the clocks all that time, and its successor has not. It gets nothing chosen any more.
+    const lost = ballot.round < this.#round ? 0 : this.#lost({ at, ahead: time - this.#median });
     // The lower median leaves one out.
     if (this.#misled.size > 1) {
       this.jumpedAt = at;
