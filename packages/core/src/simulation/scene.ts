@@ -13,7 +13,7 @@ import type { Model } from './linearizability/model.js';
 import { calm } from './network.js';
 import { historyOf } from './operation-history.js';
 import { overhear, overloaded, simulated, watched } from './parts.js';
-import { HISTORY_DEFAULTS, type HistoryResult, type SimulationOptions, type Verdict } from './simulate.js';
+import { HISTORY_DEFAULTS, type History, type HistoryResult, type SimulationOptions, type Verdict } from './simulate.js';
 import { simulatedThreads } from './threads.js';
 import type { Flight } from './trace.js';
 import { HistoryTooLong, InvariantViolation, World } from './world.js';
@@ -68,7 +68,7 @@ export class Scene<Client> {
       happen();
       this.comesBack();
       world.conclude();
-      return options.model && judge(clients.operations, options.model, options.seed);
+      return options.model && judge(clients.operations, options.model, options);
     }, world);
     return {
       seed: options.seed,
@@ -155,8 +155,8 @@ const judged = (live: () => Verdict | undefined, world: World): Verdict => {
 };
 
 /** Linearizable (Herlihy and Wing, 1990): the history has a legal order. */
-const judge = (operations: readonly Operation[], model: Model<unknown>, seed: number): Verdict => {
-  const found = checkLinearizability(historyOf(operations), model);
+const judge = (operations: readonly Operation[], model: Model<unknown>, { seed, linearizability }: History): Verdict => {
+  const found = checkLinearizability(historyOf(operations), model, linearizability);
   if (found.outcome === 'linearizable') return { verdict: 'passed' };
   const what = `Linearizable: ${found.explanation} (seed ${seed})`;
   return found.outcome === 'undecided'

@@ -10,6 +10,7 @@ import { between, type Delay } from './delay.js';
 import type { DiskLatency } from './disk-medium.js';
 import type { Fault } from './faults/fault.js';
 import type { Host, NodeParts } from './host.js';
+import type { CheckOptions } from './linearizability/check.js';
 import type { Model } from './linearizability/model.js';
 import { Nemesis, type PlannedFault, planFaults } from './nemesis.js';
 import type { NetworkConditions } from './network.js';
@@ -89,6 +90,8 @@ export interface History {
   readonly think?: Delay;
   /** How soon after the faults all nodes must agree and answer, ms; by default 20,000. */
   readonly recovery?: number;
+  /** How long the history may be searched for a legal order, if there is a `model`. */
+  readonly linearizability?: CheckOptions;
 }
 
 /** What `simulate` takes: what is tested, and the history that it goes through. */
