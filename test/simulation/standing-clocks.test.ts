@@ -29,3 +29,21 @@ test('a proposer of registers whose clock stood still works that much longer for
   ];
   expect(await played({ protocol: 'register', nodes: 3, seed: 438_546, steps })).toBeUndefined();
 });
+
+test('what a coordinator has proposed long ago sets log time back, as if its clock had stood still', async () => {
+  const all = [['a', 'b', 'c', 'd']];
+  const steps: readonly Step[] = [
+    { do: 'far', nodes: ['d', 'c'], ms: 0.4 },
+    { do: 'stand', node: 'a', silence: 500, unheard: false },
+    { do: 'mend' },
+    { do: 'hear', among: all, but: [{ from: 'c', to: 'd', frames: 1, beyond: 'held' }] },
+    { do: 'stand', node: 'c', silence: 500, unheard: false, late: 'words' },
+    { do: 'stand', node: 'a', silence: 0, unheard: false },
+    { do: 'hear', among: all, but: [{ from: 'b', to: '*', frames: 0, beyond: 'held' }] },
+    { do: 'ask', node: 'b', what: 'command', times: 1, apart: 0, deadline: 2000 },
+    { do: 'crash', node: 'c', how: 'kill' },
+    { do: 'pass', ms: 11_000 },
+    { do: 'release', from: 'b', to: '*', again: false },
+  ];
+  expect(await played({ protocol: 'fast-paxos', nodes: 4, seed: 106_241, steps })).toBeUndefined();
+});

@@ -8,18 +8,20 @@ const world = (atC: number, fault?: LogTimeWorld['fault']): LogTimeWorld => ({
 });
 
 const jumpsBack = world(0, { at: 'c', is: 'jumps', by: -OFF });
+const standsStill = world(0, { at: 'c', is: 'stands still', by: OFF });
 
 /** The clock of one acceptor. */
 const WORLDS: readonly (readonly [clock: string, world: LogTimeWorld])[] = [
   ['is right', world(0)],
   ['jumps back', jumpsBack],
-  ['stands still for a while', world(0, { at: 'c', is: 'stands still', by: OFF })],
+  ['stands still for a while', standsStill],
+  ['is right, and an entry comes late', { ...world(0), late: true }],
   ['is ahead', world(OFF)],
   ['is behind', world(-OFF)],
   ['jumps ahead', world(0, { at: 'c', is: 'jumps', by: OFF })],
 ];
 
-test.each(isLong ? WORLDS : WORLDS.slice(0, 3))(
+test.each(isLong ? WORLDS : WORLDS.slice(0, 4))(
   'if the clock of one acceptor %s, log time ends no lease early, however often nodes start again',
   (_, one) => {
     expect(explore(logTimeSpecification(one), logTimeWorld(one))).toEqual({ states: expect.any(Number), exhaustive: true, dangers: [] });
@@ -29,6 +31,7 @@ test.each(isLong ? WORLDS : WORLDS.slice(0, 3))(
 test.each(rulesOf(logTimeSpecification(jumpsBack)))(
   'without the rule of %s that %s, it does, or is wrong with right clocks',
   (action, rule) => {
-    expect(explore(without(logTimeSpecification(jumpsBack), action, rule), logTimeWorld(jumpsBack)).violation).toBeDefined();
+    const one = rule.startsWith('new entries') ? standsStill : jumpsBack;
+    expect(explore(without(logTimeSpecification(one), action, rule), logTimeWorld(one)).violation).toBeDefined();
   },
 );

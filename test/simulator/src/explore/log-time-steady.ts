@@ -9,7 +9,8 @@ const FOLLOWS = 1 / 8;
 /** ms after which a vote is on disk. */
 const DURABLE = 10;
 
-type Heard = TracedEvent & { readonly ballot?: Ballot; readonly entries?: readonly Entry[] };
+type Entries = { readonly entries?: readonly Entry[] };
+type Heard = TracedEvent & Entries & { readonly ballot?: Ballot; readonly message?: Entries };
 
 /** How far log time was ahead, and when. */
 interface Seen {
@@ -27,7 +28,9 @@ export class LogTimeSteady {
   readonly #votedAt = new Map<string, number>();
   /** When each log time was heard of first. */
   readonly #proposedAt = new Map<number, number>();
-  /** Those whose last vote was for what had been under way for long: they take its old time for the present one, and one of them can hold log time back. */
+  /** The log times at which leaders have proposed. */
+  readonly #ofLeaders = new Set<number>();
+  /** Those whose last vote was late, as the specification calls it: one of them can hold log time back. */
   readonly #late = new Set<string>();
   /** The most by which log time was ahead of real time. */
   #most: Seen | undefined;
@@ -55,21 +58,24 @@ export class LogTimeSteady {
   }
 
   /** Returns what is wrong, in words. */
-  heard({ event, node, at, ballot, entries }: Heard): string | undefined {
+  heard({ event, node, role, at, ballot, entries, message }: Heard): string | undefined {
+    if (event === 'send' && role === 'leader') for (const { time } of message?.entries ?? []) this.#ofLeaders.add(time);
     if (event === 'crash' && at - (this.#votedAt.get(node) ?? Number.NEGATIVE_INFINITY) < DURABLE) this.#misled.add(node);
     if (ballot === undefined || entries === undefined) return undefined;
     // What is proposed again tells an old time. All steps of a round of Fast Paxos have the same proposals.
     const proposedAt = ballotName({ node: ballot.node, round: ballot.round });
-    const time = entries.findLast(({ firstBallot }) => firstBallot === proposedAt)?.time;
-    if (time === undefined) return undefined;
+    const entry = entries.findLast(({ firstBallot }) => firstBallot === proposedAt);
+    if (entry === undefined) return undefined;
+    const { time, until = Number.POSITIVE_INFINITY } = entry;
     // Nobody traces what a proposer sends to all acceptors, so the first vote tells when that was.
     if (!this.#proposedAt.has(time)) this.#proposedAt.set(time, at);
-    // What has a last moment gets no vote in a fast round after it.
-    if (event === 'vote' && 'step' in ballot && entries.some(({ until }) => until !== undefined)) return undefined;
     if (event === 'vote') {
+      const age = at - (this.#proposedAt.get(time) ?? at);
+      // What a proposer sends to the acceptors gets no vote after its last moment, so such a vote excuses nothing.
+      if (!this.#ofLeaders.has(time) && time + age > until + NEAR / 2) return undefined;
       this.#misled.delete(node);
       this.#votedAt.set(node, at);
-      if (at - (this.#proposedAt.get(time) ?? at) > NEAR / 2) this.#late.add(node);
+      if (age > NEAR / 2) this.#late.add(node);
       else this.#late.delete(node);
     }
     if (event !== 'propose') return undefined;

@@ -21,7 +21,7 @@ export interface State {
   last: number;
   /** If log time is later than that, it ends one of the leases early that were granted so far. */
   latest: number;
-  /** No clock was ever wrong. */
+  /** No clock was ever wrong, and no vote late. */
   areRight: boolean;
 }
 
@@ -39,9 +39,15 @@ export interface Steps {
   readonly lead: At & { readonly by: readonly string[]; readonly time: number };
   /**
    * Acceptors vote for an entry of that time, which is an old one if the leader has found it. `learns`: whether that tells them the log time; `saves`: whether
-   * it is durable then how far that is ahead.
+   * it is durable then how far that is ahead. `isLate`: the entry is a new one of the leader, but was long under way.
    */
-  readonly vote: { readonly by: readonly string[]; readonly time: number; readonly learns: boolean; readonly saves: boolean };
+  readonly vote: {
+    readonly by: readonly string[];
+    readonly time: number;
+    readonly learns: boolean;
+    readonly saves: boolean;
+    readonly isLate?: boolean;
+  };
 }
 
 /** Who there is, and how they count time. */
@@ -157,11 +163,15 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
 
       vote: {
         when: {
-          'old entries tell no log time': ({ leader }, { time, learns }) => !learns || time === leader?.time,
+          'old entries tell no log time': ({ leader }, { time, learns, isLate }) => !learns || isLate === true || time === leader?.time,
+          // To an acceptor, an entry that was long under way looks like one of a leader whose clock has stood still, and that one may grant a lease.
+          'new entries tell the log time, even an earlier one than they had reckoned': ({ leader }, { time, learns }) =>
+            learns || time !== leader?.time,
           'how far log time is ahead is durable before they answer, if that has changed': (state, { by, time, learns, saves }) =>
             saves || !learns || by.every((at) => time - acceptorOf(state, at).day === acceptorOf(state, at).ahead),
         },
-        does: (state, { by, time, learns, saves }) => {
+        does: (state, { by, time, learns, saves, isLate }) => {
+          if (isLate === true) state.areRight = false;
           for (const at of by) if (learns) change(state, at, { log: time, ...(saves && { ahead: time - acceptorOf(state, at).day }) });
           if (by.length < quorum || time !== state.leader?.time) return;
           state.last = time;
@@ -173,7 +183,8 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
     invariants: {
       'log time never goes back': ({ leader, last }) => leader === undefined || leader.time >= last,
       'no lease ends early': ({ leader, latest }) => leader === undefined || leader.time <= latest,
-      'where the clocks are right, so is log time': ({ leader, areRight }) => leader === undefined || !areRight || leader.time === 0,
+      'where the clocks are right and no vote is late, log time is right': ({ leader, areRight }) =>
+        leader === undefined || !areRight || leader.time === 0,
     },
   };
 };

@@ -6,16 +6,20 @@ import { acceptorOf, dayOf, type LogTimes, type State, type Steps, toldBy } from
 export interface LogTimeWorld extends LogTimes {
   /** What happens to the clocks of one acceptor. */
   readonly fault?: { readonly at: string; readonly is: 'jumps' | 'stands still'; readonly by: number } | undefined;
+  /** One entry may be under way for a tick. */
+  readonly late?: boolean;
 }
 
 /** A small world in which clocks disagree. */
-export const logTimeWorld = ({ clocks, quorum, tick, most, fault }: LogTimeWorld): World<State, Steps> => {
+export const logTimeWorld = ({ clocks, quorum, tick, most, fault, late = false }: LogTimeWorld): World<State, Steps> => {
   const acceptors = Object.keys(clocks);
   const up = (state: State): readonly string[] => acceptors.filter((at) => acceptorOf(state, at).isUp);
   const off = Math.max(tick, ...Object.values(clocks).map(Math.abs), Math.abs(fault?.by ?? 0));
   const groups = subsetsOf(acceptors);
   const here = (state: State, ...sizes: readonly number[]) =>
     groups.filter((by) => sizes.includes(by.length) && by.every((at) => acceptorOf(state, at).isUp));
+
+  const isAheadOf = (state: State, by: readonly string[], time: number): boolean => by.some((at) => acceptorOf(state, at).log > time);
 
   return {
     tries: {
@@ -50,6 +54,8 @@ export const logTimeWorld = ({ clocks, quorum, tick, most, fault }: LogTimeWorld
         return here(state, quorum - 1, quorum).flatMap((by) => [
           ...[true, false].map((saves) => ({ by, time: leader.time, learns: true, saves })),
           { by, time: last, learns: true, saves: true },
+          ...(isAheadOf(state, by, leader.time) ? [{ by, time: leader.time, learns: false, saves: false }] : []),
+          ...(late && state.areRight && last === leader.time - tick ? [{ by, time: last, learns: true, saves: true, isLate: true }] : []),
         ]);
       },
     },
