@@ -160,6 +160,6 @@ const judge = (operations: readonly Operation[], model: Model<unknown>, { seed, 
   if (found.outcome === 'linearizable') return { verdict: 'passed' };
   const what = `Linearizable: ${found.explanation} (seed ${seed})`;
   return found.outcome === 'undecided'
-    ? { verdict: 'undecided', why: what }
+    ? { verdict: 'undecided', why: what, invariant: 'Linearizable' }
     : { verdict: 'violated', invariant: 'Linearizable', what, at: operations.at(-1)?.answeredAt ?? 0 };
 };

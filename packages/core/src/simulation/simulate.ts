@@ -102,7 +102,8 @@ export type Verdict =
   | { readonly verdict: 'passed' }
   /** `what`: in words. `at` in ms. */
   | { readonly verdict: 'violated'; readonly invariant: string; readonly what: string; readonly at: number }
-  | { readonly verdict: 'undecided'; readonly why: string };
+  /** `invariant`: the one that could not be decided, if the history came to its end and all others hold. */
+  | { readonly verdict: 'undecided'; readonly why: string; readonly invariant?: string };
 
 /** What a history came to. */
 export interface HistoryResult {

@@ -24,6 +24,7 @@ export const explore = async ({ protocol, sizes, seed, lasts, planted, out }: Ta
   const begun = performance.now();
   const end = begun + lasts;
   let told = begun;
+  let undecided = 0;
   for (let walks = 0; performance.now() < end; walks++) {
     const { nodes, subject, search } = searches[Math.floor(walks / AT_A_TIME) % searches.length] as (typeof searches)[number];
     const walked = search.next({
@@ -38,9 +39,10 @@ export const explore = async ({ protocol, sizes, seed, lasts, planted, out }: Ta
       const found = await simplest({ protocol, nodes, seed: walked.seed, steps: walked.steps }, trouble);
       return tell({ found: { ...found, took, saved: saveIn(out, found.schedule, planted) } });
     }
+    if (walked.result.verdict.verdict === 'undecided') undecided++;
     if (performance.now() - told < TELL_EVERY) continue;
     told = performance.now();
-    tell({ progress: { walks, states: searches.reduce((sum, { search: { states } }) => sum + states, 0) } });
+    tell({ progress: { walks, undecided, states: searches.reduce((sum, { search: { states } }) => sum + states, 0) } });
   }
 };
 

@@ -34,7 +34,7 @@ const exploreOne = async (protocol: string, share: number, options: ExploreOptio
   const cores = Array.from({ length: availableParallelism() }, (_, core) => core);
   const progress = new Map<number, Progress>();
   const sum = (of: keyof Progress): number => [...progress.values()].reduce((all, each) => all + each[of], 0);
-  const soFar = (): string => `${protocol}: ${sum('walks')} walks, ${sum('states')} states`;
+  const soFar = (): string => `${protocol}: ${sum('walks')} walks, ${sum('states')} states, ${sum('undecided')} undecided`;
   const telling = setInterval(() => tell(soFar()), TELL_EVERY);
   let first: Finding | undefined;
   const work = async (core: number): Promise<void> => {

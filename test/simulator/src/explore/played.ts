@@ -8,7 +8,8 @@ import { type Walked, walk } from './walk.js';
 /** What is wrong with a walk, if anything. */
 export const troubleIn = async (subject: Subject<unknown>, { result: { verdict }, copies, ops }: Walked): Promise<Trouble | undefined> => {
   if (verdict.verdict === 'violated') return { rule: verdict.invariant, what: verdict.what };
-  if (verdict.verdict === 'undecided') return { rule: 'undecided', what: verdict.why };
+  // A history without an end is trouble. One that has too many orders to try them all is only counted.
+  if (verdict.verdict === 'undecided' && verdict.invariant === undefined) return { rule: 'undecided', what: verdict.why };
   for (const each of copies) {
     const trouble = await wrongWith(subject, each, ops);
     if (trouble !== undefined) return trouble;

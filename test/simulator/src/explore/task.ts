@@ -43,6 +43,8 @@ export interface Finding extends Trouble {
 export interface Progress {
   readonly walks: number;
   readonly states: number;
+  /** Walks whose histories had too many orders to try them all. */
+  readonly undecided: number;
 }
 
 /** What a process tells, a line each: that a walk begins, and each step that is drawn for it; how far it is; what is wrong, and that once more with the fewest steps. */

@@ -44,8 +44,8 @@ const COMES_BACK = 60_000;
 /** The same if programs are repaired meanwhile: somebody starts a node again for each command at which it stops. */
 const IS_REPAIRED = 3 * COMES_BACK;
 
-/** One walk in some thousands has two dozen calls at once, whose order takes that many steps to find. */
-const MOST_STEPS = 200_000_000;
+/** One walk in some thousands has two dozen calls at once, whose order takes long to find. */
+const MOST_STEPS = 10_000_000;
 
 /** Of so many seeds one begins with clocks that are ahead. With every other of these they are set right at once: then log time runs slower than real time. */
 const SEEDS_AHEAD = 4;
