@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { played } from '../simulator/src/explore/played.js';
 import type { Step } from '../simulator/src/explore/step.js';
 
-test('a caller whose clock stood still may be told early that nothing happened, and that is true', async () => {
+test('a caller whose clock stood still is not told before his deadline that nothing happened', async () => {
   const steps: readonly Step[] = [
     { do: 'ask', node: 'outside', what: 'command', times: 1, apart: 0, deadline: 5000 },
     { do: 'pass', ms: 400 },
@@ -15,6 +15,18 @@ test('a caller whose clock stood still may be told early that nothing happened, 
     { do: 'pass', ms: 1500 },
   ];
   expect(await played({ protocol: 'register', nodes: 3, seed: 186_543, steps })).toBeUndefined();
+});
+
+test('nor is one who has heard late what the clock of a proposer shows', async () => {
+  const steps: readonly Step[] = [
+    { do: 'hear', among: [['b', 'a', 'outside']], but: [{ from: '*', to: 'outside', frames: 0, beyond: 'held', kind: 'clockIs' }] },
+    { do: 'ask', node: 'outside', what: 'other', times: 1, apart: 0, deadline: 2000 },
+    { do: 'until', moment: 'take lacks', node: 'outside', within: 500 },
+    { do: 'release', from: '*', to: 'outside', again: false },
+    { do: 'hear', among: [['a', 'outside']], but: [] },
+    { do: 'ask', node: 'outside', what: 'command', times: 1, apart: 0, deadline: 300 },
+  ];
+  expect(await played({ protocol: 'register', nodes: 2, seed: 26_055, steps })).toBeUndefined();
 });
 
 test('a proposer of registers whose clock stood still works that much longer for a caller on another node', async () => {

@@ -61,9 +61,6 @@ export class Judge {
   comes(step: Step): void {
     if (step.do === 'clock') this.#logTime.misled(step.nodes);
     else if (step.do === 'lose disk' || step.do === 'put back') this.#logTime.misled([step.node]);
-    else if (step.do === 'slow') {
-      this.toldInTime.slowed(step.node, step.ms);
-      this.#lateHosts.slowed(step.ms);
-    }
+    else if (step.do === 'slow') this.#lateHosts.slowed(step.ms);
   }
 }

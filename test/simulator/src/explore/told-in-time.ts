@@ -8,14 +8,6 @@ export class ToldInTime {
   /** By operation, how long its caller said that it would wait, ms. */
   readonly #deadlines = new Map<string, number>();
 
-  /** By node, the ms for which its clock nearly stood still. */
-  readonly #lost = new Map<string, number>();
-
-  /** What it knows of the clocks of others is so far behind from now on, and the last moments that it names to them are so much too early. */
-  slowed(node: string, ms: number): void {
-    this.#lost.set(node, (this.#lost.get(node) ?? 0) + ms);
-  }
-
   asked(id: string, deadline: number): void {
     this.#deadlines.set(id, deadline);
   }
@@ -27,7 +19,7 @@ export class ToldInTime {
       answered: ({ id, node, invokedAt, answeredAt = 0, code, reason }) => {
         const deadline = this.#deadlines.get(id);
         const waited = answeredAt - invokedAt;
-        if (code === 'UNAVAILABLE' && deadline !== undefined && waited + (this.#lost.get(node) ?? 0) < CLOCKS * deadline)
+        if (code === 'UNAVAILABLE' && deadline !== undefined && waited < CLOCKS * deadline)
           report(`${node} tells ${id} after ${waited} of ${deadline} ms that there was no answer in time: ${reason}`);
       },
     }),
