@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -17,11 +17,21 @@ const open = playground();
 const directory = mkdtempSync(join(tmpdir(), 'synod-recording-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** What the command saves of a planted bug: an acceptor that tells of its votes, and does not keep them. */
+/**
+ * An acceptor tells of its votes, and does not keep them. `npm run simulate -- --mutant vote-not-persisted` finds such a history, but on a busy machine
+ * it has less time to shorten it, and saves another.
+ */
+const FAILED = {
+  ...{ protocol: 'multi-paxos', nodes: 3, mutant: 'vote-not-persisted', seed: 20, duration: 1816, clients: 1, network: 'calm' },
+  plan: [{ number: 4, fault: 'old copy', at: 1664.002, lasts: 1445.952 }],
+};
+
+/** What the command saves of it. */
 const record = (): Buffer => {
   const program = fileURLToPath(new URL('../simulator/dist/main.js', import.meta.url));
-  const args = ['--mutant', 'vote-not-persisted', '--runs', '50', '--duration', '3', '--seed', '20', '--out', directory];
-  const { stderr } = spawnSync(process.execPath, [program, ...args], { encoding: 'utf8' });
+  const schedule = join(directory, 'schedule.json');
+  writeFileSync(schedule, JSON.stringify(FAILED));
+  const { stderr } = spawnSync(process.execPath, [program, '--replay', schedule, '--json', '--out', directory], { encoding: 'utf8' });
   return readFileSync(/drop (\S+) on the page/.exec(stderr)?.[1] as string);
 };
 
