@@ -30,6 +30,15 @@ test('the first page moves at once; without a majority its machines wait, and wi
   expect(problems).toEqual([]);
 });
 
+test('a machine stays in the picture, and keeps the focus, while the history in which it has no power is worked out', async () => {
+  const { page, problems } = await open('');
+  await machine(page, 'a').press('Enter', PATIENT);
+  await page.getByRole('button', { name: 'node a: no power' }).waitFor(PATIENT);
+  await page.keyboard.press('Enter');
+  await page.getByRole('button', { name: /^node a: (?!no power)/ }).waitFor(PATIENT);
+  expect(problems).toEqual([]);
+});
+
 test('who answers is told with the next caption whether he was right, and some answers are on the picture', async () => {
   const { page, problems } = await open('#promise');
   await page.getByRole('button', { name: 'yes', exact: true }).click(PATIENT);

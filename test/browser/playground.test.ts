@@ -24,7 +24,7 @@ test('a lesson goes to its end, step by step, and shows what is decided', async 
   const { page, problems } = await open();
   await stepUntil(page, '5/5');
   await page.getByText(LESSONS[0]?.captions.at(-1)?.text as string).waitFor();
-  expect(await node(page, 'a').textContent()).toContain('✓ tea');
+  expect(await node(page, 'a').textContent()).toContain('● tea');
   await page.getByText('The lesson ends here.').waitFor();
   expect(await page.getByRole('button', { name: 'one step' }).isDisabled()).toBe(true);
   await page.getByRole('button', { name: 'next lesson' }).click();
@@ -65,14 +65,14 @@ test('who touches a node begins a history of his own, and its link holds all of 
   await page.getByLabel('speed').fill('5');
   // It stops where the client is answered.
   await page.getByRole('button', { name: 'play', exact: true }).click(PATIENT);
-  await expect.poll(() => node(page, 'a').textContent(), PATIENT).toMatch(/✓ \d+ lemon/);
+  await expect.poll(() => node(page, 'a').textContent(), PATIENT).toMatch(/◆ \d+ lemon/);
   await more(page);
   await page.getByRole('button', { name: 'copy link' }).click();
   await page.waitForURL(/#.{50}/);
   const other = await open(new URL(page.url()).hash);
   await other.page.getByRole('button', { name: 'node b: no power' }).waitFor();
   await other.page
-    .getByText(/✓ \d+ lemon/)
+    .getByText(/◆ \d+ lemon/)
     .first()
     .waitFor();
   expect([...problems, ...other.problems]).toEqual([]);

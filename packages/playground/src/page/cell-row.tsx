@@ -19,12 +19,14 @@ interface Props {
 }
 
 /**
- * `✓` executed, `●` known to be chosen, `■` voted for and on disk, `□` voted for and not on disk yet; `≈` executed
+ * `◆` executed, `●` known to be chosen, `■` voted for and on disk, `□` voted for and not on disk yet; `≈` executed
  * before it is chosen, `↶` taken back. Shapes, not colours, tell them apart.
  */
-export const signOf = ({ vote, chosen, isExecuted, takenBack, isForgotten }: CellView): string => {
+export const signOf = (cell: CellView): string => {
+  const { vote, chosen, isExecuted, takenBack, isForgotten } = cell;
   if (isForgotten) return '✗';
-  if (isExecuted) return chosen === undefined ? '≈' : '✓';
+  // An only value is no command, so nothing is executed.
+  if (isExecuted && !isOnly(cell)) return chosen === undefined ? '≈' : '◆';
   if (vote === undefined && takenBack !== undefined) return '↶';
   return chosen !== undefined ? '●' : vote?.durable ? '■' : '□';
 };

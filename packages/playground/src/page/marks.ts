@@ -96,14 +96,24 @@ export const marksAt = ({ flights, waiting, time, isStill, place }: Marking): re
 
 const angleOf = (from: Point, to: Point): number => Math.round((Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI);
 
-const markOf = ({ id, lost, isRoutine, messages }: Recorded, at: Point, angle: number, time: number): Mark => {
+/** Worked out once for each flight, and not in each frame. */
+const kinds = new WeakMap<Recorded, Pick<Mark, 'text' | 'form'>>();
+
+const kindOf = (flight: Recorded): Pick<Mark, 'text' | 'form'> => {
+  const words = flight.messages[0] as string;
+  const kind = kinds.get(flight) ?? { text: flight.isRoutine ? '' : nameOf(words), form: formOf(plain(words)) };
+  kinds.set(flight, kind);
+  return kind;
+};
+
+const markOf = (flight: Recorded, at: Point, angle: number, time: number): Mark => {
+  const { id, lost, isRoutine, messages } = flight;
   const isLost = lost !== undefined && time >= lost.at;
   return {
     id: String(id),
     at,
     angle,
-    text: isRoutine ? '' : nameOf(messages[0] as string),
-    form: formOf(plain(messages[0] as string)),
+    ...kindOf(flight),
     looks: isLost ? 'mark lost' : isRoutine ? 'mark routine' : 'mark',
     title: isLost ? `${messages.join('; ')} (${lost.why})` : messages.join('; '),
   };

@@ -1,12 +1,12 @@
 import type { Moment } from '../history/recording.js';
-import { isOnly, signOf } from './cell-row.js';
+import { signOf } from './cell-row.js';
 
 /** What the signs beside values mean, in the order in which they come. */
 const MEANINGS: readonly (readonly [sign: string, meaning: string])[] = [
   ['□', 'voted'],
   ['■', 'the vote is on disk'],
   ['●', 'knows that it is chosen'],
-  ['✓', 'executed'],
+  ['◆', 'executed'],
   ['≈', 'executed, and not chosen yet'],
   ['↶', 'taken back'],
   ['✗', 'has forgotten its vote'],
@@ -14,13 +14,12 @@ const MEANINGS: readonly (readonly [sign: string, meaning: string])[] = [
 
 /** Explains the signs that are to be seen now, and no others. */
 export const Signs = ({ nodes }: Pick<Moment, 'nodes'>) => {
-  const cells = nodes.flatMap((view) => view.cells);
-  const seen = new Set(cells.map(signOf));
+  const seen = new Set(nodes.flatMap((view) => view.cells).map(signOf));
   return (
     <>
       {MEANINGS.filter(([sign]) => seen.has(sign)).map(([sign, meaning]) => (
         <span key={sign}>
-          {sign} {sign === '✓' && cells.every(isOnly) ? 'knows that it is chosen' : meaning}
+          {sign} {meaning}
         </span>
       ))}
     </>

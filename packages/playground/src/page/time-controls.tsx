@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import { useRef } from 'preact/hooks';
 
 /** What plays: the nodes themselves, or a recording. */
 interface Plays {
@@ -35,6 +36,17 @@ interface Props {
   readonly children?: ComponentChildren;
 }
 
+/** ms of real time between two changes of the slider and the clock while it plays. */
+const SELDOM = 200;
+
+/** A browser paints all that lies between two changes of a frame, and these are far from the picture. */
+const useSeldom = <T,>(now: T, isPlaying: boolean): T => {
+  const last = useRef({ shown: now, at: 0 });
+  const at = performance.now();
+  if (!isPlaying || at - last.current.at >= SELDOM) last.current = { shown: now, at: isPlaying ? at : 0 };
+  return last.current.shown;
+};
+
 /** Play, one step on or back, and how fast. */
 export const TimeControls = ({
   of,
@@ -52,6 +64,7 @@ export const TimeControls = ({
   changed,
   children,
 }: Props) => {
+  const shown = useSeldom({ time: of.time, ends, clock }, of.isPlaying);
   const doing = (work: () => void) => (): void => {
     work();
     changed();
@@ -83,13 +96,17 @@ export const TimeControls = ({
         time
         <input
           type="range"
-          min={ends[0]}
-          max={ends[1]}
+          min={shown.ends[0]}
+          max={shown.ends[1]}
           step="any"
-          value={of.time}
-          onInput={({ currentTarget }) => doing(() => of.seek(Number(currentTarget.value)))()}
+          value={shown.time}
+          onInput={({ currentTarget }) => {
+            // It stays where it was dragged to.
+            shown.time = Number(currentTarget.value);
+            doing(() => of.seek(shown.time))();
+          }}
         />
-        {!isSimple && <output>{clock}</output>}
+        {!isSimple && <output>{shown.clock}</output>}
       </label>
     </section>
   );

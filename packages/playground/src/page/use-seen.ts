@@ -1,4 +1,4 @@
-import { useCallback, useMemo } from 'preact/hooks';
+import { useCallback, useMemo, useRef } from 'preact/hooks';
 import { eraIn } from '../history/ballots.js';
 import { clusterOf } from '../history/cluster.js';
 import type { Recording } from '../history/recording.js';
@@ -13,6 +13,14 @@ import { Values } from './values.js';
 
 /** The protocol in which one value is decided alone: who has chosen it is always to be seen. */
 const SINGLE = 'synod';
+
+/** While another history of the same cluster is worked out, the nodes stay as they were: one can press them, and they keep the focus. */
+const useUntilKnown = <Cards extends { readonly views: readonly unknown[] }>({ protocol, nodes }: Scene, cards: Cards): Cards => {
+  const cluster = `${protocol} ${nodes}`;
+  const last = useRef({ cluster, cards });
+  if (cards.views.length > 0 || last.current.cluster !== cluster) last.current = { cluster, cards };
+  return last.current.cards.views.length > 0 ? last.current.cards : cards;
+};
 
 /** All that a picture shows of a history at one moment. What has not changed is the same object, so that nobody has to draw it again. */
 export const useSeen = (scene: Scene, recording: Recording, time: number) => {
@@ -41,9 +49,11 @@ export const useSeen = (scene: Scene, recording: Recording, time: number) => {
   const said = useMemo(() => clientsIn(recording.lines), [recording, recording.lines.length]);
   const heard = heardAt(said, time).length;
   const clients = useMemo(() => clientsAt(said, time), [said, heard]);
+  const cards = useUntilKnown(scene, { views: moment.nodes, nodes, isChosen, values, clients, majorities });
+  const { views, ...others } = cards;
   return {
     /** What `Picture` takes. */
-    shown: { moment, time, nodes, cluster, links, isChosen, values, clients, majorities },
+    shown: { ...others, moment: views === moment.nodes ? moment : { ...moment, nodes: views }, time, cluster, links },
     /** All that was chosen until now. */
     choices: chosen.until(time),
     /** Who votes now. */

@@ -3,9 +3,13 @@ import type { Act } from '../history/scene.js';
 /** So many colours there are in style.css. */
 export const COLOURS = 6;
 
+const MOST_KEPT = 1000;
+
 /** The colours of what clients ask for, in the order in which they do: boxes, votes and messages have the one of their value. */
 export class Values {
   readonly #texts: readonly string[];
+  /** By the words of messages, which are asked for in each frame. */
+  readonly #colours = new Map<string, string | undefined>();
 
   /** `asked`: what was done in a history, or the texts themselves. */
   constructor(asked: readonly (Act | string)[]) {
@@ -21,6 +25,12 @@ export class Values {
 
   /** Of the value that a message tells of, if any: the last one, if there are several. */
   colourIn(words: string): string | undefined {
+    if (this.#colours.size > MOST_KEPT) this.#colours.clear();
+    if (!this.#colours.has(words)) this.#colours.set(words, this.#find(words));
+    return this.#colours.get(words);
+  }
+
+  #find(words: string): string | undefined {
     const found = this.#texts
       .map((text) => ({ text, at: ` ${words} `.search(new RegExp(`[^\\p{L}\\p{N}]${escaped(text)}[^\\p{L}\\p{N}]`, 'u')) }))
       .sort((one, other) => other.at - one.at)[0];
