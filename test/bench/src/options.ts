@@ -39,7 +39,7 @@ NATS server.
   --queue                     instead of --clients: how many jobs of BullMQ a worker process does in a second, 50 at a time, on the store, and
                               on one real Redis that syncs every write
   --sqlite                    writes a second to an SQLite database at three nodes, by so many --clients in the process of one of them,
-                              beside one database alone that syncs each write
+                              beside one database alone that syncs each write, and beside dqlite if it is installed
   --sqlite-data 1000          instead of --clients: with so many MB in that database, how long a start takes, the memory and the pauses of the
                               nodes, and how long a node without data takes to have everything
   --threads 2                 instead of --clients: what a node with 64 groups does in so many threads, beside itself without
