@@ -1,8 +1,8 @@
 import { read, readSync } from 'node:fs';
 import type { OpenFile } from './open-file.js';
 
-const WINDOW = 512 * 1024;
-/** Windows that are read before they are needed. */
+const WINDOW = 2 * 1024 * 1024;
+/** Windows that are read before they are needed: enough for a disk that is 0.1 s late, and fewer than Node has threads, which the log needs too. */
 const AHEAD = 3;
 
 interface Window {

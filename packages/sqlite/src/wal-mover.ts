@@ -12,17 +12,36 @@ const WORTH = 4 * 1024 * 1024;
 const LONG = 16_384;
 const LEFT = 1 / 32;
 
-/** Opens the database by the same driver, and moves what is in the WAL whenever it is told to. */
+/** Bytes of the WAL that are read before commits write over them. */
+const AHEAD = 16 * 1024 * 1024;
+
+/**
+ * Opens the database by the same driver, and moves what is in the WAL whenever it is told to. Frames do not end where the pages of the system do, so a
+ * commit would have to wait for the old content of a page that has left the cache: the thread reads where commits go next, which may be the beginning.
+ */
 const PROGRAM = `
+  const { openSync, readSync, closeSync } = require('node:fs');
   const { parentPort, workerData: { module, path } } = require('node:worker_threads');
   const loaded = require(module);
   const db = new (loaded.DatabaseSync ?? loaded)(path);
   db.exec('PRAGMA busy_timeout = 5000; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0');
   const move = db.prepare('PRAGMA wal_checkpoint(PASSIVE)');
+  const frameBytes = 24 + db.prepare('PRAGMA page_size').get().page_size;
+  const room = Buffer.allocUnsafe(256 * 1024);
+  const readAhead = (places) => {
+    const wal = openSync(path + '-wal', 'r');
+    for (const from of places)
+      for (let at = from; at < from + ${AHEAD} && readSync(wal, room, 0, room.length, at) > 0; ) at += room.length;
+    closeSync(wal);
+  };
   parentPort.on('message', (isOver) => {
-    if (!isOver) return parentPort.postMessage(move.get());
-    db.close();
-    parentPort.close();
+    if (isOver) {
+      db.close();
+      return parentPort.close();
+    }
+    const moved = move.get();
+    parentPort.postMessage(moved);
+    readAhead([Math.max(0, moved.log) * frameBytes, 0]);
   });`;
 
 /**
