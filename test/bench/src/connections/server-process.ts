@@ -17,8 +17,8 @@ export class NotInstalledError extends Error {}
 export class ServerProcess {
   private constructor(private readonly child: ChildProcess) {}
 
-  /** Resolves when it has printed `ready`. Rejects with `NotInstalledError`, saying how to get it, if there is no such program. */
-  static async start(program: string, args: readonly string[], ready: RegExp, howToGet: string): Promise<ServerProcess> {
+  /** Resolves when it has printed `ready`, or at once without that. Rejects with `NotInstalledError`, saying how to get it, if there is no such program. */
+  static async start(program: string, args: readonly string[], ready: RegExp | undefined, howToGet: string): Promise<ServerProcess> {
     const path = findProgram(program);
     if (path === undefined) throw new NotInstalledError(`there is no ${program} on this machine: ${howToGet}`);
     // In a process group of its own: Ctrl-C must not end it before its clients.
@@ -26,6 +26,7 @@ export class ServerProcess {
     await once(child, 'spawn');
     endWithUs(child);
     const server = new ServerProcess(child);
+    if (ready === undefined) return server;
     const late = setTimeout(() => child.kill('SIGKILL'), PATIENCE);
     try {
       await server.#prints(program, ready);
@@ -58,7 +59,8 @@ export class ServerProcess {
           last = line;
           if (ready.test(line)) resolve();
         });
-      this.child.once('exit', () => reject(new Error(`${program} ended before it served: ${last}`)));
+      // Not at its exit: its last line may come after that.
+      this.child.once('close', () => reject(new Error(`${program} ended before it served: ${last}`)));
     });
   }
 }

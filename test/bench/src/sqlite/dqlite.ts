@@ -12,12 +12,16 @@ export const dqliteRate = async (place: string, { clients, seconds, bytes }: Loa
   const directory = mkdtempSync(join(place, 'dqlite-'));
   const [first, ...others] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`) as [string, ...string[]];
   const duration = Math.ceil(seconds);
-  const start = (address: string, ready: RegExp, settings: Readonly<Record<string, string | number | boolean>>): Promise<ServerProcess> => {
+  const start = (
+    address: string,
+    settings: Readonly<Record<string, string | number | boolean>>,
+    ready?: RegExp,
+  ): Promise<ServerProcess> => {
     const args = Object.entries({ dir: directory, db: address, ...settings }).map(([name, value]) => `--${name}=${value}`);
     return ServerProcess.start('dqlite-benchmark', args, ready, 'apt-get install go-dqlite');
   };
   const load = { driver: true, cluster: [first, ...others].join(), duration, workers: clients, 'value-size': bytes };
-  const starts = [start(first, /Benchmark done/, load), ...others.map((address) => start(address, /client ready/, { join: first }))];
+  const starts = [start(first, load, /Benchmark done/), ...others.map((address) => start(address, { join: first }))];
   try {
     await Promise.all(starts);
     const results = join(directory, first, 'results');
