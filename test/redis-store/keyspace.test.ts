@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { Fingerprint } from '../../packages/redis-store/src/store/fingerprint.js';
 import { globMatches } from '../../packages/redis-store/src/store/glob.js';
 import { type Item, Trie } from '../../packages/redis-store/src/store/trie.js';
 import { call, Replica, scanAll } from './support/store.js';
@@ -159,3 +160,14 @@ test('MEMORY USAGE grows with what a key holds', () => {
     expect(usage()).toBeLessThan(1300);
   }
 });
+
+test.each([1023, 1024, 16_384, 40_001])(
+  'a text of %i chars has the fingerprint that it gets char by char, as in released versions',
+  (length) => {
+    const chars = Array.from({ length }, (_, i) => String.fromCharCode((i * 7 + (i >> 8)) & 255));
+    const single = new Fingerprint().start('key');
+    for (const char of chars) single.feed(char);
+    const { a, b } = new Fingerprint().start('key').feed(chars.join(''));
+    expect([a, b]).toEqual([single.a, single.b]);
+  },
+);

@@ -1,3 +1,7 @@
+/** Bytes are read faster than chars, so long texts are copied here, piece by piece. */
+const ROOM = Buffer.allocUnsafeSlow(16 * 1024);
+const LONG = 1024;
+
 /**
  * A 64-bit running hash in two 32-bit lanes (FNV-1a with two primes), which goes on from where it stopped: APPEND hashes what it
  * adds. The state's digest is the sum over all entries, so it does not depend on order and costs nothing to ask for. It finds
@@ -36,7 +40,9 @@ export class Fingerprint {
     return this;
   }
 
+  /** A char a byte. */
   feed(text: string): this {
+    if (text.length >= LONG) return this.#feedLong(text);
     let { a, b } = this;
     for (let i = 0; i < text.length; i++) {
       const code = text.charCodeAt(i);
@@ -45,6 +51,11 @@ export class Fingerprint {
     }
     this.a = a;
     this.b = b;
+    return this;
+  }
+
+  #feedLong(text: string): this {
+    for (let at = 0; at < text.length; at += ROOM.length) this.feedBytes(ROOM, 0, ROOM.write(text.slice(at, at + ROOM.length), 'latin1'));
     return this;
   }
 
