@@ -57,7 +57,7 @@ export class LeaderTime {
     const reason =
       wrong === 'ahead'
         ? `log time is ${seconds} s ahead of the clocks, as a wrong clock had it once: absolute deadlines come early until it has found back, in about ${8 * seconds} s`
-        : `log time is ${seconds} s behind the clocks, because these were set forward, or all machines were suspended: deadlines come late until it has caught up, in about ${8 * seconds} s; if the clocks are right and you cannot wait, call node.believeClocks() at the node that leads`;
+        : `log time is ${seconds} s behind the clocks, because these were set forward, all machines were suspended, or messages of the last leader came late: deadlines come late until it has caught up, in about ${8 * seconds} s; if the clocks are right and you cannot wait, call node.believeClocks() at the node that leads`;
     if (wrong === 'ahead') this.effects.notify({ event: 'log time ahead', by, reason });
     else this.effects.notify({ event: 'log time behind', by, reason });
     this.context.logger.warn(reason);
