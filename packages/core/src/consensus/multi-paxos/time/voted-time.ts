@@ -41,6 +41,7 @@ export class VotedTime {
     const end = this.state.log.endAt(ballot);
     const entry = entries.findLast(({ firstBallot }, i) => firstBallot === ballotName(ballot) && first + i >= end);
     if (entry === undefined) return;
+    // vote: new entries tell the log time, even an earlier one than they had reckoned
     this.#last = entry.time;
     this.#counted = entry.time - this.context.now();
     if (!keeps) return;
