@@ -5,8 +5,8 @@ import type { Load } from '../closed-loop.js';
 import { ServerProcess } from '../connections/server-process.js';
 
 /**
- * Writes a second of three nodes of dqlite, by its own benchmark, whose callers are in the process that leads. Writes that it refuses because
- * another is under way do not count. Rejects with `NotInstalledError`.
+ * Writes a second of three nodes of dqlite, by its own benchmark, whose callers are in the process that leads. Writes that fail,
+ * as most do with many callers, do not count. Rejects with `NotInstalledError`.
  */
 export const dqliteRate = async (place: string, { clients, seconds, bytes }: Load): Promise<number> => {
   const directory = mkdtempSync(join(place, 'dqlite-'));
