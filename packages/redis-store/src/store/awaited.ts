@@ -49,7 +49,7 @@ export class Awaited {
 
   /** A key of this name was written, in any database. */
   written(key: string): void {
-    for (const { wake } of this.#next(key)) wake();
+    if (this.size > 0) for (const { wake } of this.#next(key)) wake();
   }
 
   /** Somebody at this node has sent a command that names the key. */

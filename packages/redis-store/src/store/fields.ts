@@ -21,6 +21,8 @@ const fieldOf = (key: string, value: string): Field => {
   return { key, hash, value, a, b };
 };
 
+const placeOf = (name: string, list: readonly Field[]): number => list.findIndex(({ key }) => key === name);
+
 const inOrder = (trie: Trie<Field>, from: number, count: number): Page<Field> => ordered((...page) => trie.page(...page), from, count);
 
 /** What a hash holds. */
@@ -46,8 +48,10 @@ export class Fields implements Collection {
   }
 
   get(name: string): string | undefined {
-    if (this.#list !== undefined) return this.#list.find(({ key }) => key === name)?.value;
-    return this.#trie!.get(name, mixed(fingerprint.start(name).a))?.value;
+    const list = this.#list;
+    if (list === undefined) return this.#trie!.get(name, mixed(fingerprint.start(name).a))?.value;
+    const index = placeOf(name, list);
+    return index < 0 ? undefined : list[index]!.value;
   }
 
   /** Whether the field is new. */
@@ -84,7 +88,7 @@ export class Fields implements Collection {
   successor(owner: object): Fields {
     const fields = new Fields(owner);
     fields.#list = this.#list?.slice();
-    fields.#trie = this.#trie?.successor();
+    fields.#trie = this.#trie && new Trie(this.#trie);
     fields.a = this.a;
     fields.b = this.b;
     fields.bytes = this.bytes;
@@ -94,8 +98,12 @@ export class Fields implements Collection {
   #put(field: Field): Field | undefined {
     if (this.#trie !== undefined) return this.#trie.set(field);
     const list = this.#list!;
-    const index = list.findIndex(({ key }) => key === field.key);
-    if (index >= 0) return list.splice(index, 1, field)[0];
+    const index = placeOf(field.key, list);
+    if (index >= 0) {
+      const previous = list[index];
+      list[index] = field;
+      return previous;
+    }
     list.push(field);
     if (list.length > MAX_LIST) {
       this.#trie = new Trie();
@@ -107,7 +115,7 @@ export class Fields implements Collection {
 
   #take(name: string): Field | undefined {
     if (this.#list !== undefined) {
-      const index = this.#list.findIndex(({ key }) => key === name);
+      const index = placeOf(name, this.#list);
       return index < 0 ? undefined : this.#list.splice(index, 1)[0];
     }
     const trie = this.#trie!;

@@ -13,11 +13,16 @@ export class Fingerprint {
 
   /** Begins with a key. */
   start(key: string): this {
-    return this.#begin().feed(key).feed('\0');
+    return this.#begin().feed(key).end();
+  }
+
+  /** A zero, which parts one text from the next. */
+  end(): this {
+    return this.resume(Math.imul(this.a, 0x01000193), Math.imul(this.b, 0x5bd1e995));
   }
 
   startBytes(bytes: Uint8Array, from: number, to: number): this {
-    return this.#begin().feedBytes(bytes, from, to).feed('\0');
+    return this.#begin().feedBytes(bytes, from, to).end();
   }
 
   /** Goes on from stored lanes. */

@@ -12,11 +12,11 @@ import { parseScan } from './scan-options.js';
 type Words = readonly string[];
 
 /** `HSET key field value …`: how many fields are new. */
-export const hset = (keys: Keyspace, [key, ...pairs]: Words): Reply => {
-  if (pairs.some((word) => word.length > MAX_VALUE_BYTES)) return VALUE_TOO_LARGE;
-  return keys.change(Fields, key!, (fields) => {
+export const hset = (keys: Keyspace, args: Words): Reply => {
+  if (args.some((word, i) => i > 0 && word.length > MAX_VALUE_BYTES)) return VALUE_TOO_LARGE;
+  return keys.change(Fields, args[0]!, (fields) => {
     let created = 0;
-    for (let i = 0; i < pairs.length; i += 2) if (fields.set(pairs[i]!, pairs[i + 1]!)) created++;
+    for (let i = 1; i < args.length; i += 2) if (fields.set(args[i]!, args[i + 1]!)) created++;
     return created;
   });
 };
@@ -33,9 +33,9 @@ export const hsetnx = (keys: Keyspace, args: Words): Reply => {
 
 export const hget = (keys: Keyspace, [key, name]: Words): Reply => keys.held(Fields, key!)?.get(name!) ?? null;
 
-export const hmget = (keys: Keyspace, [key, ...names]: Words): Reply => {
-  const fields = keys.held(Fields, key!);
-  const values = names.map((name) => fields?.get(name) ?? null);
+export const hmget = (keys: Keyspace, args: Words): Reply => {
+  const fields = keys.held(Fields, args[0]!);
+  const values = args.slice(1).map((name) => fields?.get(name) ?? null);
   return values.reduce((sum, value) => sum + (value?.length ?? 0), 0) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : values;
 };
 
@@ -51,7 +51,7 @@ const everything =
     const fits = fields.bytes <= MAX_REPLY_BYTES || (tally.reads && fitsReply(fields, of));
     if (!fits) return REPLY_TOO_LARGE;
     const replies: string[] = [];
-    for (const field of fields.all()) replies.push(...of(field));
+    for (const field of fields.all()) for (const text of of(field)) replies.push(text);
     return replies;
   };
 

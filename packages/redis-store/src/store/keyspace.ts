@@ -267,7 +267,7 @@ export class Keyspace {
   /** Goes on from the key, which `#locate` has left. */
   #feed(value: string | Collection): Fingerprint {
     if (typeof value === 'string') return this.#fingerprint.feed(value);
-    const { a, b } = this.#fingerprint.feed(`\0${value.type}`);
+    const { a, b } = this.#fingerprint.end().feed(value.type);
     return this.#fingerprint.resume(a ^ value.a, b ^ value.b);
   }
 
@@ -289,7 +289,7 @@ export class Keyspace {
   }
 
   #count({ a, b, deadline }: Pick<Entry, 'a' | 'b' | 'deadline'>, sign: 1 | -1): void {
-    const at = deadline === undefined ? 0 : (deadline % 2 ** 32) ^ Math.imul(deadline / 2 ** 32, 0x9e3779b1);
+    const at = deadline === undefined ? 0 : deadline ^ Math.imul(deadline / 2 ** 32, 0x9e3779b1);
     this.#digestA = (this.#digestA + sign * mixed(a ^ at)) | 0;
     this.#digestB = (this.#digestB + sign * mixed(b ^ mixed(at))) | 0;
   }

@@ -36,7 +36,7 @@ export class Packed {
   readonly #deadlines = new Deadlines<number>({
     before: (x, y) => {
       const [one, other] = [this.#deadlineOf(x), this.#deadlineOf(y)];
-      return one < other || (one === other && this.#entryAt(x).key < this.#entryAt(y).key);
+      return one < other || (one === other && this.#block(x).hasKeyBefore(wordIn(x), this.#block(y), wordIn(y)));
     },
     placeOf: (location) => this.#block(location).placeAt(wordIn(location)),
     setPlace: (location, place) => this.#block(location).setPlaceAt(wordIn(location), place),

@@ -138,6 +138,19 @@ export class Records {
     return true;
   }
 
+  /** Whether its key comes before that of a record of others. */
+  hasKeyBefore(at: number, others: Records, otherAt: number): boolean {
+    const length = this.#words[at + KEY]!;
+    const otherLength = others.#words[otherAt + KEY]!;
+    const text = this.textAt(at);
+    const otherText = others.textAt(otherAt);
+    for (let i = 0; i < length && i < otherLength; i++) {
+      const difference = this.bytes[text + i]! - others.bytes[otherText + i]!;
+      if (difference !== 0) return difference < 0;
+    }
+    return length < otherLength;
+  }
+
   /** Says where the text of a record is. */
   tell(at: number, text: PackedText): void {
     text.bytes = this.bytes;

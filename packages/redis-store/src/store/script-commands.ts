@@ -22,26 +22,27 @@ export interface ScriptCommands {
 export const scriptCommands = (commands: () => ReadonlyMap<string, StoreCommand>, edition: Edition): ScriptCommands => {
   const runner = new ScriptRunner(commands, edition);
 
+  /** `words`: the script or its hash, the number of keys, and so on. */
   const evaluate = (source: string, words: readonly string[], readonly: boolean, keys: Keyspace, databases: Databases): Reply => {
-    const count = parseInteger(words[0]!);
+    const count = parseInteger(words[1]!);
     if (count === undefined) return NOT_AN_INTEGER;
-    if (count > words.length - 1) return new Failure("ERR Number of keys can't be greater than number of args");
+    if (count > words.length - 2) return new Failure("ERR Number of keys can't be greater than number of args");
     if (count < 0) return new Failure("ERR Number of keys can't be negative");
-    const end = 1 + Number(count);
-    return runner.run({ source, keys: words.slice(1, end), args: words.slice(end), readonly }, keys, databases);
+    const end = 2 + Number(count);
+    return runner.run({ source, keys: words.slice(2, end), args: words.slice(end), readonly }, keys, databases);
   };
 
   const byText =
     (readonly: boolean): Run =>
-    (keys, [source, ...words], databases) => {
-      databases.scripts.add(source!);
-      return evaluate(source!, words, readonly, keys, databases);
+    (keys, words, databases) => {
+      databases.scripts.add(words[0]!);
+      return evaluate(words[0]!, words, readonly, keys, databases);
     };
 
   const byHash =
     (readonly: boolean): Run =>
-    (keys, [hash, ...words], databases) => {
-      const source = databases.scripts.use(hash!.toLowerCase());
+    (keys, words, databases) => {
+      const source = databases.scripts.use(words[0]!.toLowerCase());
       return source === undefined ? NO_SCRIPT : evaluate(source, words, readonly, keys, databases);
     };
 

@@ -71,9 +71,16 @@ const emptyBranch = <T>(edition: number): Branch<T> => new Branch(edition, new A
  * - A walk in hash order can stop at any hash and go on from there, whatever was written meanwhile and at whichever replica.
  */
 export class Trie<T extends Item> {
-  #edition = 0;
-  #root: Branch<T> = emptyBranch(0);
-  #size = 0;
+  #edition: number;
+  #root: Branch<T>;
+  #size: number;
+
+  /** Holds the same as `before`, at no cost. That one must not be written any more. */
+  constructor(before?: Trie<T>) {
+    this.#edition = before === undefined ? 0 : before.#edition + 1;
+    this.#root = before === undefined ? emptyBranch(0) : before.#root;
+    this.#size = before?.size ?? 0;
+  }
 
   get size(): number {
     return this.#size;
@@ -171,15 +178,6 @@ export class Trie<T extends Item> {
       return 0;
     };
     return { entries, next: visit(this.#root, TOP, 0) % 2 ** 32 };
-  }
-
-  /** Another trie that holds the same, at no cost. This one must not be written any more. */
-  successor(): Trie<T> {
-    const trie = new Trie<T>();
-    trie.#edition = this.#edition + 1;
-    trie.#root = this.#root;
-    trie.#size = this.#size;
-    return trie;
   }
 
   #owned(branch: Branch<T>): Branch<T> {

@@ -1,5 +1,5 @@
 /** A node with more parts is divided. */
-const FULL = 64;
+const FULL = 32;
 /** A node with fewer is joined to one beside it, if both together leave room. */
 const SPARSE = FULL / 4;
 
@@ -21,12 +21,18 @@ interface Place {
 }
 
 /**
- * Items in an order, by their places: a tree of nodes with up to 64 parts that counts what is below each. Whatever is asked of one place takes
+ * Items in an order, by their places: a tree of nodes with up to 32 parts that counts what is below each. Whatever is asked of one place takes
  * logarithmic time. A successor costs nothing: it copies nodes of others on its way to what it changes.
  */
 export class Sequence<T> {
-  #edition = 0;
-  #root: Node<T> = new Node<T>(0, 0, [], 0);
+  readonly #edition: number;
+  #root: Node<T>;
+
+  /** Holds the same as `before`, at no cost. That one must not be changed any more. */
+  constructor(before?: Sequence<T>) {
+    this.#edition = before === undefined ? 0 : before.#edition + 1;
+    this.#root = before === undefined ? new Node<T>(0, 0, [], 0) : before.#root;
+  }
 
   get size(): number {
     return this.#root.size;
@@ -53,7 +59,8 @@ export class Sequence<T> {
       const place = placeIn(node, at);
       const child = this.#owned(node.parts[place.child] as Node<T>);
       node.parts[place.child] = child;
-      [node, at] = [child, place.at];
+      node = child;
+      at = place.at;
     }
     node.parts[at] = item;
   }
@@ -99,14 +106,6 @@ export class Sequence<T> {
     }
   }
 
-  /** Another one that holds the same, at no cost. This one must not be changed any more. */
-  successor(): Sequence<T> {
-    const sequence = new Sequence<T>();
-    sequence.#edition = this.#edition + 1;
-    sequence.#root = this.#root;
-    return sequence;
-  }
-
   #leafOf(index: number): { readonly items: readonly T[]; readonly first: number } {
     let node = this.#root;
     let at = index;
@@ -124,7 +123,7 @@ export class Sequence<T> {
 
   /** Returns a node to stand behind this one, if it had to be divided. */
   #insertBelow(node: Node<T>, index: number, item: T): Node<T> | undefined {
-    if (node.height === 0) node.parts.splice(index, 0, item);
+    if (node.height === 0) insertAt(node.parts, index, item);
     else {
       const { child, at } = placeIn(node, index);
       const below = this.#owned(node.parts[child] as Node<T>);
@@ -145,7 +144,7 @@ export class Sequence<T> {
   #removeBelow(node: Node<T>, index: number): T {
     const { child, at } = node.height === 0 ? { child: index, at: 0 } : placeIn(node, index);
     node.size--;
-    if (node.height === 0) return node.parts.splice(index, 1)[0] as T;
+    if (node.height === 0) return takeAt(node.parts, index) as T;
     const below = this.#owned(node.parts[child] as Node<T>);
     node.parts[child] = below;
     const removed = this.#removeBelow(below, at);
@@ -162,9 +161,19 @@ export class Sequence<T> {
   }
 }
 
+/** Most changes are at an end, where they need no `splice`, which makes an array of what it takes out. */
+const insertAt = <P>(parts: P[], index: number, part: P): void => {
+  if (index === parts.length) parts.push(part);
+  else parts.splice(index, 0, part);
+};
+
+const takeAt = <P>(parts: P[], index: number): P | undefined =>
+  index === 0 ? parts.shift() : index === parts.length - 1 ? parts.pop() : parts.splice(index, 1)[0];
+
 /** Behind the last item is a place in the last child. */
 const placeIn = <T>({ parts, size }: Node<T>, index: number): Place => {
-  let [child, at] = [0, index];
+  let child = 0;
+  let at = index;
   // Most changes are at an end: it looks from the nearer one.
   if (index >= size / 2) {
     let first = size;
@@ -197,7 +206,8 @@ const firstIn = <T>(node: Node<T>): T => {
 
 /** How many of the first ones it holds for. */
 const countIn = <P>(parts: readonly P[], holds: (part: P) => boolean): number => {
-  let [low, high] = [0, parts.length];
+  let low = 0;
+  let high = parts.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (holds(parts[middle]!)) low = middle + 1;

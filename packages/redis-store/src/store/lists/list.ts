@@ -14,13 +14,18 @@ const fingerprint = new Fingerprint();
 export class List implements Collection {
   readonly type = 'list';
   readonly staysEmpty = false;
-  #items = new Sequence<string>();
+  readonly #items: Sequence<string>;
   /** Sums over the texts, and over what stands side by side: so they tell the order too. */
   a = 0;
   b = 0;
   bytes = 0;
 
-  constructor(readonly owner: object) {}
+  constructor(
+    readonly owner: object,
+    items?: Sequence<string>,
+  ) {
+    this.#items = new Sequence(items);
+  }
 
   get size(): number {
     return this.#items.size;
@@ -69,8 +74,7 @@ export class List implements Collection {
   }
 
   successor(owner: object): List {
-    const list = new List(owner);
-    list.#items = this.#items.successor();
+    const list = new List(owner, this.#items);
     list.a = this.a;
     list.b = this.b;
     list.bytes = this.bytes;

@@ -64,7 +64,7 @@ export class ScriptRunner {
   readonly #compiled = new CompiledScripts();
   /** By names as scripts have written them. */
   readonly #callable = new Map<string, Callable>();
-  readonly #quick = new QuickScripts((words) => this.#perform(words));
+  readonly #quick = new QuickScripts((name, args) => this.#perform(name, args));
 
   constructor(
     private readonly commands: () => ReadonlyMap<string, StoreCommand>,
@@ -213,10 +213,10 @@ export class ScriptRunner {
       words.push(word);
     }
     lua.spend(100 + (bytes >> 2));
-    return reply ?? this.#perform(words);
+    return reply ?? this.#perform(words.shift(), words);
   }
 
-  #perform([word, ...args]: readonly string[]): Reply {
+  #perform(word: string | undefined, args: readonly string[]): Reply {
     if (word === undefined) return new Failure('ERR Please specify at least one argument for this redis lib call');
     const found = this.#callable.get(word) ?? this.#find(word);
     if (found === undefined) return this.#besides(word.toUpperCase(), args);

@@ -5,10 +5,11 @@ import { type Interpreter, LuaError } from './interpreter.js';
 /** Tables within tables that a reply may have. */
 const MAX_DEPTH = 100;
 
+const POWERS = Array.from({ length: 18 }, (_, digits) => 10 ** digits);
+
 /** A number in `digits` significant ones, as C's `%g`. Redis hands it to a command with 17. */
 export const numberText = (value: number, digits = 17): string => {
-  if (digits === 17 && value !== 0 && Number.isSafeInteger(value)) return String(value);
-  if (Number.isInteger(value) && Math.abs(value) < 10 ** digits) return Object.is(value, -0) ? '-0' : String(value);
+  if (Number.isInteger(value) && Math.abs(value) < POWERS[digits]!) return Object.is(value, -0) ? '-0' : String(value);
   if (!Number.isFinite(value)) return Number.isNaN(value) ? 'nan' : value > 0 ? 'inf' : '-inf';
   const [mantissa, exponent] = value.toExponential(digits - 1).split('e') as [string, string];
   const power = Number(exponent);

@@ -17,9 +17,9 @@ export const sadd = (keys: Keyspace, [key, ...members]: Words): Reply => {
   return keys.change(Members, key!, (set) => members.filter((member) => set.add(member)).length);
 };
 
-export const srem = (keys: Keyspace, [key, ...members]: Words): Reply => {
-  if (keys.held(Members, key!) === undefined) return 0;
-  return keys.change(Members, key!, (set) => members.filter((member) => set.delete(member)).length);
+export const srem = (keys: Keyspace, args: Words): Reply => {
+  if (keys.held(Members, args[0]!) === undefined) return 0;
+  return keys.change(Members, args[0]!, (set) => args.slice(1).filter((member) => set.delete(member)).length);
 };
 
 export const scard = (keys: Keyspace, [key]: Words): Reply => keys.held(Members, key!)?.size ?? 0;

@@ -15,18 +15,22 @@ interface Condition {
   readonly lt: boolean;
 }
 
+const OPTION = /^(NX|XX|GT|LT|CH|INCR)$/i;
+const PLAIN = { nx: false, xx: false, gt: false, lt: false, ch: false, incr: false };
+
 const allows = ({ nx, xx, gt, lt }: Condition, previous: number | undefined, score: number): boolean => {
   if (previous === undefined) return !xx;
   return !nx && (!gt || score > previous) && (!lt || score < previous);
 };
 
 /** `ZADD key [NX|XX] [GT|LT] [CH] [INCR] score member …`. */
-export const zadd = (keys: Keyspace, [key, ...words]: Words): Reply => {
-  const end = words.findIndex((word) => !/^(NX|XX|GT|LT|CH|INCR)$/i.test(word));
-  const options = end === 0 ? [] : words.slice(0, Math.max(0, end)).map((word) => word.toUpperCase());
-  const [nx, xx, gt, lt] = [options.includes('NX'), options.includes('XX'), options.includes('GT'), options.includes('LT')];
-  const [changed, adds] = [options.includes('CH'), options.includes('INCR')];
-  const pairs = end < 0 ? [] : words.slice(end);
+export const zadd = (keys: Keyspace, words: Words): Reply => {
+  const key = words[0];
+  let options = PLAIN;
+  let end = 1;
+  for (; end < words.length && OPTION.test(words[end]!); end++) options = { ...options, [words[end]!.toLowerCase()]: true };
+  const { nx, xx, gt, lt, ch: changed, incr: adds } = options;
+  const pairs = words.slice(end);
   if (pairs.length === 0 || pairs.length % 2 !== 0) return SYNTAX_ERROR;
   if (nx && xx) return new Failure('ERR XX and NX options at the same time are not compatible');
   if ((gt && nx) || (lt && nx) || (gt && lt)) return new Failure('ERR GT, LT, and/or NX options at the same time are not compatible');
@@ -38,15 +42,16 @@ export const zadd = (keys: Keyspace, [key, ...words]: Words): Reply => {
     scores.push(score);
   }
   if (pairs.some(({ length }) => length > MAX_VALUE_BYTES)) return VALUE_TOO_LARGE;
-  const condition: Condition = { nx, xx, gt, lt };
-  if (adds) return increased(keys, key!, pairs[1]!, scores[0]!, condition);
+  if (adds) return increased(keys, key!, pairs[1]!, scores[0]!, options);
   if (xx && keys.held(SortedSet, key!) === undefined) return 0;
   return keys.change(SortedSet, key!, (set) => {
-    let [created, updated] = [0, 0];
-    for (const [i, score] of scores.entries()) {
+    let created = 0;
+    let updated = 0;
+    for (let i = 0; i < scores.length; i++) {
+      const score = scores[i]!;
       const member = pairs[2 * i + 1]!;
       const previous = set.scoreOf(member);
-      if (previous === score || !allows(condition, previous, score)) continue;
+      if (previous === score || !allows(options, previous, score)) continue;
       if (set.set(member, score)) created++;
       else updated++;
     }
@@ -68,5 +73,5 @@ export const zincrby = (keys: Keyspace, [key, amount, member]: Words): Reply => 
   const by = parseScore(amount!);
   if (by === undefined) return NOT_A_FLOAT;
   if (member!.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
-  return increased(keys, key!, member!, by, { nx: false, xx: false, gt: false, lt: false });
+  return increased(keys, key!, member!, by, PLAIN);
 };

@@ -1,3 +1,4 @@
+import { parseDigits } from '../integers.js';
 import { Failure, type Reply } from '../reply.js';
 import type { Scored, SortedSet } from './sorted-set.js';
 
@@ -6,6 +7,8 @@ const INFINITE = /^([+-]?)inf(inity)?$/i;
 
 /** Undefined if it is no number. */
 export const parseScore = (text: string): number | undefined => {
+  const plain = parseDigits(text);
+  if (plain !== undefined) return plain;
   const infinite = INFINITE.exec(text);
   if (infinite !== null) return infinite[1] === '-' ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
   return text.length <= 400 && FLOAT.test(text) ? Number(text) : undefined;
@@ -32,9 +35,11 @@ const spanOf = (set: SortedSet, isBelow: (item: Scored) => boolean, isWithin: (i
 
 /** `1.5`, `(1.5` without itself, `-inf`, `+inf`. */
 export const byScore: Between = (set, min, max) => {
-  const [least, most] = [min, max].map((text) => parseScore(text.replace(/^\(/, '')));
+  const above = min.startsWith('(');
+  const below = max.startsWith('(');
+  const least = parseScore(above ? min.slice(1) : min);
+  const most = parseScore(below ? max.slice(1) : max);
   if (least === undefined || most === undefined) return NO_SCORES;
-  const [above, below] = [min.startsWith('('), max.startsWith('(')];
   return spanOf(
     set,
     ({ score }) => (above ? score <= least : score < least),

@@ -9,6 +9,8 @@ import { type Scored, SortedSet } from './sorted-set.js';
 
 type Words = readonly string[];
 
+const EMPTY = new SortedSet({});
+
 /** Undefined for places. */
 type By = Between | undefined;
 
@@ -57,14 +59,15 @@ interface Selection {
   readonly withScores: boolean;
 }
 
-const select = (keys: Keyspace, [key, first, last, ...words]: Words, open: RegExp, given: Pick<Options, 'by' | 'reversed'>) => {
-  const options = parseOptions(words, open, given);
+const select = (keys: Keyspace, words: Words, open: RegExp, given: Pick<Options, 'by' | 'reversed'>) => {
+  const [key, first, last] = words;
+  const options = parseOptions(words.slice(3), open, given);
   if (options instanceof Failure) return options;
   const { by, reversed, withScores, skip, most } = options;
   const set = keys.held(SortedSet, key!);
   const [min, max] = reversed && by !== undefined ? [last!, first!] : [first!, last!];
   // Wrong bounds are an error also where there is nothing.
-  const span = (by ?? ((of, one, other) => byPlace(of, one, other, reversed)))(set ?? new SortedSet({}), min, max);
+  const span = (by ?? ((of, one, other) => byPlace(of, one, other, reversed)))(set ?? EMPTY, min, max);
   if (span instanceof Failure) return span;
   if (set === undefined || (skip < 0 && by !== undefined)) return { items: [], withScores } satisfies Selection;
   const [from, to] = by === undefined ? span : limited(span, reversed, skip, most);
@@ -111,7 +114,7 @@ export const zrangestore = (keys: Keyspace, [to, ...words]: Words): Reply => {
 const counting =
   (between: Between) =>
   (keys: Keyspace, [key, min, max]: Words): Reply => {
-    const span = between(keys.held(SortedSet, key!) ?? new SortedSet({}), min!, max!);
+    const span = between(keys.held(SortedSet, key!) ?? EMPTY, min!, max!);
     return span instanceof Failure ? span : span[1] - span[0];
   };
 
@@ -122,7 +125,7 @@ const removing =
   (between: Between) =>
   (keys: Keyspace, [key, min, max]: Words): Reply => {
     const set = keys.held(SortedSet, key!);
-    const span = between(set ?? new SortedSet({}), min!, max!);
+    const span = between(set ?? EMPTY, min!, max!);
     if (span instanceof Failure) return span;
     const [from, to] = span;
     if (set === undefined || from === to) return 0;

@@ -25,14 +25,19 @@ const comesBefore = (one: Scored, other: Scored): boolean => one.score < other.s
 export class SortedSet implements Collection {
   readonly type = 'zset';
   readonly staysEmpty = false;
-  #order = new Sequence<Scored>();
+  readonly #order: Sequence<Scored>;
   /** Absent while there are few. */
   #byMember: Trie<Scored> | undefined;
   a = 0;
   b = 0;
   bytes = 0;
 
-  constructor(readonly owner: object) {}
+  constructor(
+    readonly owner: object,
+    order?: Sequence<Scored>,
+  ) {
+    this.#order = new Sequence(order);
+  }
 
   get size(): number {
     return this.#order.size;
@@ -109,9 +114,8 @@ export class SortedSet implements Collection {
   }
 
   successor(owner: object): SortedSet {
-    const set = new SortedSet(owner);
-    set.#order = this.#order.successor();
-    set.#byMember = this.#byMember?.successor();
+    const set = new SortedSet(owner, this.#order);
+    set.#byMember = this.#byMember && new Trie(this.#byMember);
     set.a = this.a;
     set.b = this.b;
     set.bytes = this.bytes;
@@ -120,7 +124,10 @@ export class SortedSet implements Collection {
 
   #find(member: string): Scored | undefined {
     if (this.#byMember !== undefined) return this.#byMember.get(member, mixed(fingerprint.start(member).a));
-    for (const item of this.items()) if (item.key === member) return item;
+    for (let rank = 0; rank < this.size; rank++) {
+      const item = this.at(rank)!;
+      if (item.key === member) return item;
+    }
     return undefined;
   }
 

@@ -113,7 +113,7 @@ export class Group {
   /** Another one that holds the same. This one must not be changed any more. */
   successor(): Group {
     const group = new Group(this.last, this.read);
-    group.#pending = this.#pending.successor();
+    group.#pending = new Sequence(this.#pending);
     group.#consumers = new Map(this.#consumers);
     group.#a = this.#a;
     group.#b = this.#b;

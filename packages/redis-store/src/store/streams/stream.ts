@@ -20,14 +20,14 @@ const fingerprint = new Fingerprint();
 
 const kept = ({ id, fields }: StreamEntry): Kept => {
   fingerprint.resume(spread(0, id), id.seq);
-  for (const text of fields) fingerprint.feed(text).feed('\0');
+  for (const text of fields) fingerprint.feed(text).end();
   return { id, fields, a: mixed(fingerprint.a), b: mixed(fingerprint.b) };
 };
 
-/** Goes on with an id. */
+/** Goes on with an id. `^` takes the lower 32 bits of a number. */
 const spread = (lane: number, { ms, seq }: StreamId): number => {
-  const low = mixed(lane ^ (ms % 2 ** 32));
-  return mixed(mixed(low ^ Math.floor(ms / 2 ** 32)) ^ (seq % 2 ** 32) ^ Math.floor(seq / 2 ** 32));
+  const low = mixed(lane ^ ms);
+  return mixed(mixed(low ^ Math.floor(ms / 2 ** 32)) ^ seq ^ Math.floor(seq / 2 ** 32));
 };
 
 /** What a stream holds, in the order of ids. It stays when its last entry goes, since no later one may have an earlier id. */
@@ -35,7 +35,7 @@ export class Stream implements Collection {
   readonly type = 'stream';
   readonly staysEmpty = true;
   readonly encoding = 'stream';
-  #entries = new Sequence<Kept>();
+  readonly #entries: Sequence<Kept>;
   /** Of the last entry that it ever had. */
   last: StreamId = FIRST_ID;
   bytes = 0;
@@ -43,12 +43,17 @@ export class Stream implements Collection {
   added = 0;
   /** The last id that was deleted, other than from the beginning on. */
   deleted: StreamId = FIRST_ID;
-  /** By name. */
-  #groups = new Map<string, Group>();
+  /** By name; most streams have none. */
+  #groups: Map<string, Group> | undefined;
   #a = 0;
   #b = 0;
 
-  constructor(readonly owner: object) {}
+  constructor(
+    readonly owner: object,
+    entries?: Sequence<Kept>,
+  ) {
+    this.#entries = new Sequence(entries);
+  }
 
   get size(): number {
     return this.#entries.size;
@@ -56,13 +61,13 @@ export class Stream implements Collection {
 
   get a(): number {
     let a = this.#a + spread(spread(this.added | 0, this.deleted), this.last);
-    for (const [name, group] of this.#groups) a += mixed(fingerprint.start(name).a ^ group.a);
+    if (this.#groups !== undefined) for (const [name, group] of this.#groups) a += mixed(fingerprint.start(name).a ^ group.a);
     return a | 0;
   }
 
   get b(): number {
     let b = this.#b;
-    for (const [name, group] of this.#groups) b += mixed(fingerprint.start(name).b ^ group.b);
+    if (this.#groups !== undefined) for (const [name, group] of this.#groups) b += mixed(fingerprint.start(name).b ^ group.b);
     return b | 0;
   }
 
@@ -110,22 +115,22 @@ export class Stream implements Collection {
 
   /** By their names. */
   groups(): readonly (readonly [name: string, group: Group])[] {
-    return [...this.#groups].sort(([one], [other]) => (one < other ? -1 : 1));
+    return [...(this.#groups ?? [])].sort(([one], [other]) => (one < other ? -1 : 1));
   }
 
   group(name: string): Group | undefined {
-    return this.#groups.get(name);
+    return this.#groups?.get(name);
   }
 
   setGroup(name: string, group: Group | undefined): void {
+    this.#groups ??= new Map();
     if (group === undefined) this.#groups.delete(name);
     else this.#groups.set(name, group);
   }
 
   successor(owner: object): Stream {
-    const stream = new Stream(owner);
-    stream.#entries = this.#entries.successor();
-    stream.#groups = new Map(Array.from(this.#groups, ([name, group]) => [name, group.successor()]));
+    const stream = new Stream(owner, this.#entries);
+    stream.#groups = this.#groups && new Map(Array.from(this.#groups, ([name, group]) => [name, group.successor()]));
     stream.last = this.last;
     stream.bytes = this.bytes;
     stream.added = this.added;

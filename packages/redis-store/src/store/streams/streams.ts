@@ -16,8 +16,10 @@ const EXHAUSTED = new Failure('ERR The stream has exhausted the last possible ID
 /** What a new entry is to have: `*`, `ms-*`, or all of it. */
 type WantedId = StreamId | { readonly ms: number | undefined };
 
+const ANY: WantedId = { ms: undefined };
+
 const parseWanted = (text: string): WantedId | Failure => {
-  if (text === '*') return { ms: undefined };
+  if (text === '*') return ANY;
   const open = /^([0-9]+)-\*$/.exec(text)?.[1];
   const id = parseId(open ?? text);
   if (id === undefined) return BAD_ID;
@@ -38,10 +40,12 @@ const nextId = (wanted: WantedId, { last }: Stream, now: number): StreamId | Fai
 };
 
 /** `XADD key [NOMKSTREAM] [MAXLEN|MINID …] id name value …`. */
-export const xadd = (keys: Keyspace, [key, ...words]: Words): Reply => {
+export const xadd = (keys: Keyspace, words: Words): Reply => {
+  const key = words[0];
   const options = parseStreamOptions(words);
   if (options instanceof Failure) return options;
-  const [id, ...fields] = words.slice(options.taken);
+  const id = words[options.end];
+  const fields = words.slice(options.end + 1);
   const wanted = id === undefined ? BAD_ID : parseWanted(id);
   if (wanted === BAD_ID) return BAD_ID;
   if (options.problem !== undefined) return options.problem;
@@ -59,7 +63,8 @@ export const xadd = (keys: Keyspace, [key, ...words]: Words): Reply => {
   return idText(next);
 };
 
-export const xtrim = (keys: Keyspace, [key, ...words]: Words): Reply => {
+export const xtrim = (keys: Keyspace, words: Words): Reply => {
+  const key = words[0];
   const trimming = parseTrimming(words);
   if (trimming instanceof Failure) return trimming;
   const stream = keys.held(Stream, key!);

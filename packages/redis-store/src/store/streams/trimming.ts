@@ -14,8 +14,8 @@ export interface StreamOptions {
   readonly trimming: Trimming | undefined;
   /** Whether there may be a new stream. */
   readonly creates: boolean;
-  /** How many words that is. */
-  readonly taken: number;
+  /** The place of the first word behind it. */
+  readonly end: number;
   /** What is wrong with all of it together. */
   readonly problem: Failure | undefined;
 }
@@ -23,13 +23,15 @@ export interface StreamOptions {
 const incompatible = (what: string): Failure => new Failure(`ERR syntax error, ${what}`);
 
 /**
- * `MAXLEN|MINID [=|~] threshold`, `LIMIT n` and `NOMKSTREAM`, in any order. With `~` Redis may leave more than asked for. Here that is exact too.
+ * `MAXLEN|MINID [=|~] threshold`, `LIMIT n` and `NOMKSTREAM` behind the key, in any order. With `~` Redis may leave more than asked for. Here that is exact too.
  */
 export const parseStreamOptions = (words: readonly string[]): StreamOptions | Failure => {
   let keep: number | StreamId | undefined;
   let most: number | undefined;
-  let [creates, about, at] = [true, false, 0];
-  for (; at < words.length; at++) {
+  let creates = true;
+  let about = false;
+  let at = 1;
+  for (; at < words.length && words[at] !== '*'; at++) {
     const option = words[at]!.toUpperCase();
     if (option === 'NOMKSTREAM') creates = false;
     else if (at + 1 === words.length) break;
@@ -53,14 +55,14 @@ export const parseStreamOptions = (words: readonly string[]): StreamOptions | Fa
   const trimming = keep === undefined ? undefined : { keep, most: most || Number.POSITIVE_INFINITY };
   const missing = keep === undefined && most !== 0 ? 'specifying a trimming strategy' : 'the special ~ option';
   const problem = most === undefined || about ? undefined : incompatible(`LIMIT cannot be used without ${missing}`);
-  return { trimming, creates, taken: at, problem };
+  return { trimming, creates, end: at, problem };
 };
 
 /** What XTRIM names, which has to be something and nothing more. */
 export const parseTrimming = (words: readonly string[]): Trimming | Failure => {
   const options = parseStreamOptions(words);
   if (options instanceof Failure) return options;
-  if (options.taken < words.length || !options.creates) return SYNTAX_ERROR;
+  if (options.end < words.length || !options.creates) return SYNTAX_ERROR;
   return options.problem ?? options.trimming ?? incompatible('XTRIM must be called with a trimming strategy');
 };
 

@@ -1,3 +1,4 @@
+import { parseDigits } from '../../integers.js';
 import { numberText } from '../values.js';
 import type { Budget } from './budget.js';
 import { Table, type Value } from './table.js';
@@ -24,6 +25,8 @@ const MAX_DIGITS = 400;
 export const numberOf = (value: Value): number | undefined => {
   if (typeof value === 'number') return value;
   if (typeof value !== 'string') return undefined;
+  const plain = parseDigits(value);
+  if (plain !== undefined) return plain;
   if (value.length > MAX_DIGITS) return unsure();
   if (DECIMAL.test(value)) return Number(value);
   return ODD.test(value) ? unsure() : undefined;

@@ -26,10 +26,11 @@ export class QuickScripts {
   readonly #library: Library;
   /** By source, the one used last at the end; undefined for those that are Lua's. */
   readonly #translated = new Map<string, Translated | undefined>();
+  #last: string | undefined;
   #size = 0;
 
   /** `perform`: a command of the store, which has cost as many steps as it says. */
-  constructor(private readonly perform: (words: readonly string[]) => Reply) {
+  constructor(private readonly perform: (name: string | undefined, args: readonly string[]) => Reply) {
     const call: Callable = (...words) => {
       const reply = this.#command(words);
       // Lua adds where in the script it was.
@@ -47,6 +48,8 @@ export class QuickScripts {
   get(source: string): Translated | undefined {
     if (this.#translated.has(source)) {
       const known = this.#translated.get(source);
+      if (source === this.#last) return known;
+      this.#last = source;
       this.#translated.delete(source);
       this.#translated.set(source, known);
       return known;
@@ -55,6 +58,7 @@ export class QuickScripts {
     const translated =
       body === undefined ? undefined : (new Function('lua', 'library', body)(this.#operations, this.#library) as Translated);
     this.#translated.set(source, translated);
+    this.#last = source;
     this.#size += source.length;
     for (const [oldest] of this.#translated) {
       if (this.#size <= MOST) break;
@@ -68,7 +72,7 @@ export class QuickScripts {
   run(script: Translated, keys: readonly string[], args: readonly string[], steps: number): Reply {
     this.#budget.begin(steps);
     try {
-      const returned = script(new Table([...keys]), new Table([...args]));
+      const returned = script(new Table(keys.slice()), new Table(args.slice()));
       return this.#replyFrom(Array.isArray(returned) ? returned[0] : (returned as Value), 0);
     } catch (error) {
       // What is no function was called.
@@ -76,17 +80,18 @@ export class QuickScripts {
     }
   }
 
-  #command(words: readonly Value[]): Reply {
-    const texts: string[] = [];
+  /** Makes texts of the words in their place: nobody else has the array. */
+  #command(words: Value[]): Reply {
     let bytes = 0;
-    for (const word of words) {
+    for (let i = 0; i < words.length; i++) {
+      const word = words[i];
       const text = typeof word === 'string' ? word : typeof word === 'number' ? written(word, 17) : unsure();
       if (text.length > MAX_VALUE_BYTES) unsure();
       bytes += text.length;
-      texts.push(text);
+      words[i] = text;
     }
     this.#budget.spend(100 + (bytes >> 2));
-    const reply = this.perform(texts);
+    const reply = this.perform(words.shift() as string | undefined, words as string[]);
     this.#budget.take(replyWeight(reply));
     return reply;
   }
