@@ -137,10 +137,11 @@ const judge = (reader: LogReader, { tail, later }: Remainder, { covers, held, lo
   const { sequence, position } = reader.end as LogEnd;
   const { number, bytes, salt } = tail.image;
   const begun = later.find((image) => lastNonZero(image.bytes, 0) > 0);
+  // Zeros hold no mark, and there are megabytes of them.
   const mark = Math.max(
     held?.frames ?? 0,
-    largestMark(bytes, tail.offset, salt),
-    ...later.map((image) => largestMark(image.bytes, 0, image.salt)),
+    tail.clean ? 0 : largestMark(bytes, tail.offset, salt),
+    ...(begun ? later.map((image) => largestMark(image.bytes, 0, image.salt)) : []),
   );
   const stop = tail.clean && begun ? { segment: begun.number, offset: 0 } : { segment: number, offset: tail.offset };
   if (mark > sequence) {
