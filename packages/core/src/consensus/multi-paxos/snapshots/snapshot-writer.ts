@@ -17,6 +17,8 @@ const MOST_EARLY = 0.25;
 const LARGE = 16 * 1024 * 1024;
 /** A log may hold so much before a large one is due, as a part of what it can hold at all: it is kept in memory, and read at each start. */
 const MOST_LOGGED = 0.25;
+/** A state on disk writes no copy of itself, so its checkpoint is due after this part already. */
+const ON_DISK = 0.25;
 
 /** The same pieces; `tell` is called with the sum of their bytes after the last. */
 export function* counted(pieces: Iterable<Uint8Array>, tell: (bytes: number) => void): Generator<Uint8Array> {
@@ -141,9 +143,8 @@ export class SnapshotWriter {
   /** How many times as much log as for a small one. */
   get #stretch(): number {
     const { bytes } = this.every;
-    return this.replica.bytesOnDisk !== undefined || this.size < LARGE
-      ? 1
-      : Math.max(1, Math.min(this.size, this.logBytes * MOST_LOGGED) / bytes);
+    if (this.replica.bytesOnDisk !== undefined) return ON_DISK;
+    return this.size < LARGE ? 1 : Math.max(1, Math.min(this.size, this.logBytes * MOST_LOGGED) / bytes);
   }
 
   #isDue(behind: boolean): boolean {
