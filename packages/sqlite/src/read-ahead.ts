@@ -15,6 +15,8 @@ interface Window {
 export class ReadAhead {
   /** The present one first. */
   readonly #windows: Window[] = [];
+  /** Of windows that were taken. New ones would live long enough to wait for a full collection, and take 60 MB meanwhile. */
+  readonly #free: Uint8Array[] = [];
   #begun = 0;
   #at = 0;
 
@@ -31,20 +33,21 @@ export class ReadAhead {
     this.#at += length;
     const [now] = this.#windows as [Window];
     const begin = at - now.at;
-    if (this.#at >= now.at + now.bytes.length) {
+    const bytes = now.isRead ? now.bytes.slice(begin, begin + length) : new Uint8Array(length);
+    if (!now.isRead) readSync(this.opened.file, bytes, 0, length, at);
+    if (this.#at >= now.at + WINDOW) {
       this.#windows.shift();
+      // A thread may still write to one that is not read.
+      if (now.isRead) this.#free.push(now.bytes);
       this.#readOn();
     }
-    if (now.isRead) return now.bytes.subarray(begin, begin + length);
-    const bytes = new Uint8Array(length);
-    readSync(this.opened.file, bytes, 0, length, at);
     return bytes;
   }
 
   #readOn(): void {
     while (this.#windows.length <= AHEAD && this.#begun < this.end) {
-      const window: Window = { at: this.#begun, bytes: new Uint8Array(Math.min(WINDOW, this.end - this.#begun)), isRead: false };
-      const { length } = window.bytes;
+      const length = Math.min(WINDOW, this.end - this.#begun);
+      const window: Window = { at: this.#begun, bytes: this.#free.pop() ?? new Uint8Array(length), isRead: false };
       this.#begun += length;
       this.#windows.push(window);
       this.opened.use();

@@ -1,6 +1,7 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Database } from '../../../packages/sqlite/dist/database.js';
 import { Directory } from '../../../packages/sqlite/dist/directory.js';
@@ -30,6 +31,21 @@ const write = (db: Database, round: number): void => {
     },
   );
   db.commit();
+};
+
+/** Rows of a page each. */
+const addLarge = (db: Database, round: number, rows: number): void => {
+  db.call(
+    round,
+    () => {
+      const insert = db.prepare('INSERT INTO items (round, what) VALUES (?, hex(zeroblob(2000)))');
+      for (let i = 0; i < rows; i++) insert.run(round);
+      return new Uint8Array();
+    },
+    (error) => {
+      throw error;
+    },
+  );
 };
 
 const rowsOf = (path: string): unknown => {
@@ -69,22 +85,28 @@ test('a node gets what is in a WAL so long that its index has several blocks', a
   const db = source.begin(SCHEMA, moment);
   onTestFinished(() => db.close());
   write(db, 0);
-  db.call(
-    1,
-    () => {
-      const insert = db.prepare('INSERT INTO items (round, what) VALUES (1, hex(zeroblob(2000)))');
-      for (let i = 0; i < 10_000; i++) insert.run();
-      return new Uint8Array();
-    },
-    (error) => {
-      throw error;
-    },
-  );
+  addLarge(db, 1, 10_000);
   write(db, 2);
   const taken = new Directory(join(place, 'other')).take();
   for (const piece of source.pagesOf(db)) taken.add(piece);
   taken.open(SCHEMA, moment).close();
   expect(rowsOf(join(place, 'other/1.sqlite'))).toEqual(rowsOf(join(place, 'source/1.sqlite')));
+});
+
+test('pages that were read ahead stay what they are while later ones are read', async () => {
+  const place = await directory();
+  const source = new Directory(place);
+  const db = source.begin(SCHEMA, moment);
+  onTestFinished(() => db.close());
+  addLarge(db, 0, 5_000);
+  db.commit();
+  db.moveWal();
+  const pieces: Uint8Array[] = [];
+  for (const piece of source.pagesOf(db)) {
+    pieces.push(piece);
+    await setImmediate();
+  }
+  expect(Buffer.concat(pieces).equals(readFileSync(join(place, '1.sqlite')))).toBe(true);
 });
 
 test('what comes from another node is no database until it is whole, and goes when another comes', async () => {
