@@ -1,7 +1,7 @@
 import { type Codec, type CommandContext, msgpack, SynodError } from '@synod/core';
 import type { Statement } from './driver.js';
 
-/** What a function of `write` or `read` gets. Statements are kept, so prepare them where they are used. */
+/** What a function of `write` or `read` gets. Statements are prepared once, so prepare them where they are used. */
 export interface Db {
   prepare<Parameters extends unknown[] = unknown[], Row = unknown>(sql: string): Statement<Parameters, Row>;
 }
@@ -38,8 +38,8 @@ export const replyCodec: Codec<EncodedReply | Reply> = {
 };
 
 /**
- * The function of a write threw, so all that it did was undone. `code`: SQLite's, such as `SQLITE_CONSTRAINT_UNIQUE`, or `THREW` if it was not SQLite that
- * refused.
+ * The function of a write threw, so all that it did was undone. `code`: SQLite's, such as `SQLITE_CONSTRAINT_UNIQUE`, that of your own error, or
+ * `THREW` if it has none.
  */
 export class TransactionError extends SynodError {
   override readonly name = 'TransactionError';

@@ -1,18 +1,12 @@
 import { msgpack } from '@synod/core';
 import { extendDigest } from '@synod/core/consensus';
+import type { Db } from './calls.js';
 import { type Connection, connect, type Statement } from './driver.js';
-import { bareOf } from './parameters.js';
-import { Reading } from './reading.js';
+import { changeTables } from './migration.js';
 import { answerTheSame, type Moment } from './same-everywhere.js';
 import { shapeOf, textOf } from './shape.js';
-import { harmIn } from './shared-transaction.js';
-import { Written } from './written.js';
-
-/** Each call is a transaction of its own, and a temporary table would be gone after a restart. */
-const NOT_YOURS =
-  /^[\s;]*(begin|commit|end|rollback|savepoint|release|pragma|attach|detach|vacuum|create\s+(temp|table\s+(if\s+not\s+exists\s+)?temp\s*\.))/i;
-/** Tables of this package, and what tells of the file. */
-const NOT_DATA = /_synod|\bpragma_/i;
+import { prepareForCall } from './shared-transaction.js';
+import { type Access, Prepared, withAccess } from './statement.js';
 
 const MOST_STATEMENTS = 1000;
 
@@ -51,9 +45,7 @@ const ownStatements = (db: Connection) => {
 export class Database {
   readonly #db: Connection;
   readonly #own: ReturnType<typeof ownStatements>;
-  readonly #statements = new Map<string, Statement>();
-  /** Of the call under way. */
-  readonly #iterators: IterableIterator<unknown>[] = [];
+  readonly #statements = new Map<string, Prepared>();
   /** Below it, everything was there when it was opened. */
   readonly #found: number;
   readonly #known: Map<number, Uint8Array[]>;
@@ -75,9 +67,9 @@ export class Database {
     answerTheSame(db, moment);
     db.exec('CREATE TEMP TABLE _zero (id INTEGER PRIMARY KEY)');
     if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = '_synod'").get() === undefined)
-      this.#whole(() => {
-        db.exec(OWN_TABLES + schema);
+      changeTables(db, [OWN_TABLES, schema], 'schema', () => {
         db.prepare('UPDATE _synod SET digest = ?, made = ?').run(shapeOf(db), textOf(schema));
+        return 'COMMIT';
       });
     const { next, version, digest, made, come } = db.prepare('SELECT * FROM _synod').get() as Readonly<
       Record<'next' | 'version' | 'digest' | 'made' | 'come', number>
@@ -136,35 +128,29 @@ export class Database {
   }
 
   /** Statements are kept, and prepared once. */
-  prepare(sql: string): Statement {
-    let statement = this.#statements.get(sql);
-    if (statement === undefined) {
-      if (NOT_YOURS.test(bareOf(sql)) || NOT_DATA.test(sql))
-        throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
-      const harm = harmIn(sql);
-      if (harm !== undefined) throw new Error(`this statement ${harm}: ${sql}`);
-      const prepared = this.#db.prepareForCall?.(sql) ?? this.#db.prepare(sql);
-      statement = prepared.readonly ? new Reading(prepared, this.#iterators) : new Written(prepared, sql, this.#wrote);
+  readonly #prepared = (sql: string): Prepared => {
+    let prepared = this.#statements.get(sql);
+    if (prepared === undefined) {
+      prepared = new Prepared(prepareForCall(this.#db, sql), sql);
       // Whoever writes values into SQL has a new one each time.
       if (this.#statements.size >= MOST_STATEMENTS) this.#statements.clear();
-      this.#statements.set(sql, statement);
+      this.#statements.set(sql, prepared);
     }
-    // A call before may have asked for other rows, at the nodes that have not started again since.
-    return statement.reader ? statement.raw(false).pluck(false) : statement;
-  }
-
-  /** Runs a function of the user, and ends what it has begun to read. */
-  using<T>(run: () => T): T {
-    try {
-      return run();
-    } finally {
-      while (this.#iterators.length > 0) this.#iterators.pop()?.return?.();
-    }
-  }
-
-  readonly #wrote = (digest: number): void => {
-    this.#digest = extendDigest(this.#digest, digest);
+    return prepared;
   };
+
+  readonly #toRead: Access = { prepared: this.#prepared };
+  readonly #toWrite: Access = {
+    prepared: this.#prepared,
+    wrote: (digest) => {
+      this.#digest = extendDigest(this.#digest, digest);
+    },
+  };
+
+  /** Runs a read of the user. */
+  read<T>(run: (db: Db) => T): T {
+    return withAccess(this.#toRead, run);
+  }
 
   /** The same where the same was written; empty while calls come again, and the database is ahead of them. */
   get digest(): string {
@@ -193,7 +179,7 @@ export class Database {
   }
 
   /** Executes one call of a slot. If `run` throws, nothing of it stays, and `thrown` gives the result, or throws: then nothing of the open transaction stays. */
-  call(slot: number, run: () => Uint8Array, thrown: (error: unknown) => Uint8Array): Uint8Array {
+  call(slot: number, run: (db: Db) => Uint8Array, thrown: (error: unknown) => Uint8Array): Uint8Array {
     if (this.#told === undefined) {
       this.#own.begin.run();
       this.#told = [];
@@ -205,7 +191,7 @@ export class Database {
     this.#own.mark.run();
     this.#own.zero.run();
     try {
-      result = this.using(run);
+      result = withAccess(this.#toWrite, run);
     } catch (error) {
       try {
         result = thrown(error);
@@ -248,11 +234,11 @@ export class Database {
   migrate(sql: readonly string[], version: number, isTrial = false): void {
     this.commit();
     let shape = 0;
-    this.#whole(() => {
-      for (const each of sql) this.#db.exec(each);
+    changeTables(this.#db, sql, 'migrate', () => {
       shape = shapeOf(this.#db);
       this.#db.prepare('UPDATE _synod SET version = ?, digest = ?').run(version, extendDigest(this.#digest, shape));
-    }, isTrial);
+      return isTrial ? 'ROLLBACK' : 'COMMIT';
+    });
     if (isTrial) return;
     this.#version = version;
     this.#digest = extendDigest(this.#digest, shape);
@@ -284,17 +270,6 @@ export class Database {
   close(): void {
     this.#db.close();
     this.closed();
-  }
-
-  #whole(work: () => void, isTrial = false): void {
-    this.#db.exec('BEGIN IMMEDIATE');
-    try {
-      work();
-      this.#db.exec(isTrial ? 'ROLLBACK' : 'COMMIT');
-    } catch (error) {
-      if (this.#db.inTransaction) this.#db.exec('ROLLBACK');
-      throw error;
-    }
   }
 
   #giveUp(trouble: unknown): void {

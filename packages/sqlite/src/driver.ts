@@ -15,6 +15,8 @@ export interface Statement<Parameters extends unknown[] = unknown[], Row = unkno
   pluck(isOn?: boolean): Statement<Parameters, Row>;
   /** Rows are arrays from now on. */
   raw(isOn?: boolean): Statement<Parameters, Row>;
+  /** Integers are bigints from now on: as numbers, those above 2^53 are rounded. */
+  safeIntegers(isOn?: boolean): Statement<Parameters, Row>;
 }
 
 /** What this package uses of `better-sqlite3`. */

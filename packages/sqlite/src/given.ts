@@ -1,4 +1,5 @@
 import { ConfigurationError } from '@synod/core';
+import { mistakeIn } from './migration.js';
 import { harmIn } from './shared-transaction.js';
 
 const FIRST = ['name', 'schema', 'write', 'read', 'settings'];
@@ -18,7 +19,7 @@ export const checkOptions = (given: object): void => {
   const sql = isNext ? 'migrate' : 'schema';
   if (typeof options[sql] !== 'string')
     refuse(`${sql} is ${typeof options[sql]}; give it the SQL that ${isNext ? 'changes' : 'makes'} the tables`);
-  const harm = harmIn(options[sql] as string);
+  const harm = harmIn(options[sql] as string) ?? mistakeIn(options[sql] as string);
   if (harm !== undefined) refuse(`${sql} ${harm}`);
   for (const kind of ['write', 'read']) {
     const functions = options[kind];

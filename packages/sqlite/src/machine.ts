@@ -21,6 +21,8 @@ const COMMIT_EVERY = 10;
 const MOST_WAITS = 50;
 const MUCH = 20;
 
+const isIterator = (value: unknown): boolean => typeof (value as Partial<Iterator<unknown>> | null | undefined)?.next === 'function';
+
 /** A database as a state machine: each command is a transaction, executed at every node. */
 export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Reply, NamedCall, unknown>, MachineVersions {
   readonly codecs = { result: replyCodec };
@@ -37,14 +39,6 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   /** ms that the calls since the last commit have taken. */
   #worked = 0;
   readonly #long: LongCalls;
-  readonly #toWrite: Db = { prepare: ((sql: string) => this.#open.prepare(sql)) as Db['prepare'] };
-  readonly #toRead: Db = {
-    prepare: ((sql: string) => {
-      const statement = this.#open.prepare(sql);
-      if (!statement.readonly) throw new Error(`a read must not write: ${sql}`);
-      return statement;
-    }) as Db['prepare'],
-  };
 
   /** `rules`: all versions, the first one first. `tell`: an operator. */
   constructor(
@@ -121,7 +115,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     const began = performance.now();
     const result = db.call(
       at.index,
-      () => encodeReply({ value: this.#run(call, context) }),
+      (tables) => encodeReply({ value: this.#run(tables, call, context) }),
       (error) => encodeReply(this.#refusal(call, error)),
     );
     this.#worked += performance.now() - began;
@@ -129,24 +123,31 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     return new EncodedReply(result);
   }
 
-  #run([name, argument]: NamedCall, context: ReturnType<typeof contextOf>): unknown {
+  #run(db: Db, [name, argument]: NamedCall, context: ReturnType<typeof contextOf>): unknown {
     const { write, version } = this.#inForce;
     const run = Object.hasOwn(write, name) ? write[name] : undefined;
     if (run === undefined) throw new Error(`version ${version} has no write ${JSON.stringify(name)}`);
-    const value = this.#long.watch(`write.${name}`, () => run(this.#toWrite, argument as never, context));
+    return this.#result(`write.${name}`, () => run(db, argument as never, context));
+  }
+
+  /** What a function of the user returns, if that is there by now. */
+  #result(name: string, run: () => unknown): unknown {
+    const value = this.#long.watch(name, run);
+    if (isIterator(value)) throw new Error(`${name} returned an iterator, which ends with the call: return what all() does`);
     if (!(value instanceof Promise)) return value;
     value.catch(() => {});
-    throw new Error(`write.${name} returned a Promise, and a transaction cannot wait: do what must be awaited before the call`);
+    throw new Error(`${name} returned a Promise, and a transaction cannot wait: do what must be awaited before the call`);
   }
 
   /** Throws what only this machine has trouble with. */
   #refusal([name]: NamedCall, error: unknown): Reply {
-    const { code, message } = error as { readonly code?: unknown; readonly message?: unknown };
+    const { code, message } = (error ?? {}) as { readonly code?: unknown; readonly message?: unknown };
     if (typeof code === 'string' && code.startsWith('SQLITE_')) {
       if (TROUBLE.test(code)) throw error;
       return { refused: String(message), code };
     }
-    if (!WORDED_BY_NODE.some((kind) => error instanceof kind)) return { refused: String(message ?? error), code: 'THREW' };
+    if (!WORDED_BY_NODE.some((kind) => error instanceof kind))
+      return { refused: String(message ?? error), code: typeof code === 'string' ? code : 'THREW' };
     this.tell(`write.${name} threw ${(error as Error).stack ?? String(error)}`);
     return { refused: `write.${name} threw a ${(error as Error).name}; the log of each node has more`, code: 'THREW' };
   }
@@ -186,7 +187,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     const run = Object.hasOwn(read, name) ? read[name] : undefined;
     if (run === undefined) throw new Error(`version ${version} has no read ${JSON.stringify(name)}`);
     this.#moment = { time: Date.now(), random: Math.random };
-    return this.#long.watch(`read.${name}`, () => this.#open.using(() => run(this.#toRead, argument as never)));
+    return this.#open.read((db) => this.#result(`read.${name}`, () => run(db, argument as never)));
   }
 
   snapshot(): Iterable<Uint8Array> {

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import type { Connection, Driver, Statement } from './driver.js';
-import { isEmpty, parametersOf } from './parameters.js';
+import { isEmpty } from './parameters.js';
 import { codeOf } from './result-codes.js';
 
 type Value = null | number | bigint | string | Uint8Array;
@@ -15,7 +15,6 @@ interface Prepared {
   columns(): readonly { readonly name: string }[];
   setReturnArrays(isOn: boolean): void;
   setReadBigInts(isOn: boolean): void;
-  setAllowUnknownNamedParameters(isOn: boolean): void;
 }
 
 interface DatabaseSync {
@@ -154,8 +153,8 @@ class NodeStatement implements Statement {
   readonly #changes: boolean;
   readonly #statement: Prepared;
   readonly #columns: readonly string[];
-  readonly #parameters: ReturnType<typeof parametersOf>;
   #shape: 'object' | 'array' | 'first' = 'object';
+  #hasBigInts = false;
 
   constructor(statement: Prepared, sql: string, { reads, changes }: Seen) {
     this.readonly = reads;
@@ -163,29 +162,27 @@ class NodeStatement implements Statement {
     if (!isEmpty(sql.slice(statement.sourceSQL.length))) throw new RangeError('The supplied SQL string contains more than one statement');
     statement.setReturnArrays(true);
     statement.setReadBigInts(true);
-    statement.setAllowUnknownNamedParameters(true);
     this.#statement = statement;
     this.#columns = statement.columns().map(({ name }) => name);
-    this.#parameters = parametersOf(statement.sourceSQL);
     this.reader = this.#columns.length > 0;
   }
 
-  run(...given: unknown[]): { readonly changes: number; readonly lastInsertRowid: number } {
-    const { changes, lastInsertRowid } = named(() => this.#statement.run(...this.#bound(given)));
-    return { changes: this.#changes ? Number(changes) : 0, lastInsertRowid: Number(lastInsertRowid) };
+  run(...given: unknown[]): ReturnType<Statement['run']> {
+    const { changes, lastInsertRowid } = named(() => this.#statement.run(...given));
+    return { changes: this.#changes ? Number(changes) : 0, lastInsertRowid: (this.#hasBigInts ? BigInt : Number)(lastInsertRowid) };
   }
 
   get(...given: unknown[]): unknown {
-    const row = named(() => this.#reading.get(...this.#bound(given)));
+    const row = named(() => this.#reading.get(...given));
     return row && this.#row(row);
   }
 
   all(...given: unknown[]): unknown[] {
-    return named(() => this.#reading.all(...this.#bound(given))).map((row) => this.#row(row));
+    return named(() => this.#reading.all(...given)).map((row) => this.#row(row));
   }
 
   *iterate(...given: unknown[]): IterableIterator<unknown> {
-    const rows = named(() => this.#reading.iterate(...this.#bound(given)));
+    const rows = named(() => this.#reading.iterate(...given));
     try {
       for (let next = named(() => rows.next()); next.done !== true; next = named(() => rows.next())) yield this.#row(next.value);
     } finally {
@@ -201,6 +198,11 @@ class NodeStatement implements Statement {
     return this.#as('array', isOn);
   }
 
+  safeIntegers(isOn = true): this {
+    this.#hasBigInts = isOn;
+    return this;
+  }
+
   #as(shape: 'array' | 'first', isOn: boolean): this {
     void this.#reading;
     if (isOn) this.#shape = shape;
@@ -213,44 +215,23 @@ class NodeStatement implements Statement {
     return this.#statement;
   }
 
-  /** Node takes NULL for what is missing. */
-  #bound(given: readonly unknown[]): unknown[] {
-    const { count, names } = this.#parameters;
-    const flat = given.flat();
-    const values = flat.filter((value) => !isNamed(value)).map((value) => (value === undefined ? null : value));
-    for (const value of values)
-      if (!canBind(value)) throw new TypeError('SQLite3 can only bind numbers, strings, bigints, buffers, and null');
-    if (values.length !== count) throw new RangeError(`Too ${values.length < count ? 'few' : 'many'} parameter values were provided`);
-    const byName = flat.find(isNamed);
-    if (names.length > 0 && byName === undefined) throw new TypeError('Missing named parameters');
-    const missing = names.find((name) => byName === undefined || !Object.hasOwn(byName, name));
-    if (missing !== undefined) throw new RangeError(`Missing named parameter "${missing}"`);
-    return byName === undefined ? values : [byName, ...values];
-  }
-
   #row(values: readonly Value[]): unknown {
-    if (this.#shape === 'first') return usual(values[0] as Value);
-    if (this.#shape === 'array') return values.map(usual);
+    const told = this.#hasBigInts ? exact : usual;
+    if (this.#shape === 'first') return told(values[0] as Value);
+    if (this.#shape === 'array') return values.map(told);
     const row: Record<string, unknown> = {};
-    for (const [i, name] of this.#columns.entries()) row[name] = usual(values[i] as Value);
+    for (const [i, name] of this.#columns.entries()) row[name] = told(values[i] as Value);
     return row;
   }
 }
-
-const canBind = (value: unknown): boolean =>
-  value === null || ['number', 'string', 'bigint'].includes(typeof value) || ArrayBuffer.isView(value);
-
-const isNamed = (value: unknown): value is Readonly<Record<string, unknown>> => {
-  if (typeof value !== 'object' || value === null) return false;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || prototype === null;
-};
 
 /** A value as `better-sqlite3` gives it. */
 const usual = (value: Value): unknown => {
   if (typeof value === 'bigint') return Number(value);
   return value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value;
 };
+
+const exact = (value: Value): unknown => (typeof value === 'bigint' ? value : usual(value));
 
 /** Errors have the codes that `better-sqlite3` gives them. */
 const named = <T>(run: () => T): T => {

@@ -1,19 +1,69 @@
 /** Text, quoted names and comments: what stands in them is no parameter. */
 const QUOTED = /'(?:[^']|'')*'|"(?:[^"]|"")*"|`(?:[^`]|``)*`|\[[^\]]*\]|--.*|\/\*[\s\S]*?(?:\*\/|$)/g;
-const PARAMETER = /\?(\d*)|[@:$]([\p{L}_][\p{L}\d_$]*)/gu;
+const PARAMETER = /\?(\d*)|(?:[@:]|(?<![\w$\P{ASCII}])\$)([\w$\P{ASCII}]+)/gu;
 
 /** SQL without its comments, and with nothing between quotes. */
 export const bareOf = (sql: string): string => sql.replace(QUOTED, (found) => (/^[-/]/.test(found) ? ' ' : "''"));
 
 export const isEmpty = (sql: string): boolean => !/[^\s;]/.test(bareOf(sql));
 
-/** The parameters of a statement: `count` by place, the others by `names`. One with a number has that for a name, as `better-sqlite3` has it. */
-export const parametersOf = (sql: string): { readonly count: number; readonly names: readonly string[] } => {
-  const places: (string | undefined)[] = [];
-  for (const [, number, name = number || undefined] of bareOf(sql).matchAll(PARAMETER)) {
-    if (number) places[Number(number) - 1] = number;
-    else if (name === undefined || !places.includes(name)) places.push(name);
-  }
-  const all = Array.from(places);
-  return { count: all.filter((name) => name === undefined).length, names: all.filter((name) => name !== undefined) };
+const isPlain = (value: unknown): boolean =>
+  typeof value === 'string' || typeof value === 'number' || value === null || ArrayBuffer.isView(value);
+
+const isNamed = (value: unknown): value is Readonly<Record<string, unknown>> => {
+  if (typeof value !== 'object' || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null;
 };
+
+/** What a value is that SQLite has no type for, and what to give it instead. */
+const adviceFor = (value: unknown): string => {
+  if (typeof value === 'boolean') return 'a boolean: give Number(…) of it';
+  if (typeof value === 'bigint') return 'a bigint of more than 64 bits: give it as a string';
+  if (value instanceof Date) return 'a Date: give its toISOString() or getTime()';
+  return `${typeof value === 'object' ? 'an object' : `a ${typeof value}`}: give a number, a string, a bigint, bytes or null, such as JSON.stringify(…) of it`;
+};
+
+/** The parameters of a statement, by place and by name. One with a number has that for a name, as `better-sqlite3` has it. */
+export class Placeholders {
+  readonly #count: number;
+  readonly #names: readonly string[];
+
+  constructor(private readonly sql: string) {
+    const places: (string | undefined)[] = [];
+    for (const [, number, name = number || undefined] of bareOf(sql).matchAll(PARAMETER)) {
+      if (number) places[Number(number) - 1] = number;
+      else if (name === undefined || !places.includes(name)) places.push(name);
+    }
+    this.#names = places.filter((name) => name !== undefined);
+    this.#count = places.length - this.#names.length;
+  }
+
+  /** The values as every driver takes them: those with names first, in an object. Throws if they do not fit, in the same words at every node. */
+  fill(given: readonly unknown[]): readonly unknown[] {
+    const names = this.#names;
+    if (names.length === 0 && given.length === this.#count && given.every(isPlain)) return given;
+    const flat = given.flat();
+    const values = flat.filter((value) => !isNamed(value)).map((value, i) => this.#taken(`${i + 1}`, value));
+    if (values.length !== this.#count) {
+      const others = flat.length > values.length ? ', beside an object, which holds values by their names' : '';
+      this.#refuse(`this statement has ${this.#count} of "?", and was given ${values.length} values${others}`);
+    }
+    if (names.length === 0) return values;
+    const byName = flat.find(isNamed) ?? {};
+    const named = names.map((name) =>
+      Object.hasOwn(byName, name) ? [name, this.#taken(name, byName[name])] : this.#refuse(`no value was given for the name ${name}`),
+    );
+    return [Object.fromEntries(named), ...values];
+  }
+
+  #taken(name: string, value: unknown): unknown {
+    if (value === undefined) return null;
+    const fits = isPlain(value) || (typeof value === 'bigint' && BigInt.asIntN(64, value) === value);
+    return fits ? value : this.#refuse(`value ${name} is ${adviceFor(value)}`);
+  }
+
+  #refuse(what: string): never {
+    throw new Error(`${what}, in: ${this.sql}`);
+  }
+}

@@ -2,8 +2,13 @@ import { digestText, extendDigest } from '@synod/core/consensus';
 import type { Connection } from './driver.js';
 import { bareOf } from './parameters.js';
 
-/** A digest of SQL without its comments and spaces. */
-export const textOf = (sql: string): number => digestText(bareOf(sql).replace(/\s+/g, '').toLowerCase());
+/** A digest of SQL without its comments, spaces and semicolons. */
+export const textOf = (sql: string): number =>
+  digestText(
+    bareOf(sql)
+      .replace(/[\s;]+/g, '')
+      .toLowerCase(),
+  );
 
 const COLUMNS = `
   SELECT t.name || ' ' || c.name || ' ' || upper(c.type) || ' ' || c."notnull" || ' ' || c.pk

@@ -1,3 +1,4 @@
+import type { Connection, Statement } from './driver.js';
 import { bareOf } from './parameters.js';
 
 /** Calls share a transaction, and are answered before it is committed. So none may end it, or make its commit fail. */
@@ -16,4 +17,23 @@ const HARMS = [
 export const harmIn = (sql: string): string | undefined => {
   const bare = bareOf(sql);
   return HARMS.find(([pattern]) => pattern.test(bare))?.[1];
+};
+
+/** Each call is a transaction of its own, and a temporary table would be gone after a restart. */
+const NOT_YOURS =
+  /^[\s;]*(begin|commit|end|rollback|savepoint|release|pragma|attach|detach|vacuum|create\s+(temp|table\s+(if\s+not\s+exists\s+)?temp\s*\.))/i;
+/** Tables of this package, and what tells of the file. */
+const NOT_DATA = /_synod|\bpragma_/i;
+
+/** Throws what a call may not do. */
+export const prepareForCall = (db: Connection, sql: string): Statement => {
+  if (NOT_YOURS.test(bareOf(sql))) throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
+  if (NOT_DATA.test(sql)) throw new Error(`not allowed here, since _synod and pragma_… may differ between nodes: ${sql}`);
+  const harm = harmIn(sql);
+  if (harm !== undefined) throw new Error(`this statement ${harm}: ${sql}`);
+  try {
+    return db.prepareForCall?.(sql) ?? db.prepare(sql);
+  } catch (cause) {
+    throw cause instanceof RangeError ? new Error(`prepare takes one statement, and this is none, or several: ${sql}`, { cause }) : cause;
+  }
 };

@@ -1,6 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
 import type { Db, NamedCall, Reply } from '../../../packages/sqlite/dist/calls.js';
 import { replyCodec } from '../../../packages/sqlite/dist/calls.js';
+import type { Statement } from '../../../packages/sqlite/dist/driver.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
 import { sqlite } from '../../../packages/sqlite/dist/sqlite.js';
@@ -66,12 +67,65 @@ test('a write that returns rows can return their first column, or arrays', () =>
   expect(machineOf((db) => [insert(db).pluck().get(), insert(db).raw().get()])()).toEqual({ value: [1, [2, 'x']] });
 });
 
+test('a write may change rows while it goes through them', () => {
+  const call = machineOf((db) => {
+    db.prepare('INSERT INTO items VALUES (1, 1), (2, 2)').run();
+    const add = db.prepare('INSERT INTO items VALUES (NULL, ?)');
+    for (const id of db.prepare('SELECT id FROM items').pluck().iterate()) add.run(id);
+    return db.prepare('SELECT count(*) FROM items').pluck().get();
+  });
+  expect(call()).toEqual({ value: 4 });
+});
+
+test('integers above 2^53 come whole to a statement that asks for that, and to no other', () => {
+  const large = (db: Db) => db.prepare('SELECT 9007199254740993').pluck();
+  expect(machineOf((db) => [large(db).safeIntegers().get(), large(db).get()].map(String))()).toEqual({
+    value: ['9007199254740993', '9007199254740992'],
+  });
+});
+
+test('what a call leaves for later cannot write, and a statement that is kept works on the database of each call', () => {
+  let [leaked, kept]: [Db | undefined, Statement | undefined] = [undefined, undefined];
+  const add = (db: Db): unknown => {
+    leaked = db;
+    kept ??= db.prepare('INSERT INTO items VALUES (NULL, 1)');
+    return kept.run().lastInsertRowid;
+  };
+  const [one, other] = [machineOf(add), machineOf(add)];
+  expect(one()).toEqual({ value: 1 });
+  expect(() => leaked?.prepare('DELETE FROM items')).toThrow('after its call has ended');
+  expect(() => kept?.run()).toThrow('after its call has ended');
+  expect([other(), one()]).toEqual([{ value: 1 }, { value: 2 }]);
+});
+
+const naming = (db: Db) => db.prepare('INSERT INTO items VALUES (NULL, ?)');
+
+test.each<[string, (db: Db) => unknown]>([
+  ['value 1 is a boolean: give Number', (db) => naming(db).run(true)],
+  ['value 1 is a Date: give its toISOString', (db) => naming(db).run(new Date(0))],
+  ['has 1 of "?", and was given 0 values', (db) => naming(db).run()],
+  ['no value was given for the name id', (db) => db.prepare('DELETE FROM items WHERE id = @id').run({ ID: 1 })],
+  ['it has run(), and no get()', (db) => naming(db).get('x')],
+  ['prepare takes one statement', (db) => db.prepare('SELECT 1; SELECT 2')],
+  ['each write is a transaction already', (db) => (db as Db & { transaction(): void }).transaction()],
+  ['returned an iterator', (db) => db.prepare('SELECT 1').iterate()],
+])('a caller is told of a usual mistake: %s', (told, run) => {
+  expect(machineOf(run)()).toEqual({ code: 'THREW', refused: expect.stringContaining(told) });
+});
+
+test('an error of the user keeps its code', () => {
+  const call = machineOf(() => {
+    throw Object.assign(new Error('too little'), { code: 'NO_FUNDS' });
+  });
+  expect(call()).toEqual({ code: 'NO_FUNDS', refused: 'too little' });
+});
+
 test('of a schema that was changed, and not by a later version, an operator is told', () => {
   const said: string[] = [];
   const withSchema = (migrate: string): SqliteMachine =>
     new SqliteMachine([{ version: 1, migrate, write: {}, read: {} }], new MemoryPlace(), (message) => said.push(message));
   const state = [...withSchema(TABLES).snapshot()];
-  withSchema(`${TABLES.replaceAll(' ', '\n ')} -- the same`).restore(state);
+  withSchema(`${TABLES.replaceAll(' ', '\n ')} ; -- the same`).restore(state);
   expect(said).toEqual([]);
   withSchema(`${TABLES}; CREATE TABLE others (id)`).restore(state);
   expect(said).toEqual([expect.stringMatching(/"schema".*add a version with "migrate"/)]);

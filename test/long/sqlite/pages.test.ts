@@ -19,11 +19,11 @@ const ROWS = 300;
 const write = (db: Database, round: number): void => {
   db.call(
     round,
-    () => {
-      db.prepare('UPDATE items SET round = ? WHERE id % 3 = ?').run(round, round % 3);
-      const insert = db.prepare('INSERT INTO items (round, what) VALUES (?, hex(zeroblob(200)))');
+    (tables) => {
+      tables.prepare('UPDATE items SET round = ? WHERE id % 3 = ?').run(round, round % 3);
+      const insert = tables.prepare('INSERT INTO items (round, what) VALUES (?, hex(zeroblob(200)))');
       for (let i = 0; i < ROWS; i++) insert.run(round);
-      db.prepare('DELETE FROM items WHERE id % 7 = ?').run(round % 7);
+      tables.prepare('DELETE FROM items WHERE id % 7 = ?').run(round % 7);
       return new Uint8Array();
     },
     (error) => {
@@ -37,8 +37,8 @@ const write = (db: Database, round: number): void => {
 const addLarge = (db: Database, round: number, rows: number): void => {
   db.call(
     round,
-    () => {
-      const insert = db.prepare('INSERT INTO items (round, what) VALUES (?, hex(zeroblob(2000)))');
+    (tables) => {
+      const insert = tables.prepare('INSERT INTO items (round, what) VALUES (?, hex(zeroblob(2000)))');
       for (let i = 0; i < rows; i++) insert.run(round);
       return new Uint8Array();
     },

@@ -1,6 +1,7 @@
+import type { Db } from '../../../packages/sqlite/dist/calls.js';
 import type { connect } from '../../../packages/sqlite/dist/driver.js';
-
-const MINE = 'mine';
+import { prepareForCall } from '../../../packages/sqlite/dist/shared-transaction.js';
+import { Prepared, withAccess } from '../../../packages/sqlite/dist/statement.js';
 
 const CHANGES: readonly (readonly [sql: string, ...values: readonly unknown[]])[] = [
   ['INSERT INTO t VALUES (1, ?, ?, NULL)', 'x', 5],
@@ -9,6 +10,13 @@ const CHANGES: readonly (readonly [sql: string, ...values: readonly unknown[]])[
   ['INSERT INTO t VALUES (4, @a, $b, :c)', { a: '@no', b: 1, c: 1, d: 'unknown' }],
   ['INSERT INTO t VALUES (5, @a, 1, NULL)', { b: 1 }],
   ['INSERT INTO t VALUES (5, @a, 1, NULL)'],
+  ['INSERT INTO t VALUES (10, @a, 1, @c)', { a: 'ten', c: undefined, unknown: true }],
+  ['INSERT INTO t VALUES (11, @a, 1, NULL)', { a: true }],
+  ['INSERT INTO t VALUES (11, @a, 1, NULL)', { a: [1] }],
+  ['INSERT INTO t VALUES (11, $1, $2, NULL)', { 1: 'eleven', 2: 2 }],
+  ['INSERT INTO t VALUES (12, ?, 1, NULL)', 2n ** 63n],
+  ['INSERT INTO t VALUES (12, ?, 1, NULL)', { a: 1 }],
+  ['INSERT INTO t VALUES (12, ?, ?, NULL)', new Uint8Array(0), Number.NaN],
   ['INSERT INTO t VALUES (5, ?, 1, NULL)'],
   ['INSERT INTO t VALUES (5, ?, 1, NULL)', 1, 2],
   ['INSERT INTO t VALUES (5, ?, 1, NULL)', true],
@@ -40,6 +48,7 @@ const ROWS: typeof CHANGES = [
   ['SELECT typeof(?), typeof(?), ?2', 5, 5n],
   ['SELECT ?, ?3, :a, ?', 'first', 'last', { 3: 'third', a: 'named' }],
   ['SELECT twice(21), typeof(twice(21)), twice(9007199254740993)'],
+  ['SELECT 1 AS a$b, ? AS c', 2],
   ['SELECT twice()'],
   ['SELECT fails()'],
   ['SELECT id FROM t WHERE id > 100'],
@@ -47,7 +56,7 @@ const ROWS: typeof CHANGES = [
   ['DELETE FROM t WHERE id = 20'],
 ];
 
-/** What a driver answers, line by line. Of errors that JavaScript itself has, users are told the name alone. */
+/** What calls are answered with a driver, line by line. */
 export const transcript = (open: typeof connect): readonly string[] => {
   const lines: string[] = [];
   const say = (what: string, run: () => unknown): void => {
@@ -56,7 +65,7 @@ export const transcript = (open: typeof connect): readonly string[] => {
       came = run();
     } catch (error) {
       const { name, code, message } = error as Error & { readonly code?: string };
-      came = code !== undefined || message === MINE ? { code, message } : { name };
+      came = { name: code === undefined ? name : undefined, code, message };
     }
     lines.push(`${what}: ${JSON.stringify(came, (_, value) => (typeof value === 'bigint' ? `${value}n` : value))}`);
   };
@@ -64,16 +73,19 @@ export const transcript = (open: typeof connect): readonly string[] => {
   db.exec('CREATE TABLE t (id INTEGER PRIMARY KEY, a UNIQUE NOT NULL, b CHECK (b > 0), c REFERENCES t (id)) ');
   db.function('twice', {}, ((value: number) => value * 2) as never);
   db.function('fails', {}, () => {
-    throw new Error(MINE);
+    throw new Error('mine');
   });
-  for (const [sql, ...values] of CHANGES) say(`run ${sql}`, () => db.prepare(sql).run(...values));
+  const prepared = (sql: string): Prepared => new Prepared(prepareForCall(db, sql), sql);
+  const write = (what: string, run: (db: Db) => unknown): void => say(what, () => withAccess({ prepared, wrote: () => {} }, run));
+  for (const [sql, ...values] of CHANGES) write(`run ${sql}`, (db) => db.prepare(sql).run(...values));
+  write('run with bigints', (db) => db.prepare('INSERT INTO t (a) VALUES (13)').safeIntegers().run());
   for (const [sql, ...values] of ROWS)
-    for (const shape of ['raw', 'pluck', 'object'] as const) {
-      const prepared = () => (shape === 'object' ? db.prepare(sql) : db.prepare(sql)[shape]());
-      say(`${shape} kind ${sql}`, () => [prepared().readonly, prepared().reader]);
-      say(`${shape} all ${sql}`, () => prepared().all(...values));
-      say(`${shape} get ${sql}`, () => prepared().get(...values) ?? 'nothing');
-      say(`${shape} iterate ${sql}`, () => [...prepared().iterate(...values)]);
+    for (const shape of ['raw', 'pluck', 'safeIntegers', 'object'] as const) {
+      const shaped = (db: Db) => (shape === 'object' ? db.prepare(sql) : db.prepare(sql)[shape]());
+      write(`${shape} kind ${sql}`, (db) => [shaped(db).readonly, shaped(db).reader]);
+      write(`${shape} all ${sql}`, (db) => shaped(db).all(...values));
+      write(`${shape} get ${sql}`, (db) => shaped(db).get(...values) ?? 'nothing');
+      say(`${shape} iterate ${sql}`, () => withAccess({ prepared }, (db) => [...shaped(db).iterate(...values)]));
     }
   say('pragmas', () => [db.pragma('user_version', { simple: true }), db.pragma('foreign_keys'), db.pragma('synchronous = OFF')]);
   const copy = open(db.serialize());

@@ -18,8 +18,8 @@ test('what is committed gets into the file by a thread, and not by commits', asy
   const write = (slot: number): void => {
     db.call(
       slot,
-      () => {
-        db.prepare('INSERT INTO items VALUES (zeroblob(1000000))').run();
+      (tables) => {
+        tables.prepare('INSERT INTO items VALUES (zeroblob(1000000))').run();
         return new Uint8Array();
       },
       (error) => {

@@ -1,0 +1,15 @@
+import { digestBytes, digestText, extendDigest } from '@synod/core/consensus';
+
+const PLACE = new DataView(new ArrayBuffer(8));
+
+/** Of values that are bound, or of rows. */
+export const digestOf = (value: unknown): number => {
+  if (typeof value === 'string') return digestText(value);
+  if (typeof value === 'number') {
+    PLACE.setFloat64(0, value);
+    return extendDigest(PLACE.getInt32(0), PLACE.getInt32(4));
+  }
+  if (ArrayBuffer.isView(value)) return digestBytes(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
+  if (typeof value !== 'object' || value === null) return digestText(String(value));
+  return Object.values(value).reduce((digest: number, part) => extendDigest(digest, digestOf(part)), 0);
+};

@@ -1,0 +1,62 @@
+import { beforeAll, expect, test } from 'vitest';
+import type { Db } from '../../../packages/sqlite/dist/calls.js';
+import { replyCodec } from '../../../packages/sqlite/dist/calls.js';
+import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
+import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
+import { sqlite } from '../../../packages/sqlite/dist/sqlite.js';
+import { buildDriver } from './driver.js';
+
+beforeAll(buildDriver, 600_000);
+
+const functions = {
+  write: { order: (db: Db, user: number) => db.prepare('INSERT INTO orders VALUES (?)').run(user).changes },
+  read: { orders: (db: Db) => db.prepare('SELECT user FROM orders').pluck().all() },
+};
+const before = sqlite({
+  schema: `
+    PRAGMA journal_mode = WAL; PRAGMA foreign_keys = ON;
+    CREATE TABLE users (id INTEGER PRIMARY KEY); CREATE TABLE orders (user REFERENCES users ON DELETE CASCADE);
+    INSERT INTO users VALUES (1), (2); INSERT INTO orders VALUES (1), (2)`,
+  ...functions,
+});
+
+const machineWith = (migrate: string): SqliteMachine =>
+  new SqliteMachine(sqlite({ version: 2, before, migrate, ...functions }).versions, new MemoryPlace(), () => {});
+
+const rebuilding = (rows: string): string => `
+  PRAGMA foreign_keys=OFF;
+  CREATE TABLE new_users (id INTEGER PRIMARY KEY, name TEXT); INSERT INTO new_users (id) ${rows};
+  DROP TABLE users; ALTER TABLE new_users RENAME TO users;
+  PRAGMA foreign_keys=ON;`;
+
+const orderOfNobody = (machine: SqliteMachine): unknown =>
+  replyCodec.decode(replyCodec.encode(machine.apply(['order', 9], { index: 0, time: 0 })));
+
+test('a table is rebuilt as SQLite describes it: rows that refer to it stay, and keys hold again afterwards', () => {
+  const machine = machineWith(rebuilding('SELECT id FROM users'));
+  machine.tryNewest();
+  machine.switchTo(2);
+  expect(machine.query(['orders'])).toEqual([1, 2]);
+  expect(orderOfNobody(machine)).toMatchObject({ code: 'SQLITE_CONSTRAINT_FOREIGNKEY' });
+});
+
+test('a migration that would leave rows without those that they refer to fails in its trial, and changes nothing', () => {
+  const machine = machineWith(rebuilding('VALUES (1)'));
+  expect(() => machine.tryNewest()).toThrow('rows of orders would refer to rows that users does not have, in "migrate"');
+  expect([machine.inForce, machine.query(['orders'])]).toEqual([1, [1, 2]]);
+  expect(orderOfNobody(machine)).toMatchObject({ code: 'SQLITE_CONSTRAINT_FOREIGNKEY' });
+});
+
+test('keys hold in a migration that does not turn them off', () => {
+  const machine = machineWith('DELETE FROM users WHERE id = 1');
+  machine.switchTo(2);
+  expect(machine.query(['orders'])).toEqual([2]);
+});
+
+test.each([
+  ['PRAGMA recursive_triggers = ON', 'has PRAGMA recursive_triggers = ON'],
+  ['BEGIN TRANSACTION; DROP TABLE orders; COMMIT', 'is one transaction already'],
+  ['DROP TABLE orders; VACUUM;', 'is one transaction already'],
+])('what a migration cannot do is refused before a node starts: %s', (sql, told) => {
+  expect(() => machineWith(sql)).toThrow(told);
+});
