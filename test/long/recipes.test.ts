@@ -25,7 +25,7 @@ for (;;) {
 }
 `;
 
-test('clients that are set up as the README says go on, whichever node dies', async () => {
+test('clients that are set up as the README says go on, whichever node dies, and those of ioredis also if it falls silent', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'synod-recipes-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const run = promisify(execFile);
@@ -51,9 +51,9 @@ test('clients that are set up as the README says go on, whichever node dies', as
   });
   const lines = programs.map((program) => createInterface(program.stdout!));
   /** All get something done that they begin now: what is told first may have been done before. */
-  const allWork = (): Promise<unknown> =>
+  const allWork = (of = lines): Promise<unknown> =>
     Promise.all(
-      lines.map(
+      of.map(
         (told) =>
           new Promise<void>((resolve) => {
             let left = 3;
@@ -71,5 +71,11 @@ test('clients that are set up as the README says go on, whichever node dies', as
     await nodes.kill(id);
     await allWork();
     await nodes.start(id);
+  }
+  for (const id of ids) {
+    nodes.signal(id, 'SIGSTOP');
+    await allWork(lines.slice(0, 2));
+    nodes.signal(id, 'SIGCONT');
+    await allWork(lines.slice(0, 2));
   }
 }, 600_000);

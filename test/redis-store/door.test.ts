@@ -124,3 +124,13 @@ describe('the door', () => {
     await expect(new RedisServer(backendOf(store)).listen({ host: '127.0.0.1', port })).rejects.toThrow('EADDRINUSE');
   });
 });
+
+test('a script that ends at too large a reply is not told that nothing happened: its writes before stay', async () => {
+  const client = await RawClient.to(port);
+  client.send(`SETRANGE large 3000000 x\r\nEVAL "redis.call('SET', 'a', 1) return redis.call('MGET', 'large', 'large')" 0\r\nGET a\r\n`);
+  await client.expect(
+    ':3000001\r\n-ERR reply too large: the script has asked for more than 4 MiB with one command, and what it wrote before stays.',
+  );
+  await client.pass('\r\n$1\r\n1\r\n');
+  expect(client.socket.destroyed).toBe(false);
+});

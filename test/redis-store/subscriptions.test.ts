@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { openDoor } from './support/door.js';
+import { STATUS } from './support/local-client.js';
 import { RawClient } from './support/raw-client.js';
 
 test('clients hear what is published to their channels, from scripts too, and in RESP2 say nothing else meanwhile', async () => {
@@ -65,5 +66,13 @@ test('each node names itself to those who ask a Sentinel, and tells which others
   client.send('SENTINEL sentinels any\r\n');
   await client.expect('*1\r\n*10\r\n$4\r\nname\r\n$1\r\nb\r\n$2\r\nip\r\n$4\r\nkv-b\r\n$4\r\nport\r\n$4\r\n7002\r\n');
   await client.expect('$5\r\nrunid\r\n$1\r\nb\r\n$5\r\nflags\r\n$8\r\nsentinel\r\n');
+  expect(client.socket.destroyed).toBe(false);
+});
+
+test('a node that is cut off names no master, so that the client asks another', async () => {
+  const groups = { kv: { roles: ['proposer' as const], obstacle: 'no leader is known' } };
+  const client = await RawClient.to(await openDoor({}, undefined, { status: () => ({ ...STATUS, groups }) }));
+  client.send('SENTINEL get-master-addr-by-name any\r\n');
+  await client.expect('*-1\r\n');
   expect(client.socket.destroyed).toBe(false);
 });

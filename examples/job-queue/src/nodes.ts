@@ -46,12 +46,15 @@ export class Nodes {
     );
   }
 
+  signal(id: string, signal: NodeJS.Signals): void {
+    this.#running.get(id)?.kill(signal);
+  }
+
   async kill(...ids: readonly string[]): Promise<void> {
     await Promise.all(
       ids.map(async (id) => {
-        const child = this.#running.get(id) as ChildProcess;
-        child.kill('SIGKILL');
-        await once(child, 'exit');
+        this.signal(id, 'SIGKILL');
+        await once(this.#running.get(id) as ChildProcess, 'exit');
       }),
     );
   }

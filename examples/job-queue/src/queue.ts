@@ -14,4 +14,9 @@ export const connectionTo = (doors: readonly Door[]): ConnectionOptions => ({
   name: 'synod',
   maxRetriesPerRequest: null,
   sentinelRetryStrategy: () => 100,
+  // A machine that dies closes no connection.
+  socketTimeout: 12_000,
+  sentinelCommandTimeout: 1000,
+  // Without a majority, commands wait: a job would count as failed if its end cannot be written.
+  reconnectOnError: ({ message }: Error) => /^(UNAVAILABLE|TIMEOUT)/.test(message) && 2,
 });

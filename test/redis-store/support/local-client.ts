@@ -54,7 +54,7 @@ export class LocalClient implements StoreClient {
   }
 }
 
-const STATUS: NodeStatus = {
+export const STATUS: NodeStatus = {
   node: 'a',
   state: 'running',
   groups: { kv: { roles: ['proposer'], leader: 'a', ballot: '3.a', chosen: 17, applied: 16, format: 7 } },

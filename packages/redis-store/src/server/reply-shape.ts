@@ -1,4 +1,5 @@
-import type { Reply } from '../store/reply.js';
+import { MAX_REPLY_BYTES } from '../store/limits.js';
+import { Failure, REPLY_TOO_LARGE, type Reply } from '../store/reply.js';
 import type { Call } from '../store/request.js';
 import { type DoorReply, DoubleReply, MapReply, NO_ARRAY, PairsReply, SetReply } from './resp.js';
 
@@ -67,12 +68,27 @@ const ARRAYS: ReadonlyMap<string, number> = new Map([
 /** Those that answer a score alone. */
 const SCORES: ReadonlySet<string> = new Set(['ZSCORE', 'ZINCRBY', 'ZADD']);
 
+const SCRIPTS: ReadonlySet<string> = new Set(['EVAL', 'EVALSHA']);
+
+/** In the log it says that nothing happened, as in all versions: that is true of the command alone. */
+const TOO_LARGE_WITHIN = `${REPLY_TOO_LARGE.error} script:`;
+
+const ofScript = (failure: Failure): Failure =>
+  failure.error.startsWith(TOO_LARGE_WITHIN)
+    ? new Failure(
+        `ERR reply too large: the script has asked for more than ${MAX_REPLY_BYTES >> 20} MiB with one command, and what it wrote before stays.` +
+          ` script:${failure.error.slice(TOO_LARGE_WITHIN.length)}`,
+      )
+    : failure;
+
 /** Whether `shaped` may change what the store answers. */
-export const hasShape = ({ command: { name } }: Call): boolean => SHAPES.has(name) || ARRAYS.has(name) || SCORES.has(name);
+export const hasShape = ({ command: { name } }: Call): boolean =>
+  SHAPES.has(name) || ARRAYS.has(name) || SCORES.has(name) || SCRIPTS.has(name);
 
 /** What a client is answered to a call. An error stays one. */
 export const shaped = ({ command, args }: Call, reply: Reply): DoorReply => {
   if (reply === null) return args.length > (ARRAYS.get(command.name) ?? Number.POSITIVE_INFINITY) ? NO_ARRAY : null;
+  if (reply instanceof Failure) return SCRIPTS.has(command.name) ? ofScript(reply) : reply;
   if (typeof reply === 'string') return SCORES.has(command.name) ? new DoubleReply(reply) : reply;
   return Array.isArray(reply) ? (SHAPES.get(command.name)?.(reply, args) ?? reply) : reply;
 };

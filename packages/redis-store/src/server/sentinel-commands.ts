@@ -1,7 +1,7 @@
 import { Status } from '../store/reply.js';
 import type { Door } from './door.js';
 import { containerOf, type DoorCommand } from './door-command.js';
-import { type DoorReply, MapReply } from './resp.js';
+import { type DoorReply, MapReply, NO_ARRAY } from './resp.js';
 import type { Session } from './session.js';
 import type { Place } from './settings.js';
 
@@ -29,18 +29,25 @@ const master = (name: string, session: Session, { settings }: Door): MapReply =>
   return described(name, here(session), 'master', { 'num-slaves': count, 'num-other-sentinels': count, quorum: '1' });
 };
 
+/** Others may have a majority without this node. */
+const isCutOff = ({ backend }: Door): boolean => {
+  const { leader, obstacle } = backend.status().groups[backend.group] ?? {};
+  return leader === undefined && obstacle !== undefined;
+};
+
 const replicas = (_args: readonly string[], _session: Session, door: Door): DoorReply =>
   others(door, 'slave', { 'master-link-status': 'ok', 'slave-priority': '100' });
 
 /**
  * What clients ask a Sentinel that are to go on when a node dies. Every node takes writes, so each names itself, whatever the master is called: whoever
- * gets an answer has found a node that lives.
+ * gets an answer has found a node that lives. One that is cut off names none, so that the client asks the next.
  */
 export const SENTINEL: DoorCommand = containerOf('sentinel')('SENTINEL', 'tells clients where the nodes are', [
   {
     name: 'GET-MASTER-ADDR-BY-NAME',
     arity: 3,
-    run: (_args, session) => {
+    run: (_args, session, door) => {
+      if (isCutOff(door)) return NO_ARRAY;
       const { host, port } = here(session);
       return [host, String(port)];
     },
