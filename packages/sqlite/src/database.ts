@@ -240,6 +240,8 @@ export class Database {
       return isTrial ? 'ROLLBACK' : 'COMMIT';
     });
     if (isTrial) return;
+    // At a node that starts later, one for a table that is gone cannot be prepared.
+    this.#statements.clear();
     this.#version = version;
     this.#digest = extendDigest(this.#digest, shape);
   }

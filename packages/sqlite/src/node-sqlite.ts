@@ -152,7 +152,6 @@ class NodeStatement implements Statement {
   readonly readonly: boolean;
   readonly #changes: boolean;
   readonly #statement: Prepared;
-  readonly #columns: readonly string[];
   #shape: 'object' | 'array' | 'first' = 'object';
   #hasBigInts = false;
 
@@ -163,8 +162,7 @@ class NodeStatement implements Statement {
     statement.setReturnArrays(true);
     statement.setReadBigInts(true);
     this.#statement = statement;
-    this.#columns = statement.columns().map(({ name }) => name);
-    this.reader = this.#columns.length > 0;
+    this.reader = statement.columns().length > 0;
   }
 
   run(...given: unknown[]): ReturnType<Statement['run']> {
@@ -174,17 +172,23 @@ class NodeStatement implements Statement {
 
   get(...given: unknown[]): unknown {
     const row = named(() => this.#reading.get(...given));
-    return row && this.#row(row);
+    return row && this.#row(row, this.#columns);
   }
 
   all(...given: unknown[]): unknown[] {
-    return named(() => this.#reading.all(...given)).map((row) => this.#row(row));
+    const rows = named(() => this.#reading.all(...given));
+    const columns = this.#columns;
+    return rows.map((row) => this.#row(row, columns));
   }
 
   *iterate(...given: unknown[]): IterableIterator<unknown> {
     const rows = named(() => this.#reading.iterate(...given));
+    let columns: readonly string[] | undefined;
     try {
-      for (let next = named(() => rows.next()); next.done !== true; next = named(() => rows.next())) yield this.#row(next.value);
+      for (let next = named(() => rows.next()); next.done !== true; next = named(() => rows.next())) {
+        columns ??= this.#columns;
+        yield this.#row(next.value, columns);
+      }
     } finally {
       rows.return?.();
     }
@@ -215,12 +219,17 @@ class NodeStatement implements Statement {
     return this.#statement;
   }
 
-  #row(values: readonly Value[]): unknown {
+  /** To be asked once there is a row: SQLite prepares a statement anew at its first step if tables have changed. */
+  get #columns(): readonly string[] {
+    return this.#shape === 'object' ? this.#statement.columns().map(({ name }) => name) : [];
+  }
+
+  #row(values: readonly Value[], columns: readonly string[]): unknown {
     const told = this.#hasBigInts ? exact : usual;
     if (this.#shape === 'first') return told(values[0] as Value);
     if (this.#shape === 'array') return values.map(told);
     const row: Record<string, unknown> = {};
-    for (const [i, name] of this.#columns.entries()) row[name] = told(values[i] as Value);
+    for (const [i, name] of columns.entries()) row[name] = told(values[i] as Value);
     return row;
   }
 }

@@ -87,6 +87,15 @@ export const transcript = (open: typeof connect): readonly string[] => {
       write(`${shape} get ${sql}`, (db) => shaped(db).get(...values) ?? 'nothing');
       say(`${shape} iterate ${sql}`, () => withAccess({ prepared }, (db) => [...shaped(db).iterate(...values)]));
     }
+  const kept = db.prepare('SELECT * FROM t WHERE id = 1');
+  for (const change of ['ADD COLUMN d DEFAULT 4', 'RENAME COLUMN d TO e', 'DROP COLUMN e'])
+    for (const how of ['get', 'all', 'iterate'] as const)
+      say(`a statement from before ${change}: ${how}`, () => {
+        db.exec(`BEGIN; ALTER TABLE t ${change}`);
+        const rows = how === 'iterate' ? [...kept.iterate()] : kept[how]();
+        db.exec(how === 'iterate' ? 'COMMIT' : 'ROLLBACK');
+        return [rows, kept.get()];
+      });
   say('pragmas', () => [db.pragma('user_version', { simple: true }), db.pragma('foreign_keys'), db.pragma('synchronous = OFF')]);
   const copy = open(db.serialize());
   say('a copy', () => copy.prepare('SELECT * FROM t ORDER BY id').all());
