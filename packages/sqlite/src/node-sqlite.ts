@@ -171,18 +171,18 @@ class NodeStatement implements Statement {
   }
 
   get(...given: unknown[]): unknown {
-    const row = named(() => this.#reading.get(...given));
+    const row = named(() => this.#statement.get(...given));
     return row && this.#row(row, this.#columns);
   }
 
   all(...given: unknown[]): unknown[] {
-    const rows = named(() => this.#reading.all(...given));
+    const rows = named(() => this.#statement.all(...given));
     const columns = this.#columns;
     return rows.map((row) => this.#row(row, columns));
   }
 
   *iterate(...given: unknown[]): IterableIterator<unknown> {
-    const rows = named(() => this.#reading.iterate(...given));
+    const rows = named(() => this.#statement.iterate(...given));
     let columns: readonly string[] | undefined;
     try {
       for (let next = named(() => rows.next()); next.done !== true; next = named(() => rows.next())) {
@@ -208,15 +208,9 @@ class NodeStatement implements Statement {
   }
 
   #as(shape: 'array' | 'first', isOn: boolean): this {
-    void this.#reading;
     if (isOn) this.#shape = shape;
     else if (this.#shape === shape) this.#shape = 'object';
     return this;
-  }
-
-  get #reading(): Prepared {
-    if (!this.reader) throw new TypeError('This statement does not return data. Use run() instead');
-    return this.#statement;
   }
 
   /** To be asked once there is a row: SQLite prepares a statement anew at its first step if tables have changed. */

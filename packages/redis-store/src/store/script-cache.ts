@@ -10,7 +10,6 @@ export const sha1 = (text: string): string => createHash('sha1').update(text, 'l
 export class ScriptCache {
   /** By hash, the one used last at the end. */
   readonly #sources = new Map<string, string>();
-  #last: string | undefined;
   #bytes = 0;
 
   get size(): number {
@@ -25,7 +24,6 @@ export class ScriptCache {
     const hash = sha1(source);
     if (this.use(hash) !== undefined) return hash;
     this.#sources.set(hash, source);
-    this.#last = hash;
     this.#bytes += source.length;
     for (const [oldest, { length }] of this.#sources) {
       if (this.#bytes <= MAX_SCRIPT_CACHE_BYTES) break;
@@ -38,8 +36,7 @@ export class ScriptCache {
   /** The text of a script, which is then the one used last. */
   use(hash: string): string | undefined {
     const source = this.#sources.get(hash);
-    if (source === undefined || hash === this.#last) return source;
-    this.#last = hash;
+    if (source === undefined) return undefined;
     this.#sources.delete(hash);
     this.#sources.set(hash, source);
     return source;

@@ -26,7 +26,6 @@ export class QuickScripts {
   readonly #library: Library;
   /** By source, the one used last at the end; undefined for those that are Lua's. */
   readonly #translated = new Map<string, Translated | undefined>();
-  #last: string | undefined;
   #size = 0;
 
   /** `perform`: a command of the store, which has cost as many steps as it says. */
@@ -48,8 +47,6 @@ export class QuickScripts {
   get(source: string): Translated | undefined {
     if (this.#translated.has(source)) {
       const known = this.#translated.get(source);
-      if (source === this.#last) return known;
-      this.#last = source;
       this.#translated.delete(source);
       this.#translated.set(source, known);
       return known;
@@ -58,7 +55,6 @@ export class QuickScripts {
     const translated =
       body === undefined ? undefined : (new Function('lua', 'library', body)(this.#operations, this.#library) as Translated);
     this.#translated.set(source, translated);
-    this.#last = source;
     this.#size += source.length;
     for (const [oldest] of this.#translated) {
       if (this.#size <= MOST) break;
