@@ -65,6 +65,7 @@ test.each<[Bug, string]>([
   ['forgets what is still to come again', CRASH],
   ['tells digests of what is still to come again', CRASH],
   ['removes the old file at once', GOES_BACK],
+  ['begins its file anew before it is used', 'is unchanged by a start that fails before the checkpoint is read'],
   ['shows later commands', GIVES],
   ['gives no results with its state', GIVES],
 ])('the suite finds a machine that %s', async (bug, rule) => {

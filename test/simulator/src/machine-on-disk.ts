@@ -40,6 +40,7 @@ export type Bug =
   | 'does not sync'
   | 'forgets before it is saved'
   | 'removes the old file at once'
+  | 'begins its file anew before it is used'
   | 'shows later commands'
   | 'gives no results with its state'
   | 'forgets what is still to come again'
@@ -63,6 +64,8 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
   #come = 0;
   #named = { file: 1, next: 0 };
   #syncs: () => void = () => {};
+  /** Before that it has no file: a start that fails must leave the one of the last life alone. */
+  #isInUse = false;
 
   /** `syncing`: how long the disk takes. */
   constructor(
@@ -71,10 +74,13 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
     private readonly bug?: Bug,
     private readonly syncing: () => ObservableInput<unknown> = () => EMPTY,
   ) {
-    disk.flush = () => disk.written.set(this.#file, this.#contents);
+    disk.flush = () => {
+      if (this.#isInUse || bug === 'begins its file anew before it is used') disk.written.set(this.#file, this.#contents);
+    };
   }
 
   apply(command: Command, at: At): Result {
+    this.#isInUse = true;
     this.#come = at.index + 1;
     if (at.index < this.#found && this.bug !== 'executes what comes again') {
       const nth = this.#again.get(at.index) ?? 0;
@@ -114,6 +120,7 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
 
   readonly onDisk: StateOnDisk = {
     checkpoint: () => {
+      this.#isInUse = true;
       // The log goes on where the replica is, and the state may be further.
       const isAhead = this.#come < this.#found && this.bug !== 'forgets what is still to come again';
       this.#named = { file: this.#file, next: isAhead ? this.#come : this.#next };
@@ -154,6 +161,7 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
         this.disk.flush();
         const [come, told] = given.decode(pieces[0] as Uint8Array);
         this.inner.restore(pieces.slice(1));
+        this.#isInUse = true;
         this.#file = Math.max(0, this.#file, ...this.disk.written.keys()) + 1;
         this.#come = come;
         this.#next = (told.at(-1)?.[0] ?? -1) + 1;
@@ -171,6 +179,7 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
     if (found === undefined || found.next < least || found.knows > least)
       throw new StorageError('STATE_LOST', `file ${file} is missing, or another copy than that of the log`);
     this.inner.restore(found.state.map((piece) => piece.slice()));
+    this.#isInUse = true;
     this.#file = file;
     this.#next = found.next;
     this.#found = found.next;

@@ -173,6 +173,15 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       same(one, other, 'after a power cut');
     });
 
+    rule('is unchanged by a start that fails before the checkpoint is read', async (one, other) => {
+      for (const node of [one, other]) node.execute(10);
+      await one.checkpoint();
+      one.place.crash('kill');
+      one.place.open().onDisk?.close();
+      await one.crash();
+      same(one, other, 'after a start that failed');
+    });
+
     rule('gives its state to another node as it was, while commands go on', async (one, other) => {
       one.execute(30);
       const before = one.answers;
