@@ -14,11 +14,12 @@ const FRAME_HEADER = 24;
  */
 export const pagesOf = (opened: OpenFile): Iterable<Uint8Array> => {
   const { path } = opened;
-  const { count: frames, moved } = opened.frames;
   opened.use();
   const reader = connect(path, { readonly: true });
   reader.exec('BEGIN');
   reader.prepare('SELECT next FROM _synod').get();
+  // Only now: if the thread had moved the rest in between, the reader would not keep these frames from being overwritten.
+  const { count: frames, moved } = opened.frames;
   const size = reader.pragma('page_size', { simple: true }) as number;
   const count = reader.pragma('page_count', { simple: true }) as number;
   /** Where in the WAL the newest content of a page is, if it is not in the file. */

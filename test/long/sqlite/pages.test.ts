@@ -2,10 +2,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Database } from '../../../packages/sqlite/dist/database.js';
 import { Directory } from '../../../packages/sqlite/dist/directory.js';
 import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { OpenFile } from '../../../packages/sqlite/dist/open-file.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
 
@@ -58,6 +59,13 @@ const rowsOf = (path: string): unknown => {
   }
 };
 
+/** As the thread does. */
+const moveWal = (path: string): void => {
+  const db = connect(path);
+  db.pragma('wal_checkpoint(PASSIVE)');
+  db.close();
+};
+
 test('nodes get the database as it was at their moment, while others still read it and writes go on', async () => {
   const place = await directory();
   const source = new Directory(join(place, 'source'));
@@ -77,6 +85,30 @@ test('nodes get the database as it was at their moment, while others still read 
     taken.open(SCHEMA, moment).close();
     expect(rowsOf(join(place, `${i}/1.sqlite`))).toEqual(expected[i]);
   }
+});
+
+test('a node gets the database as it was if the thread moves all of the WAL just as the transfer begins', async () => {
+  const place = await directory();
+  const source = new Directory(join(place, 'source'));
+  const path = join(place, 'source/1.sqlite');
+  const db = source.begin(SCHEMA, moment);
+  onTestFinished(() => db.close());
+  write(db, 0);
+  const expected = rowsOf(path);
+  const { get } = Object.getOwnPropertyDescriptor(OpenFile.prototype, 'frames') as { get(): OpenFile['frames'] };
+  const looked = vi.spyOn(OpenFile.prototype, 'frames', 'get').mockImplementation(function (this: OpenFile) {
+    const frames = get.call(this);
+    moveWal(path);
+    return frames;
+  });
+  const pages = source.pagesOf(db);
+  expect(looked).toHaveBeenCalledOnce();
+  looked.mockRestore();
+  for (const round of [1, 2]) write(db, round);
+  const taken = new Directory(join(place, 'other')).take();
+  for (const piece of pages) taken.add(piece);
+  taken.open(SCHEMA, moment).close();
+  expect(rowsOf(join(place, 'other/1.sqlite'))).toEqual(expected);
 });
 
 test('a node gets what is in a WAL so long that its index has several blocks', async () => {
@@ -100,7 +132,7 @@ test('pages that were read ahead stay what they are while later ones are read', 
   onTestFinished(() => db.close());
   addLarge(db, 0, 5_000);
   db.commit();
-  db.moveWal();
+  moveWal(join(place, '1.sqlite'));
   const pieces: Uint8Array[] = [];
   for (const piece of source.pagesOf(db)) {
     pieces.push(piece);
