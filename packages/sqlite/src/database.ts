@@ -31,7 +31,9 @@ const ownStatements = (db: Connection) => {
     release: own('RELEASE call'),
     next: own('UPDATE _synod SET next = ?, digest = ?, come = ?'),
     tell: own('INSERT INTO _synod_results VALUES (?, ?)'),
-    forget: own('DELETE FROM _synod_results WHERE first < ?'),
+    told: own('SELECT results FROM _synod_results WHERE first <= ? ORDER BY first DESC LIMIT 1').pluck(),
+    // A row tells of all slots of one transaction, and a checkpoint may be among them.
+    forget: own('DELETE FROM _synod_results WHERE first < (SELECT max(first) FROM _synod_results WHERE first <= ?)'),
     knows: own('UPDATE _synod SET knows = ?'),
     come: own('UPDATE _synod SET come = ?'),
     pages: own('PRAGMA page_count').pluck(),
@@ -48,7 +50,8 @@ export class Database {
   readonly #statements = new Map<string, Prepared>();
   /** Below it, everything was there when it was opened. */
   readonly #found: number;
-  readonly #known: Map<number, Uint8Array[]>;
+  /** What callers were told in the transaction whose calls come again now. */
+  #known = new Map<number, Uint8Array[]>();
   readonly #pageBytes: number;
   #next: number;
   #version: number;
@@ -56,6 +59,8 @@ export class Database {
   #digest: number;
   /** Of the open transaction; undefined if there is none. */
   #told: Told[] | undefined;
+  /** The next commit removes what callers were told below this slot. */
+  #forgets: number | undefined;
 
   /** `schema`: makes the tables of a new one. Throws what SQLite throws. */
   constructor(at: string | Uint8Array, schema: string, moment: () => Moment) {
@@ -80,8 +85,6 @@ export class Database {
     this.#digest = digest;
     this.#found = next;
     this.#version = version;
-    const kept = db.prepare('SELECT results FROM _synod_results').pluck().all() as Uint8Array[];
-    this.#known = new Map(kept.flatMap((bytes) => toldCodec.decode(bytes)));
     this.#own = ownStatements(db);
     this.#pageBytes = db.pragma('page_size', { simple: true }) as number;
   }
@@ -92,10 +95,10 @@ export class Database {
   /** All calls of slots below it have come since it was opened, or need not: others come again, if the database has them. */
   come: number;
 
-  /** What was committed is on its way from the WAL to the file. A commit would wait for the same disk, and the node with it. */
-  isMoving = false;
+  /** 1 while a thread has the database to itself. That sets it to 0 again, and notifies. */
+  readonly lent = new Int32Array(new SharedArrayBuffer(4));
 
-  /** Why what was executed could not be committed. Only the log has it now, so nothing more must be executed here. */
+  /** Why what was executed could not be written. Only the log has it now, so nothing more must be executed here. */
   trouble: unknown;
 
   /** Called after each commit. */
@@ -169,7 +172,12 @@ export class Database {
   /** What the next call of this slot was told before the start; undefined if the database does not have it. */
   toldBefore(slot: number): Uint8Array | undefined {
     this.come = slot + 1;
-    return slot < this.#found ? this.#known.get(slot)?.shift() : undefined;
+    if (slot >= this.#found) return undefined;
+    if (!this.#known.has(slot)) {
+      const kept = this.#own.told.get(slot) as Uint8Array | undefined;
+      this.#known = new Map(kept && toldCodec.decode(kept));
+    }
+    return this.#known.get(slot)?.shift();
   }
 
   /** How many calls of this slot were executed. */
@@ -181,6 +189,7 @@ export class Database {
   /** Executes one call of a slot. If `run` throws, nothing of it stays, and `thrown` gives the result, or throws: then nothing of the open transaction stays. */
   call(slot: number, run: (db: Db) => Uint8Array, thrown: (error: unknown) => Uint8Array): Uint8Array {
     if (this.#told === undefined) {
+      this.#takeBack();
       this.#own.begin.run();
       this.#told = [];
     }
@@ -215,8 +224,10 @@ export class Database {
     try {
       this.#own.tell.run((told[0] as Told)[0], toldCodec.encode(told));
       this.#own.next.run(this.#next, this.#digest, this.#next);
+      if (this.#forgets !== undefined) for (const statement of [this.#own.knows, this.#own.forget]) statement.run(this.#forgets);
       this.#own.commit.run();
       this.#told = undefined;
+      this.#forgets = undefined;
       this.committed();
     } catch (error) {
       this.#giveUp(error);
@@ -226,13 +237,13 @@ export class Database {
 
   /** No slot below it comes again. */
   forget(slot: number): void {
-    this.#own.knows.run(slot);
-    this.#own.forget.run(slot);
+    this.#forgets = slot;
   }
 
   /** In one transaction. If `sql` throws, or `isTrial`, all stays as it was. */
   migrate(sql: readonly string[], version: number, isTrial = false): void {
     this.commit();
+    this.#takeBack();
     let shape = 0;
     changeTables(this.#db, sql, 'migrate', () => {
       shape = shapeOf(this.#db);
@@ -246,26 +257,36 @@ export class Database {
     this.#digest = extendDigest(this.#digest, shape);
   }
 
-  /** Moves what no reader needs from the WAL to the file. Blocks. */
-  moveWal(): void {
+  /** Commits, and writes no more until a thread has given it back. */
+  lend(): void {
     this.commit();
-    this.#db.pragma('wal_checkpoint(PASSIVE)');
+    Atomics.store(this.lent, 0, 1);
   }
 
-  /** Whether SQLite itself moves them, at some commits. */
+  get isLent(): boolean {
+    return Atomics.load(this.lent, 0) === 1;
+  }
+
+  /** Blocks. */
+  #takeBack(): void {
+    Atomics.wait(this.lent, 0, 1);
+  }
+
+  /** Whether SQLite itself moves pages from the WAL to the file, at some commits. */
   set movesWal(does: boolean) {
     this.#db.pragma(`wal_autocheckpoint = ${does ? 1000 : 0}`);
   }
 
-  /** For a node that gets it as it is: which calls are still to come again. */
-  tellReached(): void {
+  /** For a node that gets it as it is: commits, and says which calls are still to come again. Nobody writes until the next call. */
+  settle(): void {
     this.commit();
+    this.#takeBack();
     if (this.#isAhead) this.#own.come.run(this.come);
   }
 
   /** Of one in memory. */
   serialized(): Uint8Array {
-    this.commit();
+    this.settle();
     return this.#db.serialize();
   }
 

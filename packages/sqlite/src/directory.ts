@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { close, existsSync, mkdirSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { StorageError } from '@synod/core';
 import { Database } from './database.js';
@@ -51,7 +51,7 @@ export class Directory implements Place {
   }
 
   pagesOf(db: Database): Iterable<Uint8Array> {
-    db.commit();
+    db.settle();
     return pagesOf(this.#files.get(db) as OpenFile);
   }
 
@@ -134,10 +134,25 @@ export class Directory implements Place {
   #remove(which: (number: number) => boolean): void {
     for (const name of readdirSync(this.path)) {
       const number = NAME.exec(name)?.[1];
-      if (number !== undefined && which(Number(number))) rmSync(join(this.path, name), { force: true });
+      if (number !== undefined && which(Number(number))) removeFile(join(this.path, name));
     }
   }
 }
+
+/** To free the room of a large file takes long. That happens when its last descriptor is closed, so a thread does it. */
+const removeFile = (path: string): void => {
+  let file: number | undefined;
+  try {
+    file = openSync(path, 'r');
+  } catch {
+    // SQLite may just have removed it.
+  }
+  try {
+    rmSync(path, { force: true });
+  } finally {
+    if (file !== undefined) close(file, () => {});
+  }
+};
 
 const lost = (path: string, what: string, cause?: unknown): StorageError =>
   new StorageError('STATE_LOST', `the database ${path} ${what}, while the log of this node is there`, { cause });

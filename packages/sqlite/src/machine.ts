@@ -17,9 +17,6 @@ const NOT_MADE_AGAIN =
 
 /** ms for which calls share a transaction: each costs as much as several calls. Whoever reads the file sees them so much later. */
 const COMMIT_EVERY = 10;
-/** So many times as long if the disk is busy, but only until calls have taken so many ms: to commit much takes long itself. */
-const MOST_WAITS = 50;
-const MUCH = 20;
 
 const isIterator = (value: unknown): boolean => typeof (value as Partial<Iterator<unknown>> | null | undefined)?.next === 'function';
 
@@ -34,10 +31,6 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   #db: Database | undefined;
   #moment: Moment = { time: 0, random: Math.random };
   #commit: NodeJS.Timeout | undefined;
-  /** How often the next commit was put off. */
-  #waits = 0;
-  /** ms that the calls since the last commit have taken. */
-  #worked = 0;
   readonly #long: LongCalls;
 
   /** `rules`: all versions, the first one first. `tell`: an operator. */
@@ -56,6 +49,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
       },
       sync: () => onDisk.sync(this.#open),
       saved: () => onDisk.saved(this.#open),
+      isBusy: () => this.#db?.isLent === true,
       bytes: () => this.#open.bytes,
       close: () => this.#close(),
     };
@@ -112,14 +106,12 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     }
     const context = contextOf(at, db.countIn(at.index));
     this.#moment = context;
-    const began = performance.now();
     const result = db.call(
       at.index,
       (tables) => encodeReply({ value: this.#run(tables, call, context) }),
       (error) => encodeReply(this.#refusal(call, error)),
     );
-    this.#worked += performance.now() - began;
-    this.#commit ??= setTimeout(this.#commitSoon, COMMIT_EVERY);
+    this.#commit ??= setTimeout(this.#commitLater, COMMIT_EVERY);
     return new EncodedReply(result);
   }
 
@@ -163,23 +155,16 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   #commitNow(): void {
     clearTimeout(this.#commit);
     this.#commit = undefined;
-    this.#waits = 0;
-    this.#worked = 0;
     this.#db?.commit();
   }
 
-  readonly #commitSoon = (): void => {
-    if (this.#db?.isMoving && this.#worked < MUCH && this.#waits++ < MOST_WAITS) this.#commit = setTimeout(this.#commitSoon, COMMIT_EVERY);
-    else this.#commitLater();
-  };
-
-  #commitLater(): void {
+  readonly #commitLater = (): void => {
     try {
       this.#commitNow();
     } catch {
       // The next call throws it again, so the node stops in order.
     }
-  }
+  };
 
   query([name, argument]: NamedCall): unknown {
     if (this.#open.trouble !== undefined) throw this.#open.trouble;
@@ -192,7 +177,6 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
 
   snapshot(): Iterable<Uint8Array> {
     this.#commitNow();
-    this.#open.tellReached();
     return this.place.pagesOf(this.#open);
   }
 

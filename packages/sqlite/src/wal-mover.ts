@@ -1,57 +1,70 @@
-import { statSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import type { Database } from './database.js';
 import { driverModule } from './driver.js';
 import type { OpenFile } from './open-file.js';
 
-/** ms between two moves, while there are commits. */
-const EVERY = 1000;
-/** Bytes of a WAL that is worth a thread. */
-const WORTH = 4 * 1024 * 1024;
-/** Frames of a WAL that is to begin anew, once no more than this part of it is left. */
-const LONG = 16_384;
-const LEFT = 1 / 32;
+/** Frames of a WAL that are worth moving. A start after a crash reads all of it. */
+const WORTH = 4096;
+/** Calls wait while the rest is moved: once that is so few frames, or once a move has not brought it down to this part, since calls write too fast. */
+const REST = { frames: 256, shrinks: 3 / 4 };
+/** ms until the next attempt, if somebody reads an older state. */
+const PAUSE = 1000;
 
-/** Bytes of the WAL that are read before commits write over them. */
-const AHEAD = 16 * 1024 * 1024;
+type Task = 'move' | 'begin anew' | 'close';
+/** After a move, whether it took all that was there when it began; or what went wrong. */
+type Answer = boolean | { readonly message: string; readonly code: unknown };
 
 /**
- * Opens the database by the same driver, and moves what is in the WAL whenever it is told to. Frames do not end where the pages of the system do, so a
- * commit would have to wait for the old content of a page that has left the cache: the thread reads where commits go next, which may be the beginning.
+ * Opens the database by the same driver. SQLite syncs the file only after a move that reaches the end of the WAL, so the thread does that after each: little is
+ * left to sync while calls wait. The first write after the last move begins the WAL anew, syncs its header, and cuts it off: so that write is the thread's, too.
  */
 const PROGRAM = `
-  const { openSync, readSync, closeSync } = require('node:fs');
-  const { parentPort, workerData: { module, path } } = require('node:worker_threads');
+  const { fdatasyncSync } = require('node:fs');
+  const { parentPort, workerData: { module, path, file, lent } } = require('node:worker_threads');
   const loaded = require(module);
   const db = new (loaded.DatabaseSync ?? loaded)(path);
-  db.exec('PRAGMA busy_timeout = 5000; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0');
-  const move = db.prepare('PRAGMA wal_checkpoint(PASSIVE)');
-  const frameBytes = 24 + db.prepare('PRAGMA page_size').get().page_size;
-  const room = Buffer.allocUnsafe(256 * 1024);
-  const readAhead = (places) => {
-    const wal = openSync(path + '-wal', 'r');
-    for (const from of places)
-      for (let at = from; at < from + ${AHEAD} && readSync(wal, room, 0, room.length, at) > 0; ) at += room.length;
-    closeSync(wal);
+  db.exec('PRAGMA busy_timeout = 5000; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 0');
+  const move = () => {
+    const { busy, log, checkpointed } = db.prepare('PRAGMA wal_checkpoint(PASSIVE)').get();
+    return busy === 0 && checkpointed === log;
   };
-  parentPort.on('message', (isOver) => {
-    if (isOver) {
+  const tasks = {
+    move: () => {
+      const isAll = move();
+      fdatasyncSync(file);
+      parentPort.postMessage(isAll);
+    },
+    'begin anew': () => {
+      try {
+        if (move()) db.exec('PRAGMA user_version = ' + db.prepare('PRAGMA user_version').get().user_version);
+      } finally {
+        Atomics.store(lent, 0, 0);
+        Atomics.notify(lent, 0);
+      }
+    },
+    close: () => {
+      parentPort.close();
       db.close();
-      return parentPort.close();
+    },
+  };
+  parentPort.on('message', (task) => {
+    try {
+      tasks[task]();
+    } catch ({ message, code }) {
+      parentPort.postMessage({ message, code });
     }
-    const moved = move.get();
-    parentPort.postMessage(moved);
-    readAhead([Math.max(0, moved.log) * frameBytes, 0]);
   });`;
 
 /**
  * Moves what is in the WAL to the database's file, in a thread: it waits for the disk, and the node would stand still meanwhile. SQLite begins a WAL anew only at a
- * moment when all of it was moved, which never comes under load; so the connection that writes moves the rest of a long one. The thread goes on until that is little,
- * for the node stands still while it is synced.
+ * moment when all of it was moved, which never comes under load. So the thread goes on until little is left, and is then lent the database for the rest.
  */
 export class WalMover {
   #worker: Worker | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #isMoving = false;
+  /** Frames that were not moved when the last move began. */
+  #left = 0;
+  #restsUntil = 0;
   #isOver = false;
 
   constructor(
@@ -63,56 +76,77 @@ export class WalMover {
 
   /** Something was committed. */
   committed(): void {
-    if (this.#timer !== undefined || this.db.isMoving || this.#isOver) return;
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined;
-      this.#move();
-    }, EVERY).unref();
+    if (this.#isMoving || this.#isOver || performance.now() < this.#restsUntil) return;
+    const left = this.#unmoved;
+    if (left >= WORTH) this.#move(left);
   }
 
   /** `closed` is called once the thread has no file open any more. */
   close(closed: () => void): void {
     this.#isOver = true;
-    clearTimeout(this.#timer);
     if (this.#worker === undefined) return closed();
-    this.#worker.once('exit', closed).postMessage(true);
+    this.#worker.once('exit', closed);
+    this.#ask('close');
   }
 
-  #move(): void {
-    this.#worker ??= this.#start();
-    if (this.#worker === undefined) return;
-    this.db.isMoving = true;
-    this.#worker.postMessage(false);
+  get #unmoved(): number {
+    const { count, moved } = this.file.frames;
+    return count - moved;
   }
 
-  #finish(): void {
+  #move(left: number): void {
+    this.#left = left;
+    this.#ask('move');
+  }
+
+  #ask(task: Task): void {
+    this.#isMoving = task === 'move';
     try {
-      this.db.commit();
-      const { count, moved } = this.file.frames;
-      if (count - moved <= count * LEFT) this.db.moveWal();
-      else this.#move();
+      this.#worker ??= this.#start();
+      this.#worker.postMessage(task);
     } catch {
-      // The disk may be full. If a commit failed, the next call throws that again, and the node stops in order.
+      this.#goOnWithoutThread();
     }
   }
 
-  #start(): Worker | undefined {
-    const size = statSync(`${this.file.path}-wal`, { throwIfNoEntry: false })?.size ?? 0;
-    if (size < WORTH) return undefined;
-    const worker = new Worker(PROGRAM, { eval: true, workerData: { module: driverModule(), path: this.file.path }, execArgv: [] });
+  #answered(answer: Answer): void {
+    if (this.#isOver) return;
+    if (typeof answer === 'object') {
+      // A second sync would not tell that the first has lost pages. After a start, all of the WAL is moved again.
+      this.db.trouble ??= Object.assign(new Error(answer.message), { code: answer.code });
+      return;
+    }
+    if (!answer) this.#restsUntil = performance.now() + PAUSE;
+    const left = this.#unmoved;
+    if (left <= REST.frames || (answer && left > this.#left * REST.shrinks)) this.#beginAnew();
+    else if (answer) this.#move(left);
+    else this.#isMoving = false;
+  }
+
+  #beginAnew(): void {
+    try {
+      this.db.lend();
+    } catch {
+      // The disk may be full. The next call throws that again, and the node stops in order.
+      return;
+    }
+    this.#ask('begin anew');
+  }
+
+  #start(): Worker {
+    const workerData = { module: driverModule(), path: this.file.path, file: this.file.file, lent: this.db.lent };
+    const worker = new Worker(PROGRAM, { eval: true, workerData, execArgv: [] });
     worker.unref();
-    worker.on('message', ({ log, checkpointed }: { readonly log: number; readonly checkpointed: number }) => {
-      this.db.isMoving = false;
-      // As long as somebody reads an older state, there is no end.
-      if (!this.#isOver && log > LONG && checkpointed === log) this.#finish();
-    });
-    const ended = (): void => {
-      if (this.#isOver) return;
-      this.#isOver = true;
-      this.db.isMoving = false;
-      this.db.movesWal = true;
-    };
-    worker.on('error', ended).on('exit', ended);
+    worker.on('message', (answer: Answer) => this.#answered(answer));
+    // After an error it exits.
+    worker.on('error', () => {}).on('exit', () => this.#goOnWithoutThread());
     return worker;
+  }
+
+  #goOnWithoutThread(): void {
+    this.#worker = undefined;
+    Atomics.store(this.db.lent, 0, 0);
+    if (!this.#isOver) this.db.movesWal = true;
+    this.#isOver = true;
   }
 }

@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { Directory } from '../../../packages/sqlite/dist/directory.js';
 import { connect } from '../../../packages/sqlite/dist/driver.js';
@@ -8,31 +9,109 @@ import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver, 600_000);
 
-const MEGABYTES = 8;
+const SCHEMA = 'CREATE TABLE items (what BLOB)';
+const moment = () => ({ time: 0, random: () => 0 });
+/** More than is worth moving. */
+const MEGABYTES = 20;
+const PATIENCE = { timeout: 60_000 };
 
-test('what is committed gets into the file by a thread, and not by commits', async () => {
+/** A database to which each write adds a megabyte. */
+const growing = async () => {
   const place = await directory();
-  const db = new Directory(place).begin('CREATE TABLE items (what BLOB)', () => ({ time: 0, random: () => 0 }));
+  const source = new Directory(join(place, 'source'));
+  const db = source.begin(SCHEMA, moment);
   onTestFinished(() => db.close());
-  const path = join(place, '1.sqlite');
-  const write = (slot: number): void => {
-    db.call(
-      slot,
-      (tables) => {
-        tables.prepare('INSERT INTO items VALUES (zeroblob(1000000))').run();
-        return new Uint8Array();
-      },
-      (error) => {
-        throw error;
-      },
-    );
-    db.commit();
+  const path = join(place, 'source/1.sqlite');
+  const write = (megabytes = 1): void => {
+    for (let i = 0; i < megabytes; i++) {
+      db.call(
+        db.next,
+        (tables) => {
+          tables.prepare('INSERT INTO items VALUES (zeroblob(1000000))').run();
+          return new Uint8Array();
+        },
+        (error) => {
+          throw error;
+        },
+      );
+      db.commit();
+    }
   };
-  for (let slot = 0; slot < MEGABYTES; slot++) write(slot);
-  expect(statSync(path).size).toBeLessThan(1e6);
-  await expect.poll(() => statSync(path).size, { timeout: 60_000 }).toBeGreaterThan(MEGABYTES * 1e6);
-  write(MEGABYTES);
+  return { place, source, db, path, write, walBytes: () => statSync(`${path}-wal`).size };
+};
+
+const countIn = (path: string): unknown => {
   const reader = connect(path, { readonly: true });
-  expect(reader.prepare('SELECT count(*) FROM items').pluck().get()).toBe(MEGABYTES + 1);
-  reader.close();
+  try {
+    expect(reader.pragma('integrity_check', { simple: true })).toBe('ok');
+    return reader.prepare('SELECT count(*) FROM items').pluck().get();
+  } finally {
+    reader.close();
+  }
+};
+
+test('a thread moves what is committed into the file and begins the WAL anew, and no commit does', async () => {
+  const { path, write, walBytes } = await growing();
+  write(MEGABYTES);
+  expect(statSync(path).size).toBeLessThan(1e6);
+  await expect.poll(walBytes, PATIENCE).toBeLessThan(1e6);
+  expect(statSync(path).size).toBeGreaterThan(MEGABYTES * 1e6);
+  write();
+  expect(countIn(path)).toBe(MEGABYTES + 1);
 });
+
+test('a reader of an older state keeps it, and the WAL begins anew once that has gone', async () => {
+  const { path, write, walBytes } = await growing();
+  write(2);
+  const reader = connect(path, { readonly: true });
+  reader.exec('BEGIN');
+  const count = reader.prepare('SELECT count(*) FROM items').pluck();
+  expect(count.get()).toBe(2);
+  write(MEGABYTES);
+  await expect.poll(() => statSync(path).size, PATIENCE).toBeGreaterThan(1e6);
+  expect(count.get()).toBe(2);
+  reader.close();
+  const afterWrite = (): number => {
+    const bytes = walBytes();
+    write();
+    return bytes;
+  };
+  await expect.poll(afterWrite, { ...PATIENCE, interval: 500 }).toBeLessThan(MEGABYTES * 1e6);
+});
+
+test.each(['write', 'transfer'])('a %s that comes while the thread has the database waits for it', async (what) => {
+  const { place, source, db, path, write } = await growing();
+  const lend = db.lend.bind(db);
+  const isLent = new Promise<void>((resolve) => {
+    db.lend = () => {
+      lend();
+      resolve();
+    };
+  });
+  write(MEGABYTES);
+  await isLent;
+  if (what === 'write') write();
+  const pages = source.pagesOf(db);
+  expect(db.isLent).toBe(false);
+  const rows = db.next;
+  write(2);
+  const taken = new Directory(join(place, 'other')).take();
+  for (const piece of pages) taken.add(piece);
+  taken.open(SCHEMA, moment).close();
+  expect([countIn(join(place, 'other/1.sqlite')), countIn(path)]).toEqual([rows, rows + 2]);
+});
+
+test('the WAL begins anew while writes never end', async () => {
+  const { db, path, write, walBytes } = await growing();
+  let [before, times] = [0, 0];
+  while (times < 2 && db.next < 500) {
+    // Ever slower, so that a slow disk is not given more and more.
+    await sleep(db.next / 2);
+    if (db.isLent) continue;
+    if (walBytes() < before) times++;
+    write();
+    before = walBytes();
+  }
+  expect(times).toBe(2);
+  expect(countIn(path)).toBe(db.next);
+}, 180_000);

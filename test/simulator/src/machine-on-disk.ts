@@ -66,6 +66,7 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
   #syncs: () => void = () => {};
   /** Before that it has no file: a start that fails must leave the one of the last life alone. */
   #isInUse = false;
+  #isSyncing = false;
 
   /** `syncing`: how long the disk takes. */
   constructor(
@@ -131,8 +132,12 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
     },
     sync: () =>
       concat(
-        defer(this.syncing),
         defer(() => {
+          this.#isSyncing = true;
+          return this.syncing();
+        }),
+        defer(() => {
+          this.#isSyncing = false;
           if (this.bug !== 'does not sync') this.#syncs();
           return EMPTY;
         }),
@@ -141,6 +146,8 @@ export class MachineOnDisk<Command, Result, Query, Answer> implements StateMachi
       this.#forget();
       this.#remove(this.#named.file);
     },
+    // During every other checkpoint, so that commands come during some.
+    isBusy: () => this.#isSyncing && this.#named.next % 2 === 0,
     bytes: () => 0,
     close: () => {},
   };

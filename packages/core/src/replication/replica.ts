@@ -267,6 +267,11 @@ export class Replica extends LogState {
     this.machine.onDisk?.saved();
   }
 
+  /** Whether `execute` would wait for a disk now. */
+  get isBusy(): boolean {
+    return this.machine.onDisk?.isBusy?.() === true;
+  }
+
   /** Bytes of a state that lies on disk; undefined if it is in memory. */
   get bytesOnDisk(): number | undefined {
     return this.machine.onDisk?.bytes();

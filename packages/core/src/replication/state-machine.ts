@@ -36,6 +36,11 @@ export interface StateOnDisk {
   sync?(): ObservableInput<unknown>;
   /** What `checkpoint` returned last is durable: no slot before it comes again. */
   saved(): void;
+  /**
+   * Whether `apply` would wait for the disk now. The node then puts commands off, and goes on with everything else. A hint: any method may be called all the
+   * same.
+   */
+  isBusy?(): boolean;
   /** Of the whole state. */
   bytes(): number;
   /** The node has ended, and calls nothing more. */

@@ -1,4 +1,6 @@
 import { from, lastValueFrom } from 'rxjs';
+import { randomBelow } from '../actor/random.js';
+import { Sfc32 } from '../actor/sfc32.js';
 import type { Crash } from '../consensus/invariants/observer.js';
 import type { At, StateMachine } from '../replication/state-machine.js';
 import { check } from './check.js';
@@ -9,6 +11,10 @@ import type { StateMachinePlace, StateMachineUnderTest } from './state-machine-u
 const [BEGINS, STEP] = [1_800_000_000_000, 137];
 /** Commands of a slot: some share one. */
 const TOGETHER = 3;
+
+/** Of the rule that draws what happens: how many, and from which. */
+const STEPS = 60;
+const KINDS = ['execute', 'execute', 'checkpoint', 'lost checkpoint', 'kill', 'power cut', 'install'] as const;
 
 const atSlot = (index: number): At => ({ index, time: BEGINS + index * STEP });
 
@@ -173,6 +179,19 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       same(one, other, 'after a power cut');
     });
 
+    rule('is unchanged by a second crash, after a checkpoint among the commands that came again', async (one, other) => {
+      one.execute(10);
+      await one.checkpoint();
+      one.execute(20);
+      await one.checkpoint(true);
+      await one.crash('kill', () => one.checkpoint());
+      one.execute(1);
+      await one.checkpoint(true);
+      await one.crash();
+      other.execute(31);
+      same(one, other, 'after two crashes');
+    });
+
     rule('is unchanged by a start that fails before the checkpoint is read', async (one, other) => {
       for (const node of [one, other]) node.execute(10);
       await one.checkpoint();
@@ -180,6 +199,25 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       one.place.open().onDisk?.close();
       await one.crash();
       same(one, other, 'after a start that failed');
+    });
+
+    rule('is unchanged by crashes, checkpoints and states of another node in any order', async (one, other) => {
+      const random = new Sfc32(1, 0);
+      const step = async (depth: number): Promise<void> => {
+        const [node, another] = randomBelow(random, 2) === 0 ? [one, other] : [other, one];
+        const what = KINDS[randomBelow(random, KINDS.length)] as (typeof KINDS)[number];
+        if (what === 'execute') node.execute(1 + randomBelow(random, 8));
+        else if (what === 'checkpoint' || what === 'lost checkpoint') await node.checkpoint(what === 'lost checkpoint');
+        else if (what !== 'install') await node.crash(what, depth < 2 ? () => steps(3, depth + 1) : undefined);
+        else if (another.next > node.next) node.install({ next: another.next, pieces: another.machine.snapshot() });
+      };
+      const steps = async (count: number, depth: number): Promise<void> => {
+        for (let i = 0; i < count; i++) await step(depth);
+      };
+      await steps(STEPS, 0);
+      const end = Math.max(one.results.length, other.results.length) + 1;
+      for (const node of [one, other]) node.execute(end - node.next);
+      same(one, other, 'after all that');
     });
 
     rule('gives its state to another node as it was, while commands go on', async (one, other) => {
