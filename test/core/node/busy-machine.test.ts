@@ -1,4 +1,16 @@
-import { colocated, group, MemoryNetwork, memoryStorage, memoryTransport, multiPaxos, startNode, stateMachine } from '@synod/core';
+import {
+  colocated,
+  group,
+  logger,
+  MemoryNetwork,
+  MemoryStorage,
+  memoryStorage,
+  memoryTransport,
+  multiPaxos,
+  silentLogger,
+  startNode,
+  stateMachine,
+} from '@synod/core';
 import { expect, onTestFinished, test } from 'vitest';
 
 const NODES = ['a', 'b', 'c'];
@@ -38,4 +50,60 @@ test('a node puts off commands while its machine is busy with the disk, and goes
   busy.clear();
   expect(await added).toBe(2);
   await expect.poll(() => applied).toEqual({ a: ['pen', 'ink'], b: ['pen', 'ink'], c: ['pen', 'ink'] });
+});
+
+test('a node that is alone executes a long log again, although its machine is busy while the acceptor hands that over', async () => {
+  /** More than a learner keeps of what it cannot execute yet. */
+  const commands = 9000;
+  const storage = new MemoryStorage();
+  let [isBusy, isFull] = [false, false];
+  const start = async () => {
+    let count = 0;
+    const counter = group(
+      'counter',
+      multiPaxos({ batchBytes: 1 }),
+      stateMachine(() => ({
+        apply: () => {
+          if (isFull) throw new Error('the disk is full');
+          return ++count;
+        },
+        query: () => count,
+        snapshot: () => [],
+        restore: (pieces) => {
+          for (const piece of pieces) count = Number(new TextDecoder().decode(piece));
+        },
+        onDisk: {
+          checkpoint: () => [new TextEncoder().encode(`${count}`)],
+          saved: () => {},
+          isBusy: () => isBusy,
+          bytes: () => 0,
+          close: () => {},
+        },
+      })),
+    );
+    const node = await startNode(
+      { self: 'a', cluster: colocated(['a']) },
+      memoryTransport(new MemoryNetwork()),
+      memoryStorage(storage),
+      counter,
+      logger(silentLogger),
+    );
+    onTestFinished(() => node.stop());
+    return { node, client: node.of(counter) };
+  };
+  const first = await start();
+  for (let i = 0; i < commands; i += 100)
+    await Promise.all(Array.from({ length: 100 }, () => first.client.submit(1, { deadline: 30_000 })));
+  const slots = first.node.status().groups.counter?.applied ?? 0;
+  expect(slots).toBeGreaterThan(commands);
+  // A node that stops in order would save its state.
+  isFull = true;
+  await expect(first.client.submit(1)).rejects.toThrow();
+  await first.node.stop();
+  [isBusy, isFull] = [true, false];
+  const second = await start();
+  // Until it leads, and has had all that was chosen once more.
+  await expect.poll(() => second.node.status().groups.counter?.chosen, { timeout: 30_000 }).toBeGreaterThan(slots + 1);
+  isBusy = false;
+  expect(await second.client.query(undefined, { deadline: 30_000 })).toBe(commands + 1);
 });

@@ -97,6 +97,11 @@ export class CatchingUp {
     this.#wait(this.retry);
   }
 
+  /** `source` has what will be missing. */
+  askFirst(source: Address): void {
+    this.#source ??= source;
+  }
+
   askNext(): void {
     const others = (role: string, nodes: readonly string[]): readonly Address[] =>
       nodes.filter((node) => node !== this.context.self.node).map((node) => this.context.address(role, node));
@@ -104,6 +109,7 @@ export class CatchingUp {
     const peers = [...others('learner', learners), ...others('acceptor', acceptors)];
     const peer = peers[this.#asked++ % peers.length];
     if (peer !== undefined) this.ask(peer);
+    else if (acceptors.includes(this.context.self.node)) this.ask(this.context.address('acceptor'));
   }
 
   ask(peer: Address): void {
