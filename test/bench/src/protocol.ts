@@ -44,4 +44,6 @@ export type Response =
 export interface Usage {
   readonly cpuMicroseconds: number;
   readonly rssBytes: number;
+  /** The most that it has ever been. */
+  readonly peakBytes: number;
 }

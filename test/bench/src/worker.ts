@@ -72,7 +72,9 @@ const run = async (load: Load): Promise<void> => {
 process.on('message', (request: Request) => {
   if (request === 'usage') {
     const { user, system } = process.cpuUsage();
-    tell({ usage: { cpuMicroseconds: user + system, rssBytes: process.memoryUsage.rss() } });
+    tell({
+      usage: { cpuMicroseconds: user + system, rssBytes: process.memoryUsage.rss(), peakBytes: process.resourceUsage().maxRSS * 1024 },
+    });
   } else if (request === 'heartbeats' || request === 'idle cost') {
     if (idleNode === undefined) failed(new Error('this process is no idle node'));
     else tell(request === 'heartbeats' ? { heartbeats: idleNode.heartbeats() } : { idleCost: idleNode.cost() });

@@ -17,7 +17,7 @@ export const measureSqliteData = async (megabytes: number, { seconds, warmup, by
   const leader = await nodes.leader();
   const [follower, lost] = NODES.filter((node) => node !== leader) as [NodeName, NodeName];
   const write = (seconds: number): Promise<Measured> => nodes.of(leader).run({ clients: CALLERS, seconds, bytes, reads: 0 });
-  const memoryOf = async (node: NodeName): Promise<string> => `${((await nodes.of(node).usage()).rssBytes / 1e6).toFixed(0)} MB`;
+  const memoryOf = async (node: NodeName): Promise<string> => `${((await nodes.of(node).usage()).peakBytes / 1e6).toFixed(0)} MB`;
   const pauseOf = async (node: NodeName): Promise<string> => `${(await nodes.of(node).do({ task: 'pause' })).toFixed(0)} ms`;
   const timed = async (work: () => Promise<unknown>): Promise<string> => {
     const began = performance.now();
@@ -28,8 +28,9 @@ export const measureSqliteData = async (megabytes: number, { seconds, warmup, by
     const said: string[] = [];
     await nodes.kill(follower);
     const empty = await timed(() => nodes.begin(follower));
+    await pauseOf(leader);
     const rows = await nodes.of(leader).do({ task: 'fill', megabytes });
-    said.push(`${megabytes} MB in ${rows} rows`);
+    said.push(`${megabytes} MB in ${rows} rows; meanwhile the event loop stood still for ${await pauseOf(leader)} at most`);
     await write(warmup);
     await pauseOf(leader);
     const before = await write(seconds);
@@ -37,7 +38,7 @@ export const measureSqliteData = async (megabytes: number, { seconds, warmup, by
     await nodes.kill(follower);
     const took = await timed(() => nodes.begin(follower));
     said.push(
-      `after kill -9 a node runs again after ${took} (${empty} without data), with ${await memoryOf(follower)} of memory; another has ${await memoryOf(leader)}`,
+      `after kill -9 a node runs again after ${took} (${empty} without data), with up to ${await memoryOf(follower)} of memory; another had up to ${await memoryOf(leader)}`,
     );
     await nodes.lose(lost);
     await pauseOf(leader);
@@ -45,6 +46,7 @@ export const measureSqliteData = async (megabytes: number, { seconds, warmup, by
     let isOver = false;
     const replaced = timed(async () => {
       await nodes.begin(lost);
+      await pauseOf(lost);
       await nodes.of(follower).do({ task: 'replace', node: lost });
     }).finally(() => {
       isOver = true;
@@ -54,9 +56,10 @@ export const measureSqliteData = async (megabytes: number, { seconds, warmup, by
     while (!isOver) meanwhile.push(await write(1));
     said.push(
       `a node without data has everything after ${await replaced}; meanwhile ${rateOf(...meanwhile)} writes a second, the longest of them ` +
-        `${Math.max(...meanwhile.map(({ longestMs }) => longestMs)).toFixed(0)} ms; the event loops stood still for ${await pauseOf(leader)} and ${await pauseOf(follower)} ` +
-        `at most; memory: ${await memoryOf(leader)}, ${await memoryOf(follower)}, and ${await memoryOf(lost)} at the new one`,
+        `${Math.max(...meanwhile.map(({ longestMs }) => longestMs)).toFixed(0)} ms`,
     );
+    for (const [name, node] of Object.entries({ leader, follower, 'new node': lost }))
+      said.push(`  the ${name}: the event loop stood still for ${await pauseOf(node)} at most, and it had up to ${await memoryOf(node)}`);
     return said.join('\n');
   } finally {
     await nodes.destroy();
