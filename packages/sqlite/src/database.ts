@@ -9,6 +9,8 @@ import { prepareForCall } from './shared-transaction.js';
 import { type Access, Prepared, withAccess } from './statement.js';
 
 const MOST_STATEMENTS = 1000;
+/** Rows of results that a commit removes, while it adds one. Old ones may have to be read from the disk for that, and all at once would hold up the node. */
+const FORGOTTEN = 4;
 
 const OWN_TABLES = `
   CREATE TABLE _synod (id INTEGER PRIMARY KEY CHECK (id = 0), next INTEGER NOT NULL, version INTEGER NOT NULL, knows INTEGER NOT NULL, digest INTEGER NOT NULL, made INTEGER NOT NULL, come INTEGER NOT NULL);
@@ -33,9 +35,11 @@ const ownStatements = (db: Connection) => {
     tell: own('INSERT INTO _synod_results VALUES (?, ?)'),
     told: own('SELECT results FROM _synod_results WHERE first <= ? ORDER BY first DESC LIMIT 1').pluck(),
     // A row tells of all slots of one transaction, and a checkpoint may be among them.
-    forget: own('DELETE FROM _synod_results WHERE first < (SELECT max(first) FROM _synod_results WHERE first <= ?)'),
+    forget: own(`
+      DELETE FROM _synod_results WHERE first IN (
+        SELECT first FROM _synod_results WHERE first < (SELECT max(first) FROM _synod_results WHERE first <= ?) ORDER BY first LIMIT ${FORGOTTEN})`),
     knows: own('UPDATE _synod SET knows = ?'),
-    come: own('UPDATE _synod SET come = ?'),
+    come: own('UPDATE _synod SET come = ? WHERE come <> ?'),
     pages: own('PRAGMA page_count').pluck(),
   };
 };
@@ -59,7 +63,7 @@ export class Database {
   #digest: number;
   /** Of the open transaction; undefined if there is none. */
   #told: Told[] | undefined;
-  /** The next commit removes what callers were told below this slot. */
+  /** The next commits remove what callers were told below this slot. */
   #forgets: number | undefined;
 
   /** `schema`: makes the tables of a new one. Throws what SQLite throws. */
@@ -214,6 +218,7 @@ export class Database {
     this.#own.release.run();
     results.push(result);
     this.#next = slot + 1;
+    this.come = slot + 1;
     return result;
   }
 
@@ -224,10 +229,12 @@ export class Database {
     try {
       this.#own.tell.run((told[0] as Told)[0], toldCodec.encode(told));
       this.#own.next.run(this.#next, this.#digest, this.#next);
-      if (this.#forgets !== undefined) for (const statement of [this.#own.knows, this.#own.forget]) statement.run(this.#forgets);
+      if (this.#forgets !== undefined) {
+        this.#own.knows.run(this.#forgets);
+        if (this.#own.forget.run(this.#forgets).changes < FORGOTTEN) this.#forgets = undefined;
+      }
       this.#own.commit.run();
       this.#told = undefined;
-      this.#forgets = undefined;
       this.committed();
     } catch (error) {
       this.#giveUp(error);
@@ -281,7 +288,7 @@ export class Database {
   settle(): void {
     this.commit();
     this.#takeBack();
-    if (this.#isAhead) this.#own.come.run(this.come);
+    this.#own.come.run(this.reached, this.reached);
   }
 
   /** Of one in memory. */
@@ -291,6 +298,7 @@ export class Database {
   }
 
   close(): void {
+    this.#takeBack();
     this.#db.close();
     this.closed();
   }

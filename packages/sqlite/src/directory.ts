@@ -1,14 +1,16 @@
 import { close, existsSync, mkdirSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { StorageError } from '@synod/core';
+import { ConfigurationError, StorageError } from '@synod/core';
 import { Database } from './database.js';
-import { NewFile } from './new-file.js';
+import { NewFile, UNFINISHED } from './new-file.js';
 import { OpenFile } from './open-file.js';
-import { pagesOf } from './pages.js';
+import { Pages } from './pages.js';
 import { CHECKPOINT, type Opening, type Place, type Taken } from './place.js';
 import { WalMover } from './wal-mover.js';
 
 const NAME = /^(\d+)\.sqlite/;
+/** Codes of SQLite that tell of the file. Others, such as of a full disk, are no reason to give it up. */
+const DAMAGED = /^SQLITE_(CORRUPT|NOTADB)/;
 
 /**
  * Databases in files of one directory, of which one is in use. A state that comes from another node gets a new file, and the old one stays until a checkpoint names
@@ -20,8 +22,14 @@ export class Directory implements Place {
   readonly #files = new WeakMap<Database, OpenFile>();
   /** What comes from another node. */
   #coming: NewFile | undefined;
+  /** Whether the log had one at the start. */
+  #hadCheckpoint = false;
   /** What the last checkpoint names. */
   #named = { number: 0, next: 0 };
+  /** Of all checkpoints. It begins at once, since the file may be closed soon, for one of another node. */
+  #synced = Promise.resolve();
+  /** Those that somebody reads. */
+  readonly #pages = new Set<Pages>();
 
   constructor(private readonly path: string) {}
 
@@ -29,9 +37,11 @@ export class Directory implements Place {
     checkpoint: (db: Database): Uint8Array => {
       db.commit();
       this.#named = { number: this.#number, next: db.reached };
+      this.#synced = Promise.all([this.#synced, (this.#files.get(db) as OpenFile).sync()]).then(() => {});
+      this.#synced.catch(() => {});
       return Buffer.from(`${CHECKPOINT}${this.#number} ${db.reached}`);
     },
-    sync: (db: Database): Promise<void> => (this.#files.get(db) as OpenFile).sync(),
+    sync: (): Promise<void> => this.#synced,
     saved: (db: Database): void => {
       const { number, next } = this.#named;
       if (number === this.#number) db.forget(next);
@@ -41,23 +51,28 @@ export class Directory implements Place {
         // On Windows, a thread may not have closed it yet. It goes after a later checkpoint.
       }
     },
+    close: (): void => {
+      for (const pages of this.#pages) pages.return();
+    },
   };
 
-  /** What lies there is of no use: no checkpoint names it, so the log has everything. */
+  /** Without a checkpoint the log has everything, and what lies there is of no use. Otherwise it may be all that is left: it stays until a checkpoint names another. */
   begin(...how: Opening): Database {
     mkdirSync(this.path, { recursive: true });
-    this.#remove(() => true);
-    return this.#open(1, how);
+    this.#remove((_, name) => !this.#hadCheckpoint || name.endsWith(UNFINISHED));
+    return this.#open(this.#nextNumber(), how);
   }
 
   pagesOf(db: Database): Iterable<Uint8Array> {
     db.settle();
-    return pagesOf(this.#files.get(db) as OpenFile);
+    const pages: Pages = new Pages(this.#files.get(db) as OpenFile, () => this.#pages.delete(pages));
+    this.#pages.add(pages);
+    return pages;
   }
 
   take(): Taken {
     mkdirSync(this.path, { recursive: true });
-    const number = Math.max(this.#number, ...this.#numbers) + 1;
+    const number = this.#nextNumber();
     let checkpoint: string | undefined;
     let file: NewFile | undefined;
     return {
@@ -85,6 +100,7 @@ export class Directory implements Place {
   }
 
   #find(checkpoint: string, how: Opening): Database {
+    this.#hadCheckpoint = true;
     const [number = 0, least = 0] = checkpoint.split(' ').map(Number);
     const path = this.#nameOf(number);
     if (!existsSync(path)) throw lost(path, 'is missing');
@@ -92,7 +108,14 @@ export class Directory implements Place {
     try {
       db = this.#open(number, how);
     } catch (cause) {
-      throw lost(path, `cannot be opened (${(cause as Error).message})`, cause);
+      if (cause instanceof ConfigurationError) throw cause;
+      const { code, message } = cause as Error & { readonly code?: unknown };
+      if (DAMAGED.test(String(code))) throw lost(path, `is damaged (${message})`, cause);
+      throw new StorageError(
+        'STATE_NOT_KEPT',
+        `this node cannot open ${path}: ${message}. Mend that, and start it again: nothing is lost. If the file is moved aside, the node fetches the database from another one`,
+        { cause },
+      );
     }
     const { next, knows } = db;
     db.come = least;
@@ -125,16 +148,15 @@ export class Directory implements Place {
     return join(this.path, `${number}.sqlite`);
   }
 
-  get #numbers(): readonly number[] {
-    return readdirSync(this.path)
-      .flatMap((name) => NAME.exec(name)?.[1] ?? [])
-      .map(Number);
+  #nextNumber(): number {
+    const numbers = readdirSync(this.path).flatMap((name) => NAME.exec(name)?.[1] ?? []);
+    return Math.max(this.#number, ...numbers.map(Number)) + 1;
   }
 
-  #remove(which: (number: number) => boolean): void {
+  #remove(which: (number: number, name: string) => boolean): void {
     for (const name of readdirSync(this.path)) {
       const number = NAME.exec(name)?.[1];
-      if (number !== undefined && which(Number(number))) removeFile(join(this.path, name));
+      if (number !== undefined && which(Number(number), name)) removeFile(join(this.path, name));
     }
   }
 }

@@ -47,11 +47,14 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
         this.#commitNow();
         return [onDisk.checkpoint(this.#open)];
       },
-      sync: () => onDisk.sync(this.#open),
+      sync: () => onDisk.sync(),
       saved: () => onDisk.saved(this.#open),
       isBusy: () => this.#db?.isLent === true,
       bytes: () => this.#open.bytes,
-      close: () => this.#close(),
+      close: () => {
+        onDisk.close();
+        this.#close();
+      },
     };
   }
 

@@ -6,7 +6,7 @@ import { StorageError } from '@synod/core';
 const SYNC_EVERY = 16 * 1024 * 1024;
 
 /** What a file is called until it is whole: nobody is to take it for a database. */
-const UNFINISHED = '.part';
+export const UNFINISHED = '.part';
 
 /** A file that is written piece by piece. */
 export class NewFile {

@@ -1,4 +1,4 @@
-import { close, closeSync, fdatasync, fsync, open, openSync, readSync } from 'node:fs';
+import { close, closeSync, fdatasync, fstatSync, fsync, open, openSync, readSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { NewFile } from './new-file.js';
@@ -6,10 +6,10 @@ import type { NewFile } from './new-file.js';
 /** Under Plug'n'Play of yarn, file handles of `node:fs/promises` cannot sync. */
 const [opens, closes, syncs, syncsData] = [promisify(open), promisify(close), promisify(fsync), promisify(fdatasync)];
 
-const syncAt = async (path: string, flags: string, sync: (file: number) => Promise<void>): Promise<void> => {
-  const file = await opens(path, flags);
+const syncDirectory = async (path: string): Promise<void> => {
+  const file = await opens(path, 'r');
   try {
-    await sync(file);
+    await syncs(file);
   } finally {
     await closes(file);
   }
@@ -29,15 +29,25 @@ const HEAD = 34;
 
 const isLittle = new Uint8Array(new Uint32Array([1]).buffer)[0] === 1;
 
+interface Use {
+  users: number;
+  readonly descriptors: number[];
+}
+
+/** By device and inode of a database. A node may start again in this process while a thread of its last life still works. */
+const uses = new Map<string, Use>();
+
 /**
- * A descriptor of a database's file, to read its pages. If a process closes one, POSIX drops all locks that the process has on the file, SQLite's too. So it is closed
- * last.
+ * Descriptors of a database's files, to read and to sync them. If a process closes one, POSIX drops all locks that the process has on the file, SQLite's too. So they
+ * are closed last.
  */
 export class OpenFile {
   readonly file: number;
+  readonly wal: number;
   /** Of its WAL. */
   readonly #index: number;
-  #users = 1;
+  readonly #key: string;
+  readonly #use: Use;
   /** Whether the file itself is durable, and its name. For the rest SQLite sees to it. */
   #isThere = false;
 
@@ -47,7 +57,14 @@ export class OpenFile {
     private readonly written?: NewFile,
   ) {
     this.file = written?.file ?? openSync(path, 'r+');
+    this.wal = openSync(`${path}-wal`, 'r+');
     this.#index = openSync(`${path}-shm`, 'r');
+    const { dev, ino } = fstatSync(this.file, { bigint: true });
+    this.#key = `${dev} ${ino}`;
+    this.#use = uses.get(this.#key) ?? { users: 0, descriptors: [] };
+    uses.set(this.#key, this.#use);
+    this.#use.descriptors.push(this.file, this.wal, this.#index);
+    this.use();
   }
 
   /** Read where SQLite shares it with other processes: to ask it means to wait for the disk. */
@@ -68,23 +85,28 @@ export class OpenFile {
 
   /** Makes durable what was committed: it is in the WAL, or was moved from there by SQLite, which syncs both then. */
   async sync(): Promise<void> {
-    if (!this.#isThere) {
-      await this.written?.sync();
-      // Windows makes names durable by itself.
-      if (process.platform !== 'win32') for (const directory of directoriesOf(this.path)) await syncAt(directory, 'r', syncs);
-      this.#isThere = true;
+    this.use();
+    try {
+      if (!this.#isThere) {
+        await this.written?.sync();
+        // Windows makes names durable by itself.
+        if (process.platform !== 'win32') for (const directory of directoriesOf(this.path)) await syncDirectory(directory);
+        this.#isThere = true;
+      }
+      await syncsData(this.wal);
+    } finally {
+      this.release();
     }
-    await syncAt(`${this.path}-wal`, 'r+', syncsData);
   }
 
   use(): void {
-    this.#users++;
+    this.#use.users++;
   }
 
   release(): void {
-    if (--this.#users > 0) return;
-    closeSync(this.file);
-    closeSync(this.#index);
+    if (--this.#use.users > 0) return;
+    uses.delete(this.#key);
+    for (const descriptor of this.#use.descriptors) closeSync(descriptor);
   }
 
   #read(at: number, bytes: number): DataView {

@@ -1,5 +1,5 @@
-import { closeSync, openSync, readSync } from 'node:fs';
-import { connect } from './driver.js';
+import { readSync } from 'node:fs';
+import { type Connection, connect } from './driver.js';
 import type { OpenFile } from './open-file.js';
 import { ReadAhead } from './read-ahead.js';
 
@@ -9,41 +9,63 @@ const WAL_HEADER = 32;
 const FRAME_HEADER = 24;
 
 /**
- * The pages of a database as they are now, while others go on writing. As long as `reader` reads, SQLite moves nothing newer from the WAL to the file, and does
- * not begin the WAL anew unless all of it was moved before.
+ * The pages of a database as they are now, in pieces, while others go on writing. As long as `reader` reads, SQLite moves nothing newer from the WAL to the file, and
+ * does not begin the WAL anew unless all of it was moved before.
  */
-export const pagesOf = (opened: OpenFile): Iterable<Uint8Array> => {
-  const { path } = opened;
-  opened.use();
-  const reader = connect(path, { readonly: true });
-  reader.exec('BEGIN');
-  reader.prepare('SELECT next FROM _synod').get();
-  // Only now: if the thread had moved the rest in between, the reader would not keep these frames from being overwritten.
-  const { count: frames, moved } = opened.frames;
-  const size = reader.pragma('page_size', { simple: true }) as number;
-  const count = reader.pragma('page_count', { simple: true }) as number;
+export class Pages implements IterableIterator<Uint8Array> {
+  /** Undefined once it has ended. */
+  #reader: Connection | undefined;
+  readonly #size: number;
+  readonly #count: number;
   /** Where in the WAL the newest content of a page is, if it is not in the file. */
-  const inWal = new Map<number, number>();
-  // A page that is only in frames before these is in the file.
-  for (const [frame, page] of opened.pagesOfFrames(moved, frames))
-    inWal.set(page, WAL_HEADER + frame * (FRAME_HEADER + size) + FRAME_HEADER);
-  const wal = openSync(`${path}-wal`, 'r');
-  const some = Math.max(1, Math.floor(PIECE_BYTES / size));
-  return (function* () {
-    const file = new ReadAhead(opened, count * size);
-    try {
-      for (let first = 1; first <= count; first += some) {
-        const piece = file.take(Math.min(some, count - first + 1) * size);
-        for (let i = 0; i * size < piece.length; i++) {
-          const at = inWal.get(first + i);
-          if (at !== undefined) readSync(wal, piece, i * size, size, at);
-        }
-        yield piece;
-      }
-    } finally {
-      reader.close();
-      closeSync(wal);
-      opened.release();
+  readonly #inWal = new Map<number, number>();
+  readonly #file: ReadAhead;
+  #next = 1;
+
+  constructor(
+    private readonly opened: OpenFile,
+    private readonly ended: () => void,
+  ) {
+    const reader = connect(opened.path, { readonly: true });
+    this.#reader = reader;
+    reader.exec('BEGIN');
+    reader.prepare('SELECT next FROM _synod').get();
+    this.#size = reader.pragma('page_size', { simple: true }) as number;
+    this.#count = reader.pragma('page_count', { simple: true }) as number;
+    // Only now: if the thread had moved the rest in between, the reader would not keep these frames from being overwritten.
+    const { count, moved } = opened.frames;
+    // A page that is only in frames before these is in the file.
+    for (const [frame, page] of opened.pagesOfFrames(moved, count))
+      this.#inWal.set(page, WAL_HEADER + frame * (FRAME_HEADER + this.#size) + FRAME_HEADER);
+    opened.use();
+    this.#file = new ReadAhead(opened, this.#count * this.#size);
+  }
+
+  [Symbol.iterator](): this {
+    return this;
+  }
+
+  next(): IteratorResult<Uint8Array> {
+    const [first, size] = [this.#next, this.#size];
+    if (first > this.#count) return this.return();
+    if (this.#reader === undefined) throw new Error('the database was closed before all of it was read');
+    const pages = Math.min(Math.max(1, Math.floor(PIECE_BYTES / size)), this.#count - first + 1);
+    const piece = this.#file.take(pages * size);
+    for (let i = 0; i < pages; i++) {
+      const at = this.#inWal.get(first + i);
+      if (at !== undefined) readSync(this.opened.wal, piece, i * size, size, at);
     }
-  })();
-};
+    this.#next += pages;
+    return { done: false, value: piece };
+  }
+
+  return(): IteratorResult<Uint8Array> {
+    if (this.#reader !== undefined) {
+      this.#reader.close();
+      this.#reader = undefined;
+      this.opened.release();
+      this.ended();
+    }
+    return { done: true, value: undefined };
+  }
+}

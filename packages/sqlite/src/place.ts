@@ -18,12 +18,14 @@ export const CHECKPOINT = 'synod sqlite ';
 export interface Place {
   /** Present if it outlives the process. */
   readonly onDisk?: {
-    /** Returns what finds again what the database has. */
+    /** Returns what finds again what the database has, and begins to make that durable. */
     checkpoint(db: Database): Uint8Array;
-    /** Makes that durable. */
-    sync(db: Database): Promise<void>;
+    /** Resolves once it is. */
+    sync(): Promise<void>;
     /** The last checkpoint is durable itself. */
     saved(db: Database): void;
+    /** Nobody reads pages any more. */
+    close(): void;
   };
   /** A new one. */
   begin(...how: Opening): Database;

@@ -7,12 +7,15 @@ import type { OpenFile } from './open-file.js';
 const WORTH = 4096;
 /** Calls wait while the rest is moved: once that is so few frames, or once a move has not brought it down to this part, since calls write too fast. */
 const REST = { frames: 256, shrinks: 3 / 4 };
-/** ms until the next attempt, if somebody reads an older state. */
-const PAUSE = 1000;
+/** ms for which calls wait until others have ended their reads, and ms until the next attempt if somebody goes on reading an older state. */
+const READERS = { wait: 100, pause: 1000 };
+
+type Frames = OpenFile['frames'];
+const leftOf = ({ count, moved }: Frames): number => count - moved;
 
 type Task = 'move' | 'begin anew' | 'close';
-/** After a move, whether it took all that was there when it began; or what went wrong. */
-type Answer = boolean | { readonly message: string; readonly code: unknown };
+/** That a move is done, or what went wrong. */
+type Answer = 'moved' | { readonly message: string; readonly code: unknown };
 
 /**
  * Opens the database by the same driver. SQLite syncs the file only after a move that reaches the end of the WAL, so the thread does that after each: little is
@@ -23,20 +26,17 @@ const PROGRAM = `
   const { parentPort, workerData: { module, path, file, lent } } = require('node:worker_threads');
   const loaded = require(module);
   const db = new (loaded.DatabaseSync ?? loaded)(path);
-  db.exec('PRAGMA busy_timeout = 5000; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 0');
-  const move = () => {
-    const { busy, log, checkpointed } = db.prepare('PRAGMA wal_checkpoint(PASSIVE)').get();
-    return busy === 0 && checkpointed === log;
-  };
+  db.exec('PRAGMA busy_timeout = ${READERS.wait}; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 0');
   const tasks = {
     move: () => {
-      const isAll = move();
+      db.exec('PRAGMA wal_checkpoint(PASSIVE)');
       fdatasyncSync(file);
-      parentPort.postMessage(isAll);
+      parentPort.postMessage('moved');
     },
     'begin anew': () => {
       try {
-        if (move()) db.exec('PRAGMA user_version = ' + db.prepare('PRAGMA user_version').get().user_version);
+        if (db.prepare('PRAGMA wal_checkpoint(RESTART)').get().busy === 0)
+          db.exec('PRAGMA user_version = ' + db.prepare('PRAGMA user_version').get().user_version);
       } finally {
         Atomics.store(lent, 0, 0);
         Atomics.notify(lent, 0);
@@ -62,8 +62,8 @@ const PROGRAM = `
 export class WalMover {
   #worker: Worker | undefined;
   #isMoving = false;
-  /** Frames that were not moved when the last move began. */
-  #left = 0;
+  /** When the last move began. */
+  #before = { count: 0, moved: 0 };
   #restsUntil = 0;
   #isOver = false;
 
@@ -77,8 +77,8 @@ export class WalMover {
   /** Something was committed. */
   committed(): void {
     if (this.#isMoving || this.#isOver || performance.now() < this.#restsUntil) return;
-    const left = this.#unmoved;
-    if (left >= WORTH) this.#move(left);
+    const { frames } = this.file;
+    if (leftOf(frames) >= WORTH) this.#move(frames);
   }
 
   /** `closed` is called once the thread has no file open any more. */
@@ -89,13 +89,8 @@ export class WalMover {
     this.#ask('close');
   }
 
-  get #unmoved(): number {
-    const { count, moved } = this.file.frames;
-    return count - moved;
-  }
-
-  #move(left: number): void {
-    this.#left = left;
+  #move(frames: Frames): void {
+    this.#before = frames;
     this.#ask('move');
   }
 
@@ -116,11 +111,13 @@ export class WalMover {
       this.db.trouble ??= Object.assign(new Error(answer.message), { code: answer.code });
       return;
     }
-    if (!answer) this.#restsUntil = performance.now() + PAUSE;
-    const left = this.#unmoved;
-    if (left <= REST.frames || (answer && left > this.#left * REST.shrinks)) this.#beginAnew();
-    else if (answer) this.#move(left);
-    else this.#isMoving = false;
+    const { frames } = this.file;
+    const left = leftOf(frames);
+    if (left > REST.frames && frames.moved === this.#before.moved) {
+      this.#isMoving = false;
+      this.#restsUntil = performance.now() + READERS.pause;
+    } else if (left > REST.frames && left <= leftOf(this.#before) * REST.shrinks) this.#move(frames);
+    else this.#beginAnew();
   }
 
   #beginAnew(): void {

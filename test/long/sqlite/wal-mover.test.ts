@@ -79,6 +79,24 @@ test('a reader of an older state keeps it, and the WAL begins anew once that has
   await expect.poll(afterWrite, { ...PATIENCE, interval: 500 }).toBeLessThan(MEGABYTES * 1e6);
 });
 
+test('the WAL begins anew although each move finds a reader one commit behind', async () => {
+  const { db, path, write, walBytes } = await growing();
+  const reader = connect(path, { readonly: true });
+  onTestFinished(() => void reader.close());
+  let isShorter = false;
+  while (!isShorter && db.next < 300) {
+    reader.exec('BEGIN');
+    reader.prepare('SELECT count(*) FROM items').get();
+    write();
+    const before = walBytes();
+    await sleep(db.next / 2);
+    reader.exec('COMMIT');
+    while (db.isLent) await sleep(1);
+    isShorter = walBytes() < before;
+  }
+  expect(isShorter).toBe(true);
+});
+
 test.each(['write', 'transfer'])('a %s that comes while the thread has the database waits for it', async (what) => {
   const { place, source, db, path, write } = await growing();
   const lend = db.lend.bind(db);
@@ -114,4 +132,4 @@ test('the WAL begins anew while writes never end', async () => {
   }
   expect(times).toBe(2);
   expect(countIn(path)).toBe(db.next);
-}, 180_000);
+});

@@ -279,8 +279,16 @@ export class Replica extends LogState {
 
   #written(since: Uint8Array | undefined, machine: Iterable<Uint8Array>): Iterable<Uint8Array> {
     const head = writtenHead({ ...this.inHead, sessions: this.#sessions.snapshot(), changes: this.changes.saved(), since });
+    const isOnDisk = this.machine.onDisk !== undefined;
     return (function* () {
-      yield head;
+      let isWanted = false;
+      try {
+        yield head;
+        isWanted = true;
+      } finally {
+        // A state on disk may hold something open for it.
+        if (!isWanted && isOnDisk) machine[Symbol.iterator]().return?.();
+      }
       yield* machine;
     })();
   }

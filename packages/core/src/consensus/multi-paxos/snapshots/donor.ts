@@ -84,6 +84,7 @@ export class Donor {
 
   /** Nobody is to take over more of the state that was being sent: whoever wants one must begin anew. */
   breakOff(): void {
+    this.#sender.endAll();
     this.#sender = new SnapshotSender(this.context.random);
   }
 

@@ -121,6 +121,10 @@ export class SnapshotSender {
     this.#readings.delete(node);
   }
 
+  endAll(): void {
+    for (const node of this.#readings.keys()) this.end(node);
+  }
+
   /**
    * The requested fragment; undefined if the request is a late copy, or if there are too many transfers. `cut` is only called for the first
    * fragment of a new transfer.

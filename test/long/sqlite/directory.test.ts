@@ -1,0 +1,118 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import type { Database } from '../../../packages/sqlite/dist/database.js';
+import { Directory } from '../../../packages/sqlite/dist/directory.js';
+import { driverModule } from '../../../packages/sqlite/dist/driver.js';
+import { directory } from '../../support/machine.js';
+import { buildDriver } from './driver.js';
+
+beforeAll(buildDriver, 600_000);
+
+const HOW = ['CREATE TABLE items (slot INTEGER)', () => ({ time: 0, random: () => 0 })] as const;
+
+const write = (db: Database, slot: number): void => {
+  db.call(
+    slot,
+    (tables) => Uint8Array.of(tables.prepare('INSERT INTO items VALUES (?)').run(slot).changes),
+    (error) => {
+      throw error;
+    },
+  );
+  db.commit();
+};
+
+const open = (place: Directory, pieces: Iterable<Uint8Array>): Database => {
+  const taken = place.take();
+  for (const piece of pieces) taken.add(piece);
+  return taken.open(...HOW);
+};
+
+/** A node has ended with slots 0 to 7 in its database, and a checkpoint after the first. */
+const ended = async () => {
+  const path = await directory();
+  const place = new Directory(path);
+  const db = place.begin(...HOW);
+  write(db, 0);
+  const checkpoint = place.onDisk.checkpoint(db);
+  await place.onDisk.sync();
+  for (let slot = 1; slot < 8; slot++) write(db, slot);
+  db.close();
+  return { path, file: join(path, '1.sqlite'), checkpoint };
+};
+
+test('a database that cannot be opened just now does not count as lost', async () => {
+  const { path, file, checkpoint } = await ended();
+  renameSync(file, join(path, 'aside'));
+  mkdirSync(file);
+  expect(() => open(new Directory(path), [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_NOT_KEPT' }));
+});
+
+test('a damaged database stays until a checkpoint names another', async () => {
+  const { path, file, checkpoint } = await ended();
+  writeFileSync(file, 'x'.repeat(8192));
+  const place = new Directory(path);
+  expect(() => open(place, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
+  const db = place.begin(...HOW);
+  onTestFinished(() => db.close());
+  place.onDisk.checkpoint(db);
+  await place.onDisk.sync();
+  expect(existsSync(file)).toBe(true);
+  place.onDisk.saved(db);
+  expect(readdirSync(path).filter((name) => name.endsWith('.sqlite'))).toEqual(['2.sqlite']);
+});
+
+test('a checkpoint becomes durable although its database is closed meanwhile, for one of another node', async () => {
+  const place = new Directory(await directory());
+  const db = place.begin(...HOW);
+  write(db, 0);
+  place.onDisk.checkpoint(db);
+  db.close();
+  await expect(place.onDisk.sync()).resolves.toBeUndefined();
+});
+
+test('a node that gets the database is told how far the calls have come again, each time anew', async () => {
+  const { path, checkpoint } = await ended();
+  const place = new Directory(path);
+  const db = open(place, [checkpoint]);
+  onTestFinished(() => db.close());
+  const received = async (): Promise<unknown> => {
+    const copy = open(new Directory(await directory()), place.pagesOf(db));
+    const { reached, digest } = copy;
+    copy.close();
+    return { reached, digest };
+  };
+  expect(await received()).toEqual({ reached: 1, digest: '' });
+  for (let slot = 1; slot < 8; slot++) db.toldBefore(slot);
+  expect(await received()).toEqual({ reached: 8, digest: db.digest });
+});
+
+test('pages that nobody has read are let go when the node ends, and do not pass for a whole database', async () => {
+  const path = await directory();
+  const place = new Directory(path);
+  const db = place.begin(...HOW);
+  const pages = place.pagesOf(db);
+  place.onDisk.close();
+  db.close();
+  // The last connection removes the WAL.
+  expect(readdirSync(path)).toEqual(['1.sqlite']);
+  expect(() => [...pages]).toThrow(/closed before all of it was read/);
+});
+
+test('what a last life in this process closes late leaves the locks of the next one alone', async () => {
+  const path = await directory();
+  const file = join(path, '1.sqlite');
+  const first = new Directory(path);
+  const before = first.begin(...HOW);
+  const checkpoint = first.onDisk.checkpoint(before);
+  await first.onDisk.sync();
+  const db = open(new Directory(path), [checkpoint]);
+  onTestFinished(() => db.close());
+  write(db, 0);
+  before.close();
+  // A tool that takes itself for the last one removes the WAL.
+  const tool = `const loaded = require(process.argv[1]); const db = new (loaded.DatabaseSync ?? loaded)(process.argv[2]); db.exec('SELECT * FROM items'); db.close()`;
+  execFileSync(process.execPath, ['-e', tool, driverModule(), file]);
+  expect(existsSync(`${file}-wal`)).toBe(true);
+});
