@@ -1,7 +1,8 @@
-import { close, existsSync, mkdirSync, openSync, readdirSync, rmSync } from 'node:fs';
+import { close, existsSync, mkdirSync, mkdtempSync, openSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigurationError, StorageError } from '@synod/core';
 import { Database } from './database.js';
+import { connect } from './driver.js';
 import { NewFile, UNFINISHED } from './new-file.js';
 import { OpenFile } from './open-file.js';
 import { Pages } from './pages.js';
@@ -17,13 +18,11 @@ const DAMAGED = /^SQLITE_(CORRUPT|NOTADB)/;
  * the new one: until then a crash leads back to it.
  */
 export class Directory implements Place {
-  /** The file in use. */
+  /** The file in use, or that the log names; 0 if there is none yet. */
   #number = 0;
   readonly #files = new WeakMap<Database, OpenFile>();
   /** What comes from another node. */
   #coming: NewFile | undefined;
-  /** Whether the log had one at the start. */
-  #hadCheckpoint = false;
   /** What the last checkpoint names. */
   #named = { number: 0, next: 0 };
   /** Of all checkpoints. It begins at once, since the file may be closed soon, for one of another node. */
@@ -31,7 +30,11 @@ export class Directory implements Place {
   /** Those that somebody reads. */
   readonly #pages = new Set<Pages>();
 
-  constructor(private readonly path: string) {}
+  /** `tell`: an operator. */
+  constructor(
+    private readonly path: string,
+    private readonly tell: (message: string) => void = () => {},
+  ) {}
 
   readonly onDisk = {
     checkpoint: (db: Database): Uint8Array => {
@@ -39,7 +42,7 @@ export class Directory implements Place {
       this.#named = { number: this.#number, next: db.reached };
       this.#synced = Promise.all([this.#synced, (this.#files.get(db) as OpenFile).sync()]).then(() => {});
       this.#synced.catch(() => {});
-      return Buffer.from(`${CHECKPOINT}${this.#number} ${db.reached}`);
+      return Buffer.from(`${CHECKPOINT}${this.#number} ${db.reached} ${db.version}`);
     },
     sync: (): Promise<void> => this.#synced,
     saved: (db: Database): void => {
@@ -56,11 +59,22 @@ export class Directory implements Place {
     },
   };
 
-  /** Without a checkpoint the log has everything, and what lies there is of no use. Otherwise it may be all that is left: it stays until a checkpoint names another. */
+  /** A database that lies there may be all that is left. One that the log names stays until a checkpoint names another; others are set aside. */
   begin(...how: Opening): Database {
     mkdirSync(this.path, { recursive: true });
-    this.#remove((_, name) => !this.#hadCheckpoint || name.endsWith(UNFINISHED));
+    this.#remove((_, name) => name.endsWith(UNFINISHED));
+    if (this.#number === 0) this.#setAside();
     return this.#open(this.#nextNumber(), how);
+  }
+
+  #setAside(): void {
+    const names = readdirSync(this.path).filter((name) => NAME.test(name));
+    if (names.every((name) => !name.endsWith('.sqlite') || isUnused(join(this.path, name)))) return this.#remove(() => true);
+    const aside = mkdtempSync(join(this.path, 'left-'));
+    for (const name of readdirSync(this.path)) if (NAME.test(name)) renameSync(join(this.path, name), join(aside, name));
+    this.tell(
+      `the log of this node knows nothing of the database in ${this.path}, which was moved to ${aside}. The node does without it. Delete it once you are sure that the cluster has all data`,
+    );
   }
 
   pagesOf(db: Database): Iterable<Uint8Array> {
@@ -100,8 +114,9 @@ export class Directory implements Place {
   }
 
   #find(checkpoint: string, how: Opening): Database {
-    this.#hadCheckpoint = true;
-    const [number = 0, least = 0] = checkpoint.split(' ').map(Number);
+    const [number = 0, least = 0, version = 1] = checkpoint.split(' ').map(Number);
+    // No other file gets its name: if it were put back, SQLite would apply the WAL of the other one to it.
+    this.#number = number;
     const path = this.#nameOf(number);
     if (!existsSync(path)) throw lost(path, 'is missing');
     let db: Database;
@@ -119,12 +134,13 @@ export class Directory implements Place {
     }
     const { next, knows } = db;
     db.come = least;
-    if (next >= least && knows <= least) {
+    if (next >= least && knows <= least && db.version >= version) {
       // What another node had sent when this one ended is of no use any more.
       this.#remove((other) => other > number);
       return db;
     }
     db.close();
+    if (db.version < version) throw lost(path, `is an older copy than the log: it has version ${db.version}, and the log ${version}`);
     throw lost(
       path,
       `is an ${next < least ? 'older' : 'later'} copy than the log: it has everything up to slot ${next}, and the log begins at ${least}`,
@@ -160,6 +176,18 @@ export class Directory implements Place {
     }
   }
 }
+
+/** Whether no call has been executed in it, for certain. Throws if there is no driver. */
+const isUnused = (path: string): boolean => {
+  const db = connect(path, { readonly: true });
+  try {
+    return db.prepare('SELECT next FROM _synod').pluck().get() === 0;
+  } catch {
+    return false;
+  } finally {
+    db.close();
+  }
+};
 
 /** To free the room of a large file takes long. That happens when its last descriptor is closed, so a thread does it. */
 const removeFile = (path: string): void => {

@@ -29,6 +29,8 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   readonly waits = false;
   /** Undefined until there is something to do: a node that only calls has none. */
   #db: Database | undefined;
+  /** It stays closed: a new database would take the place of the one on disk. */
+  #isClosed = false;
   #moment: Moment = { time: 0, random: Math.random };
   #commit: NodeJS.Timeout | undefined;
   readonly #long: LongCalls;
@@ -59,6 +61,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   }
 
   get #open(): Database {
+    if (this.#isClosed) throw new Error('the node has ended, and its database is closed');
     this.#db ??= this.place.begin(this.rules[0].migrate, () => this.#moment);
     return this.#db;
   }
@@ -73,7 +76,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   }
 
   get inForce(): number {
-    return this.#open.version;
+    return (this.#isClosed ? this.#db?.version : this.#open.version) ?? 1;
   }
 
   switchTo(version: number): void {
@@ -206,8 +209,9 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   }
 
   #close(): void {
+    if (this.#isClosed) return;
     this.#commitLater();
+    this.#isClosed = true;
     this.#db?.close();
-    this.#db = undefined;
   }
 }

@@ -11,7 +11,7 @@ export interface Taken {
   open(...how: Opening): Database;
 }
 
-/** What a checkpoint begins with. Then come the number of the file, and how far of the log it had come. */
+/** What a checkpoint begins with. Then come the number of the file, how far of the log it had come, and its version. */
 export const CHECKPOINT = 'synod sqlite ';
 
 /** Where the database of a node is. */

@@ -113,9 +113,10 @@ const machinePart = (
     bind(STATE_MACHINE)
       .toDynamicValue((context) => {
         const directory = context.get(STORAGE, { optional: true })?.stateDirectory;
-        const place = directory === undefined ? new MemoryPlace() : new Directory(`${directory}/${name}`);
         const logger = context.get(LOGGER, { optional: true });
-        return new SqliteMachine(rules, place, (message) => logger?.warn(`group ${name}: ${message}`)) as never;
+        const tell = (message: string): void => logger?.warn(`group ${name}: ${message}`);
+        const place = directory === undefined ? new MemoryPlace() : new Directory(`${directory}/${name}`, tell);
+        return new SqliteMachine(rules, place, tell) as never;
       })
       .inSingletonScope();
     // Copies, to look into or to try something on.

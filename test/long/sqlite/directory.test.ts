@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Database } from '../../../packages/sqlite/dist/database.js';
 import { Directory } from '../../../packages/sqlite/dist/directory.js';
-import { driverModule } from '../../../packages/sqlite/dist/driver.js';
+import { connect, driverModule } from '../../../packages/sqlite/dist/driver.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
 
@@ -61,6 +61,44 @@ test('a damaged database stays until a checkpoint names another', async () => {
   expect(existsSync(file)).toBe(true);
   place.onDisk.saved(db);
   expect(readdirSync(path).filter((name) => name.endsWith('.sqlite'))).toEqual(['2.sqlite']);
+});
+
+test('no new database takes the name of one that is missing, so that it can be put back', async () => {
+  const { path, file, checkpoint } = await ended();
+  renameSync(file, join(path, 'aside'));
+  const place = new Directory(path);
+  expect(() => open(place, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
+  place.begin(...HOW).close();
+  expect(existsSync(file)).toBe(false);
+  renameSync(join(path, 'aside'), file);
+  const db = open(new Directory(path), [checkpoint]);
+  onTestFinished(() => db.close());
+  expect(db.next).toBe(8);
+});
+
+test('a database of which the log knows nothing is set aside, and the operator is told; one without calls just goes', async () => {
+  const { path } = await ended();
+  const said: string[] = [];
+  for (let life = 0; life < 2; life++) new Directory(path, (message) => said.push(message)).begin(...HOW).close();
+  const [, aside = ''] = readdirSync(path).toSorted();
+  expect(readdirSync(path).toSorted()).toEqual(['1.sqlite', aside]);
+  expect(said).toEqual([expect.stringContaining(`moved to ${join(path, aside)}`)]);
+  const kept = connect(join(path, aside, '1.sqlite'), { readonly: true });
+  onTestFinished(() => void kept.close());
+  expect(kept.prepare('SELECT count(*) FROM items').pluck().get()).toBe(8);
+});
+
+test('a copy from before a migration counts as older, though no call came since', async () => {
+  const { path, file, checkpoint } = await ended();
+  const copy = readFileSync(file);
+  const place = new Directory(path);
+  const db = open(place, [checkpoint]);
+  db.migrate(['ALTER TABLE items ADD paid'], 2);
+  const later = place.onDisk.checkpoint(db);
+  await place.onDisk.sync();
+  db.close();
+  writeFileSync(file, copy);
+  expect(() => open(new Directory(path), [later])).toThrow(/older copy than the log: it has version 1/);
 });
 
 test('a checkpoint becomes durable although its database is closed meanwhile, for one of another node', async () => {

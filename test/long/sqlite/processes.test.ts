@@ -54,7 +54,7 @@ const ask = async (id: Id, method: string, path: string): Promise<{ readonly sta
 /** What its file says, as any tool for SQLite reads it. */
 const rowsOf = (id: Id): unknown => {
   const directory = join(data, id, 'state/bookings');
-  const newest = Math.max(...readdirSync(directory).map((name) => Number.parseInt(name, 10)));
+  const newest = Math.max(...readdirSync(directory).map((name) => Number.parseInt(name, 10) || 0));
   const db = connect(join(directory, `${newest}.sqlite`), { readonly: true });
   try {
     return db.prepare('SELECT * FROM seats ORDER BY seat').raw().all();

@@ -43,7 +43,7 @@ export interface StateOnDisk {
   isBusy?(): boolean;
   /** Of the whole state. */
   bytes(): number;
-  /** The node has ended, and calls nothing more. */
+  /** The node has ended. For its status it may still ask the machine for `versions`, `engine` and `digest`, and for nothing else. */
   close(): void;
 }
 

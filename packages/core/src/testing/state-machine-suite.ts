@@ -201,6 +201,18 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       same(one, other, 'after a start that failed');
     });
 
+    rule('is unchanged by a status after its node has ended', async (one, other) => {
+      for (const node of [one, other]) node.execute(10);
+      await one.checkpoint();
+      const { machine } = one;
+      const status = (): string => JSON.stringify([machine.versions?.inForce, machine.engine, machine.digest?.()]);
+      const before = status();
+      machine.onDisk?.close();
+      check(status() === before, () => `a machine that is closed tells what it told last: that was ${before}, and is ${status()}`);
+      await one.crash();
+      same(one, other, 'after a stop');
+    });
+
     rule('is unchanged by crashes, checkpoints and states of another node in any order', async (one, other) => {
       const random = new Sfc32(1, 0);
       const step = async (depth: number): Promise<void> => {

@@ -16,21 +16,33 @@ const items = sqlite({
   settings: { snapshot: { slots: 8 }, tail: 1 },
 });
 
+const startIn = (directory: string) =>
+  startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), fileStorage({ directory }), items);
+
+test('a status after the stop leaves the database alone', async () => {
+  const place = await directory();
+  const first = await startIn(place);
+  await first.of(items).add('pen');
+  await first.stop();
+  expect(first.status().groups.sqlite?.version).toBe(1);
+  const second = await startIn(place);
+  onTestFinished(() => second.stop());
+  expect(await second.of(items).count()).toBe(1);
+});
+
 test('a start that fails at a damaged checkpoint leaves the database alone, so that it is whole once the file is put back', async () => {
   const place = await directory();
-  const start = () =>
-    startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), fileStorage({ directory: place }), items);
-  const first = await start();
+  const first = await startIn(place);
   for (let i = 0; i < 50; i++) await first.of(items).add('pen');
   await first.stop();
 
   const files = readdirSync(place, { recursive: true, encoding: 'utf8' }).filter((name) => basename(name).startsWith('checkpoint-'));
   const sound = files.map((name) => [join(place, name), readFileSync(join(place, name))] as const);
   for (const [path, bytes] of sound) writeFileSync(path, Buffer.from(bytes).fill(0xaa, bytes.length - 4));
-  await expect(start()).rejects.toThrow(/checkpoint-\d+ is damaged/);
+  await expect(startIn(place)).rejects.toThrow(/checkpoint-\d+ is damaged/);
 
   for (const [path, bytes] of sound) writeFileSync(path, bytes);
-  const second = await start();
+  const second = await startIn(place);
   onTestFinished(() => second.stop());
   expect(await second.of(items).count()).toBe(50);
 });
