@@ -7,21 +7,13 @@ import { Directory } from '../../../packages/sqlite/dist/directory.js';
 import { connect, driverModule } from '../../../packages/sqlite/dist/driver.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
+import { execute, moment } from './execute.js';
 
 beforeAll(buildDriver, 600_000);
 
-const HOW = ['CREATE TABLE items (slot INTEGER)', () => ({ time: 0, random: () => 0 })] as const;
+const HOW = ['CREATE TABLE items (slot INTEGER)', moment] as const;
 
-const write = (db: Database, slot: number): void => {
-  db.call(
-    slot,
-    (tables) => Uint8Array.of(tables.prepare('INSERT INTO items VALUES (?)').run(slot).changes),
-    (error) => {
-      throw error;
-    },
-  );
-  db.commit();
-};
+const write = (db: Database, slot: number): void => execute(db, slot, (tables) => tables.prepare('INSERT INTO items VALUES (?)').run(slot));
 
 const open = (place: Directory, pieces: Iterable<Uint8Array>): Database => {
   const taken = place.take();
@@ -99,6 +91,21 @@ test('a copy from before a migration counts as older, though no call came since'
   db.close();
   writeFileSync(file, copy);
   expect(() => open(new Directory(path), [later])).toThrow(/older copy than the log: it has version 1/);
+});
+
+test('the results of slots before a checkpoint go with later commits, and no others', async () => {
+  const path = await directory();
+  const place = new Directory(path);
+  const db = place.begin(...HOW);
+  onTestFinished(() => db.close());
+  for (let slot = 0; slot < 40; slot++) write(db, slot);
+  place.onDisk.checkpoint(db);
+  await place.onDisk.sync();
+  place.onDisk.saved(db);
+  for (let slot = 40; slot < 60; slot++) write(db, slot);
+  const reader = connect(join(path, '1.sqlite'), { readonly: true });
+  onTestFinished(() => void reader.close());
+  expect(reader.prepare('SELECT min(first), count(*) FROM _synod_results').raw().get()).toEqual([40, 20]);
 });
 
 test('a checkpoint becomes durable although its database is closed meanwhile, for one of another node', async () => {

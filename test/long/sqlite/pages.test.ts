@@ -9,45 +9,28 @@ import { connect } from '../../../packages/sqlite/dist/driver.js';
 import { OpenFile } from '../../../packages/sqlite/dist/open-file.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
+import { execute, moment } from './execute.js';
 
 beforeAll(buildDriver, 600_000);
 
 const SCHEMA = 'CREATE TABLE items (id INTEGER PRIMARY KEY, round INTEGER NOT NULL, what TEXT NOT NULL)';
-const moment = () => ({ time: 0, random: () => 0 });
 const ROWS = 300;
 
 /** Changes every third row, adds some, and removes some. */
-const write = (db: Database, round: number): void => {
-  db.call(
-    round,
-    (tables) => {
-      tables.prepare('UPDATE items SET round = ? WHERE id % 3 = ?').run(round, round % 3);
-      const insert = tables.prepare('INSERT INTO items (round, what) VALUES (?, hex(zeroblob(200)))');
-      for (let i = 0; i < ROWS; i++) insert.run(round);
-      tables.prepare('DELETE FROM items WHERE id % 7 = ?').run(round % 7);
-      return new Uint8Array();
-    },
-    (error) => {
-      throw error;
-    },
-  );
-  db.commit();
-};
+const write = (db: Database, round: number): void =>
+  execute(db, round, (tables) => {
+    tables.prepare('UPDATE items SET round = ? WHERE id % 3 = ?').run(round, round % 3);
+    const insert = tables.prepare('INSERT INTO items (round, what) VALUES (?, hex(zeroblob(200)))');
+    for (let i = 0; i < ROWS; i++) insert.run(round);
+    tables.prepare('DELETE FROM items WHERE id % 7 = ?').run(round % 7);
+  });
 
 /** Rows of a page each. */
-const addLarge = (db: Database, round: number, rows: number): void => {
-  db.call(
-    round,
-    (tables) => {
-      const insert = tables.prepare('INSERT INTO items (round, what) VALUES (?, hex(zeroblob(2000)))');
-      for (let i = 0; i < rows; i++) insert.run(round);
-      return new Uint8Array();
-    },
-    (error) => {
-      throw error;
-    },
-  );
-};
+const addLarge = (db: Database, round: number, rows: number): void =>
+  execute(db, round, (tables) => {
+    const insert = tables.prepare('INSERT INTO items (round, what) VALUES (?, hex(zeroblob(2000)))');
+    for (let i = 0; i < rows; i++) insert.run(round);
+  });
 
 const rowsOf = (path: string): unknown => {
   const db = connect(path, { readonly: true });
@@ -131,7 +114,6 @@ test('pages that were read ahead stay what they are while later ones are read', 
   const db = source.begin(SCHEMA, moment);
   onTestFinished(() => db.close());
   addLarge(db, 0, 5_000);
-  db.commit();
   moveWal(join(place, '1.sqlite'));
   const pieces: Uint8Array[] = [];
   for (const piece of source.pagesOf(db)) {

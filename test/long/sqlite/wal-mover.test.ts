@@ -6,11 +6,11 @@ import { Directory } from '../../../packages/sqlite/dist/directory.js';
 import { connect } from '../../../packages/sqlite/dist/driver.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
+import { execute, moment } from './execute.js';
 
 beforeAll(buildDriver, 600_000);
 
 const SCHEMA = 'CREATE TABLE items (what BLOB)';
-const moment = () => ({ time: 0, random: () => 0 });
 /** More than is worth moving. */
 const MEGABYTES = 20;
 const PATIENCE = { timeout: 60_000 };
@@ -23,19 +23,8 @@ const growing = async () => {
   onTestFinished(() => db.close());
   const path = join(place, 'source/1.sqlite');
   const write = (megabytes = 1): void => {
-    for (let i = 0; i < megabytes; i++) {
-      db.call(
-        db.next,
-        (tables) => {
-          tables.prepare('INSERT INTO items VALUES (zeroblob(1000000))').run();
-          return new Uint8Array();
-        },
-        (error) => {
-          throw error;
-        },
-      );
-      db.commit();
-    }
+    for (let i = 0; i < megabytes; i++)
+      execute(db, db.next, (tables) => tables.prepare('INSERT INTO items VALUES (zeroblob(1000000))').run());
   };
   return { place, source, db, path, write, walBytes: () => statSync(`${path}-wal`).size };
 };
