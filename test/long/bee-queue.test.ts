@@ -3,6 +3,7 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
@@ -28,6 +29,7 @@ test('bee-queue does each job that was acknowledged, though all nodes of the sto
   const { host, port } = doorOf('a');
   const program = spawn(process.execPath, ['bee-queue.mjs', `redis://${host}:${port}`, `${JOBS}`, '20'], { cwd: directory });
   onTestFinished(() => void program.kill('SIGKILL'));
+  const errors = text(program.stderr);
 
   const killInTurn = async (id: string): Promise<void> => {
     await nodes.kill(id);
@@ -46,5 +48,5 @@ test('bee-queue does each job that was acknowledged, though all nodes of the sto
     last = line;
   }
   await killing;
-  expect(last).toBe(`${JOBS}`);
+  expect(last, await errors).toBe(`${JOBS}`);
 }, 600_000);

@@ -7,7 +7,8 @@ const queue = new Queue('jobs', { redis: { url, retry_strategy: () => 100 }, sta
 queue.on('error', () => {});
 const done = new Set();
 queue.process(5, async ({ id }) => void done.add(id));
-queue.checkStalledJobs(3_000, () => {});
+// So often that a node dies during a check. Given a callback, bee-queue would leave that error unhandled, which ends the process.
+queue.checkStalledJobs(20).catch(() => {});
 
 for (let n = 1; n <= Number(count); n++) {
   // With an id of its own, a job that is saved again is still one job.
