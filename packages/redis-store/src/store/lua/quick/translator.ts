@@ -1,69 +1,16 @@
 import { MAX_STACK } from './budget.js';
+import { BINDING_OF_ONE, binary, bindingOf, type Expression, list, type Place, test, unary, value } from './expression.js';
 import type { Library } from './library.js';
 import { Names } from './names.js';
 import { nestingOf } from './nesting.js';
-import { type Token, tokensOf } from './tokens.js';
-
-/** Where a value is kept that can be given another. */
-type Place = { readonly local: string } | { readonly of: string; readonly key: string };
-
-/** An expression in JavaScript. */
-interface Expression {
-  readonly js: string;
-  /** `calls` and `rest` may be any number of values; a `test` is true or false. */
-  readonly kind: 'value' | 'test' | 'call' | 'rest';
-  readonly place?: Place;
-  /** It is written in the script: to compare it costs nothing. */
-  readonly isShort?: boolean;
-  /** What it is in any case, if it is made of numbers alone. */
-  readonly constant?: number;
-}
-
-/** Not what is translated here, or no Lua at all. */
-class Untranslated extends Error {}
-
-/** How tightly operators bind on their left and on their right. */
-const BINDING: Readonly<Record<string, readonly [number, number]>> = {
-  ...{ or: [1, 1], and: [2, 2], '<': [3, 3], '>': [3, 3], '<=': [3, 3], '>=': [3, 3], '~=': [3, 3], '==': [3, 3] },
-  ...{ '..': [5, 4], '+': [6, 6], '-': [6, 6], '*': [7, 7], '/': [7, 7], '%': [7, 7] },
-};
-const BINDING_OF_ONE = 8;
-
-const ARITHMETIC: Readonly<Record<string, string>> = {
-  ...{ '+': 'add', '-': 'subtract', '*': 'multiply', '/': 'divide', '%': 'modulo', '..': 'concatenate' },
-};
-
-const FOLDED: Readonly<Record<string, (one: number, other: number) => number>> = {
-  '+': (one, other) => one + other,
-  '-': (one, other) => one - other,
-  '*': (one, other) => one * other,
-  '/': (one, other) => one / other,
-  '%': (one, other) => one - Math.floor(one / other) * other,
-};
-
-const KEYWORDS = new Set(
-  'and break do else elseif end false for function if in local nil not or repeat return then true until while'.split(' '),
-);
-
-const ENDS = new Set(['end', 'else', 'elseif', 'until']);
+import { fail, Reader, Untranslated } from './reader.js';
+import { tokensOf } from './tokens.js';
 
 /** As deep as a source may be nested, and values that one call may name. */
 const [MAX_DEPTH, MAX_VALUES] = [100, 100];
 
 /** As deep as a translation may be nested: V8 reads it by recursion, and `a + b + c` is a call within a call. */
 const MAX_NESTING = 150;
-
-const value = ({ js, kind }: Expression): string => (kind === 'call' ? `one(${js})` : kind === 'rest' ? `${js}[0]` : js);
-const test = (expression: Expression): string => (expression.kind === 'test' ? expression.js : `isTrue(${value(expression)})`);
-
-/** As JavaScript's list of arguments or items. */
-const list = (expressions: readonly Expression[]): string =>
-  expressions
-    .map((each, i) => {
-      if (i < expressions.length - 1 || each.kind === 'value' || each.kind === 'test') return value(each);
-      return each.kind === 'rest' ? `...copied(${each.js})` : `...many(${each.js})`;
-    })
-    .join(', ');
 
 /**
  * Turns a script into a function body in JavaScript, while it reads it. What scripts rarely do is not translated, nor anything that Lua may have to say
@@ -73,20 +20,16 @@ export class Translator {
   readonly #names = new Names();
   /** What the script uses of the library, by its name in JavaScript. */
   readonly #used = new Map<string, string>();
-  readonly #tokens: readonly Token[];
-  #at = 0;
   #depth = 0;
   /** Operators and calls so far: about as many steps as they take. */
   #steps = 0;
   #isInLoop = false;
 
   private constructor(
-    tokens: readonly Token[],
+    private readonly reader: Reader,
     private readonly library: Library,
     private readonly operations: readonly string[],
-  ) {
-    this.#tokens = tokens;
-  }
+  ) {}
 
   /**
    * Undefined if it is Lua's alone. The body returns a function of `KEYS` and `ARGV`; it finds `operations`, of which these are the names, as `lua`,
@@ -96,7 +39,7 @@ export class Translator {
     const tokens = tokensOf(source, MAX_STACK);
     if (tokens === undefined) return undefined;
     try {
-      return new Translator(tokens, library, operations).#script();
+      return new Translator(new Reader(tokens), library, operations).#script();
     } catch (error) {
       if (error instanceof Untranslated) return undefined;
       throw error;
@@ -109,10 +52,10 @@ export class Translator {
     const [keys, args] = ['KEYS', 'ARGV'].map((name) => names.declare(name));
     const body = this.#function(() => {
       const block = this.#block();
-      if (this.#token.kind !== 'end') this.#fail();
+      if (this.reader.token.kind !== 'end') fail();
       return block;
     });
-    if (names.areTooMany || names.dependOnOrder || nestingOf(body) > MAX_NESTING) this.#fail();
+    if (names.areTooMany || names.dependOnOrder || nestingOf(body) > MAX_NESTING) fail();
     const used = [...this.#used].map(([name, where]) => `const ${name} = library${where};\n`).join('');
     return `'use strict';
 const { ${this.operations.join(', ')} } = lua;
@@ -121,12 +64,12 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   /** The inside of a function, whose names have begun. */
   #function(read: () => string): string {
-    const first = this.#at;
+    const first = this.reader.at;
     const [block, steps] = this.#apart(read, { isInLoop: false });
     const places = this.#names.leave();
     const kept = places.length === 0 ? '' : `let ${places.join(', ')};`;
     // No token needs more than a word or two of the stack.
-    const words = `${this.#at - first} + arguments.length`;
+    const words = `${this.reader.at - first} + arguments.length`;
     return `const stack = budget.enter(${steps}, ${words});${kept}\n${block}budget.stack = stack; return NOTHING;`;
   }
 
@@ -141,40 +84,10 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   /** What lies within something else. */
   #nested<T>(read: () => T): T {
-    if (++this.#depth > MAX_DEPTH) this.#fail();
+    if (++this.#depth > MAX_DEPTH) fail();
     const found = read();
     this.#depth--;
     return found;
-  }
-
-  get #token(): Token {
-    return this.#tokens[this.#at]!;
-  }
-
-  #fail(): never {
-    throw new Untranslated();
-  }
-
-  #is(word: string): boolean {
-    const { kind, text } = this.#token;
-    return text === word && (kind === 'sign' || kind === 'name');
-  }
-
-  #skip(word: string): boolean {
-    const is = this.#is(word);
-    if (is) this.#at++;
-    return is;
-  }
-
-  #expect(word: string): void {
-    if (!this.#skip(word)) this.#fail();
-  }
-
-  #name(): string {
-    const { kind, text } = this.#token;
-    if (kind !== 'name' || KEYWORDS.has(text)) this.#fail();
-    this.#at++;
-    return text;
   }
 
   /** What stands between here and the word that ends it, whose names are its own. */
@@ -187,24 +100,18 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   #statements(): string {
     let text = '';
-    while (!this.#isAtEnd()) {
-      const isLast = this.#is('return') || this.#is('break');
+    while (!this.reader.isAtEndOfBlock) {
+      const isLast = this.reader.is('return') || this.reader.is('break');
       text += `${this.#nested(() => this.#names.statement(() => this.#statement()))}\n`;
-      this.#skip(';');
-      if (isLast && !this.#isAtEnd()) this.#fail();
+      this.reader.skip(';');
+      if (isLast && !this.reader.isAtEndOfBlock) fail();
     }
     return text;
   }
 
-  /** Of a block. */
-  #isAtEnd(): boolean {
-    const { kind, text } = this.#token;
-    return kind === 'end' || (kind === 'name' && ENDS.has(text));
-  }
-
   #statement(): string {
-    if (this.#token.kind === 'name')
-      switch (this.#token.text) {
+    if (this.reader.token.kind === 'name')
+      switch (this.reader.token.text) {
         case 'if':
           return this.#if();
         case 'while':
@@ -222,28 +129,28 @@ ${used}return (${keys}, ${args}) => {${body}};`;
         case 'return':
           return this.#return();
         case 'break':
-          this.#at++;
-          return this.#isInLoop ? 'break;' : this.#fail();
+          this.reader.advance();
+          return this.#isInLoop ? 'break;' : fail();
       }
     return this.#callOrAssignment();
   }
 
   /** A block with the word before it, and `end`. */
   #body(begin: string): string {
-    this.#expect(begin);
+    this.reader.expect(begin);
     const block = this.#block();
-    this.#expect('end');
+    this.reader.expect('end');
     return block;
   }
 
   #if(): string {
-    this.#at++;
+    this.reader.advance();
     let text = `if (${test(this.#expression())}) {`;
-    this.#expect('then');
+    this.reader.expect('then');
     text += this.#block();
-    if (this.#is('elseif')) return `${text}} else {${this.#nested(() => this.#if())}}`;
-    if (this.#skip('else')) text += `} else {${this.#block()}`;
-    this.#expect('end');
+    if (this.reader.is('elseif')) return `${text}} else {${this.#nested(() => this.#if())}}`;
+    if (this.reader.skip('else')) text += `} else {${this.#block()}`;
+    this.reader.expect('end');
     return `${text}}`;
   }
 
@@ -254,17 +161,17 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   }
 
   #while(): string {
-    this.#at++;
+    this.reader.advance();
     return `for (;;) {${this.#loop(() => `if (!${test(this.#expression())}) break; {${this.#body('do')}}`)}}`;
   }
 
   /** The condition sees the names of the block. */
   #repeat(): string {
-    this.#at++;
+    this.reader.advance();
     this.#names.open();
     const block = this.#loop(() => {
       const text = this.#statements();
-      this.#expect('until');
+      this.reader.expect('until');
       return `${text}if (${test(this.#expression())}) break;`;
     });
     this.#names.close();
@@ -272,20 +179,21 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   }
 
   #for(): string {
-    this.#at++;
-    const names = [this.#name()];
-    if (this.#is('=')) return this.#counting(names[0]!);
-    while (this.#skip(',')) names.push(this.#name());
-    this.#expect('in');
-    const iterator = this.#token.kind === 'name' && this.#names.find(this.#token.text) === undefined ? this.#token.text : '';
+    this.reader.advance();
+    const names = [this.reader.name()];
+    if (this.reader.is('=')) return this.#counting(names[0]!);
+    while (this.reader.skip(',')) names.push(this.reader.name());
+    this.reader.expect('in');
+    const iterator =
+      this.reader.token.kind === 'name' && this.#names.find(this.reader.token.text) === undefined ? this.reader.token.text : '';
     return iterator === 'pairs' || iterator === 'ipairs' ? this.#walking(iterator, names) : this.#iterating(names);
   }
 
   #counting(name: string): string {
-    this.#at++;
+    this.reader.advance();
     const bounds = [this.#expression()];
-    while (this.#skip(',')) bounds.push(this.#expression());
-    if (bounds.length < 2 || bounds.length > 3) this.#fail();
+    while (this.reader.skip(',')) bounds.push(this.#expression());
+    if (bounds.length < 2 || bounds.length > 3) fail();
     const [at, last, step] = ['at', 'last', 'step'].map((each) => this.#names.fresh(each));
     const [from, to, by = '1'] = bounds.map((each) => `count(${value(each)})`);
     const goesOn = bounds.length === 2 ? `${at} <= ${last}` : `${step} > 0 ? ${at} <= ${last} : ${last} <= ${at}`;
@@ -298,11 +206,11 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   /** Over a table. */
   #walking(iterator: 'pairs' | 'ipairs', names: readonly string[]): string {
-    this.#at++;
-    this.#expect('(');
+    this.reader.advance();
+    this.reader.expect('(');
     const over = value(this.#expression());
-    this.#expect(')');
-    if (names.length > 2) this.#fail();
+    this.reader.expect(')');
+    if (names.length > 2) fail();
     const [table, at] = ['table', 'at'].map((each) => this.#names.fresh(each));
     this.#names.open();
     const [key, item = this.#names.fresh('item')] = names.map((name) => this.#names.declare(name));
@@ -329,14 +237,14 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   }
 
   #local(): string {
-    this.#at++;
-    if (this.#skip('function')) {
-      const local = this.#names.declare(this.#name());
+    this.reader.advance();
+    if (this.reader.skip('function')) {
+      const local = this.#names.declare(this.reader.name());
       return `let ${local} = ${this.#functionBody([])};`;
     }
-    const names = [this.#name()];
-    while (this.#skip(',')) names.push(this.#name());
-    const values = this.#skip('=') ? this.#expressions() : [];
+    const names = [this.reader.name()];
+    while (this.reader.skip(',')) names.push(this.reader.name());
+    const values = this.reader.skip('=') ? this.#expressions() : [];
     // Only now: the values may use others of the same names.
     const locals = names.map((name) => this.#names.declare(name));
     if (values.length === 0) return `let ${locals.join(', ')};`;
@@ -347,15 +255,15 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   /** `function a.b:c() … end`. */
   #named(): string {
-    this.#at++;
-    const name = this.#name();
-    const local = this.#names.find(name) ?? this.#fail();
+    this.reader.advance();
+    const name = this.reader.name();
+    const local = this.#names.find(name) ?? fail();
     const keys: string[] = [];
     let isMethod = false;
-    while (!isMethod && (this.#is('.') || this.#is(':'))) {
-      isMethod = this.#is(':');
-      this.#at++;
-      keys.push(JSON.stringify(this.#name()));
+    while (!isMethod && (this.reader.is('.') || this.reader.is(':'))) {
+      isMethod = this.reader.is(':');
+      this.reader.advance();
+      keys.push(JSON.stringify(this.reader.name()));
     }
     const body = this.#functionBody(isMethod ? ['self'] : []);
     const last = keys.pop();
@@ -364,8 +272,8 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   }
 
   #return(): string {
-    this.#at++;
-    const values = this.#isAtEnd() || this.#is(';') ? [] : this.#expressions();
+    this.reader.advance();
+    const values = this.reader.isAtEndOfBlock || this.reader.is(';') ? [] : this.#expressions();
     const [first, ...more] = values;
     if (first === undefined) return '{budget.stack = stack; return NOTHING;}';
     const returned = more.length > 0 ? `[${list(values)}]` : first.js;
@@ -374,10 +282,10 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   #callOrAssignment(): string {
     const first = this.#suffixed();
-    if (first.kind === 'call' && !this.#is('=') && !this.#is(',')) return `${first.js};`;
-    const places = [first.place ?? this.#fail()];
-    while (this.#skip(',')) places.push(this.#suffixed().place ?? this.#fail());
-    this.#expect('=');
+    if (first.kind === 'call' && !this.reader.is('=') && !this.reader.is(',')) return `${first.js};`;
+    const places = [first.place ?? fail()];
+    while (this.reader.skip(',')) places.push(this.#suffixed().place ?? fail());
+    this.reader.expect('=');
     const values = this.#expressions();
     const [place] = places;
     if (places.length === 1 && values.length === 1) return this.#assign(place!, value(values[0]!));
@@ -399,169 +307,121 @@ ${used}return (${keys}, ${args}) => {${body}};`;
 
   #expressions(): readonly Expression[] {
     const all = [this.#expression()];
-    while (this.#skip(',')) all.push(this.#expression());
-    return all.length > MAX_VALUES ? this.#fail() : all;
+    while (this.reader.skip(',')) all.push(this.#expression());
+    return all.length > MAX_VALUES ? fail() : all;
   }
 
   /** Up to the next operator that binds no tighter than `limit`. */
   #expression(limit = 0): Expression {
     let left = this.#nested(() => this.#operand());
     for (;;) {
-      const operator = this.#token.kind === 'text' || this.#token.kind === 'number' ? '' : this.#token.text;
-      const [binds, onRight] = Object.hasOwn(BINDING, operator) ? BINDING[operator]! : [0, 0];
+      const operator = this.reader.token.kind === 'text' || this.reader.token.kind === 'number' ? '' : this.reader.token.text;
+      const [binds, onRight] = bindingOf(operator);
       if (binds <= limit) break;
-      this.#at++;
-      left = this.#both(
-        operator,
-        left,
-        this.#nested(() => this.#expression(onRight)),
-      );
+      this.reader.advance();
+      const right = this.#nested(() => this.#expression(onRight));
+      left = binary(operator, left, right, this.#names);
     }
     return left;
   }
 
   #operand(): Expression {
     this.#steps++;
-    const operator = ['not', '-', '#'].find((each) => this.#skip(each));
-    if (operator === undefined) return this.#simple();
-    const operand = this.#expression(BINDING_OF_ONE);
-    if (operator === 'not') return { js: `!${test(operand)}`, kind: 'test' };
-    if (operator === '#') return { js: `lengthOf(${value(operand)})`, kind: 'value' };
-    return { js: `negate(${value(operand)})`, kind: 'value', ...this.#constant(operand.constant, (number) => -number) };
-  }
-
-  #both(operator: string, one: Expression, other: Expression): Expression {
-    const [left, right] = [value(one), value(other)];
-    switch (operator) {
-      case '==':
-      case '~=': {
-        const isSame = one.isShort || other.isShort ? `(${left} === ${right})` : `isSame(${left}, ${right})`;
-        return { js: operator === '==' ? isSame : `!${isSame}`, kind: 'test' };
-      }
-      case '<':
-      case '<=':
-        return { js: `${operator === '<' ? 'isLess' : 'isAtMost'}(${left}, ${right})`, kind: 'test' };
-      case '>':
-      case '>=':
-        return { js: `${operator === '>' ? 'isMore' : 'isAtLeast'}(${left}, ${right})`, kind: 'test' };
-      case 'and':
-      case 'or':
-        return this.#choice(operator, one, other);
-      default:
-        return {
-          js: `${ARITHMETIC[operator]}(${left}, ${right})`,
-          kind: 'value',
-          ...this.#constant(one.constant, (a) => (other.constant === undefined ? Number.NaN : FOLDED[operator]?.(a, other.constant))),
-        };
-    }
-  }
-
-  /** Lua computes what is constant beforehand, and takes 0 for -0 from then on if it has met that first: what comes to it is Lua's. */
-  #constant(of: number | undefined, work: (number: number) => number | undefined): Pick<Expression, 'constant'> {
-    const constant = of === undefined ? undefined : work(of);
-    if (constant === undefined || Number.isNaN(constant)) return {};
-    return Object.is(constant, -0) ? this.#fail() : { constant };
-  }
-
-  #choice(operator: 'and' | 'or', one: Expression, other: Expression): Expression {
-    const sign = operator === 'and' ? '&&' : '||';
-    if (one.kind === 'test') return { js: `(${one.js} ${sign} ${value(other)})`, kind: other.kind === 'test' ? 'test' : 'value' };
-    const place = this.#names.place();
-    const [yes, no] = operator === 'and' ? [value(other), place] : [place, value(other)];
-    return { js: `(isTrue(${place} = ${value(one)}) ? ${yes} : ${no})`, kind: 'value' };
+    const operator = ['not', '-', '#'].find((each) => this.reader.skip(each));
+    return operator === undefined ? this.#simple() : unary(operator, this.#expression(BINDING_OF_ONE));
   }
 
   #simple(): Expression {
-    const { kind, text } = this.#token;
+    const { kind, text } = this.reader.token;
     if (kind === 'number' || kind === 'text') {
-      this.#at++;
+      this.reader.advance();
       if (kind === 'number') return { js: text, kind: 'value', isShort: true, constant: Number(text) };
       return { js: JSON.stringify(text), kind: 'value', isShort: text.length < 64 };
     }
-    if (this.#skip('nil')) return { js: 'undefined', kind: 'value', isShort: true };
-    if (this.#skip('true')) return { js: 'true', kind: 'test' };
-    if (this.#skip('false')) return { js: 'false', kind: 'test' };
-    if (this.#skip('function')) return { js: this.#functionBody([]), kind: 'value' };
-    if (this.#is('{')) return this.#table();
-    if (this.#skip('...')) return this.#names.takesRest ? { js: 'rest$', kind: 'rest' } : this.#fail();
+    if (this.reader.skip('nil')) return { js: 'undefined', kind: 'value', isShort: true };
+    if (this.reader.skip('true')) return { js: 'true', kind: 'test' };
+    if (this.reader.skip('false')) return { js: 'false', kind: 'test' };
+    if (this.reader.skip('function')) return { js: this.#functionBody([]), kind: 'value' };
+    if (this.reader.is('{')) return this.#table();
+    if (this.reader.skip('...')) return this.#names.takesRest ? { js: 'rest$', kind: 'rest' } : fail();
     return this.#suffixed();
   }
 
   /** Parameters and what follows. */
   #functionBody(before: readonly string[]): string {
-    this.#expect('(');
+    this.reader.expect('(');
     const parameters = [...before];
     let takesRest = false;
-    for (let goesOn = !this.#is(')'); goesOn; goesOn = !takesRest && this.#skip(',')) {
-      takesRest = this.#skip('...');
-      if (!takesRest) parameters.push(this.#name());
+    for (let goesOn = !this.reader.is(')'); goesOn; goesOn = !takesRest && this.reader.skip(',')) {
+      takesRest = this.reader.skip('...');
+      if (!takesRest) parameters.push(this.reader.name());
     }
-    this.#expect(')');
+    this.reader.expect(')');
     this.#names.enter(takesRest);
     const locals = parameters.map((name) => this.#names.declare(name));
     const body = this.#function(() => {
       const block = this.#block();
-      this.#expect('end');
+      this.reader.expect('end');
       return block;
     });
     return `function (${[...locals, ...(takesRest ? ['...rest$'] : [])].join(', ')}) {${body}}`;
   }
 
   #table(): Expression {
-    this.#at++;
+    this.reader.advance();
     const fields: (readonly [key: string | undefined, item: Expression])[] = [];
-    while (!this.#is('}')) {
+    while (!this.reader.is('}')) {
       fields.push(this.#field());
-      if (!this.#skip(',') && !this.#skip(';')) break;
+      if (!this.reader.skip(',') && !this.reader.skip(';')) break;
     }
-    this.#expect('}');
+    this.reader.expect('}');
     const named = fields.filter(([key]) => key !== undefined).length;
     if (named === 0) return { js: `make([${list(fields.map(([, item]) => item))}])`, kind: 'value' };
     const table = this.#names.place();
     const steps = fields.map(([key, item], i) => {
       if (key !== undefined) return `set(${table}, ${key}, ${value(item)})`;
       // It may be any number of them.
-      return i === fields.length - 1 && (item.kind === 'call' || item.kind === 'rest') ? this.#fail() : `${table}.push(${value(item)})`;
+      return i === fields.length - 1 && (item.kind === 'call' || item.kind === 'rest') ? fail() : `${table}.push(${value(item)})`;
     });
     return { js: `(${table} = new Table([], ${named}), ${steps.join(', ')}, ${table})`, kind: 'value' };
   }
 
   #field(): readonly [key: string | undefined, item: Expression] {
-    if (this.#skip('[')) {
+    if (this.reader.skip('[')) {
       const key = value(this.#expression());
-      this.#expect(']');
-      this.#expect('=');
+      this.reader.expect(']');
+      this.reader.expect('=');
       return [key, this.#expression()];
     }
-    const next = this.#tokens[this.#at + 1]!;
-    if (this.#token.kind !== 'name' || next.kind !== 'sign' || next.text !== '=') return [undefined, this.#expression()];
-    const name = JSON.stringify(this.#name());
-    this.#at++;
+    const next = this.reader.next;
+    if (this.reader.token.kind !== 'name' || next.kind !== 'sign' || next.text !== '=') return [undefined, this.#expression()];
+    const name = JSON.stringify(this.reader.name());
+    this.reader.advance();
     return [name, this.#expression()];
   }
 
   /** A name or what is in brackets, with all that hangs on it. */
   #suffixed(): Expression {
     let from: Expression;
-    if (this.#skip('(')) {
+    if (this.reader.skip('(')) {
       const { constant, ...within } = this.#expression();
       from = { js: `(${value(within)})`, kind: 'value', ...(constant !== undefined && { constant }) };
-      this.#expect(')');
+      this.reader.expect(')');
     } else from = this.#variable();
     for (;;) {
-      const { kind, text, isFirst } = this.#token;
+      const { kind, text, isFirst } = this.reader.token;
       if (kind === 'text' || (kind === 'sign' && (text === '(' || text === '{'))) {
         // Lua calls it ambiguous.
-        if (text === '(' && kind === 'sign' && isFirst) this.#fail();
+        if (text === '(' && kind === 'sign' && isFirst) fail();
         from = { js: `${value(from)}(${this.#arguments()})`, kind: 'call' };
-      } else if (this.#skip('.')) from = this.#member(from, JSON.stringify(this.#name()));
-      else if (this.#skip('[')) {
+      } else if (this.reader.skip('.')) from = this.#member(from, JSON.stringify(this.reader.name()));
+      else if (this.reader.skip('[')) {
         const key = value(this.#expression());
-        this.#expect(']');
+        this.reader.expect(']');
         from = this.#member(from, key);
-      } else if (this.#skip(':')) {
+      } else if (this.reader.skip(':')) {
         const place = this.#names.place();
-        const name = JSON.stringify(this.#name());
+        const name = JSON.stringify(this.reader.name());
         const given = this.#arguments();
         from = { js: `get(${place} = ${value(from)}, ${name})(${place}${given === '' ? '' : `, ${given}`})`, kind: 'call' };
       } else return from;
@@ -576,29 +436,29 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   #arguments(): string {
     this.#steps += 5;
     this.#names.calls();
-    const { kind, text } = this.#token;
+    const { kind, text } = this.reader.token;
     if (kind === 'text') {
-      this.#at++;
+      this.reader.advance();
       return JSON.stringify(text);
     }
-    if (this.#is('{')) return this.#table().js;
-    this.#expect('(');
-    if (this.#skip(')')) return '';
+    if (this.reader.is('{')) return this.#table().js;
+    this.reader.expect('(');
+    if (this.reader.skip(')')) return '';
     const given = list(this.#expressions());
-    this.#expect(')');
+    this.reader.expect(')');
     return given;
   }
 
   /** A local, or what the library has. */
   #variable(): Expression {
-    const name = this.#name();
+    const name = this.reader.name();
     const local = this.#names.find(name);
     if (local !== undefined) return { js: local, kind: 'value', place: { local } };
-    const found = Object.hasOwn(this.library, name) ? this.library[name] : this.#fail();
+    const found = Object.hasOwn(this.library, name) ? this.library[name] : fail();
     if (typeof found === 'function') return this.#use(name, `.${name}`);
-    this.#expect('.');
-    const member = this.#name();
-    return Object.hasOwn(found as object, member) ? this.#use(`${name}_${member}`, `.${name}.${member}`) : this.#fail();
+    this.reader.expect('.');
+    const member = this.reader.name();
+    return Object.hasOwn(found as object, member) ? this.#use(`${name}_${member}`, `.${name}.${member}`) : fail();
   }
 
   #use(name: string, where: string): Expression {

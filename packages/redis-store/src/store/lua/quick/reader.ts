@@ -1,0 +1,66 @@
+import type { Token } from './tokens.js';
+
+/** Not what is translated here, or no Lua at all. */
+export class Untranslated extends Error {}
+
+export const fail = (): never => {
+  throw new Untranslated();
+};
+
+const KEYWORDS = new Set(
+  'and break do else elseif end false for function if in local nil not or repeat return then true until while'.split(' '),
+);
+
+const ENDS = new Set(['end', 'else', 'elseif', 'until']);
+
+/** Goes through the tokens of a script. Throws `Untranslated` where one is not what it must be. */
+export class Reader {
+  #at = 0;
+
+  constructor(private readonly tokens: readonly Token[]) {}
+
+  /** How many were read. */
+  get at(): number {
+    return this.#at;
+  }
+
+  get token(): Token {
+    return this.tokens[this.#at]!;
+  }
+
+  /** The one after `token`. */
+  get next(): Token {
+    return this.tokens[this.#at + 1]!;
+  }
+
+  get isAtEndOfBlock(): boolean {
+    const { kind, text } = this.token;
+    return kind === 'end' || (kind === 'name' && ENDS.has(text));
+  }
+
+  advance(): void {
+    this.#at++;
+  }
+
+  is(word: string): boolean {
+    const { kind, text } = this.token;
+    return text === word && (kind === 'sign' || kind === 'name');
+  }
+
+  skip(word: string): boolean {
+    const is = this.is(word);
+    if (is) this.advance();
+    return is;
+  }
+
+  expect(word: string): void {
+    if (!this.skip(word)) fail();
+  }
+
+  name(): string {
+    const { kind, text } = this.token;
+    if (kind !== 'name' || KEYWORDS.has(text)) fail();
+    this.advance();
+    return text;
+  }
+}
