@@ -5,6 +5,7 @@ import type { Ballot } from '../../../packages/core/src/consensus/ballot.js';
 import { genesis } from '../../../packages/core/src/consensus/membership/configuration.js';
 import { recoverAcceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import type { Heartbeat, MembersAre } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
+import type { MultiPaxosOptions } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { type Entry, EntryType } from '../../../packages/core/src/replication/entry.js';
 import { changedBy, membersEntry, settledEntry } from '../../../packages/core/src/replication/member-entries.js';
 import type { Membership } from '../../../packages/core/src/replication/membership.js';
@@ -324,6 +325,22 @@ describe('a change of members', () => {
     const second = t.changeMembers('B', { remove: ['Y'] }, 600_000);
     t.live(60_000);
     expect([t.outcome(first), t.outcome(second)]).toEqual(['done', 'done']);
+  });
+
+  test('a newcomer has not caught up while it lacks much of a log of few, large slots', () => {
+    const options = { snapshot: { bytes: 50_000 }, logBytes: 4 * 1024 * 1024 } as MultiPaxosOptions;
+    const t = new Transcript({ options, newcomers: ['D'] }).mute('*→D').flow().elect('A').live(300);
+    for (let i = 0; i < 12; i++) {
+      t.submit('A', `${i}`.padEnd(50_000));
+      t.live(300);
+    }
+    t.live(3000).heal().mute('D→*', 'catchUp');
+    const change = t.changeMembers('A', { add: ['D'] }, 600_000);
+    t.live(10_000);
+    expect([t.outcome(change), t.applied('D').length]).toEqual([undefined, 0]);
+    expect(t.gauges('A', 'leader').change).toContain('D must catch up first');
+    t.heal().live(10_000);
+    expect([t.outcome(change), t.applied('D').length]).toEqual(['done', 12]);
   });
 
   test('nothing is changed in the log before the last change is settled', () => {

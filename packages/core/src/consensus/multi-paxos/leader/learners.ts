@@ -61,11 +61,18 @@ export class KnownLearners {
     this.#format = Math.max(this.#format, state.format);
   }
 
-  /** `commit`: the commit index by now. */
-  reported(node: string, progress: Progress, commit: number): void {
+  /** `commit`: the commit index by now. `forgotten`: acceptors need not have what is below it. */
+  reported(node: string, progress: Progress, commit: number, forgotten: number): void {
     const { applied, snapshot, by, format = 1 } = progress;
     this.#format = Math.max(this.#format, format);
-    this.peers.of(node).learner = { applied, snapshot, by, behind: commit - applied, at: this.context.now() };
+    this.peers.of(node).learner = {
+      applied,
+      snapshot,
+      by,
+      behind: commit - applied,
+      isBelowTail: applied < forgotten,
+      at: this.context.now(),
+    };
   }
 
   /** By node, below what its learner has executed all, as far as it told. */

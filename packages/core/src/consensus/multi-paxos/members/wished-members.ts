@@ -90,7 +90,8 @@ export class WishedMembers {
       const { node } = member;
       if (!this.roster.runs(node, 'learner')) continue;
       const behind = this.learners.behind(member);
-      if (behind > this.options.tail)
+      // The tail is bounded in bytes, too: a few slots may be a gigabyte.
+      if (behind > this.options.tail || this.learners.reportOf(node)?.isBelowTail)
         return waiting(`${node} must catch up first${Number.isFinite(behind) ? `: it is ${behind} slots behind` : ''}`);
     }
     // Once it is in the log there is no way back: until it is done, nothing else can be changed.
