@@ -70,27 +70,32 @@ export class Database {
   constructor(at: string | Uint8Array, schema: string, moment: () => Moment) {
     const db = connect(at);
     this.#db = db;
-    db.pragma('journal_mode = WAL');
-    db.pragma('synchronous = NORMAL');
-    db.pragma('temp_store = MEMORY');
-    answerTheSame(db, moment);
-    db.exec('CREATE TEMP TABLE _zero (id INTEGER PRIMARY KEY)');
-    if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = '_synod'").get() === undefined)
-      changeTables(db, [OWN_TABLES, schema], 'schema', () => {
-        db.prepare('UPDATE _synod SET digest = ?, made = ?').run(shapeOf(db), textOf(schema));
-        return 'COMMIT';
-      });
-    const { next, version, digest, made, come } = db.prepare('SELECT * FROM _synod').get() as Readonly<
-      Record<'next' | 'version' | 'digest' | 'made' | 'come', number>
-    >;
-    this.isOfAnotherSchema = made !== textOf(schema);
-    this.come = come;
-    this.#next = next;
-    this.#digest = digest;
-    this.#found = next;
-    this.#version = version;
-    this.#own = ownStatements(db);
-    this.#pageBytes = db.pragma('page_size', { simple: true }) as number;
+    try {
+      db.pragma('journal_mode = WAL');
+      db.pragma('synchronous = NORMAL');
+      db.pragma('temp_store = MEMORY');
+      answerTheSame(db, moment);
+      db.exec('CREATE TEMP TABLE _zero (id INTEGER PRIMARY KEY)');
+      if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = '_synod'").get() === undefined)
+        changeTables(db, [OWN_TABLES, schema], 'schema', () => {
+          db.prepare('UPDATE _synod SET digest = ?, made = ?').run(shapeOf(db), textOf(schema));
+          return 'COMMIT';
+        });
+      const { next, version, digest, made, come } = db.prepare('SELECT * FROM _synod').get() as Readonly<
+        Record<'next' | 'version' | 'digest' | 'made' | 'come', number>
+      >;
+      this.isOfAnotherSchema = made !== textOf(schema);
+      this.come = come;
+      this.#next = next;
+      this.#digest = digest;
+      this.#found = next;
+      this.#version = version;
+      this.#own = ownStatements(db);
+      this.#pageBytes = db.pragma('page_size', { simple: true }) as number;
+    } catch (error) {
+      db.close();
+      throw error;
+    }
   }
 
   /** The SQL that was to make the tables is not that by which they were made. */

@@ -200,7 +200,12 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
         this.#commitNow();
         const before = this.#db;
         const db = taken.open(this.rules[0].migrate, () => this.#moment);
-        checkKnown(this, 'the database', db.version);
+        try {
+          checkKnown(this, 'the database', db.version);
+        } catch (error) {
+          db.close();
+          throw error;
+        }
         if (db.isOfAnotherSchema) this.tell(NOT_MADE_AGAIN);
         this.#db = db;
         before?.close();

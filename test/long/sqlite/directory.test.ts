@@ -5,6 +5,7 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Database } from '../../../packages/sqlite/dist/database.js';
 import { Directory } from '../../../packages/sqlite/dist/directory.js';
 import { connect, driverModule } from '../../../packages/sqlite/dist/driver.js';
+import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
 import { execute, moment } from './execute.js';
@@ -160,4 +161,21 @@ test('what a last life in this process closes late leaves the locks of the next 
   const tool = `const loaded = require(process.argv[1]); const db = new (loaded.DatabaseSync ?? loaded)(process.argv[2]); db.exec('SELECT * FROM items'); db.close()`;
   execFileSync(process.execPath, ['-e', tool, driverModule(), file]);
   expect(existsSync(`${file}-wal`)).toBe(true);
+});
+
+test('a database whose schema fails is left closed', async () => {
+  const path = await directory();
+  expect(() => new Directory(path).begin('CREATE TABLE', moment)).toThrow(/schema/);
+  // SQLite removes the WAL with the last connection.
+  expect(readdirSync(path)).toEqual(['1.sqlite']);
+});
+
+test('a database that is too new for the program is left closed', async () => {
+  const { path, checkpoint } = await ended();
+  const db = open(new Directory(path), [checkpoint]);
+  db.migrate(['ALTER TABLE items ADD COLUMN price'], 2);
+  db.close();
+  const machine = new SqliteMachine([{ version: 1, migrate: HOW[0], write: {}, read: {} }], new Directory(path), () => {});
+  expect(() => machine.restore([checkpoint])).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));
+  expect(readdirSync(path)).toEqual(['1.sqlite']);
 });
