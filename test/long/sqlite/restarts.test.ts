@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { colocated, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
 import { sqlite } from '@synod/sqlite';
@@ -13,7 +13,7 @@ const items = sqlite({
   schema: 'CREATE TABLE items (name TEXT)',
   write: { add: (db, name: string) => db.prepare('INSERT INTO items VALUES (?)').run(name).changes },
   read: { count: (db) => db.prepare<[], number>('SELECT count(*) FROM items').pluck().get() },
-  settings: { snapshot: { slots: 8 }, tail: 1 },
+  settings: { snapshot: { slots: 8, bytes: 1000 }, tail: 1 },
 });
 
 const startIn = (directory: string) =>
@@ -46,3 +46,36 @@ test('a start that fails at a damaged checkpoint leaves the database alone, so t
   onTestFinished(() => second.stop());
   expect(await second.of(items).count()).toBe(50);
 });
+
+test('nodes that have all lost their database say so in their status, and go on once one file is put back', async () => {
+  const [place, ids] = [await directory(), ['a', 'b', 'c']];
+  const startAll = async () => {
+    const network = new MemoryNetwork();
+    const start = (self: string) =>
+      startNode({ self, cluster: colocated(ids) }, memoryTransport(network), fileStorage({ directory: join(place, self) }), items);
+    const nodes = await Promise.all(ids.map(start));
+    const stop = async () => void (await Promise.all(nodes.map((node) => node.stop())));
+    onTestFinished(stop);
+    const counts = () => Promise.all(nodes.map((node) => node.of(items).count(undefined, { deadline: 60_000 })));
+    return { nodes, stop, counts, lacks: () => nodes.map((node) => node.status().groups.sqlite?.catchingUp) };
+  };
+  const fileOf = (id: string) => join(place, id, 'state/sqlite/1.sqlite');
+
+  const first = await startAll();
+  // Until acceptors have forgotten the first slots, from which the database could be made again.
+  let count = 0;
+  const isForgotten = () => first.nodes.every((node) => Number(node.status().groups.sqlite?.truncatedBelow) > 50);
+  for (; !isForgotten(); count++) await first.nodes[0]?.of(items).add('pen', { deadline: 60_000 });
+  await first.stop();
+  for (const id of ids) renameSync(fileOf(id), join(place, `${id}.aside`));
+
+  const second = await startAll();
+  expect(second.lacks()).toEqual(ids.map((id) => expect.stringContaining(`${fileOf(id)} is missing`)));
+  await expect(second.nodes[0]?.of(items).count(undefined, { deadline: 2000 })).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+  await second.stop();
+  renameSync(join(place, 'b.aside'), fileOf('b'));
+
+  const third = await startAll();
+  expect(await third.counts()).toEqual([count, count, count]);
+  await expect.poll(third.lacks, { timeout: 60_000 }).toEqual([undefined, undefined, undefined]);
+}, 180_000);

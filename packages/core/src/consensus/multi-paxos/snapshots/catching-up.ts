@@ -22,6 +22,8 @@ export class CatchingUp {
   #before: number;
   /** Who sent entries or a snapshot last: it has what comes next, which others may have forgotten. */
   #source: Address | undefined;
+  /** How the state that this node had on disk was lost. */
+  #lost: string | undefined;
   readonly #fetching: Fetching;
   readonly #lateness = new Lateness();
   readonly #pace = new Pace();
@@ -59,6 +61,10 @@ export class CatchingUp {
     this.#lateness.hearLeader(commit, this.replica.next);
   }
 
+  lostState(how: string): void {
+    this.#lost = how;
+  }
+
   get behind(): number {
     return Math.max(0, this.#commit - this.replica.next);
   }
@@ -72,6 +78,8 @@ export class CatchingUp {
   get lacks(): string | undefined {
     this.#look();
     if (this.#fetching.isUnderWay) return this.#fetching.lacks;
+    if (this.#lost !== undefined && this.replica.next === 0)
+      return `${this.#lost}, and no other node has offered the state yet. If none has it, put it back and start that node again, or restore a backup`;
     if (!this.#lateness.isBehind) return undefined;
     const time = this.#pace.untilNone(this.behind, this.context.now());
     return `it lacks ${this.behind} slots of the log${time ? `, which takes ${time}` : ''}`;
