@@ -20,12 +20,15 @@ type Answer = 'moved' | { readonly message: string; readonly code: unknown };
 /**
  * Opens the database by the same driver. SQLite syncs the file only after a move that reaches the end of the WAL, so the thread does that after each: little is
  * left to sync while calls wait. The first write after the last move begins the WAL anew, syncs its header, and cuts it off: so that write is the thread's, too.
+ *
+ * After a failure only the WAL may have what was to be moved, and the last connection to close would delete it. One that only reads does not, so it stays instead.
  */
 const PROGRAM = `
   const { fdatasyncSync } = require('node:fs');
   const { parentPort, workerData: { module, path, file, lent } } = require('node:worker_threads');
   const loaded = require(module);
-  const db = new (loaded.DatabaseSync ?? loaded)(path);
+  const open = (only) => (loaded.DatabaseSync ? new loaded.DatabaseSync(path, { readOnly: only }) : new loaded(path, { readonly: only }));
+  let db = open(false);
   db.exec('PRAGMA busy_timeout = ${READERS.wait}; PRAGMA synchronous = NORMAL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 0');
   const tasks = {
     move: () => {
@@ -51,7 +54,14 @@ const PROGRAM = `
     try {
       tasks[task]();
     } catch ({ message, code }) {
-      parentPort.postMessage({ message, code });
+      const writer = db;
+      try {
+        db = open(true);
+        db.exec('SELECT next FROM _synod');
+        writer.close();
+      } finally {
+        parentPort.postMessage({ message, code });
+      }
     }
   });`;
 

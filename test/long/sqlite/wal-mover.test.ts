@@ -1,9 +1,12 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { Database } from '../../../packages/sqlite/dist/database.js';
 import { Directory } from '../../../packages/sqlite/dist/directory.js';
 import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { OpenFile } from '../../../packages/sqlite/dist/open-file.js';
+import { WalMover } from '../../../packages/sqlite/dist/wal-mover.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
 import { execute, moment } from './execute.js';
@@ -41,8 +44,10 @@ const countIn = (path: string): unknown => {
 
 test('a thread moves what is committed into the file and begins the WAL anew, and no commit does', async () => {
   const { path, write, walBytes } = await growing();
-  write(MEGABYTES);
+  // More than SQLite itself would leave there, and too little for the thread.
+  write(MEGABYTES / 2);
   expect(statSync(path).size).toBeLessThan(1e6);
+  write(MEGABYTES / 2);
   await expect.poll(walBytes, PATIENCE).toBeLessThan(1e6);
   expect(statSync(path).size).toBeGreaterThan(MEGABYTES * 1e6);
   write();
@@ -121,4 +126,20 @@ test('the WAL begins anew while writes never end', async () => {
   }
   expect(times).toBe(2);
   expect(countIn(path)).toBe(db.next);
+});
+
+test('the WAL stays if the file could not be synced, for only it may have what was moved', async () => {
+  const path = join(await directory(), '1.sqlite');
+  const db = new Database(path, SCHEMA, moment);
+  const file = new OpenFile(path);
+  const noDescriptor = 2 ** 30;
+  const mover = new WalMover(Object.create({ path, file: noDescriptor }, { frames: { get: () => file.frames } }), db);
+  execute(db, 0, (tables) => tables.prepare('INSERT INTO items VALUES (zeroblob(?))').run(MEGABYTES * 1e6));
+  mover.committed();
+  await expect.poll(() => db.trouble).toMatchObject({ code: 'EBADF' });
+  db.close();
+  await new Promise<void>((closed) => mover.close(closed));
+  file.release();
+  expect(existsSync(`${path}-wal`)).toBe(true);
+  expect(countIn(path)).toBe(1);
 });
