@@ -3,6 +3,8 @@ import { extendDigest } from '@synod/core/consensus';
 import type { Db } from './calls.js';
 import { type Connection, connect, type Statement } from './driver.js';
 import { changeTables } from './migration.js';
+import { isTrouble } from './result-codes.js';
+import { guardRowids } from './rowids.js';
 import { answerTheSame, type Moment } from './same-everywhere.js';
 import { shapeOf, textOf } from './shape.js';
 import { prepareForCall } from './shared-transaction.js';
@@ -81,6 +83,7 @@ export class Database {
           db.prepare('UPDATE _synod SET digest = ?, made = ?').run(shapeOf(db), textOf(schema));
           return 'COMMIT';
         });
+      guardRowids(db);
       const { next, version, digest, made, come } = db.prepare('SELECT * FROM _synod').get() as Readonly<
         Record<'next' | 'version' | 'digest' | 'made' | 'come', number>
       >;
@@ -141,6 +144,7 @@ export class Database {
 
   /** Statements are kept, and prepared once. */
   readonly #prepared = (sql: string): Prepared => {
+    if (this.trouble !== undefined) throw this.trouble;
     let prepared = this.#statements.get(sql);
     if (prepared === undefined) {
       prepared = new Prepared(prepareForCall(this.#db, sql), sql);
@@ -154,14 +158,33 @@ export class Database {
   readonly #toRead: Access = { prepared: this.#prepared };
   readonly #toWrite: Access = {
     prepared: this.#prepared,
-    wrote: (digest) => {
+    wrote: (digest, { changesSchema }) => {
       this.#digest = extendDigest(this.#digest, digest);
+      if (changesSchema) guardRowids(this.#db);
+    },
+    threw: (error) => {
+      if (isTrouble(error) || !this.#db.inTransaction) this.#giveUp(error);
     },
   };
 
   /** Runs a read of the user. */
   read<T>(run: (db: Db) => T): T {
-    return withAccess(this.#toRead, run);
+    this.#check();
+    try {
+      return withAccess(this.#toRead, run);
+    } finally {
+      this.#check();
+    }
+  }
+
+  /**
+   * Throws the trouble, if there is any. With a full disk SQLite may take back the open transaction, even for a read that only needed room in the cache. Callers
+   * were told that it stands, and what comes next would be committed without it.
+   */
+  #check(): void {
+    if (this.#told !== undefined && !this.#db.inTransaction)
+      this.#giveUp(new Error('SQLite has taken back writes, as it does if the disk is full or fails'));
+    if (this.trouble !== undefined) throw this.trouble;
   }
 
   /** The same where the same was written; empty while calls come again, and the database is ahead of them. */
@@ -195,8 +218,18 @@ export class Database {
     return last?.[0] === slot ? last[1].length : 0;
   }
 
-  /** Executes one call of a slot. If `run` throws, nothing of it stays, and `thrown` gives the result, or throws: then nothing of the open transaction stays. */
+  /** Executes one call of a slot. If `run` throws, nothing of it stays, and `thrown` gives the result. Throws `trouble`, even if `run` has caught that. */
   call(slot: number, run: (db: Db) => Uint8Array, thrown: (error: unknown) => Uint8Array): Uint8Array {
+    this.#check();
+    try {
+      return this.#execute(slot, run, thrown);
+    } catch (error) {
+      this.#giveUp(error);
+      throw this.trouble;
+    }
+  }
+
+  #execute(slot: number, run: (db: Db) => Uint8Array, thrown: (error: unknown) => Uint8Array): Uint8Array {
     if (this.#told === undefined) {
       this.#takeBack();
       this.#own.begin.run();
@@ -211,15 +244,12 @@ export class Database {
     try {
       result = withAccess(this.#toWrite, run);
     } catch (error) {
-      try {
-        result = thrown(error);
-        this.#own.undo.run();
-        this.#digest = before;
-      } catch (trouble) {
-        this.#giveUp(trouble);
-        throw trouble;
-      }
+      this.#check();
+      result = thrown(error);
+      this.#own.undo.run();
+      this.#digest = before;
     }
+    this.#check();
     this.#own.release.run();
     results.push(result);
     this.#next = slot + 1;
@@ -228,7 +258,7 @@ export class Database {
   }
 
   commit(): void {
-    if (this.trouble !== undefined) throw this.trouble;
+    this.#check();
     const told = this.#told;
     if (told === undefined) return;
     try {
@@ -309,7 +339,7 @@ export class Database {
   }
 
   #giveUp(trouble: unknown): void {
-    this.trouble = trouble;
+    this.trouble ??= trouble;
     this.#told = undefined;
     if (this.#db.inTransaction) this.#db.exec('ROLLBACK');
   }

@@ -5,10 +5,9 @@ import type { Database } from './database.js';
 import { versionOfSqlite } from './driver.js';
 import { LongCalls } from './long-calls.js';
 import type { Place } from './place.js';
+import { isTrouble } from './result-codes.js';
 import type { Moment } from './same-everywhere.js';
 
-/** Codes of SQLite that tell of this machine, and not of what was asked. */
-const TROUBLE = /^SQLITE_(FULL|IOERR|CORRUPT|NOTADB|BUSY|LOCKED|NOMEM|READONLY|CANTOPEN|PERM|PROTOCOL|INTERNAL)/;
 /** What JavaScript itself throws is worded differently by each version of Node. */
 const WORDED_BY_NODE = [TypeError, RangeError, ReferenceError, SyntaxError, URIError, EvalError];
 
@@ -80,7 +79,16 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   }
 
   switchTo(version: number): void {
-    this.#open.migrate(this.#steps(version), version);
+    try {
+      this.#open.migrate(this.#steps(version), version);
+    } catch (cause) {
+      if (!isTrouble(cause)) throw cause;
+      throw new StorageError(
+        'STATE_NOT_KEPT',
+        `this node cannot take its database to version ${version}: ${(cause as Error).message}. Mend that, and start it again: nothing is lost`,
+        { cause },
+      );
+    }
   }
 
   tryNewest(): void {
@@ -137,13 +145,9 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     throw new Error(`${name} returned a Promise, and a transaction cannot wait: do what must be awaited before the call`);
   }
 
-  /** Throws what only this machine has trouble with. */
   #refusal([name]: NamedCall, error: unknown): Reply {
     const { code, message } = (error ?? {}) as { readonly code?: unknown; readonly message?: unknown };
-    if (typeof code === 'string' && code.startsWith('SQLITE_')) {
-      if (TROUBLE.test(code)) throw error;
-      return { refused: String(message), code };
-    }
+    if (typeof code === 'string' && code.startsWith('SQLITE_')) return { refused: String(message), code };
     if (!WORDED_BY_NODE.some((kind) => error instanceof kind))
       return { refused: String(message ?? error), code: typeof code === 'string' ? code : 'THREW' };
     this.tell(`write.${name} threw ${(error as Error).stack ?? String(error)}`);
@@ -173,7 +177,6 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   };
 
   query([name, argument]: NamedCall): unknown {
-    if (this.#open.trouble !== undefined) throw this.#open.trouble;
     const { read, version } = this.#inForce;
     const run = Object.hasOwn(read, name) ? read[name] : undefined;
     if (run === undefined) throw new Error(`version ${version} has no read ${JSON.stringify(name)}`);

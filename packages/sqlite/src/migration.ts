@@ -1,5 +1,6 @@
 import type { Connection } from './driver.js';
 import { bareOf } from './parameters.js';
+import { guardRowids } from './rowids.js';
 
 const PRAGMA = /(?:^|;)\s*pragma\s+([^;]*)/gi;
 /** Those that tools write into migrations, and that do the same at every node, whenever it has started. */
@@ -32,10 +33,11 @@ export const changeTables = (
   const pragmas = sql.flatMap(pragmasIn);
   const areKeysOff = pragmas.some((text) => /^foreign_keys\s*[=(]/i.test(text) && !KEYS_ON.test(text));
   if (areKeysOff) db.pragma('foreign_keys = OFF');
-  db.exec('BEGIN IMMEDIATE');
   try {
+    db.exec('BEGIN IMMEDIATE');
     for (const each of sql) db.exec(each);
     if (areKeysOff || pragmas.some((text) => /^defer_foreign_keys/i.test(text))) checkKeys(db);
+    guardRowids(db);
     db.exec(end());
   } catch (error) {
     if (db.inTransaction) db.exec('ROLLBACK');

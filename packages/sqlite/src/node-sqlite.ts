@@ -81,7 +81,8 @@ export const nodeSqlite = (): Driver | undefined => {
       db.setAuthorizer((action, first, second) => {
         const seen = this.#seen;
         const name = actions.get(action) ?? '';
-        if (seen === undefined) return constants.SQLITE_OK as number;
+        // The triggers that guard rowids go with their table.
+        if (seen === undefined || name === 'DROP_TEMP_TRIGGER') return constants.SQLITE_OK as number;
         seen.reads &&= READS.includes(name);
         seen.changes ||= CHANGES.includes(name) && !first?.startsWith('sqlite_');
         const isNotYours = REFUSED.test(name) || [first, second].some((what) => what !== null && NOT_YOURS.test(what));

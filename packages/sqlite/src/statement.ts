@@ -2,7 +2,7 @@ import { digestText, extendDigest } from '@synod/core/consensus';
 import type { Db } from './calls.js';
 import { digestOf } from './digest.js';
 import type { Statement } from './driver.js';
-import { Placeholders } from './parameters.js';
+import { bareOf, Placeholders } from './parameters.js';
 
 type Rows = 'objects' | 'raw' | 'pluck';
 
@@ -12,6 +12,7 @@ export class Prepared {
   readonly digest: number;
   readonly readonly: boolean;
   readonly reader: boolean;
+  readonly changesSchema: boolean;
   #rows: Rows = 'objects';
   #hasBigInts = false;
 
@@ -23,6 +24,7 @@ export class Prepared {
     this.digest = digestText(sql);
     this.readonly = statement.readonly;
     this.reader = statement.reader;
+    this.changesSchema = /^[\s;]*(create|drop|alter)\b/i.test(bareOf(sql));
   }
 
   /** The statement, which answers in this form. */
@@ -46,7 +48,9 @@ export interface Access {
    * Absent in a read. It is told a digest of what a statement was given, and of what came of it: SQLite does the same with the same, so replicas that were told
    * the same have the same rows, without that anybody looks at them.
    */
-  readonly wrote?: (digest: number) => void;
+  readonly wrote?: (digest: number, by: Prepared) => void;
+  /** Is told what a statement throws, before the function of the user may catch it. */
+  readonly threw?: (error: unknown) => void;
 }
 
 /** The call under way. Calls wait for nothing, so there is one at most, however many databases there are. */
@@ -87,26 +91,22 @@ class CallStatement implements Statement {
   }
 
   run(...given: unknown[]): ReturnType<Statement['run']> {
-    const prepared = this.#prepared;
-    const values = prepared.placeholders.fill(given);
-    const done = prepared.as(this.#rows, this.#hasBigInts).run(...values);
-    if (!this.readonly) this.#tell(prepared, values, extendDigest(done.changes, Number(done.lastInsertRowid)));
-    return done;
+    return this.#execute('run', given) as ReturnType<Statement['run']>;
   }
 
   get(...given: unknown[]): unknown {
-    return this.#fetch('get', given);
+    return this.#execute('get', given);
   }
 
   all(...given: unknown[]): unknown[] {
-    return this.#fetch('all', given) as unknown[];
+    return this.#execute('all', given) as unknown[];
   }
 
   iterate(...given: unknown[]): IterableIterator<unknown> {
     const { access, iterators } = call(this.sql);
     // One driver writes nothing while rows are still to come, and with the other they would depend on what is written meanwhile.
     if (access.wrote !== undefined) return this.all(...given).values();
-    const rows = this.#fetch('iterate', given) as IterableIterator<unknown>;
+    const rows = this.#execute('iterate', given) as IterableIterator<unknown>;
     iterators.push(rows);
     return rows;
   }
@@ -132,24 +132,37 @@ class CallStatement implements Statement {
 
   get #prepared(): Prepared {
     const { access } = call(this.sql);
-    const prepared = access.prepared(this.sql);
-    if (access.wrote === undefined && !prepared.readonly) throw new Error(`a read must not write: ${this.sql}`);
-    return prepared;
+    try {
+      const prepared = access.prepared(this.sql);
+      if (access.wrote === undefined && !prepared.readonly) throw new Error(`a read must not write: ${this.sql}`);
+      return prepared;
+    } catch (error) {
+      access.threw?.(error);
+      throw error;
+    }
   }
 
-  #fetch(how: 'get' | 'all' | 'iterate', given: readonly unknown[]): unknown {
+  #execute(how: 'run' | 'get' | 'all' | 'iterate', given: readonly unknown[]): unknown {
     const prepared = this.#prepared;
-    if (!this.reader) throw new Error(`this statement returns no rows, so it has run(), and no ${how}(): ${this.sql}`);
+    if (how !== 'run' && !this.reader) throw new Error(`this statement returns no rows, so it has run(), and no ${how}(): ${this.sql}`);
     const values = prepared.placeholders.fill(given);
-    const rows = prepared.as(this.#rows, this.#hasBigInts)[how](...values);
-    if (!this.readonly) this.#tell(prepared, values, digestOf(rows));
-    return rows;
-  }
-
-  #tell({ digest }: Prepared, values: readonly unknown[], result: number): void {
-    call(this.sql).access.wrote?.(extendDigest(extendDigest(digest, digestOf(values)), result));
+    const { access } = call(this.sql);
+    try {
+      const result = prepared.as(this.#rows, this.#hasBigInts)[how](...values);
+      if (this.readonly) return result;
+      // One driver counts the rows that a virtual table writes for itself.
+      if (prepared.changesSchema) Object.assign(result as object, { changes: 0 });
+      const outcome = how === 'run' ? digestOfRun(result as ReturnType<Statement['run']>) : digestOf(result);
+      access.wrote?.(extendDigest(extendDigest(prepared.digest, digestOf(values)), outcome), prepared);
+      return result;
+    } catch (error) {
+      access.threw?.(error);
+      throw error;
+    }
   }
 }
+
+const digestOfRun = ({ changes, lastInsertRowid }: ReturnType<Statement['run']>): number => extendDigest(changes, Number(lastInsertRowid));
 
 const absent = (name: string, instead: string) => (): never => {
   throw new Error(`there is no db.${name}() here: ${instead}`);

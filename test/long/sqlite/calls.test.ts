@@ -142,3 +142,32 @@ test('an operator is told once of a call that holds up its node, and how to mend
   machine.query(['long', 201]);
   expect(said).toEqual([expect.stringMatching(/^write\.long took \d+ ms.*several calls/), expect.stringMatching(/^read\.long.*worker/)]);
 });
+
+const LARGEST = `${2n ** 63n - 1n}`;
+
+test.each([
+  ['items', `INSERT INTO items (id) VALUES (${LARGEST}), (5)`],
+  ['items', `INSERT INTO items (id) VALUES (${LARGEST} - 1), (NULL)`],
+  ['items', `UPDATE items SET id = ${LARGEST}`],
+  ['counted', `INSERT INTO counted (id) VALUES (${LARGEST})`],
+  ['"made ""later"', `INSERT INTO "made ""later" (id) VALUES (${LARGEST})`],
+])('the largest rowid is refused, since the next one would be drawn by chance, or stop every node: %s, %s', (table, sql) => {
+  const schema = `${TABLES}; CREATE TABLE counted (id INTEGER PRIMARY KEY AUTOINCREMENT)`;
+  const call = machineOf((db, sql: string) => db.prepare(sql).run().lastInsertRowid, schema);
+  call('CREATE TABLE "made ""later" (id integer, PRIMARY KEY (id))');
+  expect(call(`INSERT INTO ${table} (id) VALUES (NULL)`)).toEqual({ value: 1 });
+  expect(call(sql)).toEqual({ code: 'SQLITE_CONSTRAINT_TRIGGER', refused: expect.stringContaining(`must be less than ${LARGEST}`) });
+  expect(call(`INSERT INTO ${table} (id) VALUES (NULL)`)).toEqual({ value: 2 });
+});
+
+test.each(['(id INT PRIMARY KEY)', '(id INTEGER PRIMARY KEY) WITHOUT ROWID'])('a key that is no rowid may be as large: %s', (columns) => {
+  const call = machineOf((db) => db.prepare('INSERT INTO items VALUES (?)').run(LARGEST).changes, `CREATE TABLE items ${columns}`);
+  expect(call()).toEqual({ value: 1 });
+});
+
+test('a full-text index that is told to delete what it never had refuses that call, and no other', () => {
+  const schema = `${TABLES}; CREATE VIRTUAL TABLE words USING fts5(name, content = 'items', content_rowid = 'id')`;
+  const call = machineOf((db, sql: string) => db.prepare(sql).run().changes, schema);
+  expect(call("INSERT INTO words (words, rowid, name) VALUES ('delete', 1, 'pen')")).toMatchObject({ code: 'SQLITE_CORRUPT_VTAB' });
+  expect(call("INSERT INTO words (rowid, name) VALUES (1, 'pen')")).toEqual({ value: 1 });
+});

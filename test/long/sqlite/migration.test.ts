@@ -60,3 +60,11 @@ test.each([
 ])('what a migration cannot do is refused before a node starts: %s', (sql, told) => {
   expect(() => machineWith(sql)).toThrow(told);
 });
+
+test('a table of a later version refuses the largest rowid, too', () => {
+  const machine = machineWith(`${rebuilding('SELECT id FROM users')} DROP TABLE orders; CREATE TABLE orders (user INTEGER PRIMARY KEY)`);
+  machine.tryNewest();
+  machine.switchTo(2);
+  const told = machine.apply(['order', 2n ** 63n - 1n], { index: 0, time: 0 });
+  expect(replyCodec.decode(replyCodec.encode(told))).toMatchObject({ code: 'SQLITE_CONSTRAINT_TRIGGER' });
+});

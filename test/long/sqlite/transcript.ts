@@ -1,5 +1,6 @@
 import type { Db } from '../../../packages/sqlite/dist/calls.js';
 import type { connect } from '../../../packages/sqlite/dist/driver.js';
+import { guardRowids } from '../../../packages/sqlite/dist/rowids.js';
 import { prepareForCall } from '../../../packages/sqlite/dist/shared-transaction.js';
 import { Prepared, withAccess } from '../../../packages/sqlite/dist/statement.js';
 
@@ -33,6 +34,11 @@ const CHANGES: readonly (readonly [sql: string, ...values: readonly unknown[]])[
   ["INSERT INTO t VALUES ('no number', 'n', 1, NULL)"],
   ["UPDATE t SET b = b + 1 WHERE a <> 'x'"],
   ['CREATE INDEX byB ON t (b)'],
+  ['INSERT INTO gone VALUES (?)', 2n ** 63n - 1n],
+  ['ALTER TABLE gone RENAME TO going'],
+  ['DROP TABLE going'],
+  ["CREATE VIRTUAL TABLE words USING fts5(a, content = 't', content_rowid = 'id')"],
+  ["INSERT INTO words (words, rowid, a) VALUES ('delete', 1, 'never there')"],
   ['DELETE FROM t WHERE id = 7; DELETE FROM t'],
   ['DELETE FROM t WHERE id = 7;  -- all'],
   ['SELECT 1'],
@@ -71,6 +77,8 @@ export const transcript = (open: typeof connect): readonly string[] => {
   };
   const db = open(':memory:');
   db.exec('CREATE TABLE t (id INTEGER PRIMARY KEY, a UNIQUE NOT NULL, b CHECK (b > 0), c REFERENCES t (id)) ');
+  db.exec('CREATE TABLE gone (id INTEGER PRIMARY KEY)');
+  guardRowids(db);
   db.function('twice', {}, ((value: number) => value * 2) as never);
   db.function('fails', {}, () => {
     throw new Error('mine');

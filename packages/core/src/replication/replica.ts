@@ -1,5 +1,6 @@
 import type { ObservableInput } from 'rxjs';
 import { MalformedError } from '../encoding/bytes.js';
+import { StorageError } from '../errors.js';
 import { type Answers, RecentAnswers } from './answers.js';
 import type { Outcome } from './batch.js';
 import { ChangeLog } from './change-log.js';
@@ -346,6 +347,8 @@ export class Replica extends LogState {
     try {
       machine.versions.switchTo(version);
     } catch (cause) {
+      // The trouble of this node alone.
+      if (cause instanceof StorageError) throw cause;
       throw new ApplyError(
         'MIGRATION_FAILED',
         `"migrate" threw at slot ${index}, where version ${version} of your state machine begins: ${thrownText(cause)} Every replica stops there, and again after a restart, until it does not throw`,
