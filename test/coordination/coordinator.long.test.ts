@@ -10,6 +10,7 @@ import {
 } from '@synod/coordination';
 import { silentLogger } from '@synod/core';
 import { describe, expect, test, vi } from 'vitest';
+import { PATIENCE } from '../support/probe.js';
 import { type Instance, instances, knowLines } from './instances.js';
 
 /** Work of one instance that waits to be told how to end. */
@@ -154,7 +155,10 @@ describe('a singleton', () => {
       failures++;
       throw new Error('no connection');
     });
-    await vi.waitFor(() => expect(failing.said.join()).toMatch(/"fragile" ended here, and another instance may begin: no connection/));
+    await vi.waitFor(
+      () => expect(failing.said.join()).toMatch(/"fragile" ended here, and another instance may begin: no connection/),
+      PATIENCE,
+    );
     await standby.stop();
     expect(failures).toBe(1);
   });

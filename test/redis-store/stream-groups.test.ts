@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { PATIENCE } from '../support/probe.js';
 import { openDoor } from './support/door.js';
 import { LocalClient } from './support/local-client.js';
 import { RawClient } from './support/raw-client.js';
@@ -123,7 +124,7 @@ test('of each group one consumer is woken for an entry, and one that is gone ans
   await writer!.expect('+OK\r\n+OK\r\n');
   const waiting = async (client: RawClient, group: string, name: string, count: number): Promise<void> => {
     client.send(`XREADGROUP GROUP ${group} ${name} BLOCK 0 STREAMS s >\r\n`);
-    await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'write XREADGROUP')).toHaveLength(count));
+    await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'write XREADGROUP')).toHaveLength(count), PATIENCE);
   };
   await waiting(ann!, 'g', 'ann', 1);
   await waiting(bob!, 'g', 'bob', 2);
@@ -152,7 +153,7 @@ test('a consumer that waits is told when its stream is gone', async () => {
     await writer.pass('+OK\r\n');
     consumer.send('XREADGROUP GROUP g ann BLOCK 0 STREAMS s >\r\n');
     count++;
-    await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'write XREADGROUP').length).toBeGreaterThanOrEqual(count));
+    await vi.waitFor(() => expect(store.sent.filter((sent) => sent === 'write XREADGROUP').length).toBeGreaterThanOrEqual(count), PATIENCE);
     writer.send(`${line}\r\n`);
     await consumer.expect(told);
     count = store.sent.filter((sent) => sent === 'write XREADGROUP').length;

@@ -53,8 +53,9 @@ export class Nodes {
   async kill(...ids: readonly string[]): Promise<void> {
     await Promise.all(
       ids.map(async (id) => {
-        this.signal(id, 'SIGKILL');
-        await once(this.#running.get(id) as ChildProcess, 'exit');
+        const child = this.#running.get(id);
+        // False if it has ended already.
+        if (child?.kill('SIGKILL')) await once(child, 'exit');
       }),
     );
   }

@@ -113,6 +113,8 @@ test('pages that were read ahead stay what they are while later ones are read', 
   const source = new Directory(place);
   const db = source.begin(SCHEMA, moment);
   onTestFinished(() => db.close());
+  // No thread writes to the file with which they are compared.
+  db.committed = () => {};
   addLarge(db, 0, 5_000);
   moveWal(join(place, '1.sqlite'));
   const pieces: Uint8Array[] = [];

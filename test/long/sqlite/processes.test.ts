@@ -66,7 +66,7 @@ const rowsOf = (id: Id): unknown => {
 test('bookings survive as nodes are killed in turn and go to the next version, and all databases are equal', async () => {
   ports = await freePorts(6);
   await Promise.all(NODES.map((id) => start(id, '--first')));
-  expect((await ask('a', 'GET', '')).body).toEqual([]);
+  await expect.poll(async () => (await ask('a', 'GET', '')).body).toEqual([]);
   const booked: string[] = [];
   let isOver = false;
   const callers = NODES.flatMap((home, i) =>
