@@ -22,7 +22,7 @@ interface DatabaseSync {
   prepare(sql: string): Prepared;
   exec(sql: string): void;
   function(name: string, options: object, run: (...given: never[]) => unknown): void;
-  setAuthorizer(callback: (action: number, first: string | null, second: string | null) => number): void;
+  setAuthorizer(callback: (action: number, first: string | null) => number): void;
   serialize(): Uint8Array;
   deserialize(bytes: Uint8Array): void;
   close(): void;
@@ -35,8 +35,8 @@ interface Module {
 
 /** What a statement does that only reads. */
 const READS = ['SELECT', 'READ', 'FUNCTION', 'RECURSIVE'];
-/** What SQLite counts as changes, unless it is done to the schema. After other statements it tells of the last one of these. */
-const CHANGES = ['INSERT', 'UPDATE', 'DELETE'];
+/** They come to triggers and tables of this package, too, and do them no harm: `DROP TABLE` drops those that guard its rowids. */
+const ALLOWED = ['DROP_TEMP_TRIGGER', 'ANALYZE'];
 /** What would differ between nodes, or end the transaction of the call. */
 const REFUSED = /^(PRAGMA|TRANSACTION|SAVEPOINT|ATTACH|DETACH|(CREATE|DROP)_TEMP_.*)$/;
 const NOT_YOURS = /^(_synod|pragma_)/i;
@@ -46,7 +46,6 @@ interface Seen {
   readonly isUsers: boolean;
   isRefused: boolean;
   reads: boolean;
-  changes: boolean;
 }
 
 /** Node's own SQLite behaves as `better-sqlite3` does: a cluster may have both for a while. Undefined before Node 24.16, where it lacks a part. */
@@ -78,14 +77,12 @@ export const nodeSqlite = (): Driver | undefined => {
       if (typeof at !== 'string') named(() => db.deserialize(at));
       // As that of better-sqlite3.
       db.exec('PRAGMA busy_timeout = 5000');
-      db.setAuthorizer((action, first, second) => {
+      db.setAuthorizer((action, first) => {
         const seen = this.#seen;
         const name = actions.get(action) ?? '';
-        // The triggers that guard rowids go with their table.
-        if (seen === undefined || name === 'DROP_TEMP_TRIGGER') return constants.SQLITE_OK as number;
+        if (seen === undefined) return constants.SQLITE_OK as number;
         seen.reads &&= READS.includes(name);
-        seen.changes ||= CHANGES.includes(name) && !first?.startsWith('sqlite_');
-        const isNotYours = REFUSED.test(name) || [first, second].some((what) => what !== null && NOT_YOURS.test(what));
+        const isNotYours = !ALLOWED.includes(name) && (REFUSED.test(name) || NOT_YOURS.test(first ?? ''));
         if (!seen.isUsers || !isNotYours) return constants.SQLITE_OK as number;
         seen.isRefused = true;
         return constants.SQLITE_DENY as number;
@@ -106,7 +103,7 @@ export const nodeSqlite = (): Driver | undefined => {
 
     #prepare(sql: string, isUsers: boolean): Statement {
       if (isEmpty(sql)) throw new RangeError('The supplied SQL string contains no statements');
-      const seen = { isUsers, isRefused: false, reads: true, changes: false };
+      const seen = { isUsers, isRefused: false, reads: true };
       this.#seen = seen;
       try {
         return new NodeStatement(
@@ -151,14 +148,12 @@ export const nodeSqlite = (): Driver | undefined => {
 class NodeStatement implements Statement {
   readonly reader: boolean;
   readonly readonly: boolean;
-  readonly #changes: boolean;
   readonly #statement: Prepared;
   #shape: 'object' | 'array' | 'first' = 'object';
   #hasBigInts = false;
 
-  constructor(statement: Prepared, sql: string, { reads, changes }: Seen) {
+  constructor(statement: Prepared, sql: string, { reads }: Seen) {
     this.readonly = reads;
-    this.#changes = changes;
     if (!isEmpty(sql.slice(statement.sourceSQL.length))) throw new RangeError('The supplied SQL string contains more than one statement');
     statement.setReturnArrays(true);
     statement.setReadBigInts(true);
@@ -168,7 +163,7 @@ class NodeStatement implements Statement {
 
   run(...given: unknown[]): ReturnType<Statement['run']> {
     const { changes, lastInsertRowid } = named(() => this.#statement.run(...given));
-    return { changes: this.#changes ? Number(changes) : 0, lastInsertRowid: (this.#hasBigInts ? BigInt : Number)(lastInsertRowid) };
+    return { changes: this.readonly ? 0 : Number(changes), lastInsertRowid: (this.#hasBigInts ? BigInt : Number)(lastInsertRowid) };
   }
 
   get(...given: unknown[]): unknown {

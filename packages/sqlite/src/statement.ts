@@ -22,9 +22,10 @@ export class Prepared {
   ) {
     this.placeholders = new Placeholders(sql);
     this.digest = digestText(sql);
-    this.readonly = statement.readonly;
     this.reader = statement.reader;
-    this.changesSchema = /^[\s;]*(create|drop|alter)\b/i.test(bareOf(sql));
+    this.changesSchema = /^[\s;]*(create|drop|alter|analyze|reindex)\b/i.test(bareOf(sql));
+    // What has nothing to do now, by IF EXISTS, may have later.
+    this.readonly = statement.readonly && !this.changesSchema;
   }
 
   /** The statement, which answers in this form. */
@@ -150,7 +151,7 @@ class CallStatement implements Statement {
     try {
       const result = prepared.as(this.#rows, this.#hasBigInts)[how](...values);
       if (this.readonly) return result;
-      // One driver counts the rows that a virtual table writes for itself.
+      // Drivers would tell of an earlier statement, or of rows that SQLite writes for itself.
       if (prepared.changesSchema) Object.assign(result as object, { changes: 0 });
       const outcome = how === 'run' ? digestOfRun(result as ReturnType<Statement['run']>) : digestOf(result);
       access.wrote?.(extendDigest(extendDigest(prepared.digest, digestOf(values)), outcome), prepared);

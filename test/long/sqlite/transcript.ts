@@ -37,6 +37,10 @@ const CHANGES: readonly (readonly [sql: string, ...values: readonly unknown[]])[
   ['INSERT INTO gone VALUES (?)', 2n ** 63n - 1n],
   ['ALTER TABLE gone RENAME TO going'],
   ['DROP TABLE going'],
+  ['DROP TABLE IF EXISTS going'],
+  ['CREATE INDEX IF NOT EXISTS byB ON t (b)'],
+  ['ANALYZE'],
+  ['DELETE FROM sqlite_sequence'],
   ["CREATE VIRTUAL TABLE words USING fts5(a, content = 't', content_rowid = 'id')"],
   ["INSERT INTO words (words, rowid, a) VALUES ('delete', 1, 'never there')"],
   ['DELETE FROM t WHERE id = 7; DELETE FROM t'],
@@ -77,7 +81,8 @@ export const transcript = (open: typeof connect): readonly string[] => {
   };
   const db = open(':memory:');
   db.exec('CREATE TABLE t (id INTEGER PRIMARY KEY, a UNIQUE NOT NULL, b CHECK (b > 0), c REFERENCES t (id)) ');
-  db.exec('CREATE TABLE gone (id INTEGER PRIMARY KEY)');
+  db.exec('CREATE TABLE gone (id INTEGER PRIMARY KEY); CREATE TABLE _synod (id)');
+  db.exec('CREATE TABLE counted (id INTEGER PRIMARY KEY AUTOINCREMENT); INSERT INTO counted VALUES (1)');
   guardRowids(db);
   db.function('twice', {}, ((value: number) => value * 2) as never);
   db.function('fails', {}, () => {
@@ -85,7 +90,7 @@ export const transcript = (open: typeof connect): readonly string[] => {
   });
   const prepared = (sql: string): Prepared => new Prepared(prepareForCall(db, sql), sql);
   const write = (what: string, run: (db: Db) => unknown): void => say(what, () => withAccess({ prepared, wrote: () => {} }, run));
-  for (const [sql, ...values] of CHANGES) write(`run ${sql}`, (db) => db.prepare(sql).run(...values));
+  for (const [sql, ...values] of CHANGES) write(`run ${sql}`, (db) => [db.prepare(sql).readonly, db.prepare(sql).run(...values)]);
   write('run with bigints', (db) => db.prepare('INSERT INTO t (a) VALUES (13)').safeIntegers().run());
   for (const [sql, ...values] of ROWS)
     for (const shape of ['raw', 'pluck', 'safeIntegers', 'object'] as const) {
