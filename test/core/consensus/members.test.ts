@@ -327,18 +327,20 @@ describe('a change of members', () => {
     expect([t.outcome(first), t.outcome(second)]).toEqual(['done', 'done']);
   });
 
-  test('a newcomer has not caught up while it lacks much of a log of few, large slots', () => {
+  test.each(['A', 'B'])('a newcomer has not caught up while it lacks much of a log of few, large slots, if %s leads', (leader) => {
     const options = { snapshot: { bytes: 50_000 }, logBytes: 4 * 1024 * 1024 } as MultiPaxosOptions;
     const t = new Transcript({ options, newcomers: ['D'] }).mute('*→D').flow().elect('A').live(300);
     for (let i = 0; i < 12; i++) {
       t.submit('A', `${i}`.padEnd(50_000));
       t.live(300);
     }
-    t.live(3000).heal().mute('D→*', 'catchUp');
-    const change = t.changeMembers('A', { add: ['D'] }, 600_000);
+    t.live(3000);
+    if (leader === 'B') t.crash('A').wait(3000).lose('*→*').elect('B').start('A').live(3000);
+    t.heal().mute('D→*', 'catchUp');
+    const change = t.changeMembers(leader, { add: ['D'] }, 600_000);
     t.live(10_000);
     expect([t.outcome(change), t.applied('D').length]).toEqual([undefined, 0]);
-    expect(t.gauges('A', 'leader').change).toContain('D must catch up first');
+    expect(t.gauges(leader, 'leader').change).toContain('D must catch up first');
     t.heal().live(10_000);
     expect([t.outcome(change), t.applied('D').length]).toEqual(['done', 12]);
   });

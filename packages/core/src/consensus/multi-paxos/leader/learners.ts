@@ -61,8 +61,8 @@ export class KnownLearners {
     this.#format = Math.max(this.#format, state.format);
   }
 
-  /** `commit`: the commit index by now. `forgotten`: acceptors need not have what is below it. */
-  reported(node: string, progress: Progress, commit: number, forgotten: number): void {
+  /** `commit`: the commit index by now. */
+  reported(node: string, progress: Progress, commit: number, isBelowTail: boolean): void {
     const { applied, snapshot, by, format = 1 } = progress;
     this.#format = Math.max(this.#format, format);
     this.peers.of(node).learner = {
@@ -70,7 +70,7 @@ export class KnownLearners {
       snapshot,
       by,
       behind: commit - applied,
-      isBelowTail: applied < forgotten,
+      isBelowTail,
       at: this.context.now(),
     };
   }

@@ -9,7 +9,7 @@ interface InLife {
 
 /** What a node that may lead knows of another, or of itself: the last that its roles have told. What is missing was never told. */
 export interface Peer {
-  /** How far its learner is. `behind`: how many slots were chosen and not executed then. `isBelowTail`: acceptors could forget some of these. */
+  /** How far its learner is. `behind`: how many slots were chosen and not executed then. `isBelowTail`: acceptors may have forgotten some of these. */
   learner?: Told<Pick<Progress, 'applied' | 'snapshot' | 'by'>, { readonly behind: number; readonly isBelowTail: boolean }> | undefined;
   /** Which version of the state machine its program knows, if that is not in force yet. */
   program?: Told<CanExecute, InLife>;

@@ -41,6 +41,14 @@ export class Truncation {
   }
 
   /**
+   * Whether a learner that has executed what is below `applied` is further behind than the tail. Bytes are known only of what this leader has
+   * proposed, so one that has nothing counts as such once there is a snapshot.
+   */
+  isBelowTail(applied: number): boolean {
+    return applied < this.below || (applied === 0 && this.#common > 0);
+  }
+
+  /**
    * A leader has acceptors forget only what it knows to be chosen, once it knows that of all that was chosen before it: learners may have
    * executed what a later ballot chose, which it has not heard of. (`RULES.md` §4.5, E3)
    */
