@@ -30,7 +30,7 @@ const ownStatements = (db: Connection) => {
     commit: own('COMMIT'),
     mark: own('SAVEPOINT call'),
     // Otherwise last_insert_rowid() and changes() would tell of the call before, which a node that has started again did not execute.
-    zero: own('REPLACE INTO temp._zero VALUES (0)'),
+    zero: own('REPLACE INTO temp._synod_zero VALUES (0)'),
     undo: own('ROLLBACK TO call'),
     release: own('RELEASE call'),
     next: own('UPDATE _synod SET next = ?, digest = ?, come = ?'),
@@ -53,6 +53,7 @@ const ownStatements = (db: Connection) => {
 export class Database {
   readonly #db: Connection;
   readonly #own: ReturnType<typeof ownStatements>;
+  /** They go when tables change: at a node that starts later, one for a table that is gone cannot be prepared. */
   readonly #statements = new Map<string, Prepared>();
   /** Below it, everything was there when it was opened. */
   readonly #found: number;
@@ -67,6 +68,7 @@ export class Database {
   #told: Told[] | undefined;
   /** The next commits remove what callers were told below this slot. */
   #forgets: number | undefined;
+  #schemaChanges = 0;
 
   /** `schema`: makes the tables of a new one. Throws what SQLite throws. */
   constructor(at: string | Uint8Array, schema: string, moment: () => Moment) {
@@ -77,7 +79,7 @@ export class Database {
       db.pragma('synchronous = NORMAL');
       db.pragma('temp_store = MEMORY');
       answerTheSame(db, moment);
-      db.exec('CREATE TEMP TABLE _zero (id INTEGER PRIMARY KEY)');
+      db.exec('CREATE TEMP TABLE _synod_zero (id INTEGER PRIMARY KEY)');
       if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = '_synod'").get() === undefined)
         changeTables(db, [OWN_TABLES, schema], 'schema', () => {
           db.prepare('UPDATE _synod SET digest = ?, made = ?').run(shapeOf(db), textOf(schema));
@@ -160,7 +162,10 @@ export class Database {
     prepared: this.#prepared,
     wrote: (digest, { changesSchema }) => {
       this.#digest = extendDigest(this.#digest, digest);
-      if (changesSchema) guardRowids(this.#db);
+      if (!changesSchema) return;
+      this.#schemaChanges++;
+      this.#statements.clear();
+      guardRowids(this.#db);
     },
     threw: (error) => {
       if (isTrouble(error) || !this.#db.inTransaction) this.#giveUp(error);
@@ -237,7 +242,7 @@ export class Database {
     }
     if (this.#told.at(-1)?.[0] !== slot) this.#told.push([slot, []]);
     const [, results] = this.#told.at(-1) as Told;
-    const before = this.#digest;
+    const [digest, schemaChanges] = [this.#digest, this.#schemaChanges];
     let result: Uint8Array;
     this.#own.mark.run();
     this.#own.zero.run();
@@ -247,7 +252,8 @@ export class Database {
       this.#check();
       result = thrown(error);
       this.#own.undo.run();
-      this.#digest = before;
+      this.#digest = digest;
+      if (this.#schemaChanges > schemaChanges) this.#statements.clear();
     }
     this.#check();
     this.#own.release.run();
@@ -293,7 +299,6 @@ export class Database {
       return isTrial ? 'ROLLBACK' : 'COMMIT';
     });
     if (isTrial) return;
-    // At a node that starts later, one for a table that is gone cannot be prepared.
     this.#statements.clear();
     this.#version = version;
     this.#digest = extendDigest(this.#digest, shape);

@@ -6,7 +6,7 @@ import { versionOfSqlite } from './driver.js';
 import { LongCalls } from './long-calls.js';
 import type { Place } from './place.js';
 import { isTrouble } from './result-codes.js';
-import type { Moment } from './same-everywhere.js';
+import { BEFORE_THE_LOG, hereAndNow, type Moment } from './same-everywhere.js';
 
 /** What JavaScript itself throws is worded differently by each version of Node. */
 const WORDED_BY_NODE = [TypeError, RangeError, ReferenceError, SyntaxError, URIError, EvalError];
@@ -30,7 +30,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   #db: Database | undefined;
   /** It stays closed: a new database would take the place of the one on disk. */
   #isClosed = false;
-  #moment: Moment = { time: 0, random: Math.random };
+  #moment: Moment = BEFORE_THE_LOG;
   #commit: NodeJS.Timeout | undefined;
   readonly #long: LongCalls;
 
@@ -78,9 +78,11 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     return (this.#isClosed ? this.#db?.version : this.#open.version) ?? 1;
   }
 
-  switchTo(version: number): void {
+  switchTo(version: number, at: At): void {
+    const db = this.#open;
+    this.#moment = contextOf(at, 0);
     try {
-      this.#open.migrate(this.#steps(version), version);
+      db.migrate(this.#steps(version), version);
     } catch (cause) {
       if (!isTrouble(cause)) throw cause;
       throw new StorageError(
@@ -93,7 +95,9 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
 
   tryNewest(): void {
     const { version } = this.rules.at(-1) as Rules;
-    this.#open.migrate(this.#steps(version), version, true);
+    const db = this.#open;
+    this.#moment = hereAndNow();
+    db.migrate(this.#steps(version), version, true);
   }
 
   needs([name]: NamedCall): number {
@@ -180,7 +184,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     const { read, version } = this.#inForce;
     const run = Object.hasOwn(read, name) ? read[name] : undefined;
     if (run === undefined) throw new Error(`version ${version} has no read ${JSON.stringify(name)}`);
-    this.#moment = { time: Date.now(), random: Math.random };
+    this.#moment = hereAndNow();
     return this.#open.read((db) => this.#result(`read.${name}`, () => run(db, argument as never)));
   }
 

@@ -1,5 +1,5 @@
 import type { Connection } from './driver.js';
-import { bareOf } from './parameters.js';
+import { bareOf, quoted } from './parameters.js';
 import { guardRowids } from './rowids.js';
 
 const PRAGMA = /(?:^|;)\s*pragma\s+([^;]*)/gi;
@@ -37,6 +37,7 @@ export const changeTables = (
     db.exec('BEGIN IMMEDIATE');
     for (const each of sql) db.exec(each);
     if (areKeysOff || pragmas.some((text) => /^defer_foreign_keys/i.test(text))) checkKeys(db);
+    dropTemporary(db);
     guardRowids(db);
     db.exec(end());
   } catch (error) {
@@ -46,6 +47,12 @@ export const changeTables = (
   } finally {
     if (areKeysOff) db.pragma('foreign_keys = ON');
   }
+};
+
+/** A node that starts again would not have them. */
+const dropTemporary = (db: Connection): void => {
+  const made = "SELECT type, name FROM temp.sqlite_schema WHERE type <> 'index' AND name NOT GLOB '_synod*' AND name NOT GLOB 'sqlite_*'";
+  for (const [type, name] of db.prepare(made).raw().all() as [string, string][]) db.exec(`DROP ${type} IF EXISTS temp.${quoted(name)}`);
 };
 
 const checkKeys = (db: Connection): void => {

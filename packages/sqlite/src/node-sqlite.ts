@@ -98,6 +98,8 @@ export const nodeSqlite = (): Driver | undefined => {
     }
 
     prepareForCall(sql: string): Statement {
+      // At its first use a virtual table prepares statements of its own, which would be taken for a part of this one.
+      if (!isEmpty(sql)) named(() => this.#db.prepare(sql));
       return this.#prepare(sql, true);
     }
 

@@ -5,6 +5,9 @@ const PARAMETER = /\?(\d*)|(?:[@:]|(?<![\w$\P{ASCII}])\$)([\w$\P{ASCII}]+)/gu;
 /** SQL without its comments, and with nothing between quotes. */
 export const bareOf = (sql: string): string => sql.replace(QUOTED, (found) => (/^[-/]/.test(found) ? ' ' : "''"));
 
+/** A name as SQL. */
+export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
 export const isEmpty = (sql: string): boolean => !/[^\s;]/.test(bareOf(sql));
 
 const isPlain = (value: unknown): boolean =>

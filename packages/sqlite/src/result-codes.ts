@@ -51,18 +51,27 @@ const CONSTRAINTS = [
   ],
 ];
 
-const CORRUPT_VTAB = 267;
+/**
+ * They sound like trouble, and statements cause them at every node alike: by deleting from a full-text index what it never had, by an index whose expression
+ * depends on the time, by writing to an R*Tree that they read.
+ */
+const OF_STATEMENTS: Readonly<Record<number, string>> = {
+  267: 'SQLITE_CORRUPT_VTAB',
+  779: 'SQLITE_CORRUPT_INDEX',
+  518: 'SQLITE_LOCKED_VTAB',
+};
 
 /** Such as `SQLITE_CONSTRAINT_UNIQUE`. */
 export const codeOf = (result: number): string => {
-  if (result === CORRUPT_VTAB) return 'SQLITE_CORRUPT_VTAB';
   const primary = PRIMARY[result & 255] ?? 'ERROR';
   const more = primary === 'CONSTRAINT' ? CONSTRAINTS[result >> 8] : '';
-  return `SQLITE_${primary}${more ? `_${more}` : ''}`;
+  return OF_STATEMENTS[result] ?? `SQLITE_${primary}${more ? `_${more}` : ''}`;
 };
 
-/** `CORRUPT_VTAB` is not among them: a full-text index says so at every node if it is told to delete what it never had. */
-const TROUBLE = /^SQLITE_(FULL|IOERR|CORRUPT(?!_VTAB)|NOTADB|BUSY|LOCKED|NOMEM|READONLY|CANTOPEN|PERM|PROTOCOL|INTERNAL)/;
+const TROUBLE = /^SQLITE_(FULL|IOERR|CORRUPT|NOTADB|BUSY|NOMEM|READONLY|CANTOPEN|PERM|PROTOCOL|INTERNAL)/;
 
 /** Whether an error of SQLite tells of this machine, and not of what was asked. */
-export const isTrouble = (error: unknown): boolean => TROUBLE.test(String((error as { readonly code?: unknown } | null | undefined)?.code));
+export const isTrouble = (error: unknown): boolean => {
+  const code = String((error as { readonly code?: unknown } | null | undefined)?.code);
+  return TROUBLE.test(code) && !Object.values(OF_STATEMENTS).includes(code);
+};

@@ -1,6 +1,8 @@
 import type { Connection } from './driver.js';
+import { quoted } from './parameters.js';
 
-const LARGEST = 2n ** 63n - 1n;
+/** Far below the largest, since `AUTOINCREMENT` also counts rows that are ignored. */
+const LIMIT = 2n ** 63n - 2n ** 32n;
 
 /** Tables whose key is their rowid. Any other key has an index. */
 const UNGUARDED = `
@@ -8,20 +10,18 @@ const UNGUARDED = `
   WHERE t.schema = 'main' AND t.type = 'table' AND t.name NOT GLOB '_synod*' AND t.name NOT IN (SELECT tbl_name FROM temp.sqlite_schema WHERE type = 'trigger')
     AND c.pk = 1 AND NOT EXISTS (SELECT 1 FROM pragma_index_list(t.name) WHERE origin = 'pk')`;
 
-const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
-
 /** Triggers keep their names when tables get others, so they are counted. */
 let guards = 0;
 
 /**
- * Refuses the largest rowid, which a caller may give as any other key. After it SQLite would draw rowids by chance, at each node others; with `AUTOINCREMENT` it
+ * Refuses rowids near the largest, which a caller may give as any other key. After that one SQLite would draw rowids by chance, at each node others; with `AUTOINCREMENT` it
  * would say that the disk is full, and stop every node. The triggers are not in the file: call this once it is open, and whenever there may be a new table.
  */
 export const guardRowids = (db: Connection): void => {
   for (const [table, key] of db.prepare(UNGUARDED).raw().all() as [string, string][]) {
-    for (const event of ['INSERT', `UPDATE OF ${quoted(key)}, rowid`])
+    for (const event of ['BEFORE INSERT', 'AFTER INSERT', `AFTER UPDATE OF ${quoted(key)}, rowid, oid, _rowid_`])
       db.exec(`
-        CREATE TEMP TRIGGER _synod_${guards++} AFTER ${event} ON main.${quoted(table)} WHEN new.${quoted(key)} = ${LARGEST}
-        BEGIN SELECT RAISE(ABORT, 'an INTEGER PRIMARY KEY must be less than ${LARGEST}, so that all nodes agree on the next one'); END`);
+        CREATE TEMP TRIGGER _synod_${guards++} ${event} ON main.${quoted(table)} WHEN new.${quoted(key)} >= ${LIMIT}
+        BEGIN SELECT RAISE(ABORT, 'an INTEGER PRIMARY KEY must be less than ${LIMIT}, so that all nodes agree on the next one'); END`);
   }
 };

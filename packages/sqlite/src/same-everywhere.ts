@@ -8,8 +8,24 @@ export interface Moment {
   random(): number;
 }
 
-/** Where the time value stands among the arguments; without one, the present moment is meant. */
-const TIME_FUNCTIONS = { date: 0, time: 0, datetime: 0, julianday: 0, unixepoch: 0, strftime: 1 } as const;
+/** For what no other node sees: reads, and trials. */
+export const hereAndNow = (): Moment => ({ time: Date.now(), random: Math.random });
+
+const refuseInSchema = (): never => {
+  throw new Error(
+    'each node makes the tables by itself, so their first rows can have no time and no chance that all agree on. Give such values, also for columns with a default, or insert these rows in a write',
+  );
+};
+
+export const BEFORE_THE_LOG: Moment = {
+  get time() {
+    return refuseInSchema();
+  },
+  random: refuseInSchema,
+};
+
+/** Where time values stand among the arguments; without one, the present moment is meant. */
+const TIME_FUNCTIONS = { date: [0], time: [0], datetime: [0], julianday: [0], unixepoch: [0], strftime: [1], timediff: [0, 1] } as const;
 const PRESENT = ['now', 'subsec', 'subsecond'];
 /** They read the time zone of the machine. */
 const ZONES = ['localtime', 'utc'];
@@ -17,6 +33,10 @@ const NOT_THE_SAME = ['sqlite_version', 'sqlite_source_id', 'total_changes'];
 
 /** 32 of them. */
 const bits = ({ random }: Moment): number => Math.floor(random() * 2 ** 32);
+
+/** As SQLite reads a word: also from bytes, and up to a zero. */
+const wordOf = (value: unknown): string =>
+  typeof value === 'string' || Buffer.isBuffer(value) ? String(value).replace(/\0.*/s, '').toLowerCase() : '';
 
 const isoOf = (time: number): string => new Date(time).toISOString().slice(0, -1);
 
@@ -26,25 +46,29 @@ const isoOf = (time: number): string => new Date(time).toISOString().slice(0, -1
  */
 export const answerTheSame = (db: Connection, moment: () => Moment): void => {
   const plain = connect(':memory:');
-  for (const [name, place] of Object.entries(TIME_FUNCTIONS)) {
+  for (const [name, places] of Object.entries(TIME_FUNCTIONS)) {
     const byCount = new Map<number, Statement>();
     const real = (args: readonly unknown[]): unknown => {
       let statement = byCount.get(args.length);
       if (statement === undefined) {
-        statement = plain.prepare(`SELECT ${name}(${args.map(() => '?').join()})`).pluck();
+        statement = plain
+          .prepare(`SELECT ${name}(${args.map(() => '?').join()})`)
+          .pluck()
+          .safeIntegers();
         byCount.set(args.length, statement);
       }
       return statement.get(...args);
     };
     db.function(name, { varargs: true, deterministic: true }, (...given: unknown[]) => {
       const args = [...given];
-      const wanted = typeof args[place] === 'string' ? args[place].toLowerCase() : undefined;
-      if (args.length <= place) args[place] = isoOf(moment().time);
-      else if (wanted !== undefined && PRESENT.includes(wanted)) {
+      const hasModifiers = places.length === 1;
+      for (const place of places) {
+        const wanted = hasModifiers && args.length <= place ? 'now' : wordOf(args[place]);
+        if (!PRESENT.includes(wanted)) continue;
         args[place] = isoOf(moment().time);
-        if (wanted !== 'now') args.push('subsec');
+        if (hasModifiers && wanted !== 'now') args.push('subsec');
       }
-      const zone = args.slice(place + 1).find((each) => typeof each === 'string' && ZONES.includes(each.trim().toLowerCase()));
+      const zone = args.slice(places[0] + 1).find((each) => ZONES.includes(wordOf(each).trim()));
       if (zone !== undefined)
         throw new Error(`${name}(…, '${zone}') depends on the time zone of each machine; store UTC, and convert it where you show it`);
       return real(args);

@@ -13,8 +13,14 @@ const HARMS = [
   ],
 ] as const;
 
+/** SQLite refuses that, but not with the functions of time that it has here. */
+const INDEX_OF_NOW =
+  /\bcreate\s+(unique\s+)?index\b[^;]*\b((date|time|datetime|julianday|unixepoch|timediff)\s*\(|strftime\s*\(\s*'[^']*'\s*,?)\s*(\)|'now')/i;
+
 /** What this SQL would do to other calls, and what to write instead: a sentence without its subject. */
 export const harmIn = (sql: string): string | undefined => {
+  if (INDEX_OF_NOW.test(sql))
+    return 'has an index that depends on the present time, and would not fit its rows later. Index the column, and ask for the time in queries';
   const bare = bareOf(sql);
   return HARMS.find(([pattern]) => pattern.test(bare))?.[1];
 };

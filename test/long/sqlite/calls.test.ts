@@ -12,11 +12,11 @@ beforeAll(buildDriver, 600_000);
 const TABLES = 'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT)';
 
 /** A database in memory with this schema, whose one write does this. */
-const machineOf = (run: (db: Db, argument: never) => unknown, migrate = TABLES): ((argument?: unknown) => Reply) => {
+const machineOf = (run: (db: Db, argument: never) => unknown, migrate = TABLES): ((argument?: unknown, time?: number) => Reply) => {
   const machine = new SqliteMachine([{ version: 1, migrate, write: { run }, read: {} }], new MemoryPlace(), () => {});
   let index = 0;
-  return (argument) =>
-    replyCodec.decode(replyCodec.encode(machine.apply(['run', argument] as NamedCall, { index: index++, time: 1e12 }))) as Reply;
+  return (argument, time = 1e12) =>
+    replyCodec.decode(replyCodec.encode(machine.apply(['run', argument] as NamedCall, { index: index++, time }))) as Reply;
 };
 
 test.each([
@@ -143,20 +143,23 @@ test('an operator is told once of a call that holds up its node, and how to mend
   expect(said).toEqual([expect.stringMatching(/^write\.long took \d+ ms.*several calls/), expect.stringMatching(/^read\.long.*worker/)]);
 });
 
-const LARGEST = `${2n ** 63n - 1n}`;
+const [LARGEST, LIMIT] = [`${2n ** 63n - 1n}`, `${2n ** 63n - 2n ** 32n}`];
 
 test.each([
   ['items', `INSERT INTO items (id) VALUES (${LARGEST}), (5)`],
-  ['items', `INSERT INTO items (id) VALUES (${LARGEST} - 1), (NULL)`],
+  ['items', `INSERT INTO items (id) VALUES (${LIMIT} - 1), (NULL)`],
   ['items', `UPDATE items SET id = ${LARGEST}`],
+  ['items', `UPDATE items SET oid = ${LARGEST}`],
+  ['counted', `INSERT OR IGNORE INTO counted VALUES (${LARGEST}, 'same')`],
   ['counted', `INSERT INTO counted (id) VALUES (${LARGEST})`],
   ['"made ""later"', `INSERT INTO "made ""later" (id) VALUES (${LARGEST})`],
 ])('the largest rowid is refused, since the next one would be drawn by chance, or stop every node: %s, %s', (table, sql) => {
-  const schema = `${TABLES}; CREATE TABLE counted (id INTEGER PRIMARY KEY AUTOINCREMENT)`;
+  const schema = `${TABLES}; CREATE TABLE counted (id INTEGER PRIMARY KEY AUTOINCREMENT, name UNIQUE)`;
   const call = machineOf((db, sql: string) => db.prepare(sql).run().lastInsertRowid, schema);
   call('CREATE TABLE "made ""later" (id integer, PRIMARY KEY (id))');
   expect(call(`INSERT INTO ${table} (id) VALUES (NULL)`)).toEqual({ value: 1 });
-  expect(call(sql)).toEqual({ code: 'SQLITE_CONSTRAINT_TRIGGER', refused: expect.stringContaining(`must be less than ${LARGEST}`) });
+  call("UPDATE counted SET name = 'same'");
+  expect(call(sql)).toEqual({ code: 'SQLITE_CONSTRAINT_TRIGGER', refused: expect.stringContaining(`must be less than ${LIMIT}`) });
   expect(call(`INSERT INTO ${table} (id) VALUES (NULL)`)).toEqual({ value: 2 });
 });
 
@@ -170,4 +173,48 @@ test('a full-text index that is told to delete what it never had refuses that ca
   const call = machineOf((db, sql: string) => db.prepare(sql).run().changes, schema);
   expect(call("INSERT INTO words (words, rowid, name) VALUES ('delete', 1, 'pen')")).toMatchObject({ code: 'SQLITE_CORRUPT_VTAB' });
   expect(call("INSERT INTO words (rowid, name) VALUES (1, 'pen')")).toEqual({ value: 1 });
+});
+
+test.each([
+  ['SQLITE_LOCKED_VTAB', 'UPDATE boxes SET high = (SELECT high FROM boxes WHERE id = 2) WHERE id = 1'],
+  ['SQLITE_CORRUPT_INDEX', 'DELETE FROM items WHERE id = 1'],
+])('%s, which every node has, refuses that call and no other', (code, sql) => {
+  const schema = `${TABLES}; CREATE VIRTUAL TABLE boxes USING rtree(id, low, high); CREATE INDEX past ON items (id) WHERE unixepoch(name) > 1000000000`;
+  const call = machineOf((db, sql: string) => db.prepare(sql).run().changes, schema);
+  call('INSERT INTO boxes VALUES (1, 0, 1), (2, 0, 2)');
+  call("INSERT INTO items VALUES (1, 'now')");
+  expect(call(sql, 2e12)).toMatchObject({ code });
+  expect(call("INSERT INTO items VALUES (2, 'pen')", 2e12)).toEqual({ value: 1 });
+});
+
+test.each(['unixepoch()', "date( 'now', '-1 day')", "strftime('%s')", "strftime('%s', 'now')"])('an index may not depend on %s', (now) => {
+  const call = machineOf((db, value: string) => db.prepare(`CREATE INDEX live ON items (id) WHERE name > ${value}`).run().changes);
+  expect(call(now)).toMatchObject({ refused: expect.stringContaining('depends on the present time') });
+  expect(call(`strftime('%s', "name") AND date('2020-01-01')`)).toEqual({ value: 0 });
+});
+
+test.each([
+  ["'k' || (unixepoch() / 3600)", 'k277777'],
+  ["typeof(unixepoch('subsec'))", 'real'],
+  ["timediff('now', '2001-09-09')", '+0000-00-00 01:46:40.000'],
+  ["timediff('2001-09-09', 'NOW')", '-0000-00-00 01:46:40.000'],
+  ["date(CAST('now' AS BLOB))", '2001-09-09'],
+])('%s is what SQLite says at the time of the log', (sql, value) => {
+  expect(machineOf((db) => db.prepare(`SELECT ${sql}`).pluck().get())()).toEqual({ value });
+});
+
+test.each(['CURRENT_TIMESTAMP', 'random()'])('rows of "schema" cannot have %s, which would differ between nodes', (value) => {
+  expect(machineOf(() => {}, `${TABLES}; INSERT INTO items VALUES (1, ${value})`)).toThrow(/no time and no chance.*in "schema"/);
+});
+
+test('a statement for a table that is gone cannot be prepared, as at a node that starts later', () => {
+  const call = machineOf((db, [sql, table, fails]: [string, string, boolean]) => {
+    if (sql !== '') db.prepare(sql).run();
+    db.prepare(`SELECT * FROM ${table}`);
+    if (fails) throw new Error('undone');
+  });
+  call(['', 'items']);
+  expect(call(['DROP TABLE items', 'items'])).toMatchObject({ refused: 'no such table: items' });
+  expect(call(['CREATE TABLE parts (id)', 'parts', true])).toMatchObject({ refused: 'undone' });
+  expect(call(['', 'parts'])).toMatchObject({ refused: 'no such table: parts' });
 });

@@ -4,6 +4,7 @@ import { replyCodec } from '../../../packages/sqlite/dist/calls.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
 import { sqlite } from '../../../packages/sqlite/dist/sqlite.js';
+import { nodesWith } from './cluster.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver, 600_000);
@@ -35,7 +36,7 @@ const orderOfNobody = (machine: SqliteMachine): unknown =>
 test('a table is rebuilt as SQLite describes it: rows that refer to it stay, and keys hold again afterwards', () => {
   const machine = machineWith(rebuilding('SELECT id FROM users'));
   machine.tryNewest();
-  machine.switchTo(2);
+  machine.switchTo(2, { index: 0, time: 0 });
   expect(machine.query(['orders'])).toEqual([1, 2]);
   expect(orderOfNobody(machine)).toMatchObject({ code: 'SQLITE_CONSTRAINT_FOREIGNKEY' });
 });
@@ -49,7 +50,7 @@ test('a migration that would leave rows without those that they refer to fails i
 
 test('keys hold in a migration that does not turn them off', () => {
   const machine = machineWith('DELETE FROM users WHERE id = 1');
-  machine.switchTo(2);
+  machine.switchTo(2, { index: 0, time: 0 });
   expect(machine.query(['orders'])).toEqual([2]);
 });
 
@@ -64,7 +65,29 @@ test.each([
 test('a table of a later version refuses the largest rowid, too', () => {
   const machine = machineWith(`${rebuilding('SELECT id FROM users')} DROP TABLE orders; CREATE TABLE orders (user INTEGER PRIMARY KEY)`);
   machine.tryNewest();
-  machine.switchTo(2);
+  machine.switchTo(2, { index: 0, time: 0 });
   const told = machine.apply(['order', 2n ** 63n - 1n], { index: 0, time: 0 });
   expect(replyCodec.decode(replyCodec.encode(told))).toMatchObject({ code: 'SQLITE_CONSTRAINT_TRIGGER' });
+});
+
+test('time and chance in a migration are those of the log, and the same at all nodes', async () => {
+  const next = sqlite({
+    version: 2,
+    before,
+    migrate: "ALTER TABLE users ADD COLUMN made; UPDATE users SET made = json_array(unixepoch('subsec'), hex(randomblob(8)))",
+    write: functions.write,
+    read: { made: (db) => db.prepare<[], string>('SELECT made FROM users WHERE id = 1').pluck().get() },
+  });
+  const began = Date.now();
+  const { nodes } = await nodesWith(next, next, next);
+  await expect.poll(() => nodes.map((node) => node.status().groups.sqlite?.version)).toEqual([2, 2, 2]);
+  const [made = '', ...others] = await Promise.all(nodes.map((node) => node.of(next).made(undefined, { consistency: 'sequential' })));
+  expect(others).toEqual([made, made]);
+  expect(Math.abs(JSON.parse(made)[0] * 1000 - began)).toBeLessThan(120_000);
+});
+
+test('a temporary table ends with its migration, as at a node that starts again', () => {
+  const machine = machineWith('ALTER TABLE orders RENAME TO old; CREATE TEMP TABLE orders AS SELECT * FROM old');
+  machine.switchTo(2, { index: 0, time: 0 });
+  expect(() => machine.query(['orders'])).toThrow('no such table: orders');
 });

@@ -77,7 +77,7 @@ test('a read in which SQLite takes back writes is not answered, and the file doe
 test('a full disk at the next version is the trouble of this node, and not of the migration', async () => {
   const { machine, fillDisk } = await opened();
   fillDisk();
-  expect(() => machine.switchTo(2)).toThrow(expect.objectContaining({ code: 'STATE_NOT_KEPT' }));
+  expect(() => machine.switchTo(2, { index: 0, time: 0 })).toThrow(expect.objectContaining({ code: 'STATE_NOT_KEPT' }));
 });
 
 test('foreign keys hold after the trial of a migration that could not begin', async () => {

@@ -131,7 +131,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
   #repeat(call: MachineCall): void {
     if (call.payload !== undefined) this.repeat(call.payload, call);
     else if (call.version === undefined) this.machine.advance?.(call.at.time);
-    else this.machine.versions?.switchTo(call.version);
+    else this.machine.versions?.switchTo(call.version, call.at);
   }
 
   /** What was done since the machine had the state that `snapshot` gives; undefined if it has it now. */

@@ -344,10 +344,10 @@ export class Replica extends LogState {
     const { machine } = this;
     checkKnown(machine, `the log from slot ${index} on`, version);
     if (machine.versions === undefined) return;
+    const at = { index, time: this.time };
     try {
-      machine.versions.switchTo(version);
+      machine.versions.switchTo(version, at);
     } catch (cause) {
-      // The trouble of this node alone.
       if (cause instanceof StorageError) throw cause;
       throw new ApplyError(
         'MIGRATION_FAILED',
@@ -355,7 +355,7 @@ export class Replica extends LogState {
         { cause },
       );
     }
-    this.#commands.history.add({ payload: undefined, at: { index, time: this.time }, passedOver: undefined, version });
+    this.#commands.history.add({ payload: undefined, at, passedOver: undefined, version });
   }
 
   #advance(index: number, time: number): void {

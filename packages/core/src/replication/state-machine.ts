@@ -54,7 +54,8 @@ export interface MachineVersions {
   readonly inForce: number;
   /** Whether the log goes to the newest only when an operator wants it. */
   readonly waits: boolean;
-  switchTo(version: number): void;
+  /** `at`: the place in the log, for a migration that asks for the time. A `StorageError` tells of trouble of this node alone. */
+  switchTo(version: number, at: At): void;
   /** Throws what the migration to the newest throws, and leaves the state as it is. */
   tryNewest(): void;
   /** The first version that knows the command. */
