@@ -84,8 +84,8 @@ export const learnerMutants: readonly Mutant[] = [
   {
     name: 'snapshot-not-restored',
     file: learner,
-    find: 'if (checkpoint !== undefined)',
-    replace: 'if (false)',
+    find: 'checkpoint && this.#restore(',
+    replace: 'undefined && this.#restore(',
     breaks: 'a learner begins a life with its snapshot: the slots in it may be forgotten everywhere',
   },
   {
