@@ -288,20 +288,33 @@ export class Database {
     this.#forgets = slot;
   }
 
-  /** In one transaction. If `sql` throws, or `isTrial`, all stays as it was. */
-  migrate(sql: readonly string[], version: number, isTrial = false): void {
-    this.commit();
-    this.#takeBack();
-    let shape = 0;
-    changeTables(this.#db, sql, 'migrate', () => {
-      shape = shapeOf(this.#db);
-      this.#db.prepare('UPDATE _synod SET version = ?, digest = ?').run(version, extendDigest(this.#digest, shape));
-      return isTrial ? 'ROLLBACK' : 'COMMIT';
+  /** Goes to the version that begins at this slot. If `sql` throws, all stays as it was. */
+  migrate(sql: string, version: number, slot: number): void {
+    let digest = 0;
+    this.#changeTables([sql], () => {
+      digest = extendDigest(this.#digest, shapeOf(this.#db));
+      this.#db.prepare('UPDATE _synod SET version = ?').run(version);
+      // So it is known to be ahead, if the log before that slot comes again.
+      this.#own.next.run(slot + 1, digest, slot + 1);
+      return 'COMMIT';
     });
-    if (isTrial) return;
     this.#statements.clear();
     this.#version = version;
-    this.#digest = extendDigest(this.#digest, shape);
+    this.#digest = digest;
+    this.#next = slot + 1;
+    this.come = slot + 1;
+  }
+
+  /** Throws what these migrations throw, and leaves all as it was. Either all of them turn foreign keys off, or none. */
+  tryOut(sql: readonly string[]): void {
+    this.#changeTables(sql, () => 'ROLLBACK');
+  }
+
+  #changeTables(sql: readonly string[], end: () => 'COMMIT' | 'ROLLBACK'): void {
+    this.commit();
+    this.#takeBack();
+    this.#own.zero.run();
+    changeTables(this.#db, sql, 'migrate', end);
   }
 
   /** Commits, and writes no more until a thread has given it back. */

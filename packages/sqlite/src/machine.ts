@@ -4,6 +4,8 @@ import { type Db, EncodedReply, encodeReply, type NamedCall, type Reply, type Ru
 import type { Database } from './database.js';
 import { versionOfSqlite } from './driver.js';
 import { LongCalls } from './long-calls.js';
+import { MemoryPlace } from './memory-place.js';
+import { turnsKeysOff } from './migration.js';
 import type { Place } from './place.js';
 import { isTrouble } from './result-codes.js';
 import { BEFORE_THE_LOG, hereAndNow, type Moment } from './same-everywhere.js';
@@ -16,6 +18,9 @@ const NOT_MADE_AGAIN =
 
 /** ms for which calls share a transaction: each costs as much as several calls. Whoever reads the file sees them so much later. */
 const COMMIT_EVERY = 10;
+
+/** Bytes of the largest database that is copied into memory for a trial. */
+const MOST_COPIED = 64 * 1024 * 1024;
 
 const isIterator = (value: unknown): boolean => typeof (value as Partial<Iterator<unknown>> | null | undefined)?.next === 'function';
 
@@ -80,9 +85,11 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
 
   switchTo(version: number, at: At): void {
     const db = this.#open;
-    this.#moment = contextOf(at, 0);
     try {
-      db.migrate(this.#steps(version), version);
+      for (const step of this.#steps(version)) {
+        this.#moment = contextOf(at, step.version);
+        db.migrate(step.migrate, step.version, at.index);
+      }
     } catch (cause) {
       if (!isTrouble(cause)) throw cause;
       throw new StorageError(
@@ -93,19 +100,31 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     }
   }
 
+  /** Foreign keys cannot be turned off in the middle of a transaction. Where that is needed, the trial takes several, and so a copy. */
   tryNewest(): void {
     const { version } = this.rules.at(-1) as Rules;
-    const db = this.#open;
+    const steps = this.#steps(version).map(({ migrate }) => migrate);
     this.#moment = hereAndNow();
-    db.migrate(this.#steps(version), version, true);
+    if (new Set(steps.map(turnsKeysOff)).size <= 1) return this.#open.tryOut(steps);
+    if (this.#open.bytes > MOST_COPIED)
+      throw new Error(
+        `some of the versions up to ${version} turn foreign keys off, and the database is too large to try them at once. Run the programs of these versions one after the other`,
+      );
+    const copy = new SqliteMachine(this.rules, new MemoryPlace(), () => {});
+    try {
+      copy.restore(this.snapshot());
+      copy.switchTo(version, { index: this.#open.next, time: Date.now() });
+    } finally {
+      copy.#close();
+    }
   }
 
   needs([name]: NamedCall): number {
     return this.rules.find(({ write }) => Object.hasOwn(write, name))?.version ?? 1;
   }
 
-  #steps(to: number): readonly string[] {
-    return this.rules.flatMap(({ version, migrate }) => (version > this.inForce && version <= to ? [migrate] : []));
+  #steps(to: number): readonly Rules[] {
+    return this.rules.filter(({ version }) => version > this.inForce && version <= to);
   }
 
   validate([name]: NamedCall): void {

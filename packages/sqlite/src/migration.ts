@@ -20,6 +20,9 @@ export const mistakeIn = (sql: string): string | undefined => {
     : undefined;
 };
 
+export const turnsKeysOff = (sql: string): boolean =>
+  pragmasIn(sql).some((text) => /^foreign_keys\s*[=(]/i.test(text) && !KEYS_ON.test(text));
+
 /**
  * Executes the SQL of an option, and then `end`, in one transaction. If something throws, all stays as it was. Within a transaction SQLite ignores
  * `PRAGMA foreign_keys = OFF`, and to rebuild a table would delete the rows that refer to it. So that is done beforehand, and keys are checked at the end.
@@ -30,15 +33,16 @@ export const changeTables = (
   option: 'schema' | 'migrate',
   end: () => 'COMMIT' | 'ROLLBACK',
 ): void => {
-  const pragmas = sql.flatMap(pragmasIn);
-  const areKeysOff = pragmas.some((text) => /^foreign_keys\s*[=(]/i.test(text) && !KEYS_ON.test(text));
+  const areKeysOff = sql.some(turnsKeysOff);
   if (areKeysOff) db.pragma('foreign_keys = OFF');
   try {
     db.exec('BEGIN IMMEDIATE');
-    for (const each of sql) db.exec(each);
-    if (areKeysOff || pragmas.some((text) => /^defer_foreign_keys/i.test(text))) checkKeys(db);
-    dropTemporary(db);
-    guardRowids(db);
+    for (const each of sql) {
+      db.exec(each);
+      if (areKeysOff || pragmasIn(each).some((text) => /^defer_foreign_keys/i.test(text))) checkKeys(db);
+      dropTemporary(db);
+      guardRowids(db);
+    }
     db.exec(end());
   } catch (error) {
     if (db.inTransaction) db.exec('ROLLBACK');

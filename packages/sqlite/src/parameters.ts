@@ -8,6 +8,8 @@ export const bareOf = (sql: string): string => sql.replace(QUOTED, (found) => (/
 /** A name as SQL. */
 export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
+export const withoutComments = (sql: string): string => sql.replace(QUOTED, (found) => (/^[-/]/.test(found) ? ' ' : found));
+
 export const isEmpty = (sql: string): boolean => !/[^\s;]/.test(bareOf(sql));
 
 const isPlain = (value: unknown): boolean =>

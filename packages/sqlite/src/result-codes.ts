@@ -52,12 +52,11 @@ const CONSTRAINTS = [
 ];
 
 /**
- * They sound like trouble, and statements cause them at every node alike: by deleting from a full-text index what it never had, by an index whose expression
- * depends on the time, by writing to an R*Tree that they read.
+ * They sound like trouble, and statements cause them at every node alike: by deleting from a full-text index what it never had, and by
+ * writing to an R*Tree that they read.
  */
 const OF_STATEMENTS: Readonly<Record<number, string>> = {
   267: 'SQLITE_CORRUPT_VTAB',
-  779: 'SQLITE_CORRUPT_INDEX',
   518: 'SQLITE_LOCKED_VTAB',
 };
 

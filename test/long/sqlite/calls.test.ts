@@ -12,11 +12,11 @@ beforeAll(buildDriver, 600_000);
 const TABLES = 'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT)';
 
 /** A database in memory with this schema, whose one write does this. */
-const machineOf = (run: (db: Db, argument: never) => unknown, migrate = TABLES): ((argument?: unknown, time?: number) => Reply) => {
+const machineOf = (run: (db: Db, argument: never) => unknown, migrate = TABLES): ((argument?: unknown) => Reply) => {
   const machine = new SqliteMachine([{ version: 1, migrate, write: { run }, read: {} }], new MemoryPlace(), () => {});
   let index = 0;
-  return (argument, time = 1e12) =>
-    replyCodec.decode(replyCodec.encode(machine.apply(['run', argument] as NamedCall, { index: index++, time }))) as Reply;
+  return (argument) =>
+    replyCodec.decode(replyCodec.encode(machine.apply(['run', argument] as NamedCall, { index: index++, time: 1e12 }))) as Reply;
 };
 
 test.each([
@@ -175,16 +175,17 @@ test('a full-text index that is told to delete what it never had refuses that ca
   expect(call("INSERT INTO words (rowid, name) VALUES (1, 'pen')")).toEqual({ value: 1 });
 });
 
-test.each([
-  ['SQLITE_LOCKED_VTAB', 'UPDATE boxes SET high = (SELECT high FROM boxes WHERE id = 2) WHERE id = 1'],
-  ['SQLITE_CORRUPT_INDEX', 'DELETE FROM items WHERE id = 1'],
-])('%s, which every node has, refuses that call and no other', (code, sql) => {
-  const schema = `${TABLES}; CREATE VIRTUAL TABLE boxes USING rtree(id, low, high); CREATE INDEX past ON items (id) WHERE unixepoch(name) > 1000000000`;
-  const call = machineOf((db, sql: string) => db.prepare(sql).run().changes, schema);
+test('a write to an R*Tree that reads it refuses that call, and no other', () => {
+  const call = machineOf((db, sql: string) => db.prepare(sql).run().changes, 'CREATE VIRTUAL TABLE boxes USING rtree(id, low, high)');
   call('INSERT INTO boxes VALUES (1, 0, 1), (2, 0, 2)');
-  call("INSERT INTO items VALUES (1, 'now')");
-  expect(call(sql, 2e12)).toMatchObject({ code });
-  expect(call("INSERT INTO items VALUES (2, 'pen')", 2e12)).toEqual({ value: 1 });
+  expect(call('UPDATE boxes SET high = (SELECT high FROM boxes WHERE id = 2) WHERE id = 1')).toMatchObject({ code: 'SQLITE_LOCKED_VTAB' });
+  expect(call('DELETE FROM boxes')).toEqual({ value: 2 });
+});
+
+test('a generated column may not depend on the present time, and a default may', () => {
+  const call = machineOf((db, column: string) => db.prepare(`CREATE TABLE t (born, ${column})`).run().changes);
+  expect(call('age AS (unixepoch() - born)')).toMatchObject({ refused: expect.stringContaining('depends on the present time') });
+  expect(call('day AS (date(born)), -- create index later\n at DEFAULT (unixepoch())')).toEqual({ value: 0 });
 });
 
 test.each(['unixepoch()', "date( 'now', '-1 day')", "strftime('%s')", "strftime('%s', 'now')"])('an index may not depend on %s', (now) => {

@@ -86,7 +86,7 @@ test('a copy from before a migration counts as older, though no call came since'
   const copy = readFileSync(file);
   const place = new Directory(path);
   const db = open(place, [checkpoint]);
-  db.migrate(['ALTER TABLE items ADD paid'], 2);
+  db.migrate('ALTER TABLE items ADD paid', 2, db.next);
   const later = place.onDisk.checkpoint(db);
   await place.onDisk.sync();
   db.close();
@@ -173,7 +173,7 @@ test('a database whose schema fails is left closed', async () => {
 test('a database that is too new for the program is left closed', async () => {
   const { path, checkpoint } = await ended();
   const db = open(new Directory(path), [checkpoint]);
-  db.migrate(['ALTER TABLE items ADD COLUMN price'], 2);
+  db.migrate('ALTER TABLE items ADD COLUMN price', 2, db.next);
   db.close();
   const machine = new SqliteMachine([{ version: 1, migrate: HOW[0], write: {}, read: {} }], new Directory(path), () => {});
   expect(() => machine.restore([checkpoint])).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));

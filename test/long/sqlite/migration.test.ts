@@ -1,9 +1,11 @@
-import { beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Db } from '../../../packages/sqlite/dist/calls.js';
 import { replyCodec } from '../../../packages/sqlite/dist/calls.js';
+import { Directory } from '../../../packages/sqlite/dist/directory.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
 import { sqlite } from '../../../packages/sqlite/dist/sqlite.js';
+import { directory } from '../../support/machine.js';
 import { nodesWith } from './cluster.js';
 import { buildDriver } from './driver.js';
 
@@ -90,4 +92,62 @@ test('a temporary table ends with its migration, as at a node that starts again'
   const machine = machineWith('ALTER TABLE orders RENAME TO old; CREATE TEMP TABLE orders AS SELECT * FROM old');
   machine.switchTo(2, { index: 0, time: 0 });
   expect(() => machine.query(['orders'])).toThrow('no such table: orders');
+});
+
+test.each([
+  ['before', ['DELETE FROM users WHERE id = 2; INSERT INTO users (id) VALUES (2)', rebuilding('SELECT id FROM users')]],
+  ['after', [rebuilding('SELECT id FROM users'), 'DELETE FROM users WHERE id = 2']],
+])(
+  'several versions at once do what each does alone: a deletion %s a rebuild takes the rows that refer to it',
+  (_, [second = '', third = '']) => {
+    const { versions } = sqlite({
+      version: 3,
+      before: sqlite({ version: 2, before, migrate: second, ...functions }),
+      migrate: third,
+      ...functions,
+    });
+    const machine = new SqliteMachine(versions, new MemoryPlace(), () => {});
+    machine.tryNewest();
+    expect([machine.inForce, machine.query(['orders'])]).toEqual([1, [1, 2]]);
+    machine.switchTo(3, { index: 0, time: 0 });
+    expect([machine.inForce, machine.query(['orders'])]).toEqual([3, [1]]);
+  },
+);
+
+test.each([
+  ['the last one fails', '', 'no such table: nowhere'],
+  ['the database is large', 'CREATE TABLE large AS SELECT zeroblob(70000000)', 'too large to try them at once'],
+])('the trial of several versions, of which one turns keys off, throws if %s', async (_, second, message) => {
+  const migrations = [second, rebuilding('SELECT id FROM users'), 'DELETE FROM nowhere'];
+  const versions = migrations.map((migrate, i) => ({ version: i + 2, migrate, ...functions }));
+  const machine = new SqliteMachine([...before.versions, ...versions], new Directory(await directory()), () => {});
+  onTestFinished(() => machine.onDisk?.close());
+  machine.switchTo(2, { index: 0, time: 0 });
+  expect(() => machine.tryNewest()).toThrow(message);
+  expect(machine.inForce).toBe(2);
+});
+
+test('last_insert_rowid() in a migration tells of nothing before it', () => {
+  const machine = machineWith('UPDATE orders SET user = 1 + last_insert_rowid()');
+  machine.apply(['order', 2], { index: 7, time: 0 });
+  machine.switchTo(2, { index: 8, time: 0 });
+  expect(machine.query(['orders'])).toEqual([1, 1, 1]);
+});
+
+test('a database that was migrated has no digest while the log before that comes again', async () => {
+  const place = await directory();
+  const { versions } = sqlite({ version: 2, before, migrate: 'CREATE TABLE more (id)', ...functions });
+  const [first, second] = [0, 1].map(() => new SqliteMachine(versions, new Directory(place), () => {})) as [SqliteMachine, SqliteMachine];
+  const checkpoint = [...(first.onDisk?.checkpoint() ?? [])];
+  await first.onDisk?.sync?.();
+  first.apply(['order', 1], { index: 0, time: 0 });
+  first.switchTo(2, { index: 2, time: 0 });
+  first.onDisk?.close();
+
+  onTestFinished(() => second.onDisk?.close());
+  second.restore(checkpoint);
+  second.apply(['order', 1], { index: 0, time: 0 });
+  expect(second.digest()).toBe('');
+  second.apply(['order', 1], { index: 3, time: 0 });
+  expect([second.digest(), second.query(['orders'])]).toEqual([expect.stringMatching(/./), [1, 2, 1, 1]]);
 });
