@@ -2,6 +2,7 @@ import { msgpack } from '@synod/core';
 import { extendDigest } from '@synod/core/consensus';
 import type { Db } from './calls.js';
 import { type Connection, connect, type Statement } from './driver.js';
+import { isStaleIndex } from './indexes-of-time.js';
 import { changeTables } from './migration.js';
 import { isTrouble } from './result-codes.js';
 import { guardRowids } from './rowids.js';
@@ -168,7 +169,7 @@ export class Database {
       guardRowids(this.#db);
     },
     threw: (error) => {
-      if (isTrouble(error) || !this.#db.inTransaction) this.#giveUp(error);
+      if (!this.#db.inTransaction || (isTrouble(error) && !isStaleIndex(this.#db, error))) this.#giveUp(error);
     },
   };
 

@@ -83,20 +83,16 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     return (this.#isClosed ? this.#db?.version : this.#open.version) ?? 1;
   }
 
-  switchTo(version: number, at: At): void {
-    const db = this.#open;
-    try {
-      for (const step of this.#steps(version)) {
-        this.#moment = contextOf(at, step.version);
-        db.migrate(step.migrate, step.version, at.index);
+  switchTo(newest: number, at: At): void {
+    for (const { migrate, version } of this.#steps(newest)) {
+      this.#moment = contextOf(at, version);
+      try {
+        this.#open.migrate(migrate, version, at.index);
+      } catch (cause) {
+        const what = `cannot take its database from version ${this.inForce} to ${version}: ${(cause as Error).message}`;
+        if (!isTrouble(cause)) throw new Error(`this node ${what}`, { cause });
+        throw new StorageError('STATE_NOT_KEPT', `this node ${what}. Mend that, and start it again: nothing is lost`, { cause });
       }
-    } catch (cause) {
-      if (!isTrouble(cause)) throw cause;
-      throw new StorageError(
-        'STATE_NOT_KEPT',
-        `this node cannot take its database to version ${version}: ${(cause as Error).message}. Mend that, and start it again: nothing is lost`,
-        { cause },
-      );
     }
   }
 

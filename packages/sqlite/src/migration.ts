@@ -40,6 +40,7 @@ export const changeTables = (
     for (const each of sql) {
       db.exec(each);
       if (areKeysOff || pragmasIn(each).some((text) => /^defer_foreign_keys/i.test(text))) checkKeys(db);
+      db.pragma('defer_foreign_keys = OFF');
       dropTemporary(db);
       guardRowids(db);
     }

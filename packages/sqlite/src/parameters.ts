@@ -2,13 +2,12 @@
 const QUOTED = /'(?:[^']|'')*'|"(?:[^"]|"")*"|`(?:[^`]|``)*`|\[[^\]]*\]|--.*|\/\*[\s\S]*?(?:\*\/|$)/g;
 const PARAMETER = /\?(\d*)|(?:[@:]|(?<![\w$\P{ASCII}])\$)([\w$\P{ASCII}]+)/gu;
 
-/** SQL without its comments, and with nothing between quotes. */
-export const bareOf = (sql: string): string => sql.replace(QUOTED, (found) => (/^[-/]/.test(found) ? ' ' : "''"));
+/** SQL without its comments, and with nothing between quotes but what is `kept`. */
+export const bareOf = (sql: string, kept?: RegExp): string =>
+  sql.replace(QUOTED, (found) => (kept?.test(found) ? found : /^[-/]/.test(found) ? ' ' : "''"));
 
 /** A name as SQL. */
 export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
-
-export const withoutComments = (sql: string): string => sql.replace(QUOTED, (found) => (/^[-/]/.test(found) ? ' ' : found));
 
 export const isEmpty = (sql: string): boolean => !/[^\s;]/.test(bareOf(sql));
 

@@ -51,26 +51,18 @@ const CONSTRAINTS = [
   ],
 ];
 
-/**
- * They sound like trouble, and statements cause them at every node alike: by deleting from a full-text index what it never had, and by
- * writing to an R*Tree that they read.
- */
-const OF_STATEMENTS: Readonly<Record<number, string>> = {
-  267: 'SQLITE_CORRUPT_VTAB',
-  518: 'SQLITE_LOCKED_VTAB',
-};
+/** Others that are told apart here. */
+const EXTENDED: Readonly<Record<number, string>> = { 267: 'SQLITE_CORRUPT_VTAB', 779: 'SQLITE_CORRUPT_INDEX', 518: 'SQLITE_LOCKED_VTAB' };
 
 /** Such as `SQLITE_CONSTRAINT_UNIQUE`. */
 export const codeOf = (result: number): string => {
   const primary = PRIMARY[result & 255] ?? 'ERROR';
   const more = primary === 'CONSTRAINT' ? CONSTRAINTS[result >> 8] : '';
-  return OF_STATEMENTS[result] ?? `SQLITE_${primary}${more ? `_${more}` : ''}`;
+  return EXTENDED[result] ?? `SQLITE_${primary}${more ? `_${more}` : ''}`;
 };
 
-const TROUBLE = /^SQLITE_(FULL|IOERR|CORRUPT|NOTADB|BUSY|NOMEM|READONLY|CANTOPEN|PERM|PROTOCOL|INTERNAL)/;
+/** Not those that statements cause at every node alike: by deleting from a full-text index what it never had, or by writing to an R*Tree that they read. */
+const TROUBLE = /^SQLITE_(FULL|IOERR|CORRUPT(?!_VTAB)|NOTADB|BUSY|NOMEM|READONLY|CANTOPEN|PERM|PROTOCOL|INTERNAL)/;
 
 /** Whether an error of SQLite tells of this machine, and not of what was asked. */
-export const isTrouble = (error: unknown): boolean => {
-  const code = String((error as { readonly code?: unknown } | null | undefined)?.code);
-  return TROUBLE.test(code) && !Object.values(OF_STATEMENTS).includes(code);
-};
+export const isTrouble = (error: unknown): boolean => TROUBLE.test(String((error as { readonly code?: unknown } | null | undefined)?.code));

@@ -1,5 +1,6 @@
 import type { Connection, Statement } from './driver.js';
-import { bareOf, withoutComments } from './parameters.js';
+import { makesIndexOfNow } from './indexes-of-time.js';
+import { bareOf } from './parameters.js';
 
 /** Calls share a transaction, and are answered before it is committed. So none may end it, or make its commit fail. */
 const HARMS = [
@@ -13,15 +14,9 @@ const HARMS = [
   ],
 ] as const;
 
-const NOW = /\b((date|time|datetime|julianday|unixepoch|timediff)\s*\(|strftime\s*\(\s*'[^']*'\s*,?)\s*(\)|'now')/;
-const INDEX = /\bcreate\s+(unique\s+)?index\b[^;]*/;
-const GENERATED = /\b(create|alter)\s+table\b[^;]*\bas\s*\((?!\s*(select|values|with)\b)[^,;]*/;
-/** SQLite refuses that, but not with the functions of time that it has here. */
-const INDEX_OF_NOW = new RegExp(`(${INDEX.source}|${GENERATED.source})${NOW.source}`, 'i');
-
 /** What this SQL would do to other calls, and what to write instead: a sentence without its subject. */
 export const harmIn = (sql: string): string | undefined => {
-  if (INDEX_OF_NOW.test(withoutComments(sql)))
+  if (makesIndexOfNow(sql))
     return 'has an index or a generated column that depends on the present time, and would not fit its row later. Ask for the time in queries';
   const bare = bareOf(sql);
   return HARMS.find(([pattern]) => pattern.test(bare))?.[1];

@@ -185,14 +185,17 @@ test('a write to an R*Tree that reads it refuses that call, and no other', () =>
 test('a generated column may not depend on the present time, and a default may', () => {
   const call = machineOf((db, column: string) => db.prepare(`CREATE TABLE t (born, ${column})`).run().changes);
   expect(call('age AS (unixepoch() - born)')).toMatchObject({ refused: expect.stringContaining('depends on the present time') });
-  expect(call('day AS (date(born)), -- create index later\n at DEFAULT (unixepoch())')).toEqual({ value: 0 });
+  expect(call("day AS (date(born)), kind DEFAULT 'create index', -- create index later\n at DEFAULT (unixepoch())")).toEqual({ value: 0 });
 });
 
-test.each(['unixepoch()', "date( 'now', '-1 day')", "strftime('%s')", "strftime('%s', 'now')"])('an index may not depend on %s', (now) => {
-  const call = machineOf((db, value: string) => db.prepare(`CREATE INDEX live ON items (id) WHERE name > ${value}`).run().changes);
-  expect(call(now)).toMatchObject({ refused: expect.stringContaining('depends on the present time') });
-  expect(call(`strftime('%s', "name") AND date('2020-01-01')`)).toEqual({ value: 0 });
-});
+test.each(['unixepoch()', "unixepoch('subsec')", "date( 'now', '-1 day')", "strftime('%s')", "strftime('%s', 'now')"])(
+  'an index may not depend on %s',
+  (now) => {
+    const call = machineOf((db, value: string) => db.prepare(`CREATE INDEX live ON items (id) WHERE name > ${value}`).run().changes);
+    expect(call(now)).toMatchObject({ refused: expect.stringContaining('depends on the present time') });
+    expect(call(`strftime('%s', "name") AND date('2020-01-01')`)).toEqual({ value: 0 });
+  },
+);
 
 test.each([
   ["'k' || (unixepoch() / 3600)", 'k277777'],

@@ -151,3 +151,11 @@ test('a database that was migrated has no digest while the log before that comes
   second.apply(['order', 1], { index: 3, time: 0 });
   expect([second.digest(), second.query(['orders'])]).toEqual([expect.stringMatching(/./), [1, 2, 1, 1]]);
 });
+
+test('in a trial, keys that one version defers are checked at once in the next, as at the switch', () => {
+  const migrations = ['PRAGMA defer_foreign_keys = ON', 'INSERT INTO orders VALUES (9)'];
+  const versions = migrations.map((migrate, i) => ({ version: i + 2, migrate, ...functions }));
+  const machine = new SqliteMachine([...before.versions, ...versions], new MemoryPlace(), () => {});
+  expect(() => machine.tryNewest()).toThrow('FOREIGN KEY');
+  expect(() => machine.switchTo(3, { index: 0, time: 0 })).toThrow('from version 2 to 3: FOREIGN KEY');
+});
