@@ -16,7 +16,6 @@ beforeAll(buildDriver, 600_000);
 const SCHEMA = 'CREATE TABLE items (what BLOB)';
 /** More than is worth moving. */
 const MEGABYTES = 20;
-const PATIENCE = { timeout: 60_000 };
 
 /** A database to which each write adds a megabyte. */
 const growing = async () => {
@@ -48,7 +47,7 @@ test('a thread moves what is committed into the file and begins the WAL anew, an
   write(MEGABYTES / 2);
   expect(statSync(path).size).toBeLessThan(1e6);
   write(MEGABYTES / 2);
-  await expect.poll(walBytes, PATIENCE).toBeLessThan(1e6);
+  await expect.poll(walBytes).toBeLessThan(1e6);
   expect(statSync(path).size).toBeGreaterThan(MEGABYTES * 1e6);
   write();
   expect(countIn(path)).toBe(MEGABYTES + 1);
@@ -62,7 +61,7 @@ test('a reader of an older state keeps it, and the WAL begins anew once that has
   const count = reader.prepare('SELECT count(*) FROM items').pluck();
   expect(count.get()).toBe(2);
   write(MEGABYTES);
-  await expect.poll(() => statSync(path).size, PATIENCE).toBeGreaterThan(1e6);
+  await expect.poll(() => statSync(path).size).toBeGreaterThan(1e6);
   expect(count.get()).toBe(2);
   reader.close();
   const afterWrite = (): number => {
@@ -70,7 +69,7 @@ test('a reader of an older state keeps it, and the WAL begins anew once that has
     write();
     return bytes;
   };
-  await expect.poll(afterWrite, { ...PATIENCE, interval: 500 }).toBeLessThan(MEGABYTES * 1e6);
+  await expect.poll(afterWrite, { interval: 500 }).toBeLessThan(MEGABYTES * 1e6);
 });
 
 test('the WAL begins anew although each move finds a reader one commit behind', async () => {
