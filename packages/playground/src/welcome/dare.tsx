@@ -12,7 +12,7 @@ import { usePlayer } from '../page/use-player.js';
 import { usePlaying } from '../page/use-playing.js';
 import { useSeen } from '../page/use-seen.js';
 import { withoutMessages } from '../page/without-messages.js';
-import { ASKS, brokenAt, roundOf } from './rounds.js';
+import { ASKS, brokenAt, isForgotten, roundOf } from './rounds.js';
 
 /** ms of the history after a decision, in which all hear of it; then others ask for something else. */
 const HEARS = 60;
@@ -40,14 +40,16 @@ export const Dare = () => {
   const { moment, links, values, majorities } = shown;
   const isBroken = choices.length > 1;
   const [first] = choices;
-  const isOver = !isBroken && first !== undefined && time >= first.at + HEARS;
+  const isOver = first === undefined ? isForgotten(scene, time) : !isBroken && time >= first.at + HEARS;
 
   const agreed = before.agreed + Number(first !== undefined && !isBroken);
   const disagreed = before.disagreed + Number(isBroken);
 
+  /** The picture keeps its handlers, and an effect runs after the frame: by then `scene` and `time` may be old. */
+  const brokenNow = () => brokenAt(player.scene, player.time);
   /** Others ask for something else. */
   const begin = (rule: string | undefined): void => {
-    player.begin(roundOf(round + 1, brokenAt(scene, time), rule), ASKS);
+    player.begin(roundOf(round + 1, brokenNow(), rule), ASKS);
     player.isPlaying = true;
     count(round + 1);
     remember({ agreed, disagreed });
@@ -72,7 +74,7 @@ export const Dare = () => {
   /** A machine loses its power or has it again; so does a line. */
   const toggle = (what: string): void => {
     const [one = '', other] = what.split(',');
-    if (other === undefined) return act({ do: brokenAt(scene, time).down.includes(one) ? 'start' : 'kill', node: one });
+    if (other === undefined) return act({ do: brokenNow().down.includes(one) ? 'start' : 'kill', node: one });
     const isCut = links.get(way(one, other))?.isCut === true;
     const ways = [
       [one, other],

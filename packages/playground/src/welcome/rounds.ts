@@ -29,6 +29,13 @@ export const brokenAt = (scene: Scene, time: number): Broken => {
   };
 };
 
+/** Most machines have power, but all that were asked have lost it since, and forgotten their clients: nothing would happen any more. */
+export const isForgotten = (scene: Scene, time: number): boolean =>
+  brokenAt(scene, time).down.length < NODES.length / 2 &&
+  scene.acts.every(
+    (ask, i) => ask.do !== 'propose' || scene.acts.slice(i).some((act) => act.do === 'kill' && act.node === ask.node && act.at <= time),
+  );
+
 /** Two clients ask two of the machines that are there for different things at the same time; who and for what, the number of the round says. */
 export const roundOf = (round: number, { down, cut }: Broken, without: string | undefined): Scene => {
   const there = NODES.filter((node) => !down.includes(node));
