@@ -59,7 +59,7 @@ export default defineConfig(({ mode }) => ({
     // Only what hangs comes to that: tests wait for events, however busy the machine is.
     testTimeout: 4 * MINUTE,
     hookTimeout: 4 * MINUTE,
-    expect: { poll: { timeout: MINUTE } },
+    expect: { poll: { timeout: 3 * MINUTE } },
     pool: 'forks',
     // More than there are cores, since many tests wait most of the time.
     maxWorkers: 3,

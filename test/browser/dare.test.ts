@@ -5,62 +5,60 @@ import { expect, test } from 'vitest';
 import { playground, site } from './page.js';
 
 const open = playground();
-/** ms: machines are busy. */
-const PATIENT = { timeout: 60_000 };
 
 const machine = (page: Page, id: string) => page.getByRole('button', { name: new RegExp(`^node ${id}:`) });
 
 test('the first page moves at once; without a majority its machines wait, and without the rule they disagree', async () => {
   const { page, problems } = await open('');
-  await page.locator('.mark .shape').first().waitFor(PATIENT);
-  await page.getByText(/They agree on (tea|coffee)\./).waitFor(PATIENT);
+  await page.locator('.mark .shape').first().waitFor();
+  await page.getByText(/They agree on (tea|coffee)\./).waitFor();
   for (const id of ['a', 'b']) await machine(page, id).click();
   await page.getByRole('button', { name: 'ask two machines at once' }).click();
-  await page.getByText('They wait. No quorum: a and b have no power.').waitFor(PATIENT);
+  await page.getByText('They wait. No quorum: a and b have no power.').waitFor();
   await page.getByRole('button', { name: 'link between a and c' }).press('Enter');
-  await page.getByRole('button', { name: 'link between a and c; from a to c ✂ cut' }).waitFor(PATIENT);
+  await page.getByRole('button', { name: 'link between a and c; from a to c ✂ cut' }).waitFor();
   for (const id of ['a', 'b']) await machine(page, id).click();
-  await page.getByText('They agree on').waitFor(PATIENT);
+  await page.getByText('They agree on').waitFor();
   await page.getByLabel('It takes the promises of a majority').uncheck();
-  await page.getByText('They disagree:').waitFor(PATIENT);
-  await page.getByText('They have no node in common!').waitFor(PATIENT);
+  await page.getByText('They disagree:').waitFor();
+  await page.getByText('They have no node in common!').waitFor();
   expect(await page.locator('.cell.clash').count()).toBe(2);
   await page.getByLabel('It takes the promises of a majority').check();
-  await page.getByText('They agree on').waitFor(PATIENT);
+  await page.getByText('They agree on').waitFor();
   expect(problems).toEqual([]);
 });
 
 test('a machine stays in the picture, and keeps the focus, while the history in which it has no power is worked out', async () => {
   const { page, problems } = await open('');
-  await machine(page, 'a').press('Enter', PATIENT);
-  await page.getByRole('button', { name: 'node a: no power' }).waitFor(PATIENT);
+  await machine(page, 'a').press('Enter');
+  await page.getByRole('button', { name: 'node a: no power' }).waitFor();
   await page.keyboard.press('Enter');
-  await page.getByRole('button', { name: /^node a: (?!no power)/ }).waitFor(PATIENT);
+  await page.getByRole('button', { name: /^node a:(?! no power)/ }).waitFor();
   expect(problems).toEqual([]);
 });
 
 test('who answers is told with the next caption whether he was right, and some answers are on the picture', async () => {
   const { page, problems } = await open('#promise');
-  await page.getByRole('button', { name: 'yes', exact: true }).click(PATIENT);
-  await page.getByText('✗ “yes” was wrong.').waitFor(PATIENT);
+  await page.getByRole('button', { name: 'yes', exact: true }).click();
+  await page.getByText('✗ “yes” was wrong.').waitFor();
   await machine(page, 'b').click();
-  await page.getByText('✓ “node b” was right.').waitFor(PATIENT);
-  await page.getByText('b is in both.').waitFor(PATIENT);
+  await page.getByText('✓ “node b” was right.').waitFor();
+  await page.getByText('b is in both.').waitFor();
   expect(await page.locator('.majority').count()).toBe(2);
   expect(problems).toEqual([]);
 });
 
 test('who tries something in a lesson sees at once what follows, and is led back to where he was', async () => {
   const { page, problems } = await open('#leader-dies');
-  await page.getByText('1/5').waitFor(PATIENT);
+  await page.getByText('1/5').waitFor();
   const time = (): Promise<number> => page.locator('.time input').inputValue().then(Number);
   const before = await time();
   await page.getByRole('button', { name: 'link between a and b' }).click();
   await page.getByRole('group', { name: 'both ways' }).getByLabel('cut').check();
-  await page.getByText('You have changed what happens: the line between a and b is cut.').waitFor(PATIENT);
-  await expect.poll(time, PATIENT).toBeGreaterThan(before);
+  await page.getByText('You have changed what happens: the line between a and b is cut.').waitFor();
+  await expect.poll(time).toBeGreaterThan(before);
   await page.getByRole('button', { name: 'back to the lesson' }).click();
-  await page.getByText('1/5').waitFor(PATIENT);
+  await page.getByText('1/5').waitFor();
   expect(await time()).toBe(before);
   expect(problems).toEqual([]);
 });
@@ -73,9 +71,9 @@ test('a link plays how somebody broke Paxos, and other sites show the clash with
   }
   const address = await page.getByRole('link', { name: 'share how you broke it' }).evaluate((link) => (link as HTMLAnchorElement).href);
   const other = await open(address);
-  await other.page.getByText('Two values are chosen:').waitFor(PATIENT);
+  await other.page.getByText('Two values are chosen:').waitFor();
   await other.page.getByRole('link', { name: 'Synod playground' }).click();
-  await other.page.getByRole('heading', { name: 'Make these machines disagree.' }).waitFor(PATIENT);
+  await other.page.getByRole('heading', { name: 'Make these machines disagree.' }).waitFor();
   expect(other.problems).toEqual([]);
   const preview = readFileSync(join(site, 'broken.html'), 'utf8');
   expect(preview).toContain('property="og:title" content="I broke Paxos: two values are chosen"');

@@ -6,15 +6,13 @@ import { expect, test } from 'vitest';
 import { playground, site } from './page.js';
 
 const open = playground();
-/** ms: machines are busy. */
-const PATIENT = { timeout: 60_000 };
 
 test('it works when it is opened as a file', async () => {
   const { page, problems } = await open(`${pathToFileURL(join(site, 'index.html'))}#decision`);
   await page.getByRole('button', { name: 'continue' }).click();
-  await page.getByText('2/5').waitFor(PATIENT);
+  await page.getByText('2/5').waitFor();
   await page.getByLabel('lesson').selectOption({ label: 'do not keep promises' });
-  await page.getByText('The shortest way has 8 steps.').waitFor(PATIENT);
+  await page.getByText('The shortest way has 8 steps.').waitFor();
   expect(problems).toEqual([]);
 });
 
@@ -22,14 +20,14 @@ test('who comes from a link runs the quickstart in the page, changes it, and sta
   const { page, problems } = await open('');
   const written = page.getByRole('region', { name: 'a program' }).getByRole('status');
   await page.getByRole('button', { name: 'run' }).click();
-  await page.getByRole('button', { name: 'run' }).waitFor(PATIENT);
+  await page.getByRole('button', { name: 'run' }).waitFor();
   expect(await written.textContent()).toBe('a adds 2: 2\nb adds 3: 5\nc reads : 5');
   await page.getByLabel('what callers ask').fill("console.log(await c.of(counters).add(40)); throw new Error('enough');");
   await page.getByRole('button', { name: 'run' }).click();
-  await page.getByRole('button', { name: 'run' }).waitFor(PATIENT);
+  await page.getByRole('button', { name: 'run' }).waitFor();
   expect(await written.textContent()).toBe('40\nError: enough');
   await page.getByRole('link', { name: 'how do they do it?' }).click();
-  await page.getByRole('button', { name: /^node a:/ }).waitFor(PATIENT);
+  await page.getByRole('button', { name: /^node a:/ }).waitFor();
   expect(problems).toEqual([]);
 });
 

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
 import { threeNodes } from '../operator/nodes.js';
 import { built, Workshop } from '../redis-store/support/program.js';
-import { startBrowser } from './page.js';
+import { startBrowser, visit } from './page.js';
 import { fits, SIZES } from './sizes.js';
 
 let browser: Browser;
@@ -11,9 +11,6 @@ beforeAll(async () => {
   browser = await startBrowser();
 });
 afterAll(() => browser?.close());
-
-/** ms: machines are busy. */
-const PATIENT = { timeout: 60_000 };
 
 const node = (page: Page, id: string, state: RegExp) =>
   page.getByRole('button', { name: new RegExp(`^node ${id}: ${state.source}`) }).first();
@@ -46,29 +43,22 @@ const startStore = async () => {
   };
 };
 
-const open = async (url: string, options: Parameters<Browser['newPage']>[0] = {}): Promise<{ page: Page; problems: string[] }> => {
-  const page = await browser.newPage(options);
-  onTestFinished(() => page.close());
-  const problems: string[] = [];
-  page.on('pageerror', (error) => problems.push(error.message));
-  await page.goto(url);
-  return { page, problems };
-};
+const open = async (url: string, options: Parameters<Browser['newPage']>[0] = {}) => visit(await browser.newPage(options), url);
 
 test('the page of a running store shows who leads, also once the leader that served it was killed', async () => {
   const { printed, at, kill } = await startStore();
   const { page, problems } = await open(printed);
   // On a busy machine the lead may have passed on since the start.
-  const leads = await node(page, '\\w', /leads/).getAttribute('aria-label', PATIENT);
+  const leads = await node(page, '\\w', /leads/).getAttribute('aria-label');
   const leader = leads?.charAt('node '.length) as string;
   const others = ['a', 'b', 'c'].filter((id) => id !== leader);
 
   await page.goto(at(leader));
-  await node(page, leader, /(leads|follows)/).waitFor(PATIENT);
+  await node(page, leader, /(leads|follows)/).waitFor();
   kill(leader);
-  await node(page, leader, /✗ no answer/).waitFor(PATIENT);
-  await node(page, `[${others.join('')}]`, /leads/).waitFor(PATIENT);
-  await page.getByText(`Node ${leader} does not answer`).waitFor(PATIENT);
+  await node(page, leader, /✗ no answer/).waitFor();
+  await node(page, `[${others.join('')}]`, /leads/).waitFor();
+  await page.getByText(`Node ${leader} does not answer`).waitFor();
   expect(others.map(at)).toContain(new URL(page.url()).origin);
   expect(problems).toEqual([]);
 });
@@ -76,16 +66,16 @@ test('the page of a running store shows who leads, also once the leader that ser
 test('the page of a suspended node goes on with that of another, and tells since when nothing is known once all are suspended', async () => {
   const { at, suspend, wake } = await startStore();
   const { page, problems } = await open(at('a'));
-  await page.getByText('All is well').waitFor(PATIENT);
+  await page.getByText('All is well').waitFor();
   suspend('a');
-  await page.waitForURL((url) => url.origin !== at('a'), PATIENT);
-  await node(page, 'a', /✗ no answer/).waitFor(PATIENT);
+  await page.waitForURL((url) => url.origin !== at('a'));
+  await node(page, 'a', /✗ no answer/).waitFor();
 
   for (const id of ['b', 'c']) suspend(id);
-  await page.getByText(/Nothing is known since \d/).waitFor(PATIENT);
+  await page.getByText(/Nothing is known since \d/).waitFor();
   expect(await page.getByText(/All is well|does not answer/).count()).toBe(0);
   for (const id of ['a', 'b', 'c']) wake(id);
-  await page.getByText('● live').waitFor(PATIENT);
+  await page.getByText('● live').waitFor();
   expect(problems).toEqual([]);
 });
 
@@ -106,13 +96,11 @@ test.each([
   const showing = async (text: string): Promise<number> =>
     (await Promise.all(pages.map((page) => page.getByText(text).count()))).filter((count) => count > 0).length;
   for (let opened = 1; opened <= 7; opened++) {
-    const page = await context.newPage();
-    pages.push(page);
-    await page.goto(url('a'));
+    pages.push((await visit(await context.newPage(), url('a'))).page);
     // On a busy machine any page may lose its connection for a moment, and another takes its place.
-    await expect.poll(() => showing('● live'), PATIENT).toBe(Math.min(opened, 5));
+    await expect.poll(() => showing('● live')).toBe(Math.min(opened, 5));
   }
-  await expect.poll(() => showing('this browser shows it in five other windows'), PATIENT).toBe(2);
+  await expect.poll(() => showing('this browser shows it in five other windows')).toBe(2);
 });
 
 test.each(SIZES)('on %s one goes back to when all was well, and on to now', async (_, viewport) => {
@@ -120,9 +108,9 @@ test.each(SIZES)('on %s one goes back to when all was well, and on to now', asyn
   const served = ['a', 'b', 'c'].find((id) => id !== leader()) as string;
   const other = ['a', 'b', 'c'].find((id) => id !== leader() && id !== served) as string;
   const { page, problems } = await open(url(served), { viewport });
-  await page.getByText('All is well').waitFor(PATIENT);
+  await page.getByText('All is well').waitFor();
   await of(other).stop();
-  await node(page, other, /✗ no answer/).waitFor(PATIENT);
+  await node(page, other, /✗ no answer/).waitFor();
   await page.locator('.time input').press('Home');
   await page.getByText(/^as it was .+ ago$/).waitFor();
   await page.getByText('All is well').waitFor();

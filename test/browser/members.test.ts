@@ -14,6 +14,6 @@ test('a node is added, shown as no member yet, and takes part in the end', async
   await page.getByRole('button', { name: 'node d: follows' }).waitFor();
   await page.getByRole('button', { name: /^node c:/ }).click();
   await page.getByRole('button', { name: 'remove it' }).click();
-  await expect.poll(() => page.getByRole('button', { name: /^node / }).count(), { timeout: 60_000 }).toBe(3);
+  await expect.poll(() => page.getByRole('button', { name: /^node / }).count()).toBe(3);
   expect(problems).toEqual([]);
 });

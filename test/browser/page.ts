@@ -26,6 +26,19 @@ const browserPath = (): string => {
   return path;
 };
 
+/** A history goes on with the frames of its page, and a busy machine draws few: only what hangs comes to that. */
+const PATIENT = 180_000;
+
+/** A new page, until the test ends. `problems`: what it complained of. */
+export const visit = async (page: Page, url: string): Promise<{ page: Page; problems: string[] }> => {
+  onTestFinished(() => page.close());
+  page.setDefaultTimeout(PATIENT);
+  const problems: string[] = [];
+  page.on('pageerror', (error) => problems.push(error.message));
+  await page.goto(url);
+  return { page, problems };
+};
+
 export const startBrowser = (): Promise<Browser> =>
   chromium.launch({ executablePath: browserPath(), args: process.getuid?.() === 0 ? ['--no-sandbox'] : [] });
 
@@ -49,13 +62,7 @@ export const playground = () => {
     await browser?.close();
     server.close();
   });
-  /** `link`: what comes after the address of the page, or another address. `problems`: what the page complained of. */
-  return async (link = '#decision', options: Parameters<Browser['newPage']>[0] = {}): Promise<{ page: Page; problems: string[] }> => {
-    const page = await browser.newPage({ viewport: { width: 1400, height: 950 }, ...options });
-    onTestFinished(() => page.close());
-    const problems: string[] = [];
-    page.on('pageerror', (error) => problems.push(error.message));
-    await page.goto(URL.canParse(link) ? link : url + link);
-    return { page, problems };
-  };
+  /** `link`: what comes after the address of the page, or another address. */
+  return async (link = '#decision', options: Parameters<Browser['newPage']>[0] = {}) =>
+    visit(await browser.newPage({ viewport: { width: 1400, height: 950 }, ...options }), URL.canParse(link) ? link : url + link);
 };

@@ -4,8 +4,6 @@ import { playground } from './page.js';
 import { fits, SIZES } from './sizes.js';
 
 const open = playground();
-/** ms: machines are busy. */
-const PATIENT = { timeout: 60_000 };
 
 const node = (page: Page, id: string) => page.getByRole('button', { name: new RegExp(`^node ${id}:`) });
 const step = (page: Page) => page.getByRole('button', { name: 'one step' });
@@ -51,28 +49,28 @@ const apart = (page: Page): Promise<readonly number[]> =>
 describe.each(SIZES)('on %s', (_, viewport) => {
   test('one goes back to the lesson before, also from a history of one’s own, and home by the title', async () => {
     const { page, problems } = await open('#decision', { viewport });
-    await page.getByText('1/5').waitFor(PATIENT);
+    await page.getByText('1/5').waitFor();
     await page.getByLabel('lesson').selectOption('promise');
-    await page.getByText('1/4').waitFor(PATIENT);
+    await page.getByText('1/4').waitFor();
     await page.goBack();
-    await page.getByText('1/5').waitFor(PATIENT);
+    await page.getByText('1/5').waitFor();
     await node(page, 'b').click();
     await page.getByRole('button', { name: 'cut its power' }).click();
-    await page.getByText('You have changed what happens: the power of b fails.').waitFor(PATIENT);
+    await page.getByText('You have changed what happens: the power of b fails.').waitFor();
     await page.goBack();
-    await page.getByText('1/5').waitFor(PATIENT);
+    await page.getByText('1/5').waitFor();
     await page.evaluate(() => location.assign('#highest'));
-    await page.getByText('1/6').waitFor(PATIENT);
+    await page.getByText('1/6').waitFor();
     await page.getByRole('link', { name: 'Synod playground' }).click();
-    await page.getByRole('heading', { name: 'Make these machines disagree.' }).waitFor(PATIENT);
+    await page.getByRole('heading', { name: 'Make these machines disagree.' }).waitFor();
     await page.goBack();
-    await page.getByText('1/6').waitFor(PATIENT);
+    await page.getByText('1/6').waitFor();
     expect(problems).toEqual([]);
   });
 
   test('the focus moves into what opens by keyboard; Escape closes that, and leads back', async () => {
     const { page, problems } = await open('#decision', { viewport });
-    await page.getByText('1/5').waitFor(PATIENT);
+    await page.getByText('1/5').waitFor();
     await page.getByText('more', { exact: true }).press('Enter');
     await expect.poll(() => focused(page)).toBe('copy link');
     await page.keyboard.press('Escape');
@@ -88,16 +86,16 @@ describe.each(SIZES)('on %s', (_, viewport) => {
 
   test('where motion is to be reduced, arrows stay as long as one needs to read them', async () => {
     const { page } = await open('#decision', { viewport, reducedMotion: 'reduce' });
-    await page.getByText('1/5').waitFor(PATIENT);
+    await page.getByText('1/5').waitFor();
     await page.getByRole('button', { name: 'continue' }).click();
-    await page.getByText('2/5').waitFor(PATIENT);
+    await page.getByText('2/5').waitFor();
     await page.getByRole('button', { name: 'continue' }).click();
     for (const ms of await standing(page, 1)) expect(ms).toBeGreaterThan(1500);
   });
 
   test('text is large enough, names stay at their messages, and nothing is wider than the page', async () => {
     const { page, problems } = await open('#promise', { viewport });
-    await page.getByText('1/4').waitFor(PATIENT);
+    await page.getByText('1/4').waitFor();
     await fits(page);
     let names = 0;
     while (await step(page).isEnabled()) {

@@ -4,8 +4,6 @@ import { expect, test } from 'vitest';
 import { playground } from './page.js';
 
 const open = playground();
-/** ms: machines are busy. */
-const PATIENT = { timeout: 60_000 };
 
 const node = (page: Page, id: string) => page.getByRole('button', { name: new RegExp(`^node ${id}:`) });
 const step = (page: Page) => page.getByRole('button', { name: 'one step' }).click();
@@ -64,8 +62,8 @@ test('who touches a node begins a history of his own, and its link holds all of 
   await page.getByRole('button', { name: 'propose', exact: true }).click();
   await page.getByLabel('speed').fill('5');
   // It stops where the client is answered.
-  await page.getByRole('button', { name: 'play', exact: true }).click(PATIENT);
-  await expect.poll(() => node(page, 'a').textContent(), PATIENT).toMatch(/◆ \d+ lemon/);
+  await page.getByRole('button', { name: 'play', exact: true }).click();
+  await expect.poll(() => node(page, 'a').textContent()).toMatch(/◆ \d+ lemon/);
   await more(page);
   await page.getByRole('button', { name: 'copy link' }).click();
   await page.waitForURL(/#.{50}/);
@@ -119,11 +117,11 @@ test('it plays by itself, and goes back', async () => {
       if ((await page.getByRole('button', { name: 'continue' }).count()) > 0) await page.keyboard.press('Space');
       return false;
     };
-    await expect.poll(isThere, { ...PATIENT, interval: 300 }).toBe(true);
+    await expect.poll(isThere, { interval: 300 }).toBe(true);
   }
   const there = await time();
   await page.keyboard.press('ArrowLeft');
-  await expect.poll(time, PATIENT).toBeLessThan(there);
+  await expect.poll(time).toBeLessThan(there);
 });
 
 test.each([
@@ -138,14 +136,14 @@ test.each([
   for (const [i, { text }] of lesson.captions.entries()) {
     // The first is there from the beginning.
     if (i > 0) await button.click();
-    await page.getByText(text).waitFor(PATIENT);
+    await page.getByText(text).waitFor();
     const { x, y } = (await page.locator('.play').boundingBox()) ?? { x: -1, y: -1 };
     places.add(`${x} ${y}`);
     const caption = await page.locator('.caption').boundingBox();
     expect((caption?.y ?? -1) >= 0 && (caption?.y ?? 0) + (caption?.height ?? 0) < viewport.height).toBe(true);
   }
   expect(places.size).toBe(1);
-  await page.getByText('The lesson ends here.').waitFor(PATIENT);
+  await page.getByText('The lesson ends here.').waitFor();
   expect(problems).toEqual([]);
 });
 
@@ -160,7 +158,7 @@ test('it plays where motion is to be reduced, too', async () => {
       seen.add(await marks());
       return (await page.getByText(caption).count()) > 0;
     };
-    await expect.poll(isThere, { ...PATIENT, interval: 100 }).toBe(true);
+    await expect.poll(isThere, { interval: 100 }).toBe(true);
   }
   expect(seen.size).toBeGreaterThan(3);
 });
@@ -170,7 +168,7 @@ test.each([
   ['a phone', { width: 390, height: 844 }],
 ])('five nodes are in view on %s, with the caption and the controls', async (_, viewport) => {
   const { page, problems } = await open('#fast', { viewport });
-  await page.getByText('1/5').waitFor(PATIENT);
+  await page.getByText('1/5').waitFor();
   for (const part of [node(page, 'a'), node(page, 'c'), node(page, 'd'), page.locator('.caption'), page.locator('.play')]) {
     const { y, height } = (await part.boundingBox()) ?? { y: -1, height: 0 };
     expect(y >= 0 && y + height <= viewport.height).toBe(true);
@@ -187,12 +185,12 @@ test('fits a phone, and says what is wrong with a link', async () => {
 
 test('who takes out a rule and is shown a way to break Paxos sees two values chosen, the message and the rule; with it, one', async () => {
   const { page, problems } = await open('#break-value');
-  await page.getByRole('button', { name: 'find a way to break it' }).click(PATIENT);
+  await page.getByRole('button', { name: 'find a way to break it' }).click();
   const broken = page.getByText('Two values are chosen:');
   while ((await broken.count()) === 0) {
     const steps = await page.getByText(/^Step \d/).count();
-    await page.getByRole('button', { name: 'continue' }).click(PATIENT);
-    await page.getByRole('button', { name: 'continue' }).waitFor(PATIENT);
+    await page.getByRole('button', { name: 'continue' }).click();
+    await page.getByRole('button', { name: 'continue' }).waitFor();
     expect(steps).toBeLessThanOrEqual(1);
   }
   await page.getByText('tea in step 5 (b gets the “accept 1.a” of a), and coffee in step 8 (b gets the “accept 1.c” of c)').waitFor();
@@ -203,8 +201,8 @@ test('who takes out a rule and is shown a way to break Paxos sees two values cho
     expect.stringContaining('coffee'),
   ]);
   const whole = page.getByRole('region', { name: 'the same steps with all rules' });
-  await whole.getByText('Only tea is chosen.').waitFor(PATIENT);
-  await whole.getByText('it has looked at all 1,508 situations').waitFor(PATIENT);
+  await whole.getByText('Only tea is chosen.').waitFor();
+  await whole.getByText('it has looked at all 1,508 situations').waitFor();
   expect(await whole.locator('.cell').allTextContents()).toEqual(Array(3).fill(expect.stringContaining('tea')));
   await whole.getByRole('button', { name: 'try it yourself' }).click();
   await page.getByText('All rules are in force.').waitFor();
@@ -217,7 +215,7 @@ test('who breaks Paxos himself chooses nodes, and needs two steps where one acce
     await node(page, id).click();
     await page.getByRole('button', { name: 'propose', exact: true }).click();
   }
-  await page.getByText('tea in step 1 (a client asks a for tea), and coffee in step 2').waitFor(PATIENT);
+  await page.getByText('tea in step 1 (a client asks a for tea), and coffee in step 2').waitFor();
   expect(problems).toEqual([]);
 });
 

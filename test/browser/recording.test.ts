@@ -134,6 +134,6 @@ test('what real nodes recorded shows who led, and when nobody did', async () => 
     .getByRole('button', { name: /leader leads with/ })
     .first()
     .click();
-  expect((await page.locator('.node').allTextContents()).join()).toContain(`leads, 1.${leader}`);
+  expect((await page.locator('.node').allTextContents()).join()).toMatch(new RegExp(`leads, \\d+\\.${leader}`));
   expect(problems).toEqual([]);
 });

@@ -3,18 +3,14 @@ import { playground } from './page.js';
 import { fits, SIZES } from './sizes.js';
 
 const open = playground();
-/** ms: machines are busy. */
-const PATIENT = { timeout: 60_000 };
 
 test.each(SIZES)('on %s the example is compared at once, and one sentence says the result', async (_, viewport) => {
   const { page, problems } = await open('regions.html', { viewport });
   const result = page.getByText(/is quickest here: a write takes \d+ ms on average/);
-  await result.waitFor(PATIENT);
+  await result.waitFor();
   const { y, height } = (await result.boundingBox()) ?? { y: -1, height: 0 };
   expect(y >= 0 && y + height <= viewport.height).toBe(true);
-  await expect
-    .poll(() => page.getByRole('list', { name: 'how long a write takes on average' }).getByRole('listitem').count(), PATIENT)
-    .toBe(5);
+  await expect.poll(() => page.getByRole('list', { name: 'how long a write takes on average' }).getByRole('listitem').count()).toBe(5);
   await fits(page);
   expect(problems).toEqual([]);
 });
@@ -26,7 +22,7 @@ test('who enters places sees how long writes take there, stops when that is enou
   await page.getByLabel('writes a second in Virginia').fill('50');
   await page.getByLabel('writes a second in Virginia').press('Tab');
   const row = page.getByRole('row', { name: /^Multi-Paxos, led from Virginia/ });
-  await row.waitFor(PATIENT);
+  await row.waitFor();
   const [paris, frankfurt, virginia] = (await row.getByRole('cell').allTextContents()).map(Number.parseFloat) as [number, number, number];
   expect(virginia).toBeGreaterThan(90);
   expect(Math.min(paris, frankfurt)).toBeGreaterThan(180);
@@ -44,7 +40,7 @@ test('back takes back what was entered last, and the title leads home', async ()
   await page.getByRole('link', { name: 'which protocol suits your regions' }).click();
   await page.getByLabel('example').selectOption('five around the world');
   // More protocols fit there: what is known of the last one must not be taken for one that fits here.
-  await expect.poll(() => page.getByRole('listitem').filter({ hasText: 'Egalitarian Paxos' }).count(), PATIENT).toBe(1);
+  await expect.poll(() => page.getByRole('listitem').filter({ hasText: 'Egalitarian Paxos' }).count()).toBe(1);
   await page.goBack();
   await page.getByRole('button', { name: 'remove Dublin' }).click();
   await page.getByRole('button', { name: 'remove Dublin' }).waitFor({ state: 'detached' });
