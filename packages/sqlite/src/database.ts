@@ -1,9 +1,9 @@
-import { msgpack } from '@synod/core';
 import { extendDigest } from '@synod/core/consensus';
 import type { Db } from './calls.js';
 import { type Connection, connect, type Statement } from './driver.js';
 import { isStaleIndex } from './indexes-of-time.js';
 import { changeTables } from './migration.js';
+import { Progress } from './progress.js';
 import { isTrouble } from './result-codes.js';
 import { guardRowids } from './rowids.js';
 import { answerTheSame, type Moment } from './same-everywhere.js';
@@ -12,17 +12,11 @@ import { prepareForCall } from './shared-transaction.js';
 import { type Access, Prepared, withAccess } from './statement.js';
 
 const MOST_STATEMENTS = 1000;
-/** Rows of results that a commit removes, while it adds one. Old ones may have to be read from the disk for that, and all at once would hold up the node. */
-const FORGOTTEN = 4;
 
 const OWN_TABLES = `
   CREATE TABLE _synod (id INTEGER PRIMARY KEY CHECK (id = 0), next INTEGER NOT NULL, version INTEGER NOT NULL, knows INTEGER NOT NULL, digest INTEGER NOT NULL, made INTEGER NOT NULL, come INTEGER NOT NULL);
   CREATE TABLE _synod_results (first INTEGER PRIMARY KEY, results BLOB NOT NULL);
   INSERT INTO _synod VALUES (0, 0, 1, 0, 0, 0, 0);`;
-
-/** What callers were told, by slot. */
-type Told = [slot: number, results: Uint8Array[]];
-const toldCodec = msgpack<Told[]>();
 
 const ownStatements = (db: Connection) => {
   const own = (sql: string): Statement => db.prepare(sql);
@@ -34,41 +28,22 @@ const ownStatements = (db: Connection) => {
     zero: own('REPLACE INTO temp._synod_zero VALUES (0)'),
     undo: own('ROLLBACK TO call'),
     release: own('RELEASE call'),
-    next: own('UPDATE _synod SET next = ?, digest = ?, come = ?'),
-    tell: own('INSERT INTO _synod_results VALUES (?, ?)'),
-    told: own('SELECT results FROM _synod_results WHERE first <= ? ORDER BY first DESC LIMIT 1').pluck(),
-    // A row tells of all slots of one transaction, and a checkpoint may be among them.
-    forget: own(`
-      DELETE FROM _synod_results WHERE first IN (
-        SELECT first FROM _synod_results WHERE first < (SELECT max(first) FROM _synod_results WHERE first <= ?) ORDER BY first LIMIT ${FORGOTTEN})`),
-    knows: own('UPDATE _synod SET knows = ?'),
-    come: own('UPDATE _synod SET come = ? WHERE come <> ?'),
     pages: own('PRAGMA page_count').pluck(),
   };
 };
 
-/**
- * A database, and in it how far of the log it has come. Many calls share one transaction, each with a savepoint. Commits are not synced, for the log has what a
- * power cut takes; so after a start, calls come again that the database knows, and get the results that are kept here until the next checkpoint.
- */
+/** A database that executes the calls of the log. Many of them share one transaction, each with a savepoint. */
 export class Database {
   readonly #db: Connection;
   readonly #own: ReturnType<typeof ownStatements>;
   /** They go when tables change: at a node that starts later, one for a table that is gone cannot be prepared. */
   readonly #statements = new Map<string, Prepared>();
-  /** Below it, everything was there when it was opened. */
-  readonly #found: number;
-  /** What callers were told in the transaction whose calls come again now. */
-  #known = new Map<number, Uint8Array[]>();
   readonly #pageBytes: number;
-  #next: number;
   #version: number;
   /** Of all that was written, in the order of the log. */
   #digest: number;
-  /** Of the open transaction; undefined if there is none. */
-  #told: Told[] | undefined;
-  /** The next commits remove what callers were told below this slot. */
-  #forgets: number | undefined;
+  /** Whether calls were answered that are not committed yet. */
+  #hasBegun = false;
   #schemaChanges = 0;
 
   /** `schema`: makes the tables of a new one. Throws what SQLite throws. */
@@ -87,14 +62,10 @@ export class Database {
           return 'COMMIT';
         });
       guardRowids(db);
-      const { next, version, digest, made, come } = db.prepare('SELECT * FROM _synod').get() as Readonly<
-        Record<'next' | 'version' | 'digest' | 'made' | 'come', number>
-      >;
+      const { version, digest, made } = db.prepare('SELECT * FROM _synod').get() as Readonly<Record<'version' | 'digest' | 'made', number>>;
       this.isOfAnotherSchema = made !== textOf(schema);
-      this.come = come;
-      this.#next = next;
+      this.progress = new Progress(db);
       this.#digest = digest;
-      this.#found = next;
       this.#version = version;
       this.#own = ownStatements(db);
       this.#pageBytes = db.pragma('page_size', { simple: true }) as number;
@@ -107,8 +78,7 @@ export class Database {
   /** The SQL that was to make the tables is not that by which they were made. */
   readonly isOfAnotherSchema: boolean;
 
-  /** All calls of slots below it have come since it was opened, or need not: others come again, if the database has them. */
-  come: number;
+  readonly progress: Progress;
 
   /** 1 while a thread has the database to itself. That sets it to 0 again, and notifies. */
   readonly lent = new Int32Array(new SharedArrayBuffer(4));
@@ -121,21 +91,6 @@ export class Database {
 
   /** Called once it is closed. */
   closed: () => void = () => {};
-
-  /** Calls of slots below it come again, and were executed. */
-  get found(): number {
-    return this.#found;
-  }
-
-  /** All slots below it are in the database. */
-  get next(): number {
-    return this.#next;
-  }
-
-  /** Of slots below it, nobody knows any more what callers were told. */
-  get knows(): number {
-    return this.#db.prepare('SELECT knows FROM _synod').pluck().get() as number;
-  }
 
   get version(): number {
     return this.#version;
@@ -188,40 +143,14 @@ export class Database {
    * were told that it stands, and what comes next would be committed without it.
    */
   #check(): void {
-    if (this.#told !== undefined && !this.#db.inTransaction)
+    if (this.#hasBegun && !this.#db.inTransaction)
       this.#giveUp(new Error('SQLite has taken back writes, as it does if the disk is full or fails'));
     if (this.trouble !== undefined) throw this.trouble;
   }
 
   /** The same where the same was written; empty while calls come again, and the database is ahead of them. */
   get digest(): string {
-    return this.#isAhead ? '' : this.#digest.toString(16);
-  }
-
-  get #isAhead(): boolean {
-    return this.come < this.#found;
-  }
-
-  /** Where the log goes on. */
-  get reached(): number {
-    return this.#isAhead ? this.come : this.#next;
-  }
-
-  /** What the next call of this slot was told before the start; undefined if the database does not have it. */
-  toldBefore(slot: number): Uint8Array | undefined {
-    this.come = slot + 1;
-    if (slot >= this.#found) return undefined;
-    if (!this.#known.has(slot)) {
-      const kept = this.#own.told.get(slot) as Uint8Array | undefined;
-      this.#known = new Map(kept && toldCodec.decode(kept));
-    }
-    return this.#known.get(slot)?.shift();
-  }
-
-  /** How many calls of this slot were executed. */
-  countIn(slot: number): number {
-    const last = this.#told?.at(-1);
-    return last?.[0] === slot ? last[1].length : 0;
+    return this.progress.isAhead ? '' : this.#digest.toString(16);
   }
 
   /** Executes one call of a slot. If `run` throws, nothing of it stays, and `thrown` gives the result. Throws `trouble`, even if `run` has caught that. */
@@ -236,13 +165,11 @@ export class Database {
   }
 
   #execute(slot: number, run: (db: Db) => Uint8Array, thrown: (error: unknown) => Uint8Array): Uint8Array {
-    if (this.#told === undefined) {
+    if (!this.#hasBegun) {
       this.#takeBack();
       this.#own.begin.run();
-      this.#told = [];
+      this.#hasBegun = true;
     }
-    if (this.#told.at(-1)?.[0] !== slot) this.#told.push([slot, []]);
-    const [, results] = this.#told.at(-1) as Told;
     const [digest, schemaChanges] = [this.#digest, this.#schemaChanges];
     let result: Uint8Array;
     this.#own.mark.run();
@@ -258,35 +185,22 @@ export class Database {
     }
     this.#check();
     this.#own.release.run();
-    results.push(result);
-    this.#next = slot + 1;
-    this.come = slot + 1;
+    this.progress.tell(slot, result);
     return result;
   }
 
   commit(): void {
     this.#check();
-    const told = this.#told;
-    if (told === undefined) return;
+    if (!this.#hasBegun) return;
     try {
-      this.#own.tell.run((told[0] as Told)[0], toldCodec.encode(told));
-      this.#own.next.run(this.#next, this.#digest, this.#next);
-      if (this.#forgets !== undefined) {
-        this.#own.knows.run(this.#forgets);
-        if (this.#own.forget.run(this.#forgets).changes < FORGOTTEN) this.#forgets = undefined;
-      }
+      this.progress.write(this.progress.next, this.#digest);
       this.#own.commit.run();
-      this.#told = undefined;
+      this.#hasBegun = false;
       this.committed();
     } catch (error) {
       this.#giveUp(error);
       throw error;
     }
-  }
-
-  /** No slot below it comes again. */
-  forget(slot: number): void {
-    this.#forgets = slot;
   }
 
   /** Goes to the version that begins at this slot. If `sql` throws, all stays as it was. */
@@ -296,14 +210,13 @@ export class Database {
       digest = extendDigest(this.#digest, shapeOf(this.#db));
       this.#db.prepare('UPDATE _synod SET version = ?').run(version);
       // So it is known to be ahead, if the log before that slot comes again.
-      this.#own.next.run(slot + 1, digest, slot + 1);
+      this.progress.write(slot + 1, digest);
       return 'COMMIT';
     });
     this.#statements.clear();
     this.#version = version;
     this.#digest = digest;
-    this.#next = slot + 1;
-    this.come = slot + 1;
+    this.progress.pass(slot);
   }
 
   /** Throws what these migrations throw, and leaves all as it was. Either all of them turn foreign keys off, or none. */
@@ -342,7 +255,7 @@ export class Database {
   settle(): void {
     this.commit();
     this.#takeBack();
-    this.#own.come.run(this.reached, this.reached);
+    this.progress.writeReached();
   }
 
   /** Of one in memory. */
@@ -359,7 +272,7 @@ export class Database {
 
   #giveUp(trouble: unknown): void {
     this.trouble ??= trouble;
-    this.#told = undefined;
+    this.#hasBegun = false;
     if (this.#db.inTransaction) this.#db.exec('ROLLBACK');
   }
 }

@@ -39,15 +39,15 @@ export class Directory implements Place {
   readonly onDisk = {
     checkpoint: (db: Database): Uint8Array => {
       db.commit();
-      this.#named = { number: this.#number, next: db.reached };
+      this.#named = { number: this.#number, next: db.progress.reached };
       this.#synced = Promise.all([this.#synced, (this.#files.get(db) as OpenFile).sync()]).then(() => {});
       this.#synced.catch(() => {});
-      return Buffer.from(`${CHECKPOINT}${this.#number} ${db.reached} ${db.version}`);
+      return Buffer.from(`${CHECKPOINT}${this.#number} ${db.progress.reached} ${db.version}`);
     },
     sync: (): Promise<void> => this.#synced,
     saved: (db: Database): void => {
       const { number, next } = this.#named;
-      if (number === this.#number) db.forget(next);
+      if (number === this.#number) db.progress.forget(next);
       try {
         this.#remove((other) => other < number);
       } catch {
@@ -132,8 +132,8 @@ export class Directory implements Place {
         { cause },
       );
     }
-    const { next, knows } = db;
-    db.come = least;
+    const { next, knows } = db.progress;
+    db.progress.come = least;
     if (next >= least && knows <= least && db.version >= version) {
       // What another node had sent when this one ended is of no use any more.
       this.#remove((other) => other > number);

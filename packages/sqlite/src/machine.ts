@@ -109,7 +109,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     const copy = new SqliteMachine(this.rules, new MemoryPlace(), () => {});
     try {
       copy.restore(this.snapshot());
-      copy.switchTo(version, { index: this.#open.next, time: Date.now() });
+      copy.switchTo(version, { index: this.#open.progress.next, time: Date.now() });
     } finally {
       copy.#close();
     }
@@ -132,12 +132,12 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   apply(call: NamedCall, at: At): EncodedReply {
     const db = this.#open;
     if (db.trouble !== undefined) throw db.trouble;
-    if (at.index < db.found) {
-      const told = db.toldBefore(at.index);
+    if (at.index < db.progress.found) {
+      const told = db.progress.toldBefore(at.index);
       if (told !== undefined) return new EncodedReply(told);
-      throw new StorageError('STATE_LOST', `the database is at slot ${db.next}, and does not know what came of slot ${at.index}`);
+      throw new StorageError('STATE_LOST', `the database is at slot ${db.progress.next}, and does not know what came of slot ${at.index}`);
     }
-    const context = contextOf(at, db.countIn(at.index));
+    const context = contextOf(at, db.progress.countIn(at.index));
     this.#moment = context;
     const result = db.call(
       at.index,

@@ -66,7 +66,7 @@ test('no new database takes the name of one that is missing, so that it can be p
   renameSync(join(path, 'aside'), file);
   const db = open(new Directory(path), [checkpoint]);
   onTestFinished(() => db.close());
-  expect(db.next).toBe(8);
+  expect(db.progress.next).toBe(8);
 });
 
 test('a database of which the log knows nothing is set aside, and the operator is told; one without calls just goes', async () => {
@@ -86,7 +86,7 @@ test('a copy from before a migration counts as older, though no call came since'
   const copy = readFileSync(file);
   const place = new Directory(path);
   const db = open(place, [checkpoint]);
-  db.migrate('ALTER TABLE items ADD paid', 2, db.next);
+  db.migrate('ALTER TABLE items ADD paid', 2, db.progress.next);
   const later = place.onDisk.checkpoint(db);
   await place.onDisk.sync();
   db.close();
@@ -125,12 +125,12 @@ test('a node that gets the database is told how far the calls have come again, e
   onTestFinished(() => db.close());
   const received = async (): Promise<unknown> => {
     const copy = open(new Directory(await directory()), place.pagesOf(db));
-    const { reached, digest } = copy;
+    const [reached, digest] = [copy.progress.reached, copy.digest];
     copy.close();
     return { reached, digest };
   };
   expect(await received()).toEqual({ reached: 1, digest: '' });
-  for (let slot = 1; slot < 8; slot++) db.toldBefore(slot);
+  for (let slot = 1; slot < 8; slot++) db.progress.toldBefore(slot);
   expect(await received()).toEqual({ reached: 8, digest: db.digest });
 });
 
@@ -173,7 +173,7 @@ test('a database whose schema fails is left closed', async () => {
 test('a database that is too new for the program is left closed', async () => {
   const { path, checkpoint } = await ended();
   const db = open(new Directory(path), [checkpoint]);
-  db.migrate('ALTER TABLE items ADD COLUMN price', 2, db.next);
+  db.migrate('ALTER TABLE items ADD COLUMN price', 2, db.progress.next);
   db.close();
   const machine = new SqliteMachine([{ version: 1, migrate: HOW[0], write: {}, read: {} }], new Directory(path), () => {});
   expect(() => machine.restore([checkpoint])).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));

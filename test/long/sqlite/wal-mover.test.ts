@@ -26,7 +26,7 @@ const growing = async () => {
   const path = join(place, 'source/1.sqlite');
   const write = (megabytes = 1): void => {
     for (let i = 0; i < megabytes; i++)
-      execute(db, db.next, (tables) => tables.prepare('INSERT INTO items VALUES (zeroblob(1000000))').run());
+      execute(db, db.progress.next, (tables) => tables.prepare('INSERT INTO items VALUES (zeroblob(1000000))').run());
   };
   return { place, source, db, path, write, walBytes: () => statSync(`${path}-wal`).size };
 };
@@ -77,12 +77,12 @@ test('the WAL begins anew although each move finds a reader one commit behind', 
   const reader = connect(path, { readonly: true });
   onTestFinished(() => void reader.close());
   let isShorter = false;
-  while (!isShorter && db.next < 300) {
+  while (!isShorter && db.progress.next < 300) {
     reader.exec('BEGIN');
     reader.prepare('SELECT count(*) FROM items').get();
     write();
     const before = walBytes();
-    await sleep(db.next / 2);
+    await sleep(db.progress.next / 2);
     reader.exec('COMMIT');
     while (db.isLent) await sleep(1);
     isShorter = walBytes() < before;
@@ -104,7 +104,7 @@ test.each(['write', 'transfer'])('a %s that comes while the thread has the datab
   if (what === 'write') write();
   const pages = source.pagesOf(db);
   expect(db.isLent).toBe(false);
-  const rows = db.next;
+  const rows = db.progress.next;
   write(2);
   const taken = new Directory(join(place, 'other')).take();
   for (const piece of pages) taken.add(piece);
@@ -115,16 +115,16 @@ test.each(['write', 'transfer'])('a %s that comes while the thread has the datab
 test('the WAL begins anew while writes never end', async () => {
   const { db, path, write, walBytes } = await growing();
   let [before, times] = [0, 0];
-  while (times < 2 && db.next < 500) {
+  while (times < 2 && db.progress.next < 500) {
     // Ever slower, so that a slow disk is not given more and more.
-    await sleep(db.next / 2);
+    await sleep(db.progress.next / 2);
     if (db.isLent) continue;
     if (walBytes() < before) times++;
     write();
     before = walBytes();
   }
   expect(times).toBe(2);
-  expect(countIn(path)).toBe(db.next);
+  expect(countIn(path)).toBe(db.progress.next);
 });
 
 test('the WAL stays if the file could not be synced, for only it may have what was moved', async () => {
