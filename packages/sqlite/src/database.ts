@@ -1,11 +1,10 @@
 import { extendDigest } from '@synod/core/consensus';
 import type { Db } from './calls.js';
 import { type Connection, connect, type Statement } from './driver.js';
-import { isStaleIndex } from './indexes-of-time.js';
-import { changeTables } from './migration.js';
+import { guard } from './guards.js';
+import { changeInCall, changeTables, rereadTables } from './migration.js';
 import { Progress } from './progress.js';
 import { isTrouble } from './result-codes.js';
-import { guardRowids } from './rowids.js';
 import { answerTheSame, type Moment } from './same-everywhere.js';
 import { shapeOf, textOf } from './shape.js';
 import { prepareForCall } from './shared-transaction.js';
@@ -61,7 +60,7 @@ export class Database {
           db.prepare('UPDATE _synod SET digest = ?, made = ?').run(shapeOf(db), textOf(schema));
           return 'COMMIT';
         });
-      guardRowids(db);
+      else guard(db);
       const { version, digest, made } = db.prepare('SELECT * FROM _synod').get() as Readonly<Record<'version' | 'digest' | 'made', number>>;
       this.isOfAnotherSchema = made !== textOf(schema);
       this.progress = new Progress(db);
@@ -113,18 +112,19 @@ export class Database {
     return prepared;
   };
 
-  readonly #toRead: Access = { prepared: this.#prepared };
+  readonly #toRead: Access = { prepared: this.#prepared, taken: (sql) => this.#statements.delete(sql) };
   readonly #toWrite: Access = {
     prepared: this.#prepared,
-    wrote: (digest, { changesSchema }) => {
+    wrote: (digest) => {
       this.#digest = extendDigest(this.#digest, digest);
-      if (!changesSchema) return;
+    },
+    changing: (run) => {
       this.#schemaChanges++;
       this.#statements.clear();
-      guardRowids(this.#db);
+      return changeInCall(this.#db, run);
     },
     threw: (error) => {
-      if (!this.#db.inTransaction || (isTrouble(error) && !isStaleIndex(this.#db, error))) this.#giveUp(error);
+      if (!this.#db.inTransaction || isTrouble(error)) this.#giveUp(error);
     },
   };
 
@@ -181,7 +181,10 @@ export class Database {
       result = thrown(error);
       this.#own.undo.run();
       this.#digest = digest;
-      if (this.#schemaChanges > schemaChanges) this.#statements.clear();
+      if (this.#schemaChanges > schemaChanges) {
+        this.#statements.clear();
+        rereadTables(this.#db);
+      }
     }
     this.#check();
     this.#own.release.run();

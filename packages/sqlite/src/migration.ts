@@ -1,23 +1,30 @@
 import type { Connection } from './driver.js';
+import { guarded } from './guards.js';
 import { bareOf, quoted } from './parameters.js';
-import { guardRowids } from './rowids.js';
 
-const PRAGMA = /(?:^|;)\s*pragma\s+([^;]*)/gi;
 /** Those that tools write into migrations, and that do the same at every node, whenever it has started. */
 const HARMLESS = /^(foreign_keys|defer_foreign_keys|foreign_key_check|user_version|application_id)\b|^journal_mode\s*=\s*(wal|'')\s*$/i;
-const KEYS_ON = /^foreign_keys\s*[=(]\s*(on|1|true|yes)\b/i;
+const KEYS_ON = /^foreign_keys\s*[=(]\s*['"]?(on|1|true|yes)\b/i;
+const QUOTED_ON = /^['"](on|1|true|yes)['"]$/i;
+/** As SQLite finds its end. */
+const TRIGGER = /\bcreate\s+(temp\w*\s+)?trigger\b.*?;\s*end\b/gis;
+const OF_TRANSACTIONS = /^(begin|commit|end|rollback(?!.*\bto\b)|vacuum|attach)\b/is;
 
-const pragmasIn = (sql: string): readonly string[] => Array.from(bareOf(sql).matchAll(PRAGMA), ([, text]) => text as string);
+/** Without what is quoted, and without triggers. */
+const statementsIn = (sql: string): readonly string[] =>
+  bareOf(sql, QUOTED_ON)
+    .replace(TRIGGER, '')
+    .split(';')
+    .map((each) => each.trim());
+
+const pragmasIn = (sql: string): readonly string[] => statementsIn(sql).flatMap((each) => /^pragma\b\s*(.*)/is.exec(each)?.[1] ?? []);
 
 /** Why this SQL cannot make or change tables, and what to write instead: a sentence without its subject. */
 export const mistakeIn = (sql: string): string | undefined => {
   const setting = pragmasIn(sql).find((text) => !HARMLESS.test(text));
-  if (setting !== undefined) return `has PRAGMA ${setting.trim()}, which would not hold at every node, or not for long. Leave it out`;
-  return /(^|;)\s*(commit|begin(\s+(deferred|immediate|exclusive|transaction))*|end\s+transaction|vacuum|attach\b[^;]*)\s*(;|$)/i.test(
-    bareOf(sql),
-  )
-    ? 'has BEGIN, COMMIT, VACUUM or ATTACH, and is one transaction already. Leave these statements out'
-    : undefined;
+  if (setting !== undefined) return `has PRAGMA ${setting}, which would not hold at every node, or not for long. Leave it out`;
+  const other = statementsIn(sql).find((each) => OF_TRANSACTIONS.test(each));
+  return other && `has ${other}, and is one transaction already. Leave out BEGIN, COMMIT, END, ROLLBACK, VACUUM and ATTACH`;
 };
 
 export const turnsKeysOff = (sql: string): boolean =>
@@ -38,11 +45,12 @@ export const changeTables = (
   try {
     db.exec('BEGIN IMMEDIATE');
     for (const each of sql) {
-      db.exec(each);
+      guarded(db, () => {
+        db.exec(each);
+        dropTemporary(db);
+      });
       if (areKeysOff || pragmasIn(each).some((text) => /^defer_foreign_keys/i.test(text))) checkKeys(db);
       db.pragma('defer_foreign_keys = OFF');
-      dropTemporary(db);
-      guardRowids(db);
     }
     db.exec(end());
   } catch (error) {
@@ -51,8 +59,25 @@ export const changeTables = (
     throw error;
   } finally {
     if (areKeysOff) db.pragma('foreign_keys = ON');
+    rereadTables(db);
   }
 };
+
+/** Executes one statement of a call that changes tables. If it throws, all stays as it was, for the call may catch that. */
+export const changeInCall = <T>(db: Connection, run: () => T): T => {
+  db.exec('SAVEPOINT change');
+  try {
+    return guarded(db, run);
+  } catch (error) {
+    if (db.inTransaction) db.exec('ROLLBACK TO change');
+    throw error;
+  } finally {
+    if (db.inTransaction) db.exec('RELEASE change');
+  }
+};
+
+/** SQLite plans by what `ANALYZE` has found even after that was taken back; other nodes would not, and may find rows in another order. */
+export const rereadTables = (db: Connection): void => void db.pragma('writable_schema = RESET');
 
 /** A node that starts again would not have them. */
 const dropTemporary = (db: Connection): void => {

@@ -2,9 +2,16 @@
 const QUOTED = /'(?:[^']|'')*'|"(?:[^"]|"")*"|`(?:[^`]|``)*`|\[[^\]]*\]|--.*|\/\*[\s\S]*?(?:\*\/|$)/g;
 const PARAMETER = /\?(\d*)|(?:[@:]|(?<![\w$\P{ASCII}])\$)([\w$\P{ASCII}]+)/gu;
 
+const isComment = (found: string): boolean => /^[-/]/.test(found);
+
+export const uncommented = (sql: string): string => sql.replace(QUOTED, (found) => (isComment(found) ? ' ' : found));
+
 /** SQL without its comments, and with nothing between quotes but what is `kept`. */
 export const bareOf = (sql: string, kept?: RegExp): string =>
-  sql.replace(QUOTED, (found) => (kept?.test(found) ? found : /^[-/]/.test(found) ? ' ' : "''"));
+  sql.replace(QUOTED, (found) => (kept?.test(found) ? found : isComment(found) ? ' ' : "''"));
+
+/** With spaces for comments and for what is quoted, so that everything else keeps its place. */
+export const blanked = (sql: string): string => sql.replace(QUOTED, (found) => ' '.repeat(found.length));
 
 /** A name as SQL. */
 export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;

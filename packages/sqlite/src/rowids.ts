@@ -13,15 +13,19 @@ const UNGUARDED = `
 /** Triggers keep their names when tables get others, so they are counted. */
 let guards = 0;
 
+/** A statement for a trigger. */
+export const refusingLargest = (key: string): string =>
+  `SELECT RAISE(ABORT, 'an INTEGER PRIMARY KEY must be less than ${LIMIT}, so that all nodes agree on the next one') WHERE new.${key} >= ${LIMIT};`;
+
 /**
  * Refuses rowids near the largest, which a caller may give as any other key. After that one SQLite would draw rowids by chance, at each node others; with `AUTOINCREMENT` it
- * would say that the disk is full, and stop every node. The triggers are not in the file: call this once it is open, and whenever there may be a new table.
+ * would say that the disk is full, and stop every node. Tables that have a temporary trigger are left as they are.
  */
 export const guardRowids = (db: Connection): void => {
   for (const [table, key] of db.prepare(UNGUARDED).raw().all() as [string, string][]) {
     for (const event of ['BEFORE INSERT', 'AFTER INSERT', `AFTER UPDATE OF ${quoted(key)}, rowid, oid, _rowid_`])
       db.exec(`
         CREATE TEMP TRIGGER _synod_${guards++} ${event} ON main.${quoted(table)} WHEN new.${quoted(key)} >= ${LIMIT}
-        BEGIN SELECT RAISE(ABORT, 'an INTEGER PRIMARY KEY must be less than ${LIMIT}, so that all nodes agree on the next one'); END`);
+        BEGIN ${refusingLargest(quoted(key))} END`);
   }
 };

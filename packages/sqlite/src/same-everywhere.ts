@@ -1,4 +1,5 @@
 import { type Connection, connect, type Statement } from './driver.js';
+import { blanked } from './parameters.js';
 
 /** What SQL may know of time and chance while a call runs. */
 export interface Moment {
@@ -31,6 +32,25 @@ const PRESENT = ['now', 'subsec', 'subsecond'];
 const ZONES = ['localtime', 'utc'];
 const NOT_THE_SAME = ['sqlite_version', 'sqlite_source_id', 'total_changes'];
 
+/** Each function of time has a twin with this before its name, which knows no present. */
+const TWIN = '_synod_';
+const CALL = new RegExp(String.raw`\b(${Object.keys(TIME_FUNCTIONS).join('|')})\s*\(`, 'gi');
+
+/** The same expression, which throws where it asks for the present time. */
+export const withoutNow = (sql: string): string =>
+  [...blanked(sql).matchAll(CALL)].reduceRight((text, { index }) => text.slice(0, index) + TWIN + text.slice(index), sql);
+
+const refuseNow = (): never => {
+  throw new Error(
+    "an index or a generated column depends on the present time, and would not fit its row later. Ask for the time in queries, and store a time in place of the word 'now'",
+  );
+};
+
+let asked = 0;
+
+/** How often functions of time, of any database, have asked for the present. */
+export const timesAskedForNow = (): number => asked;
+
 /** 32 of them. */
 const bits = ({ random }: Moment): number => Math.floor(random() * 2 ** 32);
 
@@ -46,6 +66,10 @@ const isoOf = (time: number): string => new Date(time).toISOString().slice(0, -1
  */
 export const answerTheSame = (db: Connection, moment: () => Moment): void => {
   const plain = connect(':memory:');
+  const present = (): number => {
+    asked++;
+    return moment().time;
+  };
   for (const [name, places] of Object.entries(TIME_FUNCTIONS)) {
     const byCount = new Map<number, Statement>();
     const real = (args: readonly unknown[]): unknown => {
@@ -59,20 +83,22 @@ export const answerTheSame = (db: Connection, moment: () => Moment): void => {
       }
       return statement.get(...args);
     };
-    db.function(name, { varargs: true, deterministic: true }, (...given: unknown[]) => {
+    const answer = (now: () => number, given: readonly unknown[]): unknown => {
       const args = [...given];
       const hasModifiers = places.length === 1;
       for (const place of places) {
         const wanted = hasModifiers && args.length <= place ? 'now' : wordOf(args[place]);
         if (!PRESENT.includes(wanted)) continue;
-        args[place] = isoOf(moment().time);
+        args[place] = isoOf(now());
         if (hasModifiers && wanted !== 'now') args.push('subsec');
       }
       const zone = args.slice(places[0] + 1).find((each) => ZONES.includes(wordOf(each).trim()));
       if (zone !== undefined)
         throw new Error(`${name}(…, '${zone}') depends on the time zone of each machine; store UTC, and convert it where you show it`);
       return real(args);
-    });
+    };
+    db.function(name, { varargs: true, deterministic: true }, (...given: unknown[]) => answer(present, given));
+    db.function(TWIN + name, { varargs: true }, (...given: unknown[]) => answer(refuseNow, given));
   }
   db.function('current_timestamp', {}, () => isoOf(moment().time).slice(0, 19).replace('T', ' '));
   db.function('current_date', {}, () => isoOf(moment().time).slice(0, 10));

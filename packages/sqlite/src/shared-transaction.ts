@@ -1,11 +1,10 @@
 import type { Connection, Statement } from './driver.js';
-import { makesIndexOfNow } from './indexes-of-time.js';
-import { bareOf } from './parameters.js';
+import { bareOf, uncommented } from './parameters.js';
 
 /** Calls share a transaction, and are answered before it is committed. So none may end it, or make its commit fail. */
 const HARMS = [
   [
-    /\b(or|on\s+conflict)\s+rollback\b|\braise\s*\(\s*rollback\b/i,
+    /\b((insert|update)\s+or|on\s+conflict)\s+rollback\b|\braise\s*\(\s*rollback\b/i,
     'has ROLLBACK, which would take back other calls, too. Write ABORT instead: then the call throws, and nothing of it stays',
   ],
   [
@@ -16,8 +15,6 @@ const HARMS = [
 
 /** What this SQL would do to other calls, and what to write instead: a sentence without its subject. */
 export const harmIn = (sql: string): string | undefined => {
-  if (makesIndexOfNow(sql))
-    return 'has an index or a generated column that depends on the present time, and would not fit its row later. Ask for the time in queries';
   const bare = bareOf(sql);
   return HARMS.find(([pattern]) => pattern.test(bare))?.[1];
 };
@@ -26,12 +23,12 @@ export const harmIn = (sql: string): string | undefined => {
 const NOT_YOURS =
   /^[\s;]*(begin|commit|end|rollback|savepoint|release|pragma|attach|detach|vacuum|create\s+(temp|table\s+(if\s+not\s+exists\s+)?temp\s*\.))/i;
 /** Tables of this package, and what tells of the file. */
-const NOT_DATA = /_synod|\bpragma_/i;
+const NOT_DATA = /\b(_synod|pragma_)/i;
 
 /** Throws what a call may not do. */
 export const prepareForCall = (db: Connection, sql: string): Statement => {
   if (NOT_YOURS.test(bareOf(sql))) throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
-  if (NOT_DATA.test(sql)) throw new Error(`not allowed here, since _synod and pragma_… may differ between nodes: ${sql}`);
+  if (NOT_DATA.test(uncommented(sql))) throw new Error(`not allowed here, since _synod and pragma_… may differ between nodes: ${sql}`);
   const harm = harmIn(sql);
   if (harm !== undefined) throw new Error(`this statement ${harm}: ${sql}`);
   try {

@@ -49,7 +49,11 @@ export interface Access {
    * Absent in a read. It is told a digest of what a statement was given, and of what came of it: SQLite does the same with the same, so replicas that were told
    * the same have the same rows, without that anybody looks at them.
    */
-  readonly wrote?: (digest: number, by: Prepared) => void;
+  readonly wrote?: (digest: number) => void;
+  /** Absent in a read. It runs a statement that changes tables. */
+  readonly changing?: (run: () => unknown) => unknown;
+  /** The statement for this SQL is busy with rows that are still to come: whoever asks for it next needs another. */
+  readonly taken?: (sql: string) => void;
   /** Is told what a statement throws, before the function of the user may catch it. */
   readonly threw?: (error: unknown) => void;
 }
@@ -109,6 +113,7 @@ class CallStatement implements Statement {
     if (access.wrote !== undefined) return this.all(...given).values();
     const rows = this.#execute('iterate', given) as IterableIterator<unknown>;
     iterators.push(rows);
+    access.taken?.(this.sql);
     return rows;
   }
 
@@ -149,12 +154,13 @@ class CallStatement implements Statement {
     const values = prepared.placeholders.fill(given);
     const { access } = call(this.sql);
     try {
-      const result = prepared.as(this.#rows, this.#hasBigInts)[how](...values);
+      const run = (): unknown => prepared.as(this.#rows, this.#hasBigInts)[how](...values);
+      const result = prepared.changesSchema ? access.changing?.(run) : run();
       if (this.readonly) return result;
       // Drivers would tell of an earlier statement, or of rows that SQLite writes for itself.
       if (prepared.changesSchema) Object.assign(result as object, { changes: 0 });
       const outcome = how === 'run' ? digestOfRun(result as ReturnType<Statement['run']>) : digestOf(result);
-      access.wrote?.(extendDigest(extendDigest(prepared.digest, digestOf(values)), outcome), prepared);
+      access.wrote?.(extendDigest(extendDigest(prepared.digest, digestOf(values)), outcome));
       return result;
     } catch (error) {
       access.threw?.(error);

@@ -182,21 +182,6 @@ test('a write to an R*Tree that reads it refuses that call, and no other', () =>
   expect(call('DELETE FROM boxes')).toEqual({ value: 2 });
 });
 
-test('a generated column may not depend on the present time, and a default may', () => {
-  const call = machineOf((db, column: string) => db.prepare(`CREATE TABLE t (born, ${column})`).run().changes);
-  expect(call('age AS (unixepoch() - born)')).toMatchObject({ refused: expect.stringContaining('depends on the present time') });
-  expect(call("day AS (date(born)), kind DEFAULT 'create index', -- create index later\n at DEFAULT (unixepoch())")).toEqual({ value: 0 });
-});
-
-test.each(['unixepoch()', "unixepoch('subsec')", "date( 'now', '-1 day')", "strftime('%s')", "strftime('%s', 'now')"])(
-  'an index may not depend on %s',
-  (now) => {
-    const call = machineOf((db, value: string) => db.prepare(`CREATE INDEX live ON items (id) WHERE name > ${value}`).run().changes);
-    expect(call(now)).toMatchObject({ refused: expect.stringContaining('depends on the present time') });
-    expect(call(`strftime('%s', "name") AND date('2020-01-01')`)).toEqual({ value: 0 });
-  },
-);
-
 test.each([
   ["'k' || (unixepoch() / 3600)", 'k277777'],
   ["typeof(unixepoch('subsec'))", 'real'],
@@ -221,4 +206,23 @@ test('a statement for a table that is gone cannot be prepared, as at a node that
   expect(call(['DROP TABLE items', 'items'])).toMatchObject({ refused: 'no such table: items' });
   expect(call(['CREATE TABLE parts (id)', 'parts', true])).toMatchObject({ refused: 'undone' });
   expect(call(['', 'parts'])).toMatchObject({ refused: 'no such table: parts' });
+});
+
+test.each([
+  'SELECT 1 FROM (SELECT 0 AS failed, 1 AS rollback) WHERE failed OR rollback',
+  "SELECT 'powered_by_synod' > '' -- and no pragma_table_info",
+])('words that only look like what is refused are taken: %s', (sql) => {
+  expect(machineOf((db) => db.prepare(sql).pluck().get())()).toEqual({ value: 1 });
+});
+
+test('a read may run a statement again while it goes through the rows of that', () => {
+  const migrate = 'CREATE TABLE kinds (id, parent); INSERT INTO kinds VALUES (1, 0), (2, 0), (3, 1), (4, 1), (5, 2)';
+  function* below(db: Db, parent: number): Generator<number> {
+    for (const id of db.prepare<[number], number>('SELECT id FROM kinds WHERE parent = ? ORDER BY id').pluck().iterate(parent))
+      yield* [id, ...below(db, id)];
+  }
+  const read = { all: (db: Db) => [...below(db, 0)] };
+  expect(new SqliteMachine([{ version: 1, migrate, write: {}, read }], new MemoryPlace(), () => {}).query(['all'])).toEqual([
+    1, 3, 4, 2, 5,
+  ]);
 });

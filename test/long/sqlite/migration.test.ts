@@ -50,8 +50,13 @@ test('a migration that would leave rows without those that they refer to fails i
   expect(orderOfNobody(machine)).toMatchObject({ code: 'SQLITE_CONSTRAINT_FOREIGNKEY' });
 });
 
-test('keys hold in a migration that does not turn them off', () => {
-  const machine = machineWith('DELETE FROM users WHERE id = 1');
+test.each([
+  '',
+  "PRAGMA foreign_keys = 'ON';",
+  'SAVEPOINT first; DROP TABLE orders; ROLLBACK TO first;',
+  'CREATE TRIGGER t AFTER INSERT ON users BEGIN SELECT CASE WHEN 1 THEN 2 END; SELECT 3; END;',
+])('keys hold in a migration that does not turn them off: %s', (first) => {
+  const machine = machineWith(`${first} DELETE FROM users WHERE id = 1`);
   machine.switchTo(2, { index: 0, time: 0 });
   expect(machine.query(['orders'])).toEqual([2]);
 });
@@ -59,6 +64,9 @@ test('keys hold in a migration that does not turn them off', () => {
 test.each([
   ['PRAGMA recursive_triggers = ON', 'has PRAGMA recursive_triggers = ON'],
   ['BEGIN TRANSACTION; DROP TABLE orders; COMMIT', 'is one transaction already'],
+  ['DROP TABLE orders; COMMIT TRANSACTION', 'has COMMIT TRANSACTION, and is one transaction already'],
+  ['CREATE TRIGGER t AFTER INSERT ON users BEGIN SELECT CASE WHEN 1 THEN 2 END; END; end;', 'has end, and'],
+  ['ROLLBACK; DROP TABLE orders', 'has ROLLBACK, and'],
   ['DROP TABLE orders; VACUUM;', 'is one transaction already'],
 ])('what a migration cannot do is refused before a node starts: %s', (sql, told) => {
   expect(() => machineWith(sql)).toThrow(told);
@@ -158,4 +166,27 @@ test('in a trial, keys that one version defers are checked at once in the next, 
   const machine = new SqliteMachine([...before.versions, ...versions], new MemoryPlace(), () => {});
   expect(() => machine.tryNewest()).toThrow('FOREIGN KEY');
   expect(() => machine.switchTo(3, { index: 0, time: 0 })).toThrow('from version 2 to 3: FOREIGN KEY');
+});
+
+test.each(['a trial', 'a call that throws'])('queries are planned as at other nodes after an ANALYZE in %s', (where) => {
+  const write = {
+    analyze: (db: Db) => {
+      db.prepare('ANALYZE').run();
+      throw new Error('no');
+    },
+    fill: (db: Db) =>
+      db
+        .prepare("WITH c (x) AS (SELECT 1 UNION SELECT x + 1 FROM c WHERE x < 1000) INSERT INTO jobs SELECT x, 'mail', 1000 - x FROM c")
+        .run(),
+  };
+  const read = { any: (db: Db) => db.prepare("SELECT id FROM jobs WHERE queue = 'mail' AND rank > 990 LIMIT 1").pluck().get() };
+  const migrate = 'CREATE TABLE jobs (id, queue, rank); CREATE INDEX queues ON jobs (queue); CREATE INDEX ranks ON jobs (rank); ANALYZE';
+  const first = { version: 1, migrate, write, read };
+  const machine = new SqliteMachine([first, { ...first, version: 2, migrate: 'ANALYZE' }], new MemoryPlace(), () => {});
+  machine.apply(['fill'], { index: 0, time: 0 });
+  if (where === 'a trial') machine.tryNewest();
+  else machine.apply(['analyze'], { index: 1, time: 0 });
+  expect(machine.query(['any'])).toBe(1);
+  machine.switchTo(2, { index: 2, time: 0 });
+  expect(machine.query(['any'])).toBe(9);
 });

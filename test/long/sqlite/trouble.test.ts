@@ -90,21 +90,11 @@ test('foreign keys hold after the trial of a migration that could not begin', as
   expect(machine.query(['after', () => {}])).toBe(0);
 });
 
-test.each([
-  'CREATE INDEX past ON items (id) WHERE unixepoch(what) > 1000000000',
-  'ALTER TABLE items ADD late AS (iif(what IS NULL, 0, unixepoch(what) > 1000000000)); CREATE INDEX past ON items (id) WHERE late',
-])('an index that time has made stale at every node refuses that call, and no other: %s', async (index) => {
-  const { machine } = await opened();
-  machine.apply(['each', [...index.split(';'), "INSERT INTO items (what) VALUES ('now')"]], { index: 0, time: 0 });
-  machine.apply(['each', ['DELETE FROM items', 'INSERT INTO parts VALUES (1)']], { index: 1, time: 2e12 });
-  expect(machine.query(['after', () => {}])).toBe(1);
-});
-
 test('an index that is damaged stops its node, since the others execute the call', async () => {
   const { machine, own } = await opened();
   let isIndexed = 0;
   own.function('isIndexed', { deterministic: true }, () => isIndexed);
-  machine.apply(['each', ['CREATE INDEX some ON items (id) WHERE isIndexed()', "INSERT INTO items (what) VALUES ('pen')"]], {
+  machine.apply(['each', ['CREATE INDEX some ON items (id, date(id)) WHERE isIndexed()', "INSERT INTO items (what) VALUES ('pen')"]], {
     index: 0,
     time: 0,
   });
