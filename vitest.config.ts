@@ -63,10 +63,11 @@ export default defineConfig(({ mode }) => ({
     pool: 'forks',
     // More than there are cores, since many tests wait most of the time.
     maxWorkers: 3,
-    // In the order of their names: the short files come last, and keep both workers busy to the end.
+    // In the order of their names: the short files come last, and keep both workers busy to the end. A project does not inherit `mode`.
     projects: [
       {
         extends: true,
+        mode,
         test: {
           name: 'apart',
           include: APART,
@@ -74,10 +75,11 @@ export default defineConfig(({ mode }) => ({
           globalSetup: SETUP,
         },
       },
-      { extends: true, test: { name: 'together', include: ALL, exclude: [...APART, ...LONG, ...BROWSER, ...NEVER], isolate: false } },
+      { extends: true, mode, test: { name: 'together', include: ALL, exclude: [...APART, ...LONG, ...BROWSER, ...NEVER], isolate: false } },
       { extends: true, test: { name: 'browser', include: BROWSER, exclude: NEVER, globalSetup: ['test/browser/site-setup.ts'] } },
       {
         extends: true,
+        mode,
         test: {
           name: 'long',
           include: [...LONG, ...AGAIN],
