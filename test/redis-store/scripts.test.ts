@@ -3,10 +3,11 @@ import { expect, test } from 'vitest';
 import type { ProtocolName } from '../../packages/redis-store/src/config.js';
 import { Door } from '../../packages/redis-store/src/server/door.js';
 import { DEFAULT_SETTINGS } from '../../packages/redis-store/src/server/settings.js';
-import { STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
+import { FIRST_SCRIPTS, SECOND_SCRIPTS, STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
 import { FIRST } from '../../packages/redis-store/src/store/lua/editions.js';
 import { Interpreter } from '../../packages/redis-store/src/store/lua/interpreter.js';
 import { PRELUDE } from '../../packages/redis-store/src/store/lua/prelude.js';
+import type { Call } from '../../packages/redis-store/src/store/request.js';
 import { backendOf, LocalClient } from './support/local-client.js';
 import { call, plain, Replica } from './support/store.js';
 
@@ -163,14 +164,43 @@ test('no script takes more memory or time than it has, whatever it does', () => 
   expect(reply('return 1')).toBe(1);
 });
 
-test('scripts that take long hold up nothing for longer: a batch stops behind them, and a transaction has the steps of one', () => {
+/** Takes a step in each round. */
+const rounds = (count: number, first = ''): Call => call('EVAL', `${first} for i = 1, ${count} do end return 1`, 0);
+
+test('a batch stops behind a script that takes long', () => {
   const replica = new Replica();
-  const endless = call('EVAL', 'while true do end', 0);
-  expect(replica.runAll(call('SET', 'a', 1), endless, call('SET', 'a', 2))).toHaveLength(2);
+  expect(replica.runAll(call('SET', 'a', 1), rounds(6e6), call('SET', 'a', 2)).map(plain)).toEqual(['OK', 1]);
   expect(replica.ask('GET', 'a')).toBe('1');
-  const [replies] = replica.runAll({ transaction: [endless, endless, call('INCR', 'a')] });
-  expect(plain(replies!)).toEqual([expect.stringMatching('steps'), expect.stringMatching('steps'), 2]);
-  expect(replica.run('EVAL', 'return 1', 0)).toBe(1);
+});
+
+test.each([
+  ['have more steps together than one may', rounds(3e7), 'took more than 50000000 steps'],
+  ['need too much memory', call('EVAL', 'return #_G.ARGV', 0, ...[...'abcd'].map((letter) => letter.repeat(4 << 20))), '12 MiB'],
+])('nothing stays of a transaction whose scripts %s', (_, last, why) => {
+  const replica = new Replica();
+  replica.run('RPUSH', 'list', 'a');
+  const { digest } = replica;
+  const writes = "redis.call('RPUSH', 'list', 'c') redis.call('SELECT', 1) redis.call('ZADD', 'z', 1, 'a')";
+  const calls = [call('RPUSH', 'list', 'b'), rounds(1, writes), call('LPOP', 'list'), rounds(3e7, writes), call('SET', 'a', 1)];
+  const [aborted] = replica.runAll({ transaction: [...calls, last, call('SET', 'b', 1)] });
+  expect(plain(aborted!)).toMatch(new RegExp(`^.error. EXECABORT .*${why}.*; nothing happened`));
+  expect([replica.digest, replica.ask('LRANGE', 'list', 0, -1)]).toEqual([digest, ['a']]);
+  expect(plain(replica.runAll({ transaction: calls })[0]!)).toEqual([2, 1, 'a', 1, 'OK']);
+  expect(replica.ask('LRANGE', 'list', 0, -1)).toEqual(['b', 'c', 'c']);
+});
+
+test('a script that fails in a transaction takes back no other call, as in Redis', () => {
+  const replica = new Replica();
+  const failing = call('EVAL', "redis.call('INCR', 'a') error('no')", 0);
+  const [replies] = replica.runAll({ transaction: [call('INCR', 'a'), failing, call('INCR', 'a')] });
+  expect(plain(replies!)).toEqual([1, expect.stringContaining('no'), 3]);
+});
+
+test.each([FIRST_SCRIPTS, SECOND_SCRIPTS])('released editions keep their steps, and the other calls of a transaction (%#)', (scripts) => {
+  const long = { ...rounds(3e6), command: scripts.get('EVAL')! };
+  const stopped = '(error) ERR the script took more than 5000000 steps, with those before it in its transaction; nothing happened';
+  const [replies] = new Replica().runAll({ transaction: [long, long, { ...long, args: ['return 1', '0'] }, call('INCR', 'a')] });
+  expect(plain(replies!)).toEqual([1, stopped, stopped, 1]);
 });
 
 test('a script finds the same whatever ran before it: addresses, chance and memory', () => {

@@ -34,3 +34,16 @@ test('an entry for a moment whose numbers are used up is refused, and one for an
     XADD x 2-* a 2 -> 2-0
   `);
 });
+
+test('a reader that is more than a reply behind gets everything, part by part', () => {
+  const replica = new Replica();
+  for (const key of ['x', 'y']) for (let id = 1; id <= 5; id++) replica.run('XADD', key, `${id}-0`, 'result', 'r'.repeat(1 << 20));
+  const last: Record<string, string> = { x: '0', y: '0' };
+  const parts: string[] = [];
+  const next = () => replica.ask('XREAD', 'STREAMS', 'x', 'y', last.x!, last.y!) as [key: string, entries: [id: string][]][] | null;
+  for (let found = next(); found !== null; found = next()) {
+    for (const [key, entries] of found) last[key] = entries.at(-1)![0];
+    parts.push(found.map(([key, entries]) => key.repeat(entries.length)).join(''));
+  }
+  expect(parts).toEqual(['xxx', 'xxy', 'yyy', 'y']);
+});

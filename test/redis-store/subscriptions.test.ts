@@ -52,7 +52,7 @@ test('a script that is taken back has published nothing', async () => {
   client.send('SUBSCRIBE news\r\n');
   await client.expect('*3\r\n$9\r\nsubscribe\r\n$4\r\nnews\r\n:1\r\n');
   other.send(`EVAL "redis.call('PUBLISH', 'news', 'bad') while true do end" 0\r\n`);
-  await other.expect('-ERR the script took more than 5000000 steps, with those before it in its transaction; nothing happened\r\n');
+  await other.expect('-ERR the script took more than 50000000 steps, with those before it in its transaction; nothing happened\r\n');
   other.send('PUBLISH news good\r\n');
   await client.expect('*3\r\n$7\r\nmessage\r\n$4\r\nnews\r\n$4\r\ngood\r\n');
 });

@@ -14,8 +14,8 @@ export const connectionTo = (doors: readonly Door[]): ConnectionOptions => ({
   name: 'synod',
   maxRetriesPerRequest: null,
   sentinelRetryStrategy: () => 100,
-  // A machine that dies closes no connection.
-  socketTimeout: 12_000,
+  // A machine that dies closes no connection. Between 11 and 13 s, BullMQ closes it itself, and must not be disturbed.
+  socketTimeout: 15_000,
   sentinelCommandTimeout: 1000,
   // Without a majority, commands wait: a job would count as failed if its end cannot be written.
   reconnectOnError: ({ message }: Error) => /^(UNAVAILABLE|TIMEOUT)/.test(message) && 2,

@@ -1,7 +1,7 @@
 import { Audience } from './audience.js';
 import { mixed } from './fingerprint.js';
 import { Keyspace } from './keyspace.js';
-import { DATABASES, MAX_SCRIPT_STEPS } from './limits.js';
+import { DATABASES } from './limits.js';
 import type { OverdueKeys } from './overdue.js';
 import { ScriptCache } from './script-cache.js';
 import { Tally } from './tally.js';
@@ -24,8 +24,8 @@ export class Databases {
 
   /** What EVALSHA knows. */
   readonly scripts = new ScriptCache();
-  /** Steps that scripts may still take in the request under way. */
-  scriptSteps = MAX_SCRIPT_STEPS;
+  /** Steps that scripts have taken in the request under way. */
+  scriptSteps = 0;
   /** How to take back what has been written since `tentatively` began. */
   #undo: (() => void)[] | undefined;
 
@@ -119,9 +119,11 @@ export class Databases {
     for (const keys of this.#all) keys?.clear();
   }
 
-  /** Does `work`, which may take back all that it has written. */
+  /** Does `work`, which may take back all that it has written, also by other such work within it. */
   tentatively<T>(work: (undo: () => void) => T): T {
-    const undo: (() => void)[] = [];
+    const around = this.#undo;
+    const undo = around ?? [];
+    const { length } = undo;
     const seed = this.#seed;
     const record = (to: (() => void)[] | undefined): void => {
       this.#undo = to;
@@ -132,10 +134,10 @@ export class Databases {
       return work(() => {
         record(undefined);
         this.#seed = seed;
-        for (let step = undo.pop(); step !== undefined; step = undo.pop()) step();
+        while (undo.length > length) undo.pop()!();
       });
     } finally {
-      record(undefined);
+      record(around);
     }
   }
 

@@ -18,8 +18,14 @@ export const MAX_PAGE_BYTES = 1 << 20;
 /** Keys that one SCAN looks at, whatever its COUNT says: about 2 ms. */
 export const MAX_SCAN_COUNT = 10_000;
 
-/** Lua's instructions, and what other work counts as so many: about 50 ms. */
-export const MAX_SCRIPT_STEPS = 5_000_000;
+/**
+ * Lua's instructions, and what other work counts as so many, that the scripts of a request may take: about a second. That may cost an election; but a job
+ * queue that removes its history in one script would fail for good with less.
+ */
+export const MAX_SCRIPT_STEPS = 50_000_000;
+
+/** The same of released editions, and what a batch takes before the rest of it is asked for again. */
+export const SHORT_SCRIPT_STEPS = 5_000_000;
 
 /** Bytes of scripts that EVALSHA knows. */
 export const MAX_SCRIPT_CACHE_BYTES = 8 << 20;

@@ -14,6 +14,9 @@ export class Failure {
   constructor(readonly error: string) {}
 }
 
+/** A script was stopped, and taken back, at a limit that Redis does not have. */
+export class Stopped extends Failure {}
+
 export const OK = new Status('OK');
 export const WRONG_TYPE = new Failure('WRONGTYPE Operation against a key holding the wrong kind of value');
 export const SYNTAX_ERROR = new Failure('ERR syntax error');

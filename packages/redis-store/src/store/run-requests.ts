@@ -1,9 +1,9 @@
 import { perform } from './command.js';
-import { answersValues } from './commands.js';
+import { answersValues, needsNewFormat } from './commands.js';
 import type { Databases } from './databases.js';
-import { MAX_REPLY_BYTES, MAX_SCRIPT_STEPS } from './limits.js';
+import { MAX_REPLY_BYTES, SHORT_SCRIPT_STEPS } from './limits.js';
 import { Overdue } from './overdue.js';
-import { REPLY_TOO_LARGE, type Reply, replyWeight } from './reply.js';
+import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, Stopped } from './reply.js';
 import type { Call, Request, Requests } from './request.js';
 import { CHECK_KEYS } from './watch-commands.js';
 
@@ -36,9 +36,9 @@ const checkRead = ({ command }: Call): void => {
 export const runRequests = (requests: Requests, databases: Databases): readonly Reply[] => {
   const replies: Reply[] = [];
   let room = MAX_REPLY_BYTES;
-  let steps = MAX_SCRIPT_STEPS;
+  let steps = SHORT_SCRIPT_STEPS;
   for (const request of requests) {
-    databases.scriptSteps = MAX_SCRIPT_STEPS;
+    databases.scriptSteps = 0;
     let reply: Reply;
     try {
       reply = run(request, databases);
@@ -46,7 +46,7 @@ export const runRequests = (requests: Requests, databases: Databases): readonly 
       if (error instanceof Overdue) return replies;
       throw error;
     }
-    steps -= MAX_SCRIPT_STEPS - databases.scriptSteps;
+    steps -= databases.scriptSteps;
     replies.push(reply);
     room -= replyWeight(reply);
     if (room <= 0 || steps <= 0) return replies;
@@ -61,14 +61,26 @@ const run = (request: Request, databases: Databases): Reply => {
   const calls = checks === 0 ? transaction : transaction.slice(checks < 0 ? transaction.length : checks);
   // Nothing is done if a key has changed since the client has watched it.
   for (let i = 0; i < transaction.length - calls.length; i++) if (execute(transaction[i]!, databases) !== 1) return null;
+  // With scripts of released editions, the others stay.
+  const isWhole = calls.some(({ command }) => command.group === 'scripting' && needsNewFormat(command));
+  return isWhole ? databases.tentatively((undo) => runCalls(calls, databases, undo)) : runCalls(calls, databases);
+};
+
+/** With `undo`, a script that is stopped takes all calls back: Redis would have finished it, and its client counts on all or nothing. */
+const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => void): Reply => {
+  const replies: Reply[] = [];
   let room = MAX_REPLY_BYTES;
-  return calls.map((call) => {
+  for (const call of calls) {
     // A transaction cannot stop half-way; but what would add to a reply that is too large already can be left undone.
-    if (room <= 0 && answersValues(call.command, call.args)) return REPLY_TOO_LARGE;
-    const reply = execute(call, databases);
+    const reply = room <= 0 && answersValues(call.command, call.args) ? REPLY_TOO_LARGE : execute(call, databases);
+    if (undo !== undefined && reply instanceof Stopped) {
+      undo();
+      return new Failure(reply.error.replace('ERR', 'EXECABORT Transaction discarded because'));
+    }
     room -= replyWeight(reply);
-    return reply;
-  });
+    replies.push(reply);
+  }
+  return replies;
 };
 
 const execute = ({ command, args, database = 0 }: Call, databases: Databases): Reply =>

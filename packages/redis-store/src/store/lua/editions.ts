@@ -1,5 +1,5 @@
 import { releasedWhyAbsent, whyAbsent } from '../absent-commands.js';
-import { MAX_SCRIPT_STEPS } from '../limits.js';
+import { MAX_SCRIPT_STEPS, SHORT_SCRIPT_STEPS } from '../limits.js';
 import { type Failure, type Reply, Status } from '../reply.js';
 import { ADDITION } from './addition.js';
 import { BIT_FUNCTIONS } from './bits.js';
@@ -18,6 +18,8 @@ export interface Edition {
   /** What the prelude needs of the host besides. */
   readonly functions: Readonly<Record<string, HostFunction>>;
   readonly texts: Texts;
+  /** That the scripts of a request may take. */
+  readonly steps: number;
   /** What is wrong with a script before it is compiled. */
   readonly problemIn: (source: string) => Failure | undefined;
   /** Whether scripts go the quick way, if they can. */
@@ -31,11 +33,12 @@ export interface Edition {
 }
 
 /** Nodes without such a limit run out of steps when they hand so much back to Lua, at a step for 64 bytes. */
-const RELEASED_TEXTS: Texts = { way: 'in blocks', most: 64 * MAX_SCRIPT_STEPS };
+const RELEASED_TEXTS: Texts = { way: 'in blocks', most: 64 * SHORT_SCRIPT_STEPS };
 
 export const FIRST: Edition = {
   prelude: PRELUDE,
   functions: {},
+  steps: SHORT_SCRIPT_STEPS,
   texts: RELEASED_TEXTS,
   problemIn: () => undefined,
   isQuick: false,
@@ -47,6 +50,7 @@ export const FIRST: Edition = {
 export const SECOND: Edition = {
   prelude: preludeWith(ADDITION),
   functions: { ...BIT_FUNCTIONS, json, read, write },
+  steps: SHORT_SCRIPT_STEPS,
   texts: RELEASED_TEXTS,
   problemIn: () => undefined,
   isQuick: false,
@@ -64,6 +68,7 @@ export const THIRD: Edition = {
   prelude: preludeWith(`${ADDITION}${PACKING}`),
   functions: { ...SECOND.functions, ...PACKING_FUNCTIONS },
   texts: { way: 'in place', most: 32 << 20 },
+  steps: MAX_SCRIPT_STEPS,
   isQuick: true,
   problemIn: problemInFirstLine,
   whyAbsent,

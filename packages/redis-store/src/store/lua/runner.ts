@@ -2,8 +2,8 @@ import { perform, type StoreCommand, takes } from '../command.js';
 import type { Databases } from '../databases.js';
 import { parseDatabase } from '../keys.js';
 import type { Keyspace } from '../keyspace.js';
-import { MAX_REPLY_BYTES, MAX_SCRIPT_STEPS, MAX_VALUE_BYTES } from '../limits.js';
-import { Failure, OK, REPLY_TOO_LARGE, type Reply, replyWeight, VALUE_TOO_LARGE } from '../reply.js';
+import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
+import { Failure, OK, REPLY_TOO_LARGE, type Reply, replyWeight, Stopped, VALUE_TOO_LARGE } from '../reply.js';
 import { sha1 } from '../script-cache.js';
 import { GLOBALS, NUMBER, STRING } from './c-api.js';
 import { CompiledScripts } from './compiled.js';
@@ -46,10 +46,9 @@ const isBlocking = (args: readonly string[]): boolean => {
 /** The error handler, which the prelude leaves at the bottom of the stack. */
 const HANDLER = 1;
 
-const TOO_LONG = new Failure(
-  `ERR the script took more than ${MAX_SCRIPT_STEPS} steps, with those before it in its transaction; nothing happened`,
-);
-const TOO_LARGE = new Failure('ERR the script and its arguments need more than the 12 MiB that a script has; nothing happened');
+const tooLong = (steps: number): Stopped =>
+  new Stopped(`ERR the script took more than ${steps} steps, with those before it in its transaction; nothing happened`);
+const TOO_LARGE = new Stopped('ERR the script and its arguments need more than the 12 MiB that a script has; nothing happened');
 
 const WRONG_ARITY = new Failure('ERR Wrong number of args calling Redis command from script');
 const NOT_IN_SCRIPTS = new Failure('ERR This Redis command is not allowed from script');
@@ -81,6 +80,10 @@ export class ScriptRunner {
     return reply === undefined ? this.#runInLua(script, lua) : reply;
   }
 
+  get #stepsLeft(): number {
+    return Math.max(0, this.edition.steps - this.#databases.scriptSteps);
+  }
+
   /** Undefined if only Lua can say what it does: then nothing has happened. */
   #runQuickly({ source, keys, args }: Script): Reply | undefined {
     const databases = this.#databases;
@@ -92,8 +95,8 @@ export class ScriptRunner {
       try {
         // What Lua takes for `math.random`: so commands draw the same either way.
         databases.chance();
-        reply = this.#quick.run(quick, keys, args, databases.scriptSteps);
-        databases.scriptSteps -= this.#quick.spent;
+        reply = this.#quick.run(quick, keys, args, this.#stepsLeft);
+        databases.scriptSteps += this.#quick.spent;
       } catch (error) {
         undo();
         this.#keys = database;
@@ -108,18 +111,19 @@ export class ScriptRunner {
 
   #runInLua(script: Script, lua: Interpreter): Reply {
     const databases = this.#databases;
+    const steps = this.#stepsLeft;
     return databases.tentatively((undo) => {
       let reply: Reply;
       try {
         const compiled = this.#compiled.get(script.source);
-        reply = lua.run(databases.scriptSteps, (state) => this.#execute(state, script, compiled !== undefined), compiled);
+        reply = lua.run(steps, (state) => this.#execute(state, script, compiled !== undefined), compiled);
       } catch (error) {
         if (error instanceof LuaError) return new Failure(`ERR ${error.message}`);
         // Beside the steps, memory alone can end Lua where no pcall is around it.
-        reply = error instanceof OutOfSteps ? TOO_LONG : TOO_LARGE;
+        reply = error instanceof OutOfSteps ? tooLong(this.edition.steps) : TOO_LARGE;
         undo();
       } finally {
-        databases.scriptSteps = lua.left;
+        databases.scriptSteps += steps - lua.left;
       }
       if (replyWeight(reply) <= MAX_REPLY_BYTES) return reply;
       undo();
@@ -129,7 +133,7 @@ export class ScriptRunner {
 
   /** Why the text is no script; undefined if it is one. */
   check(source: string): Failure | undefined {
-    return this.#interpreter.run(MAX_SCRIPT_STEPS, (state) => this.#load(state, source));
+    return this.#interpreter.run(this.edition.steps, (state) => this.#load(state, source));
   }
 
   get #interpreter(): Interpreter {

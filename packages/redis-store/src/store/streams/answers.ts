@@ -5,7 +5,22 @@ import type { StreamEntry } from './stream.js';
 
 export const toldEntry = ({ id, fields }: StreamEntry): Reply => [idText(id), fields];
 
-export const entryBytes = ({ fields }: StreamEntry): number => fields.reduce((sum, { length }) => sum + length + 2, 0);
+/** About what its id takes in a reply. */
+const ID_BYTES = 24;
+
+export const entryBytes = ({ fields }: StreamEntry): number => fields.reduce((sum, { length }) => sum + length + 2, ID_BYTES);
+
+/** The first entries, up to so many, that fit a reply, and one at least: for readers who ask again from the last that they got. */
+export const fitting = (entries: Iterable<StreamEntry>, most: number, bytes = MAX_REPLY_BYTES): readonly StreamEntry[] => {
+  const found: StreamEntry[] = [];
+  let room = bytes;
+  for (const entry of entries) {
+    room -= entryBytes(entry);
+    if (found.length >= most || (room < 0 && found.length > 0)) break;
+    found.push(entry);
+  }
+  return found;
+};
 
 /** Entries as they are answered, up to so many. */
 export const toldEntries = (entries: Iterable<StreamEntry>, most: number): Reply[] | Failure => {

@@ -1,7 +1,7 @@
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, type Reply } from '../reply.js';
-import { entryBytes, toldEntry } from './answers.js';
+import { entryBytes, fitting, toldEntry } from './answers.js';
 import type { Group } from './group.js';
 import { noKeyOrGroup } from './groups.js';
 import { after, BAD_ID, idText, parseId, type StreamId } from './ids.js';
@@ -18,14 +18,7 @@ const NO_LAST = new Failure(
 /** Entries that nobody was given yet, as many as fit a reply. */
 const newEntries = (stream: Stream, { last }: Group, most: number): readonly StreamEntry[] => {
   const next = after(last);
-  const entries: StreamEntry[] = [];
-  let room = MAX_REPLY_BYTES;
-  for (const entry of next === undefined ? [] : stream.entries(stream.countBefore(next))) {
-    room -= entryBytes(entry);
-    if (entries.length >= most || (room < 0 && entries.length > 0)) break;
-    entries.push(entry);
-  }
-  return entries;
+  return next === undefined ? [] : fitting(stream.entries(stream.countBefore(next)), most);
 };
 
 /** Gives them to the consumer, who has them until he acknowledges them. */

@@ -1,7 +1,8 @@
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
+import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR } from '../reply.js';
-import { toldEntries } from './answers.js';
+import { entryBytes, fitting, toldEntry } from './answers.js';
 import { after, BAD_ID, parseId } from './ids.js';
 import { Stream } from './stream.js';
 
@@ -59,11 +60,12 @@ export const parseReading = (words: Words, command: 'XREAD' | 'XREADGROUP'): Rea
   return { count, block, group, settled, keys: rest.slice(0, half), ids: rest.slice(half) };
 };
 
-/** What came after the ids; null if nothing did. `$` is the last id that there is, so nothing has come after it. */
+/** What came after the ids, as far as it fits a reply; null if nothing did. `$` is the last id that there is, so nothing has come after it. */
 export const xread = (keys: Keyspace, args: Words): Reply => {
   const reading = parseReading(args, 'XREAD');
   if (reading instanceof Failure) return reading;
   const found: Reply[] = [];
+  let room = MAX_REPLY_BYTES;
   for (const [i, key] of reading.keys.entries()) {
     const text = reading.ids[i]!;
     const id = parseId(text);
@@ -73,9 +75,10 @@ export const xread = (keys: Keyspace, args: Words): Reply => {
     if (stream === undefined || next === undefined) continue;
     const from = stream.countBefore(next);
     if (from === stream.size) continue;
-    const entries = toldEntries(stream.entries(from), reading.count ?? Number.POSITIVE_INFINITY);
-    if (entries instanceof Failure) return entries;
-    found.push([key, entries]);
+    const entries = fitting(stream.entries(from), reading.count ?? Number.POSITIVE_INFINITY, room);
+    for (const entry of entries) room -= entryBytes(entry);
+    if (room < 0 && found.length > 0) break;
+    found.push([key, entries.map(toldEntry)]);
   }
   return found.length === 0 ? null : found;
 };
