@@ -4,7 +4,7 @@ import { sendHunter } from '../simulator/src/hunter.js';
 
 const byAnInvariant = { by: expect.stringMatching(/^[A-Z]/) };
 
-// From seeds at which they show at once or nearly so, as in test/simulation/mutants.apart.more.test.ts.
+// From seeds at which they show at once or nearly so, as in test/simulation/mutants.long.test.ts.
 test.concurrent.each([
   ['new-commands-in-old-slots', 1],
   ['snapshot-not-restored', 2],

@@ -6,7 +6,6 @@ import { crc32 } from 'node:zlib';
 import { LevelStorage } from '@synod/storage-level';
 import { ClassicLevel } from 'classic-level';
 import { expect, test, vi } from 'vitest';
-import { histories } from '../support/histories.js';
 import { ACCEPTOR, append, checkpointOf, contents, copyOf, directory, done, LEARNER, life, pieces, record } from './support.js';
 
 /** What `open` finds, or the code of its error. */
@@ -54,7 +53,7 @@ const stopped = async (): Promise<string> => {
 const WHOLE = { checkpoint: ['state', 'of both'], records: ['three', 'four'], position: 5 };
 
 /** Bytes from one wrong one to the next. */
-const EVERY = histories(71, 7);
+const EVERY = 7;
 
 /** Opens a copy with one wrong byte for each case, as long as the process lives. */
 const openDamaged = (at: string, cases: readonly { table: string; offset: number }[]) =>

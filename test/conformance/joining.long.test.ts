@@ -4,17 +4,14 @@ import type { ContainerModule } from 'inversify';
 import { filter, firstValueFrom } from 'rxjs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { cluster, counters } from '../support/counters.js';
-import { isLong } from '../support/histories.js';
 import { directory } from '../support/machine.js';
 import { type Joined, overNats, overTcp, overZeroMq, type Place } from './joining.js';
 
-/** `npm test` has the usual one. */
-const transports: readonly (readonly [name: string, open: () => Promise<Joined>])[] = isLong
-  ? [
-      ['ZeroMQ', overZeroMq],
-      ['NATS', overNats],
-    ]
-  : [['TCP', overTcp]];
+const transports: readonly (readonly [name: string, open: () => Promise<Joined>])[] = [
+  ['TCP', overTcp],
+  ['ZeroMQ', overZeroMq],
+  ['NATS', overNats],
+];
 
 /** Calls wait until the cluster serves, however busy the machine is. */
 const DEADLINE = { deadline: 60_000 };

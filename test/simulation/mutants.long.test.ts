@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { sendHunter } from '../simulator/src/hunter.js';
 import { MUTANTS } from '../simulator/src/mutants/index.js';
 import { replacementsOf } from '../simulator/src/replacement.js';
-import { isLong } from '../support/histories.js';
 import { huntFor, named, SETTING } from './hunts.js';
 
 /** Where a simulation breaks, however little happens before. */
@@ -34,19 +33,19 @@ describe('a hunt', () => {
 
   // Some parts' own, from a seed at which it shows at once or nearly so; npm run test:long hunts one of each other part. All of them:
   // npm run simulate -- --mutant all
-  test.concurrent.each([['vote-not-persisted', 1], ...(isLong ? ([['fast-majority-chooses', 1]] as const) : [])] as const)(
-    'catches %s by an invariant',
-    async (name, seed) => {
-      expect(await huntFor(named(name), 20, { seed })).toMatchObject({ by: expect.stringMatching(/^[A-Z]/) });
-    },
-  );
+  test.concurrent.each([
+    ['vote-not-persisted', 1],
+    ['fast-majority-chooses', 1],
+  ] as const)('catches %s by an invariant', async (name, seed) => {
+    expect(await huntFor(named(name), 20, { seed })).toMatchObject({ by: expect.stringMatching(/^[A-Z]/) });
+  });
 
-  test.runIf(isLong).concurrent('catches synod-late-promise in histories of its protocol', async () => {
+  test.concurrent('catches synod-late-promise in histories of its protocol', async () => {
     const setting = { ...SETTING, protocol: 'synod', runs: 20, seed: 1, mutant: named('synod-late-promise') };
     expect(await sendHunter(setting)).toMatchObject({ by: expect.stringMatching(/^[A-Z]/) });
   });
 
-  test.runIf(isLong).concurrent('is made with the faults and the clients that it is told', async () => {
+  test.concurrent('is made with the faults and the clients that it is told', async () => {
     const mutant = named('vote-not-persisted');
     // With all faults it shows in this history.
     expect(await sendHunter({ ...SETTING, kinds: [], runs: 1, mutant })).toEqual({ runs: 1 });
@@ -55,7 +54,7 @@ describe('a hunt', () => {
     expect(await sendHunter({ ...SETTING, ...SHORT, runs: 1, mutant: unlessTwo })).toMatchObject({ by: 'threw' });
   });
 
-  test.runIf(isLong).concurrent('catches nothing where there is no bug', async () => {
+  test.concurrent('catches nothing where there is no bug', async () => {
     expect(await sendHunter({ ...SETTING, runs: 1 })).toEqual({ runs: 1 });
   });
 
@@ -63,21 +62,21 @@ describe('a hunt', () => {
     expect(await huntFor({ ...begins, replace: 'for (;;);' }, 5, SHORT, 2000)).toMatchObject({ by: 'hung' });
   });
 
-  test.runIf(isLong).concurrent('that finds no end in virtual time says so', async () => {
+  test.concurrent('that finds no end in virtual time says so', async () => {
     const again = 'this.#running = false; const again = () => this.world.scheduler.schedule(again, 0); again();';
     expect(await huntFor({ ...begins, replace: again }, 5, SHORT)).toMatchObject({ by: 'undecided', runs: 1 });
   });
 
-  test.runIf(isLong).concurrent('tells what broke the simulation', async () => {
+  test.concurrent('tells what broke the simulation', async () => {
     expect(await huntFor({ ...begins, replace: "throw new Error('a bug');" }, 5, SHORT)).toMatchObject({ by: 'threw', runs: 1 });
   });
 
-  test.runIf(isLong).concurrent('tells what was rejected where nobody hears it', async () => {
+  test.concurrent('tells what was rejected where nobody hears it', async () => {
     const rejects = "this.#running = false; Promise.reject(new Error('a bug'));";
     expect(await huntFor({ ...begins, replace: rejects }, 5, SHORT)).toMatchObject({ by: 'threw', runs: 1 });
   });
 
-  test.runIf(isLong).concurrent('tells that the process died', async () => {
+  test.concurrent('tells that the process died', async () => {
     expect(await huntFor({ ...begins, replace: 'process.abort();' }, 5, SHORT)).toMatchObject({ by: 'died', runs: 1 });
   });
 });

@@ -1,6 +1,5 @@
 import { explore, lateCommandsSpecification, lateCommandsWorld, rulesOf, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
-import { isLong } from '../../support/histories.js';
 
 const WORLDS = {
   failures: { deadline: 1, election: 2, ballots: 3, slots: 2, with: ['failures'] },
@@ -9,7 +8,7 @@ const WORLDS = {
   'more of both': { deadline: 1, election: 1, ballots: 3, slots: 3, with: ['questions', 'failures'] },
 } as const;
 
-test.each(Object.entries(WORLDS).filter(([name]) => isLong || name !== 'more of both'))(
+test.each(Object.entries(WORLDS))(
   'a command that was given up happens within two elections, or never, in any interleaving of a small world with %s',
   { timeout: 600_000 },
   (_, world) => {

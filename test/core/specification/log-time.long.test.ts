@@ -1,6 +1,5 @@
 import { explore, type LogTimeWorld, logTimeSpecification, logTimeWorld, rulesOf, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
-import { isLong } from '../../support/histories.js';
 
 const OFF = 2;
 const world = (atC: number, fault?: LogTimeWorld['fault']): LogTimeWorld => ({
@@ -21,12 +20,9 @@ const WORLDS: readonly (readonly [clock: string, world: LogTimeWorld])[] = [
   ['jumps ahead', world(0, { at: 'c', is: 'jumps', by: OFF })],
 ];
 
-test.each(isLong ? WORLDS : WORLDS.slice(0, 4))(
-  'if the clock of one acceptor %s, log time ends no lease early, however often nodes start again',
-  (_, one) => {
-    expect(explore(logTimeSpecification(one), logTimeWorld(one))).toEqual({ states: expect.any(Number), exhaustive: true, dangers: [] });
-  },
-);
+test.each(WORLDS)('if the clock of one acceptor %s, log time ends no lease early, however often nodes start again', (_, one) => {
+  expect(explore(logTimeSpecification(one), logTimeWorld(one))).toEqual({ states: expect.any(Number), exhaustive: true, dangers: [] });
+});
 
 test.each(rulesOf(logTimeSpecification(jumpsBack)))(
   'without the rule of %s that %s, it does, or is wrong with right clocks',

@@ -2,7 +2,6 @@ import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { isLong } from '../support/histories.js';
 import { Workshop } from './support/program.js';
 
 let workshop: Workshop;
@@ -31,7 +30,7 @@ describe('npm start', () => {
     expect(await second.code).toBe(0);
   });
 
-  test.runIf(isLong)('says of a store that runs there already who and where it is, and what to do', async () => {
+  test('says of a store that runs there already who and where it is, and what to do', async () => {
     const holder = workshop.program('start.js', '--config', workshop.configFile);
     await holder.prints('leads');
     const [code, output] = await workshop.program('start.js', '--config', workshop.configFile).ending();
@@ -53,7 +52,7 @@ describe('npm start', () => {
     await start.prints(`node ${leader} ended (SIGKILL)\n  of the 3 that vote 2 run here, and 2 are needed: the store goes on\n`);
   });
 
-  test.runIf(isLong)('counts nodes that were started again by the command that it told', async () => {
+  test('counts nodes that were started again by the command that it told', async () => {
     const start = workshop.program('start.js', '--config', workshop.configFile);
     await start.prints('Ctrl-C stops all nodes');
     const kill = (node: string): void =>
@@ -65,30 +64,27 @@ describe('npm start', () => {
     await start.prints('node b ended (SIGKILL)\n  of the 3 that vote 2 run here, and 2 are needed: the store goes on\n');
   });
 
-  test.runIf(isLong)(
-    'says which nodes it leaves running since another program started them, and the next start says who has the store',
-    async () => {
-      const start = workshop.program('start.js', '--config', workshop.configFile);
-      await start.prints('Ctrl-C stops all nodes');
-      const again: number[] = [];
-      for (const node of ['a', 'b']) {
-        process.kill(Number(new RegExp(`node ${node} .*PID (\\d+)`).exec(start.output)?.[1]), 'SIGKILL');
-        await start.prints(new RegExp(`to start it again:  node \\S+main\\.js --node ${node} --config `));
-        const alone = workshop.program('main.js', '--node', node, '--config', workshop.configFile);
-        await alone.prints(`node ${node} serves`);
-        again.push(alone.child.pid!);
-      }
-      start.child.kill('SIGINT');
-      expect(await start.code).toBe(0);
-      const left = `node a (PID ${again[0]}), node b (PID ${again[1]})`;
-      expect(start.output).toContain(`stopped, but for ${left}: started again by another program, and still running.`);
-      expect(start.output).toMatch(new RegExp(`To stop what is left: kill ${again.join(' ')}\n$`));
-      const [code, output] = await workshop.program('start.js', '--config', workshop.configFile).ending();
-      expect([code, output]).toEqual([1, expect.stringContaining(`It runs already: ${left}. Use it, or stop it: kill ${again.join(' ')}`)]);
-    },
-  );
+  test('says which nodes it leaves running since another program started them, and the next start says who has the store', async () => {
+    const start = workshop.program('start.js', '--config', workshop.configFile);
+    await start.prints('Ctrl-C stops all nodes');
+    const again: number[] = [];
+    for (const node of ['a', 'b']) {
+      process.kill(Number(new RegExp(`node ${node} .*PID (\\d+)`).exec(start.output)?.[1]), 'SIGKILL');
+      await start.prints(new RegExp(`to start it again:  node \\S+main\\.js --node ${node} --config `));
+      const alone = workshop.program('main.js', '--node', node, '--config', workshop.configFile);
+      await alone.prints(`node ${node} serves`);
+      again.push(alone.child.pid!);
+    }
+    start.child.kill('SIGINT');
+    expect(await start.code).toBe(0);
+    const left = `node a (PID ${again[0]}), node b (PID ${again[1]})`;
+    expect(start.output).toContain(`stopped, but for ${left}: started again by another program, and still running.`);
+    expect(start.output).toMatch(new RegExp(`To stop what is left: kill ${again.join(' ')}\n$`));
+    const [code, output] = await workshop.program('start.js', '--config', workshop.configFile).ending();
+    expect([code, output]).toEqual([1, expect.stringContaining(`It runs already: ${left}. Use it, or stop it: kill ${again.join(' ')}`)]);
+  });
 
-  test.runIf(isLong)('says that a node whose data is lost may not vote, and so does INFO there', async () => {
+  test('says that a node whose data is lost may not vote, and so does INFO there', async () => {
     const first = workshop.program('start.js', '--config', workshop.configFile);
     await first.prints('leads');
     expect(await workshop.cli(workshop.ports[1]!, 'INFO', 'synod')).toMatch(/synod_may_vote:yes\r?\nsynod_may_not_vote_because:\r?\n/);
@@ -103,7 +99,7 @@ describe('npm start', () => {
     expect(await workshop.cli(workshop.ports[1]!, 'SET', 'k', 'v')).toBe('OK');
   });
 
-  test.runIf(isLong)('serves without a node whose data is an old copy, and says what to do', async () => {
+  test('serves without a node whose data is an old copy, and says what to do', async () => {
     const data = join(workshop.directory, 'data', 'b');
     for (const life of ['copied', 'lost']) {
       const store = workshop.program('start.js', '--config', workshop.configFile);

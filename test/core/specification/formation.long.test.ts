@@ -1,12 +1,11 @@
 import { explore, formationSpecification, formationWorld, rulesOf, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
-import { isLong } from '../../support/histories.js';
 
 const names = ['a', 'b', 'c'];
 const formation = formationSpecification(names);
 
 test('no two machines vote with one name, in whatever order acceptors meet, lose their data and are replaced', () => {
-  expect(explore(formation, formationWorld(names, isLong ? 3 : 1))).toEqual({ states: expect.any(Number), exhaustive: true, dangers: [] });
+  expect(explore(formation, formationWorld(names, 3))).toEqual({ states: expect.any(Number), exhaustive: true, dangers: [] });
 });
 
 test.each(rulesOf(formation))('without the rule of %s that %s, two do', (action, rule) => {
