@@ -155,8 +155,8 @@ test('a script that goes on for ever is ended and leaves no trace', () => {
 test('no script takes more memory or time than it has, whatever it does', () => {
   const replica = new Replica();
   const reply = (script: string): unknown => replica.run('EVAL', script, 0);
-  expect(reply("local s = 'x' while true do s = s .. s end")).toMatch('not enough memory');
-  expect(reply("return string.rep('x', 1e9)")).toMatch('not enough memory');
+  expect(reply("local s = 'x' while true do s = s .. s end")).toMatch(/12 MiB.*nothing happened/);
+  expect(reply("return string.rep('x', 1e9)")).toMatch(/12 MiB.*nothing happened/);
   expect(reply("return string.find(('a'):rep(30), ('a*'):rep(20) .. 'b')")).toMatch('steps');
   expect(reply('local t = {} for i = 1, 1e6 do table.insert(t, 1, i) end')).toMatch('steps');
   expect(reply('local function f() return 1 + f() end return f()')).toMatch('stack overflow');
@@ -175,7 +175,8 @@ test('a batch stops behind a script that takes long', () => {
 
 test.each([
   ['have more steps together than one may', rounds(3e7), 'took more than 50000000 steps'],
-  ['need too much memory', call('EVAL', 'return #_G.ARGV', 0, ...[...'abcd'].map((letter) => letter.repeat(4 << 20))), '12 MiB'],
+  ['need too much memory', call('EVAL', "redis.call('SET', 'c', 1) local t = {} for i = 1, 1e6 do t[i] = {} end", 0), '12 MiB'],
+  ['are given too much', call('EVAL', 'return #_G.ARGV', 0, ...[...'abcd'].map((letter) => letter.repeat(4 << 20))), '12 MiB'],
 ])('nothing stays of a transaction whose scripts %s', (_, last, why) => {
   const replica = new Replica();
   replica.run('RPUSH', 'list', 'a');
@@ -201,6 +202,9 @@ test.each([FIRST_SCRIPTS, SECOND_SCRIPTS])('released editions keep their steps, 
   const stopped = '(error) ERR the script took more than 5000000 steps, with those before it in its transaction; nothing happened';
   const [replies] = new Replica().runAll({ transaction: [long, long, { ...long, args: ['return 1', '0'] }, call('INCR', 'a')] });
   expect(plain(replies!)).toEqual([1, stopped, stopped, 1]);
+  const replica = new Replica();
+  const [lacking] = replica.runAll({ ...long, args: ["redis.call('SET', 'a', 1) return string.rep('x', 1e9)", '0'] });
+  expect([plain(lacking!), replica.ask('GET', 'a')]).toEqual([expect.stringContaining('not enough memory'), '1']);
 });
 
 test('a script finds the same whatever ran before it: addresses, chance and memory', () => {

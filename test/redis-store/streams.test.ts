@@ -35,13 +35,23 @@ test('an entry for a moment whose numbers are used up is refused, and one for an
   `);
 });
 
-test('a reader that is more than a reply behind gets everything, part by part', () => {
+test.each([
+  ['a reader', ['XREAD']],
+  ['a consumer of new entries', ['XREADGROUP', 'GROUP', 'g', 'ann']],
+  ['a consumer of those that it has', ['XREADGROUP', 'GROUP', 'g', 'ann']],
+])('%s that is more than a reply behind gets everything, part by part', (who, [command, ...words]) => {
   const replica = new Replica();
   for (const key of ['x', 'y']) for (let id = 1; id <= 5; id++) replica.run('XADD', key, `${id}-0`, 'result', 'r'.repeat(1 << 20));
+  for (const key of ['x', 'y']) replica.run('XGROUP', 'CREATE', key, 'g', 0);
+  if (who.includes('it has')) while (replica.run(command!, ...words, 'STREAMS', 'x', 'y', '>', '>') !== null);
   const last: Record<string, string> = { x: '0', y: '0' };
   const parts: string[] = [];
-  const next = () => replica.ask('XREAD', 'STREAMS', 'x', 'y', last.x!, last.y!) as [key: string, entries: [id: string][]][] | null;
-  for (let found = next(); found !== null; found = next()) {
+  const next = () => {
+    const ids = who.includes('new') ? ['>', '>'] : Object.values(last);
+    const told = replica.run(command!, ...words, 'STREAMS', 'x', 'y', ...ids) as [key: string, entries: [id: string][]][] | null;
+    return told?.filter(([, entries]) => entries.length > 0) ?? [];
+  };
+  for (let found = next(); found.length > 0; found = next()) {
     for (const [key, entries] of found) last[key] = entries.at(-1)![0];
     parts.push(found.map(([key, entries]) => key.repeat(entries.length)).join(''));
   }

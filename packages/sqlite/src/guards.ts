@@ -25,7 +25,7 @@ const computedBy = (type: string, sql: string): { readonly terms: readonly strin
   if (type === 'table')
     return { terms: [...blank.matchAll(/\bas\s*\(/gi)].flatMap(({ index }) => termsAt(sql, blank.indexOf('(', index))), where: '1' };
   const terms = termsAt(sql, blank.indexOf('(')).map((term) => term.replace(/\b(asc|desc)\s*$/i, ''));
-  const where = blank.search(/(?<=\bwhere)\b/i);
+  const where = blank.search(/(?<=\)\s*where)\b/i);
   return { terms, where: where < 0 ? '1' : `(${sql.slice(where)})` };
 };
 
@@ -40,14 +40,18 @@ const ofTime = (db: Connection): readonly Readonly<Record<'table' | 'values' | '
     return values.length === 0 && withoutNow(where) === where ? [] : [{ table, values: [1, ...values].join(), where: withoutNow(where) }];
   });
 
-const KEY = 'SELECT c.name FROM pragma_table_list(?) t, pragma_table_info(t.name) c WHERE t.wr AND c.pk';
+/** Of a table without rowids. */
+const KEY = `
+  SELECT c.name, c.coll FROM pragma_table_list(?) t, pragma_index_list(t.name) i, pragma_index_xinfo(i.name) c
+  WHERE t.wr AND i.origin = 'pk' AND c.key`;
 
 /** Makes the triggers that keep rows from harming all nodes. They are not in the file: call this once it is open. */
 export const guard = (db: Connection): void => {
   guardRowids(db);
   for (const [i, { table, values, where }] of ofTime(db).entries()) {
-    const key = (db.prepare(KEY).pluck().all(table) as string[]).map(quoted);
-    const isNew = (key.length > 0 ? key : ['_rowid_']).map((column) => `${column} = new.${column}`).join(' AND ');
+    const key = db.prepare(KEY).raw().all(table) as [name: string, collation: string][];
+    const isNew =
+      key.map(([name, collation]) => `${quoted(name)} = new.${quoted(name)} COLLATE ${collation}`).join(' AND ') || '_rowid_ = new._rowid_';
     // Nodes may run their triggers in different orders, and must refuse a row that is wrong twice in the same words.
     const first = key.length > 0 ? '' : refusingLargest('_rowid_');
     for (const event of ['INSERT', 'UPDATE'])

@@ -81,6 +81,9 @@ export const rereadTables = (db: Connection): void => void db.pragma('writable_s
 
 /** A node that starts again would not have them. */
 const dropTemporary = (db: Connection): void => {
+  // SQLite would not let it go, and it would hide that of the database.
+  if (db.prepare("SELECT 1 FROM temp.sqlite_schema WHERE name = 'sqlite_sequence'").get() !== undefined)
+    throw new Error('a temporary table has AUTOINCREMENT, of which something would stay until the next start. Leave that word out');
   const made = "SELECT type, name FROM temp.sqlite_schema WHERE type <> 'index' AND name NOT GLOB '_synod*' AND name NOT GLOB 'sqlite_*'";
   for (const [type, name] of db.prepare(made).raw().all() as [string, string][]) db.exec(`DROP ${type} IF EXISTS temp.${quoted(name)}`);
 };

@@ -34,11 +34,15 @@ const NOT_THE_SAME = ['sqlite_version', 'sqlite_source_id', 'total_changes'];
 
 /** Each function of time has a twin with this before its name, which knows no present. */
 const TWIN = '_synod_';
-const CALL = new RegExp(String.raw`\b(${Object.keys(TIME_FUNCTIONS).join('|')})\s*\(`, 'gi');
+const NAMES = Object.keys(TIME_FUNCTIONS).join('|');
+const CALL = new RegExp(`\\b(${NAMES})\\s*\\(`, 'gi');
+const QUOTED_CALL = new RegExp(`["\`[](${NAMES})["\`\\]]\\s*\\(`, 'gi');
 
 /** The same expression, which throws where it asks for the present time. */
-export const withoutNow = (sql: string): string =>
-  [...blanked(sql).matchAll(CALL)].reduceRight((text, { index }) => text.slice(0, index) + TWIN + text.slice(index), sql);
+export const withoutNow = (given: string): string => {
+  const sql = given.replace(QUOTED_CALL, ' $1(');
+  return [...blanked(sql).matchAll(CALL)].reduceRight((text, { index }) => text.slice(0, index) + TWIN + text.slice(index), sql);
+};
 
 const refuseNow = (): never => {
   throw new Error(

@@ -21,13 +21,14 @@ export const harmIn = (sql: string): string | undefined => {
 
 /** Each call is a transaction of its own, and a temporary table would be gone after a restart. */
 const NOT_YOURS =
-  /^[\s;]*(begin|commit|end|rollback|savepoint|release|pragma|attach|detach|vacuum|create\s+(temp|table\s+(if\s+not\s+exists\s+)?temp\s*\.))/i;
+  /^[\s;]*(begin|commit|end|rollback|savepoint|release|pragma|attach|detach|vacuum|create\s+(temp|[a-z\s]*(\btemp|['"`[]temp['"`\]])\s*\.))/i;
+const QUOTED_TEMP = /^.temp.$/i;
 /** Tables of this package, and what tells of the file. */
 const NOT_DATA = /\b(_synod|pragma_)/i;
 
 /** Throws what a call may not do. */
 export const prepareForCall = (db: Connection, sql: string): Statement => {
-  if (NOT_YOURS.test(bareOf(sql))) throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
+  if (NOT_YOURS.test(bareOf(sql, QUOTED_TEMP))) throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
   if (NOT_DATA.test(uncommented(sql))) throw new Error(`not allowed here, since _synod and pragma_… may differ between nodes: ${sql}`);
   const harm = harmIn(sql);
   if (harm !== undefined) throw new Error(`this statement ${harm}: ${sql}`);

@@ -28,6 +28,8 @@ test.each([
   '-- all\n ROLLBACK',
   'CREATE TEMP TABLE t (id)',
   'CREATE TABLE IF NOT EXISTS temp.t (id)',
+  'CREATE VIEW "temp".v AS SELECT 1',
+  'CREATE VIRTUAL TABLE temp.words USING fts5(name)',
   'PRAGMA foreign_keys = OFF',
   'DELETE FROM "_synod"',
   "SELECT * FROM pragma_table_info('items')",

@@ -41,12 +41,12 @@ const databaseOf = (migrate: string, next = '') => {
 };
 
 const OF_ROWS = [
-  'CREATE INDEX i ON t (date(at))',
+  'CREATE INDEX éwhere ON t ("date"(at))',
   'CREATE UNIQUE INDEX "where (" ON t (other COLLATE nocase DESC, /* ( */ STRFTIME (\'%d,)\', coalesce(NULL, "at")) DESC) -- by day',
   "CREATE INDEX i ON t (id) WHERE date(at) < '2001-09-12' -- the old ones",
   "CREATE INDEX i ON t (timediff('2001-01-01', json_array(at) ->> 0))",
   'ALTER TABLE t ADD late AS (iif(at IS NULL, 0, unixepoch(at) > 1000000000)); CREATE INDEX i ON t (id) WHERE late',
-  'DROP TABLE t; CREATE TABLE t (id, at, other, day GENERATED ALWAYS AS (date(at)) STORED, PRIMARY KEY (id, at)) WITHOUT ROWID',
+  'DROP TABLE t; CREATE TABLE t (id, at, other, day GENERATED ALWAYS AS (date(at)) STORED, PRIMARY KEY (id, at COLLATE nocase)) WITHOUT ROWID',
 ];
 
 describe.each(['schema', 'migrate', 'a write', 'a file'])('made by %s', (by) => {

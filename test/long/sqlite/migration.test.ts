@@ -96,6 +96,11 @@ test('time and chance in a migration are those of the log, and the same at all n
   expect(Math.abs(JSON.parse(made)[0] * 1000 - began)).toBeLessThan(120_000);
 });
 
+test('a temporary table that counts its rows is refused, since its counter would hide that of the database', () => {
+  const machine = machineWith('CREATE TEMP TABLE ranks (rank INTEGER PRIMARY KEY AUTOINCREMENT); DROP TABLE ranks');
+  expect(() => machine.tryNewest()).toThrow('a temporary table has AUTOINCREMENT');
+});
+
 test('a temporary table ends with its migration, as at a node that starts again', () => {
   const machine = machineWith('ALTER TABLE orders RENAME TO old; CREATE TEMP TABLE orders AS SELECT * FROM old');
   machine.switchTo(2, { index: 0, time: 0 });

@@ -20,6 +20,8 @@ export interface Edition {
   readonly texts: Texts;
   /** That the scripts of a request may take. */
   readonly steps: number;
+  /** Whether a script that fails for lack of memory is taken back. */
+  readonly undoesWithoutMemory: boolean;
   /** What is wrong with a script before it is compiled. */
   readonly problemIn: (source: string) => Failure | undefined;
   /** Whether scripts go the quick way, if they can. */
@@ -38,6 +40,7 @@ const RELEASED_TEXTS: Texts = { way: 'in blocks', most: 64 * SHORT_SCRIPT_STEPS 
 export const FIRST: Edition = {
   prelude: PRELUDE,
   functions: {},
+  undoesWithoutMemory: false,
   steps: SHORT_SCRIPT_STEPS,
   texts: RELEASED_TEXTS,
   problemIn: () => undefined,
@@ -50,6 +53,7 @@ export const FIRST: Edition = {
 export const SECOND: Edition = {
   prelude: preludeWith(ADDITION),
   functions: { ...BIT_FUNCTIONS, json, read, write },
+  undoesWithoutMemory: false,
   steps: SHORT_SCRIPT_STEPS,
   texts: RELEASED_TEXTS,
   problemIn: () => undefined,
@@ -68,6 +72,7 @@ export const THIRD: Edition = {
   prelude: preludeWith(`${ADDITION}${PACKING}`),
   functions: { ...SECOND.functions, ...PACKING_FUNCTIONS },
   texts: { way: 'in place', most: 32 << 20 },
+  undoesWithoutMemory: true,
   steps: MAX_SCRIPT_STEPS,
   isQuick: true,
   problemIn: problemInFirstLine,

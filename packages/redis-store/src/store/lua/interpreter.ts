@@ -75,6 +75,8 @@ export class Interpreter {
   readonly #scratch: number;
   /** Bytes of texts that were taken out since the host was last called. */
   #takenOut = 0;
+  /** Whether the last script has asked for memory that there was not. */
+  lackedMemory = false;
 
   /** `prelude` is a chunk that gets the host's functions as a table, and prepares what scripts find. */
   constructor(
@@ -116,6 +118,7 @@ export class Interpreter {
     this.#restore(image);
     this.#given = this.#steps = steps;
     this.#takenOut = 0;
+    this.lackedMemory = false;
     this.spend(image.steps);
     return work(this.state);
   }
@@ -214,6 +217,7 @@ export class Interpreter {
     // Copying is work too: a step for 64 bytes.
     if (newSize > oldSize) this.spend((newSize - oldSize) >> 6);
     const moved = this.api.realloc(block, newSize);
+    this.lackedMemory ||= moved === 0;
     if (moved === 0) return 0;
     this.#top = Math.max(this.#top, moved + newSize);
     return moved;

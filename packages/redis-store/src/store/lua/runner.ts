@@ -80,6 +80,10 @@ export class ScriptRunner {
     return reply === undefined ? this.#runInLua(script, lua) : reply;
   }
 
+  get #lacksMemory(): boolean {
+    return this.edition.undoesWithoutMemory && this.#interpreter.lackedMemory;
+  }
+
   get #stepsLeft(): number {
     return Math.max(0, this.edition.steps - this.#databases.scriptSteps);
   }
@@ -117,8 +121,9 @@ export class ScriptRunner {
       try {
         const compiled = this.#compiled.get(script.source);
         reply = lua.run(steps, (state) => this.#execute(state, script, compiled !== undefined), compiled);
+        if (reply instanceof Failure && this.#lacksMemory) throw new RangeError('not enough memory');
       } catch (error) {
-        if (error instanceof LuaError) return new Failure(`ERR ${error.message}`);
+        if (error instanceof LuaError && !this.#lacksMemory) return new Failure(`ERR ${error.message}`);
         // Beside the steps, memory alone can end Lua where no pcall is around it.
         reply = error instanceof OutOfSteps ? tooLong(this.edition.steps) : TOO_LARGE;
         undo();

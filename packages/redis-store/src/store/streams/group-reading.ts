@@ -2,7 +2,7 @@ import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, type Reply } from '../reply.js';
 import { entryBytes, fitting, toldEntry } from './answers.js';
-import type { Group } from './group.js';
+import type { Group, Pending } from './group.js';
 import { noKeyOrGroup } from './groups.js';
 import { after, BAD_ID, idText, parseId, type StreamId } from './ids.js';
 import { advance } from './progress.js';
@@ -16,9 +16,9 @@ const NO_LAST = new Failure(
 );
 
 /** Entries that nobody was given yet, as many as fit a reply. */
-const newEntries = (stream: Stream, { last }: Group, most: number): readonly StreamEntry[] => {
+const newEntries = (stream: Stream, { last }: Group, most: number, room: number): readonly StreamEntry[] => {
   const next = after(last);
-  return next === undefined ? [] : fitting(stream.entries(stream.countBefore(next)), most);
+  return next === undefined ? [] : fitting(stream.entries(stream.countBefore(next)), most, room);
 };
 
 /** Gives them to the consumer, who has them until he acknowledges them. */
@@ -31,12 +31,19 @@ const giveNew = (keys: Keyspace, stream: Stream, group: Group, entries: readonly
   return entries.map(toldEntry);
 };
 
-/** What the consumer has behind an id, once more. What was deleted since has no fields. */
-const giveAgain = (keys: Keyspace, stream: Stream, group: Group, from: StreamId, reading: Reading): Reply => {
+/** What a consumer has. Its entry is undefined if that was deleted since. */
+interface Held {
+  readonly pending: Pending;
+  readonly entry: StreamEntry | undefined;
+}
+
+/** What the consumer has behind an id, as far as it fits. */
+const heldEntries = (stream: Stream, group: Group, id: StreamId, reading: Reading, bytes: number): readonly Held[] => {
   const { consumer } = reading.group!;
-  const found = [];
-  let room = MAX_REPLY_BYTES;
-  for (const pending of group.pending(from)) {
+  const from = after(id);
+  const found: Held[] = [];
+  let room = bytes;
+  for (const pending of from === undefined ? [] : group.pending(from)) {
     if (found.length >= (reading.count ?? Number.POSITIVE_INFINITY)) break;
     if (pending.consumer !== consumer) continue;
     const entry = stream.find(pending.id);
@@ -44,12 +51,17 @@ const giveAgain = (keys: Keyspace, stream: Stream, group: Group, from: StreamId,
     if (room < 0 && found.length > 0) break;
     found.push({ pending, entry });
   }
+  return found;
+};
+
+/** Gives them once more. What was deleted has no fields. */
+const giveAgain = (keys: Keyspace, group: Group, found: readonly Held[]): Reply => {
   for (const { pending, entry } of found)
     if (entry !== undefined) group.give({ ...pending, at: keys.time, deliveries: pending.deliveries + 1 }, keys.time);
   return found.map(({ pending, entry }) => (entry === undefined ? [idText(pending.id), null] : toldEntry(entry)));
 };
 
-/** `XREADGROUP GROUP name consumer … STREAMS key … >|id …`. Null if there is nothing new, and nothing else was asked for. */
+/** `XREADGROUP GROUP name consumer … STREAMS key … >|id …`. Null if there is nothing new, and nothing else was asked for. Streams for which a reply has no room are left out. */
 export const xreadgroup = (keys: Keyspace, args: Words): Reply => {
   const reading = parseReading(args, 'XREADGROUP');
   if (reading instanceof Failure) return reading;
@@ -62,10 +74,15 @@ export const xreadgroup = (keys: Keyspace, args: Words): Reply => {
     if (id !== '>' && parseId(id) === undefined) return BAD_ID;
   }
   const found: Reply[] = [];
+  let room = MAX_REPLY_BYTES;
   for (const [i, key] of reading.keys.entries()) {
     const id = parseId(reading.ids[i]!);
     const stream = keys.held(Stream, key)!;
-    const entries = id === undefined ? newEntries(stream, stream.group(name)!, reading.count ?? Number.POSITIVE_INFINITY) : [];
+    const entries = id === undefined ? newEntries(stream, stream.group(name)!, reading.count ?? Number.POSITIVE_INFINITY, room) : [];
+    const held = id === undefined ? [] : heldEntries(stream, stream.group(name)!, id, reading, room);
+    const isFirst = room === MAX_REPLY_BYTES;
+    for (const entry of [...entries, ...held.map(({ entry }) => entry)]) room -= entry === undefined ? 0 : entryBytes(entry);
+    if (room < 0 && !isFirst) break;
     const isNothing = id === undefined && entries.length === 0;
     const given = keys.change(
       Stream,
@@ -73,9 +90,7 @@ export const xreadgroup = (keys: Keyspace, args: Words): Reply => {
       (own) => {
         const group = own.group(name)!;
         group.see(consumer, keys.time);
-        if (id === undefined) return giveNew(keys, own, group, entries, reading);
-        const from = after(id);
-        return from === undefined ? [] : giveAgain(keys, own, group, from, reading);
+        return id === undefined ? giveNew(keys, own, group, entries, reading) : giveAgain(keys, group, held);
       },
       // That somebody has asked is nothing for those who wait.
       isNothing ? 'quietly' : 'telling',
