@@ -89,8 +89,8 @@ describe.each(SIZES)('on %s', (_, viewport) => {
     await page.getByText('1/5').waitFor();
     await page.getByRole('button', { name: 'continue' }).click();
     await page.getByText('2/5').waitFor();
-    await page.getByRole('button', { name: 'continue' }).click();
-    for (const ms of await standing(page, 1)) expect(ms).toBeGreaterThan(1500);
+    const [[ms]] = await Promise.all([standing(page, 1), page.getByRole('button', { name: 'continue' }).click()]);
+    expect(ms).toBeGreaterThan(1500);
   });
 
   test('text is large enough, names stay at their messages, and nothing is wider than the page', async () => {
@@ -99,7 +99,8 @@ describe.each(SIZES)('on %s', (_, viewport) => {
     await fits(page);
     let names = 0;
     while (await step(page).isEnabled()) {
-      await step(page).click();
+      // A step that has waited for the nodes may just have come to the end.
+      await step(page).evaluate((button: HTMLElement) => button.click());
       const found = await apart(page);
       names += found.length;
       expect(Math.max(0, ...found)).toBeLessThan(20);

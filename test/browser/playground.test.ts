@@ -1,5 +1,5 @@
 import { LESSONS } from '@synod/playground/lessons';
-import type { Page } from 'playwright-core';
+import type { ElementHandle, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { playground } from './page.js';
 
@@ -11,11 +11,13 @@ const step = (page: Page) => page.getByRole('button', { name: 'one step' }).clic
 /** Opens what few need. */
 const more = (page: Page) => page.getByText('more', { exact: true }).click();
 
-/** Steps through the history until the page says this. */
-const stepUntil = async (page: Page, text: string | RegExp): Promise<void> => {
-  const wanted = page.getByText(text);
-  for (let steps = 0; steps < 400 && (await wanted.count()) === 0; steps++) await step(page);
-  await wanted.first().waitFor();
+/** Steps through the history until the page says this. It looks and presses at one moment: a step that waits for the nodes may end at any other. */
+const stepUntil = async (page: Page, text: string): Promise<void> => {
+  const button = (await page.getByRole('button', { name: 'one step' }).elementHandle()) as ElementHandle<HTMLElement>;
+  await page.waitForFunction(([step, wanted]) => document.querySelector('.caption')?.textContent?.includes(wanted) || step.click(), [
+    button,
+    text,
+  ] as const);
 };
 
 test('a lesson goes to its end, step by step, and shows what is decided', async () => {
@@ -110,14 +112,13 @@ test('quorums can be chosen, and those that are not safe are refused in words', 
 test('it plays by itself, and goes back', async () => {
   const { page } = await open();
   const time = async (): Promise<number> => Number(await page.locator('.time input').inputValue());
+  await page.getByText('1/5').waitFor();
+  // By then it listens to the keyboard.
+  await expect.poll(() => page.title()).toContain(LESSONS[0]?.title);
   for (const caption of ['2/5', '3/5']) {
-    const isThere = async (): Promise<boolean> => {
-      if ((await page.getByText(caption).count()) > 0) return true;
-      // The page may not listen to the keyboard yet.
-      if ((await page.getByRole('button', { name: 'continue' }).count()) > 0) await page.keyboard.press('Space');
-      return false;
-    };
-    await expect.poll(isThere, { interval: 300 }).toBe(true);
+    await page.keyboard.press('Space');
+    await page.getByText(caption).waitFor();
+    await page.getByRole('button', { name: 'continue' }).waitFor();
   }
   const there = await time();
   await page.keyboard.press('ArrowLeft');
