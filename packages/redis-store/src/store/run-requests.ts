@@ -71,7 +71,7 @@ const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => voi
   const replies: Reply[] = [];
   let room = MAX_REPLY_BYTES;
   for (const call of calls) {
-    // A transaction cannot stop half-way; but what would add to a reply that is too large already can be left undone.
+    // What would add to a reply that is too large already is left undone, and the other calls go on.
     const reply = room <= 0 && answersValues(call.command, call.args) ? REPLY_TOO_LARGE : execute(call, databases);
     if (undo !== undefined && reply instanceof Stopped) {
       undo();

@@ -11,7 +11,7 @@ const ID_BYTES = 24;
 export const entryBytes = ({ fields }: StreamEntry): number => fields.reduce((sum, { length }) => sum + length + 2, ID_BYTES);
 
 /** The first entries, up to so many, that fit a reply, and one at least: for readers who ask again from the last that they got. */
-export const fitting = (entries: Iterable<StreamEntry>, most: number, bytes = MAX_REPLY_BYTES): readonly StreamEntry[] => {
+export const fitting = (entries: Iterable<StreamEntry>, most: number, bytes: number): readonly StreamEntry[] => {
   const found: StreamEntry[] = [];
   let room = bytes;
   for (const entry of entries) {
