@@ -149,6 +149,18 @@ importers:
         specifier: 12.9.0
         version: 12.9.0
 
+  examples/custom-actor:
+    dependencies:
+      '@synod/core':
+        specifier: workspace:^
+        version: link:../../packages/core
+      '@synod/storage-file':
+        specifier: workspace:^
+        version: link:../../packages/storage-file
+      rxjs:
+        specifier: ^7.8.2
+        version: 7.8.2
+
   examples/custom-protocol:
     dependencies:
       '@synod/core':

@@ -1,7 +1,6 @@
 import { expect } from 'vitest';
 import type { Program } from './program.js';
 import {
-  ADDRESSES,
   ALONE,
   CORE,
   COUNTER,
@@ -34,22 +33,38 @@ export const PAGE_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
       before: [
         "import { memoryStorage } from '@synod/core';",
         TEST_PLACES.replace('peers =', 'endpoints ='),
-        ADDRESSES,
-        'const same = replicated({ initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });',
+        'const same = replicated({ protocol: fastPaxos(), initial: { total: 0 }, commands: { add: (value, by: number) => (value.total += by) } });',
         "const others = (['b', 'c'] as const).map((other) => startNode(",
-        "  { self: other, cluster: colocated(['a', 'b', 'c']) }, tcpTransport({ listen: addresses[other], peers: addresses }), memoryStorage(), same));",
+        "  { self: other, cluster: colocated(['a', 'b', 'c']) }, zmqTransport({ bind: endpoints[other], peers: endpoints }), memoryStorage(), same));",
       ].join('\n'),
       replace: {
-        "'127.0.0.1:7111'": 'addresses.a',
-        "'127.0.0.1:7112'": 'addresses.b',
-        "'127.0.0.1:7113'": 'addresses.c',
-        'process.argv[2]': "'a'",
+        "'tcp://127.0.0.1:7111'": 'endpoints.a',
+        "'tcp://127.0.0.1:7112'": 'endpoints.b',
+        "'tcp://127.0.0.1:7113'": 'endpoints.c',
+        'process.argv.slice(2)': "['a', 'zmq']",
         'directory: `./data/': 'directory: place.directory + `/',
         "console.log('total:', ": 'export const told = (',
       },
       after: 'await Promise.all([node, ...(await Promise.all(others))].map((one) => one.stop()));\nawait place.remove();',
       tells: 1,
     },
+  ],
+  'docs/write-an-actor.md': [
+    { file: 'examples/custom-actor/src/tickets.ts' },
+    { file: 'examples/custom-actor/src/main.ts' },
+    {
+      before: "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
+      after: `const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), batcher, echo);
+const replies = await Promise.all([1, 2].map((n) => node.of(batcher).ask({ kind: 'item', n })));
+export const told = [...replies, await node.of(echo).ask({ kind: 'ping' })];
+await node.stop();`,
+      tells: [
+        { kind: 'sum', sum: 3 },
+        { kind: 'sum', sum: 3 },
+        { kind: 'pong', node: 'a' },
+      ],
+    },
+    { file: 'examples/custom-actor/src/simulate.ts' },
   ],
   'examples/quickstart/README.md': [{ file: 'examples/quickstart/src/main.ts' }],
   'docs/options.md': [
@@ -462,7 +477,7 @@ export const told = [total, health, node.status().state];`,
       tells: true,
     },
     {
-      before: [DECORATING, "import { filter } from 'rxjs';", COUNTERS, ALONE].join('\n'),
+      before: [DECORATING, "import { randomBelow } from '@synod/core';\nimport { filter } from 'rxjs';", COUNTERS, ALONE].join('\n'),
       after: `${commandWith('lossy')}\nexport const told = total;`,
       tells: 2,
     },

@@ -93,6 +93,17 @@ export {
 export { Partitioned, type PartitionedClient, partitioned } from './wiring/partitioned.js';
 export type { NextReadableValue, ReadableValue } from './wiring/readable-value.js';
 
+// ── Add actors of your own.
+
+export type { Actor, ActorContext, NodeActorContext } from './actor/actor.js';
+export { ActorError } from './actor/actor-error.js';
+export type { Address } from './actor/address.js';
+export type { Effect } from './actor/effect.js';
+export type { Envelope, Message } from './actor/envelope.js';
+export { react } from './actor/react.js';
+export { type ActorClient, AskError, type AskOptions, type SendOptions } from './node/user-actors/actor-client.js';
+export { type ActorEffect, type ActorOptions, ActorPart, actor } from './node/user-actors/actor-part.js';
+
 // ── Choose its quorums.
 
 export type { QuorumSystem, Quorums } from './consensus/quorum.js';

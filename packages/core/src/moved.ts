@@ -5,10 +5,6 @@
 
 export type {
   /** @deprecated It is in `@synod/core/consensus`. */
-  Actor,
-  /** @deprecated It is in `@synod/core/consensus`. */
-  ActorContext,
-  /** @deprecated It is in `@synod/core/consensus`. */
   ActorDecorator,
   /** @deprecated It is in `@synod/core/consensus`. */
   Pulse,
@@ -16,8 +12,6 @@ export type {
   RecoveredRole,
 } from './actor/actor.js';
 export {
-  /** @deprecated It is in `@synod/core/consensus`. */
-  type Address,
   /** @deprecated It is in `@synod/core/consensus`. */
   AddressBook,
   /** @deprecated It is in `@synod/core/consensus`. */
@@ -31,27 +25,17 @@ export {
 } from './actor/agent.js';
 export {
   /** @deprecated It is in `@synod/core/consensus`. */
-  type Effect,
-  /** @deprecated It is in `@synod/core/consensus`. */
   Effects,
   /** @deprecated It is in `@synod/core/consensus`. */
   type Notice,
   /** @deprecated It is in `@synod/core/consensus`. */
   type TraceEvent,
 } from './actor/effect.js';
-export type {
-  /** @deprecated It is in `@synod/core/consensus`. */
-  Envelope,
-  /** @deprecated It is in `@synod/core/consensus`. */
-  Message,
-} from './actor/envelope.js';
 export {
   /** @deprecated It is in `@synod/core/consensus`. */
   extended,
   /** @deprecated It is in `@synod/core/consensus`. */
   type Role,
-  /** @deprecated It is in `@synod/core/consensus`. */
-  react,
 } from './actor/react.js';
 export type {
   /** @deprecated It is in `@synod/core/tracing`. */

@@ -18,7 +18,7 @@ describe('fail-stop', () => {
     bench.tell(one, 'go', 'fail', 'never');
     bench.tell(two, 'never');
     bench.run();
-    expect(bench.failures.map(({ message }) => message)).toEqual(['no more']);
+    expect(bench.failures.map(({ message }) => message)).toEqual(['role one of group group failed: no more']);
     expect(bench.log).toEqual(['one < go', 'one < fail']);
     bench.tell(two, 'later');
     bench.scheduler.runUntil(1000);
@@ -34,7 +34,9 @@ describe('fail-stop', () => {
     bench.start();
     bench.tell(one, 'go');
     bench.run();
-    expect(bench.failures.map(({ message }) => message)).toEqual(['the role one has no method say for what it is sent']);
+    expect(bench.failures.map(({ message }) => message)).toEqual([
+      'role one of group group failed: the role one has no method say for what it is sent',
+    ]);
   });
 
   test('what a handler does after its node has failed has no effect', () => {
@@ -91,7 +93,7 @@ describe('fail-stop', () => {
     bench.start();
     bench.tell(one, 'good', 'bad', 'never');
     bench.run();
-    expect(bench.failures.map(({ message }) => message)).toEqual(['operator']);
+    expect(bench.failures.map(({ message }) => message)).toEqual(['role one of group group failed: operator']);
     expect(handled).not.toContain('never');
     expect(bench.log).toEqual([]);
   });
@@ -106,7 +108,7 @@ describe('fail-stop', () => {
       },
     );
     bench.start();
-    expect(bench.failures.map(({ message }) => message)).toEqual(['cannot start']);
+    expect(bench.failures.map(({ message }) => message)).toEqual(['role one of group group failed: cannot start']);
   });
 
   test('a throw while an actor is made stops the node', () => {
@@ -118,7 +120,7 @@ describe('fail-stop', () => {
       }),
     );
     bench.start();
-    expect(bench.failures.map(({ message }) => message)).toEqual(['cannot recover']);
+    expect(bench.failures.map(({ message }) => message)).toEqual(['role one of group group failed: cannot recover']);
   });
 
   test.each<[string, (actor: Actor) => Actor]>([
@@ -229,7 +231,7 @@ describe('fail-stop', () => {
     bench.run();
     bench.journal.breakDown(new Error('second'));
     bench.scheduler.runUntil(100);
-    expect(bench.failures.map(({ message }) => message)).toEqual(['first']);
+    expect(bench.failures.map(({ message }) => message)).toEqual(['role one of group group failed: first']);
   });
 
   test('a halted node takes no more, and an append that ends later changes nothing', () => {

@@ -310,7 +310,9 @@ describe('a checkpoint', () => {
     bench.start();
     bench.tell(one, 'a', 'b');
     bench.run();
-    expect(bench.failures.map(({ message }) => message)).toEqual(['group/one began a checkpoint before its last one was durable']);
+    expect(bench.failures.map(({ message }) => message)).toEqual([
+      'role one of group group failed: group/one began a checkpoint before its last one was durable',
+    ]);
   });
 
   test('that completes at once is told to the actor in the same turn', () => {

@@ -73,7 +73,7 @@ describe('a decorator', () => {
       );
     const { cluster, node } = one(decorate('leader', broken));
     cluster.run(1000);
-    expect(follow(node.failure$).value).toMatchObject({ message: 'decorator' });
+    expect(follow(node.failure$).value).toMatchObject({ code: 'ACTOR_FAILED', role: 'leader', cause: { message: 'decorator' } });
   });
 
   test('may add effects of its own, and take all away', () => {

@@ -1,4 +1,4 @@
-import type { Observable } from 'rxjs';
+import type { Observable, SchedulerLike } from 'rxjs';
 import type { Address } from './address.js';
 import type { Effect } from './effect.js';
 import type { Envelope, Message } from './envelope.js';
@@ -61,6 +61,12 @@ export interface ActorContext {
   readonly gauges: RoleGauges;
   /** For what this actor counts and measures; absent where a test calls a role without a node. */
   readonly meter?: Meter;
+  /**
+   * The node's scheduler, for time-based RxJS operators: `delay(20, context.scheduler)`. It runs in virtual time in a simulation. Its actions
+   * are cancelled when the actor ends, and an error that they throw fails the actor. Its `now()` equals `context.now()`. A node
+   * always provides it (`NodeActorContext`); it is optional for tests that build a context by hand.
+   */
+  readonly scheduler?: SchedulerLike;
   /** ms, monotonic; virtual in a simulation. Only differences mean anything. */
   now(): number;
   /** ms since 1970, as this machine believes; may jump. Never decide safety by it. */
@@ -87,8 +93,16 @@ export interface ActorContext {
   address(role: string, node?: string, group?: string): Address;
 }
 
+/** The context that a node gives to an actor. */
+export interface NodeActorContext extends ActorContext {
+  readonly scheduler: SchedulerLike;
+}
+
 /** An actor is an operator: it turns the messages in its mailbox into effects. */
-export type Actor<In extends Message = Message> = (mailbox$: Observable<Envelope<In>>, context: ActorContext) => Observable<Effect>;
+export type Actor<In extends Message = Message, Out extends Message = Message> = (
+  mailbox$: Observable<Envelope<In>>,
+  context: ActorContext,
+) => Observable<Effect<Out>>;
 
 /** Wraps an actor: to tap, delay, filter or meter it without touching it. */
 export type ActorDecorator = (actor: Actor) => Actor;

@@ -68,6 +68,7 @@ export const agent = <In extends Message>(
       tracing: false,
       recovered: { records: [] },
       gauges: {},
+      scheduler,
       now: () => scheduler.now(),
       wallClock: () => scheduler.now(),
       address: (other, of = node, within = group) => addresses.of(of, within, other),

@@ -1,3 +1,4 @@
+import type { SchedulerLike } from 'rxjs';
 import { ConfigurationError } from '../errors.js';
 import type { ActorContext, RecoveredRole } from './actor.js';
 import { type Address, EVERY_NODE } from './address.js';
@@ -22,7 +23,7 @@ const RECOVERED: PropertyDescriptor = {
 };
 
 /** What the actor at `self` may know of its node. */
-export const contextOf = (parts: SystemParts, self: Address, memory: Memory): ActorContext => {
+export const contextOf = (parts: SystemParts, self: Address, memory: Memory, scheduler: SchedulerLike): ActorContext => {
   const { sampling } = parts.tracer;
   const context: Omit<ActorContext, 'recovered'> & { readonly [MEMORY]: Memory } = {
     self,
@@ -34,6 +35,7 @@ export const contextOf = (parts: SystemParts, self: Address, memory: Memory): Ac
     [MEMORY]: memory,
     gauges: {},
     ...(parts.meterOf !== undefined && { meter: parts.meterOf(self.group) }),
+    scheduler,
     now: () => parts.scheduler.now(),
     wallClock: parts.wallClock,
     freeBytes: () => parts.journal.freeBytes?.() ?? Number.POSITIVE_INFINITY,

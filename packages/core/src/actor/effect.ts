@@ -21,12 +21,12 @@ export interface Notice {
   readonly [detail: string]: unknown;
 }
 
-/** All that an actor can do. It has no other way to act. */
-export type Effect =
+/** An action that an actor requests from its node. `Out`: the messages that the actor may send. */
+export type Effect<Out extends Message = Message> =
   /** Leaves once everything this actor persisted before it is durable. */
-  | { readonly effect: 'send'; readonly to: Address; readonly message: Message }
+  | { readonly effect: 'send'; readonly to: Address; readonly message: Out }
   /** Joins the node's log. At the next start the actor finds it in `recovered.records`. Once it is durable, the actor receives `then`, if given. */
-  | { readonly effect: 'persist'; readonly record: Uint8Array; readonly then?: Message }
+  | { readonly effect: 'persist'; readonly record: Uint8Array; readonly then?: Out }
   /**
    * Replaces everything persisted before it, once durable; then the actor receives `then`. `state` is pulled little by little: see `Storage`. `after`: begins what
    * must have ended before, for a state that lies elsewhere.
@@ -34,7 +34,7 @@ export type Effect =
   | {
       readonly effect: 'checkpoint';
       readonly state: Iterable<Uint8Array>;
-      readonly then: Message;
+      readonly then: Out;
       readonly after?: () => ObservableInput<unknown>;
     }
   /**
@@ -42,11 +42,11 @@ export type Effect =
    * checkpoint replaces it. At the next start the actor finds it in `recovered.aside`; versions that do not set anything aside do not see it. Once it
    * is durable, the actor receives `then`.
    */
-  | { readonly effect: 'setAside'; readonly record: Uint8Array; readonly then: Message }
+  | { readonly effect: 'setAside'; readonly record: Uint8Array; readonly then: Out }
   /** Nothing that was set aside is needed any more: its room is given back. */
   | { readonly effect: 'clearAside' }
   /** After `delay` ms the actor receives `message`. A timer of the same name is replaced. */
-  | { readonly effect: 'startTimer'; readonly name: string; readonly delay: number; readonly message: Message }
+  | { readonly effect: 'startTimer'; readonly name: string; readonly delay: number; readonly message: Out }
   | { readonly effect: 'stopTimer'; readonly name: string }
   /** Something an operator wants to hear of; appears on `node.events$`. */
   | { readonly effect: 'notify'; readonly notice: Notice }

@@ -1,7 +1,7 @@
 import { Observable } from 'rxjs';
 import type { Actor, ActorContext } from './actor.js';
 import type { Address } from './address.js';
-import { Effects } from './effect.js';
+import { type Effect, Effects } from './effect.js';
 import type { Message } from './envelope.js';
 
 /** The rules of a role: one method a message, named as its `kind`. A plain class; tested by calling it. */
@@ -87,17 +87,17 @@ const ownMethod = (name: string): Handler =>
   };
 
 /** Makes the rules of a role. */
-export type RoleOf<In extends Message> = (context: ActorContext, effects: Effects) => Role<In>;
+export type RoleOf<In extends Message, Out extends Message = Message> = (context: ActorContext, effects: Effects<Out>) => Role<In>;
 
 /**
  * Makes an actor of a role's rules. RxJS swallows what a `next` handler throws and rethrows it later from a timer;
  * here it becomes the error of the effect stream at once, so that the node halts before another message is handled.
  */
 export const react =
-  <In extends Message>(create: RoleOf<In>): Actor<In> =>
+  <In extends Message, Out extends Message = Message>(create: RoleOf<In, Out>): Actor<In, Out> =>
   (mailbox$, context) =>
     new Observable((subscriber) => {
-      const role = create(context, new Effects((effect) => subscriber.next(effect)));
+      const role = create(context, new Effects<Out>((effect) => subscriber.next(effect as Effect<Out>)));
       role.start?.();
       const handlers = role as Record<string, (message: Message, from: Address) => void>;
       return mailbox$.subscribe({

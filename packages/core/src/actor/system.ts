@@ -1,6 +1,7 @@
 import { type Observable, type SchedulerLike, Subject } from 'rxjs';
 import { errorFrom } from '../errors.js';
 import type { Actor, Pulse, RecoveredRole, RoleGauges } from './actor.js';
+import { ActorRun } from './actor-run.js';
 import type { Address, AddressBook } from './address.js';
 import { contextOf, type Memory } from './context.js';
 import type { Effect, Notice } from './effect.js';
@@ -59,7 +60,7 @@ const LONGEST_TURN = 10;
 
 interface Cell {
   readonly address: Address;
-  readonly mailbox$: Subject<Envelope>;
+  readonly run: ActorRun;
   readonly persistence: Persistence;
   readonly aside: Persistence;
   readonly timers: Timers;
@@ -143,14 +144,15 @@ export class ActorSystem {
    * wait for others when many do; one actor may have that.
    */
   add(address: Address, actor: Actor, recovered: RecoveredRole = NO_RECORDS, urgent?: 'urgent'): void {
+    if (this.#state === 'halted') return;
     if (urgent) this.#queue.first = address;
     const { parts } = this;
-    const mailbox$ = new Subject<Envelope>();
+    const run = new ActorRun(address, parts.scheduler, parts.logger, (error) => this.#fail(error));
     const memory: Memory = { recovered };
-    const context = contextOf(parts, address, memory);
+    const context = contextOf(parts, address, memory, run.scheduler);
     const cell: Cell = {
       address,
-      mailbox$,
+      run,
       persistence: new Persistence(`${address.group}/${address.role}`),
       aside: new Persistence(asideOf(`${address.group}/${address.role}`)),
       // Even if the queue is full: the message of a timer that is lost never comes again.
@@ -158,18 +160,10 @@ export class ActorSystem {
       gauges: context.gauges,
     };
     this.#cells.set(address, cell);
-    const fail = (error: unknown): void => this.#fail(error);
-    actor(mailbox$, context).subscribe({
-      next: (effect) => {
-        try {
-          this.#perform(cell, effect);
-          // An effect that a decorator has delayed may come when no turn runs.
-          this.#wake();
-        } catch (error) {
-          fail(error);
-        }
-      },
-      error: fail,
+    run.start(actor, context, (effect) => {
+      this.#perform(cell, effect);
+      // An effect that a decorator has delayed may come when no turn runs.
+      this.#wake();
     });
     // Roles keep their context; the log that they were made from must not stay with it.
     memory.recovered = undefined;
@@ -215,11 +209,14 @@ export class ActorSystem {
     this.#notices$.next({ from, notice });
   }
 
-  /** Handles nothing more, from this instruction on. */
+  /** Stops handling messages immediately, and unsubscribes from every actor. */
   halt(): void {
     this.#state = 'halted';
     this.#queue.clear();
-    for (const { timers } of this.#cells.values()) timers.stopAll();
+    for (const { timers, run } of this.#cells.values()) {
+      timers.stopAll();
+      run.stop();
+    }
   }
 
   #fail(error: unknown): void {
@@ -287,7 +284,7 @@ export class ActorSystem {
     if (this.#tracing) this.parts.tracer.deliver(envelope);
     if (cell === undefined) return take?.(envelope.message);
     this.#handled++;
-    cell.mailbox$.next(envelope);
+    cell.run.deliver(envelope);
   }
 
   #flushOutgoing(): void {

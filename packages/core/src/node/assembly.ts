@@ -32,6 +32,7 @@ import type { Sent } from './threads/group-thread.js';
 import type { GroupThreads } from './threads/group-threads.js';
 import { SharedJournal } from './threads/shared-journal.js';
 import { codecOf, type Traffic } from './traffic.js';
+import { ACTORS_WIRE } from './user-actors/messages.js';
 
 /** What a node has before its data are open. */
 export interface Beginnings {
@@ -84,7 +85,7 @@ export const assemble = (
     keptIdentity(recovered),
   );
   threads?.place(identity, groups, addresses);
-  const codec = codecOf(identity, addresses, groups, [NODES_WIRE, PULSES_WIRE], clusterIdentity, threads?.handOn);
+  const codec = codecOf(identity, addresses, groups, [NODES_WIRE, PULSES_WIRE, ACTORS_WIRE], clusterIdentity, threads?.handOn);
   const outbox = new FirstMessages(traffic.outbox(codec), clusterIdentity);
   clusterIdentity.told = () => outbox.sendAgain();
   const scheduler = get(container, SCHEDULER);

@@ -1,3 +1,4 @@
+import { ActorError } from '../actor/actor-error.js';
 import { MalformedError } from '../encoding/bytes.js';
 import { ConfigurationError, StorageError } from '../errors.js';
 
@@ -17,9 +18,10 @@ export const whyUnreadable = (error: Error, { node, group, protocol }: Reader): 
   const way = `If the group had another protocol before, give that back: the data are as they were. ${HOW_TO_CHANGE}`;
   if (error instanceof StorageError && error.code === 'UNKNOWN_FORMAT')
     return new StorageError(error.code, `${error.message}. ${way}`, { cause: error });
-  if (!(error instanceof MalformedError)) return error;
-  const what = `${protocol} cannot read the data that node ${node} has of group ${group} (${error.message})`;
-  return new ConfigurationError('CHANGED_PROTOCOL', `${what}. ${way}`, { cause: error });
+  const cause = error instanceof ActorError ? error.cause : error;
+  if (!(cause instanceof MalformedError)) return error;
+  const what = `${protocol} cannot read the data that node ${node} has of group ${group} (${cause.message})`;
+  return new ConfigurationError('CHANGED_PROTOCOL', `${what}. ${way}`, { cause });
 };
 
 const HOW_TO_CHANGE = 'To change it, add a group with the new protocol, and take the state over (docs/change-a-deployment.md)';

@@ -58,6 +58,8 @@ import { askRemarks } from './remarks/remarks.js';
 import { refuseHalfRestored } from './restore-mark.js';
 import { askEverywhere$, withoutThreads } from './threads/ask-everywhere.js';
 import { GroupThreads } from './threads/group-threads.js';
+import { isActorPart } from './user-actors/actor-part.js';
+import { UserActors } from './user-actors/user-actors.js';
 
 /** ms between two states on `status$`. */
 const STATUS_EVERY = 250;
@@ -69,6 +71,7 @@ export class ComposedNode implements Node {
   readonly id: string;
   readonly #own: OwnParts;
   readonly #lookout: Lookout;
+  readonly #userActors: UserActors;
   readonly #deadLetters$ = new Subject<Envelope>();
   readonly #failure$ = new ReplaySubject<Error>(1);
   readonly #ended$ = new ReplaySubject<void>(1);
@@ -107,6 +110,7 @@ export class ComposedNode implements Node {
     this.#wired = groups;
     this.#groups = groups && withoutContainers(groups);
     this.#own = own;
+    this.#userActors = new UserActors(deployment.container, given.self, own.addresses, () => this.#running());
     this.events$ = reports.events$;
     this.trace$ = own.tracer.events$;
     this.#lookout = new Lookout(
@@ -162,6 +166,7 @@ export class ComposedNode implements Node {
         'UNKNOWN_GROUP',
         `node.of was given ${typeof part === 'string' ? JSON.stringify(part) : String(part)}; give it the part itself that startNode was given, such as what replicated({ … }) returned`,
       );
+    if (isActorPart(part)) return this.#userActors.clientOf(part.actorDefinition) as Client;
     return 'on' in part ? part.on(this) : this.#knownClients.of(part);
   }
 
@@ -300,7 +305,9 @@ export class ComposedNode implements Node {
     const failed = (error: Error): void => void this.#shutDown('failed', error);
     assemble(beginnings, origin, recovered, failed, (assembly) => this.#connect(assembly));
     this.#wired = undefined;
-    if (this.#system !== undefined) this.#clients?.join(this.#system);
+    if (this.#system === undefined) return;
+    this.#clients?.join(this.#system);
+    this.#userActors.addTo(this.#system, recovered);
   }
 
   #connect({ identity, groups, system, codec, neighbours, clusterIdentity }: Assembly): void {
@@ -375,6 +382,7 @@ export class ComposedNode implements Node {
     this.#system?.halt();
     this.#subscriptions.unsubscribe();
     this.#clients?.end();
+    this.#userActors.close(failure);
     if (failure !== undefined) {
       this.#own.logger.error(`node ${this.id} failed: ${failure.message}`);
       this.#failure$.next(failure);

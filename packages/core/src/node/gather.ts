@@ -11,6 +11,7 @@ import { areKin, type Founding, identityText } from './identity/founding.js';
 import { keptIdentity } from './identity/kept.js';
 import { groupsOf } from './parts.js';
 import { refuseHalfRestored } from './restore-mark.js';
+import { ACTORS } from './user-actors/messages.js';
 
 /** Whose data was read. */
 export interface Origin {
@@ -122,7 +123,7 @@ const byGroup = ({ roles }: LeftData): ReadonlyMap<string, ReadonlyMap<string, R
   const groups = new Map<string, Map<string, RecoveredRole>>();
   for (const [key, recovered] of roles) {
     const [group = '', role] = key.split('/');
-    if (role === undefined || group === NODES) continue;
+    if (role === undefined || group === NODES || group === ACTORS) continue;
     const known = groups.get(group);
     if (known === undefined) groups.set(group, new Map([[role, recovered]]));
     else known.set(role, recovered);

@@ -5,10 +5,21 @@ const APART = 1000;
 /** ms: what a timer of the platform can count. After a longer delay it would end at once. */
 const LONGEST = 2 ** 31 - 1;
 
+/** Calls `run` once after `delay` ms, even if the delay exceeds the range of a platform timer. */
+export const platformTimer = (delay: number, run: () => void): Subscription =>
+  asyncScheduler.schedule(
+    function (remaining = 0) {
+      if (remaining > LONGEST) this.schedule(remaining - LONGEST, Math.min(remaining - LONGEST, LONGEST));
+      else run();
+    },
+    Math.min(delay, LONGEST),
+    delay,
+  );
+
 /** What ends at one moment. */
 interface Moment {
   readonly runs: Set<() => void>;
-  timer: Subscription;
+  readonly timer: Subscription;
 }
 
 /** By the wall clock, in ms. */
@@ -30,18 +41,12 @@ export const afterLong = (delay: number, run: () => void): Subscription => {
 };
 
 const begin = (at: number, delay: number): Moment => {
-  const moment: Moment = { runs: new Set(), timer: Subscription.EMPTY };
-  const wait = (left: number): void => {
-    moment.timer = asyncScheduler.schedule(
-      () => {
-        if (left > LONGEST) return wait(left - LONGEST);
-        moments.delete(at);
-        for (const run of moment.runs) run();
-      },
-      Math.min(left, LONGEST),
-    );
-  };
-  wait(delay);
+  const runs = new Set<() => void>();
+  const timer = platformTimer(delay, () => {
+    moments.delete(at);
+    for (const run of runs) run();
+  });
+  const moment = { runs, timer };
   moments.set(at, moment);
   return moment;
 };

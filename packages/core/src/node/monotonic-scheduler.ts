@@ -1,28 +1,38 @@
-import { asyncScheduler, type SchedulerAction, type SchedulerLike, Subscription } from 'rxjs';
-import { afterLong } from './long-delays.js';
+import { type SchedulerAction, type SchedulerLike, Subscription } from 'rxjs';
+import type { NodeScheduler } from '../actor/actor-scheduler.js';
+import { afterLong, platformTimer } from './long-delays.js';
 
 type Work<T> = (this: SchedulerAction<T>, state?: T) => void;
 
-/**
- * Work for the next microtask or the next turn of the event loop. Every turn of a node is one, and the class of RxJS costs several times
- * as much.
- */
+/** Calls `run` once after `delay` ms. Returns the timer, or undefined if the call cannot be cancelled. */
+type StartTimer = (run: () => void, delay: number) => Subscription | undefined;
+
+/** A scheduler action that is several times cheaper than that of RxJS. Every turn of a node is one. Rescheduling reuses the action. */
 class Task<T> extends Subscription implements SchedulerAction<T> {
+  /** Identifies the newest `schedule` call. A queued microtask of an earlier call does nothing. */
+  #generation = 0;
+  #timer: Subscription | undefined;
+
   constructor(
-    queue: (run: () => void) => unknown,
+    private readonly startTimer: StartTimer,
     private readonly work: Work<T>,
-    state: T | undefined,
   ) {
     super();
-    queue(() => {
-      if (!this.closed) work.call(this, state);
-    });
   }
 
   schedule(state?: T, delay = 0): Subscription {
-    const again = monotonicScheduler.schedule(this.work, delay, state);
-    this.add(again);
-    return again;
+    if (this.closed) return this;
+    const generation = ++this.#generation;
+    this.#timer?.unsubscribe();
+    this.#timer = this.startTimer(() => {
+      if (!this.closed && generation === this.#generation) this.work(state);
+    }, delay);
+    return this;
+  }
+
+  override unsubscribe(): void {
+    this.#timer?.unsubscribe();
+    super.unsubscribe();
   }
 }
 
@@ -67,38 +77,29 @@ const soon = (run: () => void): void => {
   queueMicrotask(run);
 };
 
-/** ms from which on a delay may take a little longer, so that many end together. */
-const LONG = 10_000;
+/** Delays from this length on may end a little late, so that many share one wake-up. */
+const MIN_COALESCED_DELAY_MS = 10_000;
 
-const longTask = <T>(work: Work<T>, delay: number, state: T | undefined): Subscription => {
-  let run = (): void => undefined;
-  const task = new Task(
-    (ready) => {
-      run = ready;
-    },
-    work,
-    state,
-  );
-  task.add(afterLong(delay, run));
-  return task;
+const startExactTimer: StartTimer = (run, delay) => (delay > 0 ? platformTimer(delay, run) : void soon(run));
+
+const startCoalescedTimer: StartTimer = (run, delay) => {
+  if (delay > 0 && delay <= 1 && nextRound !== undefined) return void nextRound(run);
+  return delay >= MIN_COALESCED_DELAY_MS ? afterLong(delay, run) : startExactTimer(run, delay);
 };
+
+const schedulerOf = (now: () => number, startTimer: StartTimer): SchedulerLike => ({
+  now,
+  schedule: <T>(work: Work<T>, delay?: number, state?: T) => new Task(startTimer, work).schedule(state, delay),
+});
 
 /**
- * Real time: the platform's monotonic clock. Work without delay runs in a microtask as a rule, up to 1 ms in the event loop's next turn,
- * else by a timer.
+ * Returns a real-time scheduler on the clock `now`. Work without a delay normally runs in a microtask, work with a delay of up to 1 ms in the
+ * next iteration of the event loop, and other work on a timer.
  */
-export const monotonicScheduler: SchedulerLike = {
-  now: () => performance.now(),
-  schedule<T>(work: Work<T>, delay = 0, state?: T): Subscription {
-    if (delay <= 0) return new Task(soon, work, state);
-    if (delay <= 1 && nextRound !== undefined) return new Task(nextRound, work, state);
-    if (delay >= LONG) return longTask(work, delay, state);
-    return asyncScheduler.schedule(work, delay, state as T);
-  },
-};
-
-/** The same, with another clock: one that all threads of a process share. */
-export const schedulerOn = (now: () => number): SchedulerLike => ({
-  now,
-  schedule: <T>(work: Work<T>, delay?: number, state?: T) => monotonicScheduler.schedule(work, delay, state as T),
+export const schedulerOn = (now: () => number): NodeScheduler => ({
+  ...schedulerOf(now, startCoalescedTimer),
+  exact: schedulerOf(now, startExactTimer),
 });
+
+/** The default scheduler of a node, on the platform's monotonic clock. */
+export const monotonicScheduler: NodeScheduler = schedulerOn(() => performance.now());

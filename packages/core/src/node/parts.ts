@@ -33,6 +33,7 @@ import { follow } from './following.js';
 import { memoryStorage } from './memory-parts.js';
 import { monotonicScheduler } from './monotonic-scheduler.js';
 import { processMemory } from './process-memory.js';
+import { actorsIn } from './user-actors/actor-part.js';
 
 /** A group, and its protocol. */
 export interface ResolvedGroup {
@@ -128,7 +129,7 @@ const misplaced = ({ self, topology }: NodeIdentity): string =>
 export const groupsOf = (container: Container, identity: NodeIdentity): readonly WiredGroup[] => {
   const { topology } = identity;
   const groups = container.isBound(GROUP) ? container.getAll(GROUP) : [];
-  if (groups.length === 0)
+  if (groups.length === 0 && actorsIn(container).length === 0)
     throw new ConfigurationError('MISSING_PART', 'the node has no group: add group(name, multiPaxos(), stateMachine)');
   const names = new Set<string>();
   const resolved = groups.map((group) => {
@@ -150,6 +151,8 @@ const resolvedGroup = (container: Container, group: Group<unknown>, identity: No
   inner.bind(ONE_OF_MANY).toConstantValue(isOneOfMany);
   const owner = `group ${group.name}`;
   loadParts(inner, owner, group.parts);
+  for (const { name } of actorsIn(inner))
+    throw new ConfigurationError('BAD_PART', `actor ${name} is a part of ${owner}; pass it to startNode instead`);
   // The parts of the node were made before it was known what the cluster began with.
   const own = identityIn(group.name, identity, inner.isCurrentBound(BEGINS_WITH) ? inner.get(BEGINS_WITH) : undefined);
   inner.bind(NODE_IDENTITY).toConstantValue(own);
@@ -196,7 +199,7 @@ const checkRoles = (container: Container, topology: Topology, groups: readonly W
           `decorate(${JSON.stringify(role)}, …) ${where}; the roles there are ${known.join(', ')}`,
         );
   };
-  checkDecorated(container, all, 'names a role that no group has');
+  checkDecorated(container, [...all, ...actorsIn(container).map(({ name }) => name)], 'names a role that no group has');
   for (const resolved of groups)
     checkDecorated(resolved.container, named(resolved), `names a role that group ${resolved.group.name} does not have`);
 };

@@ -102,6 +102,7 @@ export {
 } from './network.js';
 export { historyOf } from './operation-history.js';
 export { interruptible, overhear, simulated, watched } from './parts.js';
+export { PlatformTimerError } from './platform-timers.js';
 export { type Append, RecordingMachine, type ReplicaRecorder } from './recording-machine.js';
 export { type Definition, type Rehearsal, type Rehearsed, rehearse } from './rehearse.js';
 export { Scene } from './scene.js';

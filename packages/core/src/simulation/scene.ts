@@ -1,7 +1,7 @@
 import type { TracedEvent } from '../actor/tracer.js';
 import type { Invariant, Operation } from '../consensus/invariants/observer.js';
 import { createNode } from '../node/create-node.js';
-import type { Node } from '../node/node.js';
+import type { Node, OffersClient } from '../node/node.js';
 import type { Group } from '../wiring/group.js';
 import { Clients } from './clients.js';
 import { between } from './delay.js';
@@ -13,7 +13,8 @@ import type { Model } from './linearizability/model.js';
 import { calm } from './network.js';
 import { historyOf } from './operation-history.js';
 import { overhear, overloaded, simulated, watched } from './parts.js';
-import { HISTORY_DEFAULTS, type History, type HistoryResult, type SimulationOptions, type Verdict } from './simulate.js';
+import { PlatformTimerError } from './platform-timers.js';
+import { HISTORY_DEFAULTS, type History, type HistoryResult, type PartSimulationOptions, type Verdict } from './simulate.js';
 import { simulatedThreads } from './threads.js';
 import type { Flight } from './trace.js';
 import { HistoryTooLong, InvariantViolation, World } from './world.js';
@@ -29,11 +30,11 @@ export class Scene<Client> {
   readonly world: World;
   readonly clients: Clients<Client>;
   readonly #coverage: Record<string, number> = {};
-  readonly #groups = new WeakMap<Node, Group<Client>>();
+  readonly #groups = new WeakMap<Node, Group<Client> | OffersClient<Client>>();
 
   /** `listen` is called with every event, down to single messages; `follow`, if there is a `listen`, with every frame that leaves. */
   constructor(
-    private readonly options: SimulationOptions<Client>,
+    private readonly options: PartSimulationOptions<Client>,
     listen?: (event: TracedEvent) => void,
     follow?: (flight: Flight) => void,
   ) {
@@ -126,7 +127,8 @@ export class Scene<Client> {
 
   #create(life: NodeParts, observing: readonly Invariant[]): Node {
     const { topology, group: groupOf, storage, newcomers = [], faults = [], besides, threads = 0 } = this.options;
-    const group = overloaded(life, watched(life, groupOf(life)));
+    const part = groupOf(life);
+    const group = 'on' in part ? part : overloaded(life, watched(life, part));
     const looking = [...overhear(life, observing), ...faults.flatMap(({ parts }) => parts?.(life) ?? [])];
     const { wiped } = this.world;
     const node = createNode(
@@ -148,7 +150,7 @@ const judged = (live: () => Verdict | undefined, world: World): Verdict => {
   try {
     return live() ?? { verdict: 'passed' };
   } catch (error) {
-    if (error instanceof HistoryTooLong) return { verdict: 'undecided', why: error.message };
+    if (error instanceof HistoryTooLong || error instanceof PlatformTimerError) return { verdict: 'undecided', why: error.message };
     if (!(error instanceof InvariantViolation)) throw error;
     return { verdict: 'violated', invariant: error.code, what: error.message, at: world.now() };
   }

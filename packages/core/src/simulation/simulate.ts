@@ -2,6 +2,7 @@ import type { ContainerModule } from 'inversify';
 import type { TracedEvent } from '../actor/tracer.js';
 import type { Coverage, Invariant, Operation } from '../consensus/invariants/observer.js';
 import type { Quorums } from '../consensus/quorum.js';
+import type { OffersClient } from '../node/node.js';
 import type { Phrasebook } from '../tracing/phrases.js';
 import type { Group } from '../wiring/group.js';
 import type { Topology } from '../wiring/topology.js';
@@ -97,7 +98,12 @@ export interface History {
 /** What `simulate` takes: what is tested, and the history that it goes through. */
 export type SimulationOptions<Client> = Subject<Client> & History;
 
-/** What the invariants say of a history. `undecided`: the search took too long. */
+/** `SimulationOptions` whose `group` may also return another part with a client, such as a user actor. */
+export type PartSimulationOptions<Client> = Omit<SimulationOptions<Client>, 'group'> & {
+  readonly group: (life: NodeParts) => Group<Client> | OffersClient<Client>;
+};
+
+/** What the invariants say of a history. `undecided`: the search took too long, or an actor started a platform timer. */
 export type Verdict =
   | { readonly verdict: 'passed' }
   /** `what`: in words. `at` in ms. */
@@ -142,7 +148,7 @@ const LOAD_IN_PEACE = 2500;
  * event, down to single messages, and does not change the history; `follow`, if there is a `listen`, with every frame that leaves.
  */
 export const simulate = <Client>(
-  options: SimulationOptions<Client>,
+  options: PartSimulationOptions<Client>,
   listen?: (event: TracedEvent) => void,
   follow?: (flight: Flight) => void,
 ): Run => {

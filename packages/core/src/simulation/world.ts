@@ -8,6 +8,7 @@ import type { DiskLatency } from './disk-medium.js';
 import { Host, type NodeFactory } from './host.js';
 import { calm, type NetworkConditions, SimulatedNetwork } from './network.js';
 import { Observers } from './observers.js';
+import { detectPlatformTimers, type PlatformTimerError } from './platform-timers.js';
 import { SeededRandom } from './seeded-random.js';
 import { Trace } from './trace.js';
 import { VirtualScheduler } from './virtual-scheduler.js';
@@ -80,6 +81,7 @@ export class World {
   readonly #wiped = new Set<string>();
   readonly #restarts: SeededRandom;
   #violation: InvariantViolation | undefined;
+  #platformTimer: PlatformTimerError | undefined;
   #sampling = false;
 
   constructor(readonly options: WorldOptions) {
@@ -151,7 +153,9 @@ export class World {
 
   /** Boots all machines. */
   boot(): void {
-    for (const host of this.hosts.values()) host.boot();
+    this.#runActors(() => {
+      for (const host of this.hosts.values()) host.boot();
+    });
     if (this.observers.samples && !this.#sampling) this.#sample();
   }
 
@@ -161,7 +165,7 @@ export class World {
   }
 
   restart(id: string): void {
-    this.host(id).boot();
+    this.#runActors(() => this.host(id).boot());
   }
 
   /** Boots a machine after a while, as its supervisor would. */
@@ -193,10 +197,13 @@ export class World {
     this.scheduler.stop();
   }
 
-  /** Lets `ms` pass. Throws `InvariantViolation` at the first violation, and `HistoryTooLong` after `mostEvents`. */
+  /**
+   * Advances virtual time by `ms`. Throws `InvariantViolation` at the first violation, `PlatformTimerError` if an actor has started a platform
+   * timer, and `HistoryTooLong` after `mostEvents`.
+   */
   runFor(ms: number): void {
     const { mostEvents = Number.POSITIVE_INFINITY } = this.options;
-    this.scheduler.runUntil(this.now() + ms, mostEvents - this.scheduler.executed);
+    this.#runActors(() => this.scheduler.runUntil(this.now() + ms, mostEvents - this.scheduler.executed));
     this.#check();
     if (this.scheduler.executed >= mostEvents) throw new HistoryTooLong(mostEvents, this.now());
   }
@@ -258,7 +265,15 @@ export class World {
     this.restartSoon(id);
   }
 
+  #runActors(work: () => void): void {
+    detectPlatformTimers(work, (error) => {
+      this.#platformTimer ??= error;
+      this.scheduler.stop();
+    });
+  }
+
   #check(): void {
+    if (this.#platformTimer !== undefined) throw this.#platformTimer;
     if (this.#violation !== undefined) throw this.#violation;
   }
 }

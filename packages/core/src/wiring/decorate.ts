@@ -1,5 +1,8 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
-import type { ActorDecorator } from '../actor/actor.js';
+import type { Observable } from 'rxjs';
+import type { Actor, ActorDecorator, NodeActorContext } from '../actor/actor.js';
+import type { Effect } from '../actor/effect.js';
+import type { Envelope } from '../actor/envelope.js';
 
 export interface DecoratedRole {
   readonly role: string;
@@ -12,7 +15,10 @@ export const ACTOR_DECORATOR = Symbol.for('@synod/core/actor-decorator') as Serv
  * A part that wraps the actors of a role, or of every role if it is `*`: to tap, delay, filter or meter them without changing them. Among
  * the parts of a node it applies to every group, among the parts of a group to that group. With several, the first is the innermost.
  */
-export const decorate = (role: string, decorator: ActorDecorator): ContainerModule =>
+export const decorate = (
+  role: string,
+  decorator: (actor: Actor) => (mailbox$: Observable<Envelope>, context: NodeActorContext) => Observable<Effect>,
+): ContainerModule =>
   new ContainerModule(({ bind }) => {
-    bind(ACTOR_DECORATOR).toConstantValue({ role, decorator });
+    bind(ACTOR_DECORATOR).toConstantValue({ role, decorator: decorator as ActorDecorator });
   });

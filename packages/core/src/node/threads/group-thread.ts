@@ -1,4 +1,4 @@
-import { from, Observable, type SchedulerLike, Subject, type Subscription } from 'rxjs';
+import { catchError, concat, defer, EMPTY, first, from, Observable, type SchedulerLike, Subject, type Subscription, timeout } from 'rxjs';
 import type { RoleGauges } from '../../actor/actor.js';
 import { type Address, type AddressBook, EVERY_NODE } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
@@ -72,6 +72,9 @@ const NEXT_ROUND = 0.001;
 /** So many messages may wait until a thread has heard the last ones. */
 const MOST_WAITING = 65_536;
 
+/** A thread that does not confirm its halt within this time is terminated anyway. */
+const HALT_TIMEOUT_MS = 2000;
+
 /** A thread that runs groups of this node, as the rest of the node sees it. */
 export class GroupThread {
   readonly #parcel: Parcel<ToThread>;
@@ -90,12 +93,14 @@ export class GroupThread {
   #writer: JournalWriter | undefined;
   #waiting = 0;
   #asked = 0;
+  /** Whether the thread is alive and has started its actors. */
+  #hasActors = false;
   load: ThreadLoad = { handled: 0, queued: 0, isShort: false };
 
   /** `loaded` is called with the names of the groups that it could run, `ready` when its actors have their data. */
   constructor(
     private readonly port: ThreadPort,
-    scheduler: SchedulerLike,
+    private readonly scheduler: SchedulerLike,
     private readonly loaded: (groups: readonly string[]) => void,
     private readonly ready: () => void,
     private readonly failed: (error: Error) => void,
@@ -103,7 +108,10 @@ export class GroupThread {
     this.#parcel = new Parcel(port, scheduler, NEXT_ROUND, (next, owned) => this.#seal(next, owned), true);
     this.#subscription = port.messages$.subscribe({
       next: (message) => this.#hear(message as FromThread),
-      error: (error) => failed(errorFrom(error)),
+      error: (error) => {
+        this.#hasActors = false;
+        failed(errorFrom(error));
+      },
     });
   }
 
@@ -170,11 +178,22 @@ export class GroupThread {
     });
   }
 
-  /** Its actors handle nothing more. */
-  end(): ReturnType<ThreadPort['close']> {
+  /** Lets the thread unsubscribe from its actors, so that their teardown runs, and then closes it. */
+  end(): Observable<unknown> {
     this.#subscription.unsubscribe();
     this.#answers$.complete();
-    return this.port.close();
+    const halted$ = new Observable<object>((subscriber) => {
+      subscriber.add(this.port.messages$.subscribe(subscriber));
+      this.port.post({ halt: true } satisfies ToThread, []);
+    }).pipe(
+      first((message) => (message as FromThread).halted === true),
+      timeout({ first: HALT_TIMEOUT_MS, scheduler: this.scheduler }),
+      catchError(() => EMPTY),
+    );
+    return concat(
+      this.#hasActors ? halted$ : EMPTY,
+      defer(() => this.port.close()),
+    );
   }
 
   #seal(next: { -readonly [Field in keyof ToThread]?: ToThread[Field] }, owned: ArrayBufferLike[]): void {
@@ -208,12 +227,14 @@ export class GroupThread {
     this.#write(message, node);
     this.#deliver(message, node);
     for (const answer of answers) this.#answers$.next(answer);
-    if (isReady) this.ready();
+    if (!isReady) return;
+    this.#hasActors = true;
+    this.ready();
   }
 
   /** What leaves was held back until the records before it were durable: those that come with it are others. */
   #deliver({ frames, local = [] }: FromThread, node: NodeOfThreads): void {
-    const { self, inner, system, addresses, counters, first } = node;
+    const { self, inner, system, addresses, counters } = node;
     for (const [i, frame] of (frames === undefined ? [] : unpack(frames.bytes)).entries()) {
       const to = frames?.to[i] as string;
       if (to === self)
@@ -224,7 +245,7 @@ export class GroupThread {
         );
       else {
         const sent = { to, frame };
-        first.note(sent);
+        node.first.note(sent);
         sendFrame(node, sent);
       }
     }

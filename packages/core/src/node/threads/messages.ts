@@ -64,6 +64,8 @@ export interface ToThread {
   readonly begin?: Beginning;
   /** All parts of the node are ready. */
   readonly run?: boolean;
+  /** The node is stopping: unsubscribe from all actors, then reply with `halted`. */
+  readonly halt?: boolean;
   readonly frames?: Packed;
   readonly local?: readonly LocalMessage[];
   /** So many appends have become durable. */
@@ -138,6 +140,7 @@ export interface ThreadLoad {
 }
 
 export interface FromThread {
+  readonly halted?: boolean;
   /** The names of the groups that it could run: it has loaded the program. */
   readonly groups?: readonly string[];
   /** Its actors have read their data. */

@@ -39,7 +39,11 @@ export const groupsAmong = (exported: readonly unknown[]): readonly ContainerMod
  */
 export const runGroups = (port: ThreadPort, scheduler: SchedulerLike, parts: readonly ContainerModule[]): void => {
   const thread = new GroupThread(port, scheduler, parts);
-  port.messages$.subscribe((message) => thread.hear(message as ToThread));
+  port.messages$.subscribe((message) => {
+    if (!(message as ToThread).halt) return thread.hear(message as ToThread);
+    thread.halt();
+    port.post({ halted: true } satisfies FromThread, []);
+  });
 };
 
 class GroupThread {
@@ -86,6 +90,10 @@ class GroupThread {
       for (const role of saved) this.#journal.saved(role);
       for (const question of questions) void this.#answer(question, actors);
     });
+  }
+
+  halt(): void {
+    this.#actors?.system.halt();
   }
 
   #begin(beginning: Beginning): void {
@@ -195,7 +203,7 @@ class GroupThread {
   }
 
   #failed(error: Error): void {
-    this.#actors?.system.halt();
+    this.halt();
     this.#parcel.next.failure = plainError(error);
   }
 }

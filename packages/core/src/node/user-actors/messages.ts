@@ -1,0 +1,84 @@
+import type { Address } from '../../actor/address.js';
+import type { Message } from '../../actor/envelope.js';
+import { blob, message, oneOf, text } from '../../encoding/fields.js';
+import { RefusedError } from '../../errors.js';
+import { plainData } from '../../replication/plain-data.js';
+import type { GroupWire } from '../../transport/frame.js';
+
+/** The group in the address of every user actor. No group of a program can have this name. */
+export const ACTORS = '@actors';
+/** The role that forwards deliveries to the user actors of its node. */
+export const ROUTER = '@router';
+/** The role under which the node receives the replies to `ask`. */
+export const ASKER = '@asker';
+/** The prefix of the one-time role to which an actor sends its reply to `ask`. */
+export const REPLY_PREFIX = '@reply-';
+
+/** An encoded message between two user actors, or between application code and a user actor. */
+export interface Delivery {
+  readonly kind: 'delivery';
+  readonly fromNode: string;
+  readonly fromRole: string;
+  readonly toRole: string;
+  readonly body: Uint8Array;
+}
+
+/** Ends an `ask` that will get no reply. */
+export interface Rejection {
+  readonly kind: 'rejection';
+  readonly toRole: string;
+  readonly reason: 'no such actor' | 'overloaded' | 'failed';
+  readonly detail: string;
+}
+
+/** Local: a delivery from application code, for the router of `node`. */
+export interface Forward {
+  readonly kind: 'forward';
+  readonly node: string;
+  readonly delivery: Delivery;
+}
+
+export type RouterMessage = Delivery | Rejection;
+
+/** All user actors share one role on the wire, so nodes with different sets of actors still understand each other. */
+export const ACTORS_WIRE: GroupWire = {
+  name: ACTORS,
+  fingerprint: 'actors/1',
+  roles: [
+    {
+      name: ROUTER,
+      kinds: Object.entries({
+        delivery: message<Delivery>('delivery', { fromNode: text, fromRole: text, toRole: text, body: blob }),
+        rejection: message<Rejection>('rejection', { toRole: text, reason: oneOf('no such actor', 'overloaded', 'failed'), detail: text }),
+      }),
+    },
+  ],
+};
+
+/** The part of a frame that is reserved for its header, the sender's introduction and the addresses of a delivery. */
+const FRAME_OVERHEAD_BYTES = 2048;
+const MAX_DETAIL_CHARACTERS = 256;
+
+const codec = plainData<Message>('message', 'refused');
+
+/**
+ * Encodes a message, also for an actor on the same node, so that local and remote actors receive the same copy. Throws `RefusedError`
+ * (`NOT_PLAIN_DATA`, `TOO_LARGE`).
+ */
+export const deliveryOf = (from: Pick<Address, 'node' | 'role'>, toRole: string, content: Message, maxFrameBytes: number): Delivery => {
+  if (typeof content?.kind !== 'string')
+    throw new RefusedError('NOT_PLAIN_DATA', 'the message has no string property "kind"; send an object such as { kind: "ping" }');
+  const maxBytes = maxFrameBytes - FRAME_OVERHEAD_BYTES;
+  const body = codec.encode(content, maxBytes);
+  if (body.length > maxBytes)
+    throw new RefusedError('TOO_LARGE', `the message has ${body.length} bytes, and the transport allows ${maxBytes}; split the message`);
+  return { kind: 'delivery', fromNode: from.node, fromRole: from.role, toRole, body };
+};
+
+export const contentOf = ({ body }: Delivery): Message => codec.decode(body);
+
+/** Returns the rejection for a delivery that came from `ask`, and undefined for any other delivery. */
+export const rejectionOf = ({ fromRole }: Delivery, reason: Rejection['reason'], detail = ''): Rejection | undefined =>
+  fromRole.startsWith(REPLY_PREFIX)
+    ? { kind: 'rejection', toRole: fromRole, reason, detail: detail.slice(0, MAX_DETAIL_CHARACTERS) }
+    : undefined;

@@ -1,0 +1,62 @@
+import type { RecoveredRole } from '../../actor/actor.js';
+import { encodeCommands as joinPieces, decodeCommands as splitPieces } from '../../replication/batch.js';
+
+/** The first byte of a stored entry. */
+const RECORD = 0;
+const CHECKPOINT = 1;
+
+const entryOf = (type: number, bytes: Uint8Array): Uint8Array => {
+  const entry = new Uint8Array(1 + bytes.length);
+  entry[0] = type;
+  entry.set(bytes, 1);
+  return entry;
+};
+
+/**
+ * The newest checkpoint of a user actor and its records since then. They stay in memory, because a storage is read only when the node starts,
+ * and an actor can restart at any time. Each is stored as one entry: a type byte, then the content.
+ */
+export class RecordHistory {
+  #entries: Uint8Array[] = [];
+  #bytes = 0;
+
+  constructor({ checkpoint = [], records }: RecoveredRole) {
+    for (const entries of [checkpoint, records]) for (const entry of entries) this.#add(new Uint8Array(entry));
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Returns the entry to persist. */
+  addRecord(record: Uint8Array): Uint8Array {
+    return this.#add(entryOf(RECORD, record));
+  }
+
+  /** Replaces the history. Returns the entry to persist. */
+  addCheckpoint(pieces: readonly Uint8Array[]): Uint8Array {
+    return this.#add(entryOf(CHECKPOINT, joinPieces(pieces)));
+  }
+
+  /** Returns all entries, as the pieces of a storage checkpoint. */
+  entries(): readonly Uint8Array[] {
+    return [...this.#entries];
+  }
+
+  /** Returns a copy of the history for a starting actor. */
+  recovered(): RecoveredRole {
+    const contents = this.#entries.map((entry) => entry.slice(1));
+    if (this.#entries[0]?.[0] !== CHECKPOINT) return { records: contents };
+    return { checkpoint: splitPieces(contents[0] as Uint8Array), records: contents.slice(1) };
+  }
+
+  #add(entry: Uint8Array): Uint8Array {
+    if (entry[0] === CHECKPOINT) {
+      this.#entries = [];
+      this.#bytes = 0;
+    }
+    this.#entries.push(entry);
+    this.#bytes += entry.length;
+    return entry;
+  }
+}

@@ -1,0 +1,18 @@
+import type { Actor } from '../../actor/actor.js';
+import { react } from '../../actor/react.js';
+import { ASKER, type Forward, REPLY_PREFIX, ROUTER, type RouterMessage, rejectionOf } from './messages.js';
+
+/** Forwards each delivery to the user actor that it names, and each reply to the pending `ask`. `names`: the user actors of this node. */
+export const router = (names: ReadonlySet<string>): Actor =>
+  react<RouterMessage | Forward>(({ address }, effects) => ({
+    forward: ({ node, delivery }) => effects.send(address(ROUTER, node), delivery),
+    delivery(delivery) {
+      const { toRole, fromNode } = delivery;
+      if (toRole.startsWith(REPLY_PREFIX)) return effects.send(address(ASKER), delivery);
+      const rejection = names.has(toRole) ? undefined : rejectionOf(delivery, 'no such actor');
+      // Any other delivery to an unknown actor becomes a dead letter.
+      if (rejection === undefined) effects.send(address(toRole), delivery);
+      else effects.send(address(ROUTER, fromNode), rejection);
+    },
+    rejection: (rejection) => effects.send(address(ASKER), rejection),
+  })) as Actor;

@@ -1,0 +1,79 @@
+import type { Container } from 'inversify';
+import type { NodeScheduler } from '../../actor/actor-scheduler.js';
+import type { AddressBook } from '../../actor/address.js';
+import type { Message } from '../../actor/envelope.js';
+import { randomHex } from '../../actor/random.js';
+import { type ActorSystem, recoveredOf } from '../../actor/system.js';
+import { ConfigurationError, OverloadedError } from '../../errors.js';
+import type { Recovered } from '../../storage/storage.js';
+import { LIMITS, RANDOM, SCHEDULER } from '../../wiring/tokens.js';
+import { decorated, get } from '../parts.js';
+import { type ActorClient, Asker } from './actor-client.js';
+import { type ActorDefinition, actorsIn } from './actor-part.js';
+import { ACTORS, ASKER, type Delivery, type Forward, ROUTER, type RouterMessage } from './messages.js';
+import { router } from './router.js';
+import { supervised } from './supervisor.js';
+
+/** The user actors of a node, and their clients. */
+export class UserActors {
+  readonly #clients = new Map<ActorDefinition, ActorClient<Message, Message>>();
+  readonly #maxFrameBytes: number;
+  /** Undefined if the node has no user actor. */
+  readonly #asker: Asker | undefined;
+
+  /** `running` throws `StoppedError` if the node is not running. */
+  constructor(
+    private readonly container: Container,
+    private readonly self: string,
+    private readonly addresses: AddressBook,
+    private readonly running: () => ActorSystem,
+  ) {
+    this.#maxFrameBytes = get(container, LIMITS).maxFrameBytes;
+    const definitions = actorsIn(container);
+    if (definitions.length === 0) return;
+    const scheduler: NodeScheduler = get(container, SCHEDULER);
+    this.#asker = new Asker({
+      self,
+      incarnation: randomHex(get(container, RANDOM), 8),
+      scheduler: scheduler.exact ?? scheduler,
+      maxFrameBytes: this.#maxFrameBytes,
+      send: (node, delivery) => this.#send(node, delivery),
+    });
+    for (const definition of definitions) this.#clients.set(definition, this.#asker.clientOf(definition.name));
+  }
+
+  /** Adds the router and the actors to a system that has not started. */
+  addTo(system: ActorSystem, { roles }: Recovered): void {
+    const definitions = [...this.#clients.keys()];
+    const address = (role: string) => this.addresses.of(this.self, ACTORS, role);
+    system.add(address(ROUTER), router(new Set(definitions.map(({ name }) => name))));
+    system.addCaller(address(ASKER), (message) => this.#asker?.receive(message as RouterMessage));
+    for (const definition of definitions) {
+      const { name } = definition;
+      const behavior = decorated(definition.behavior, this.container, name);
+      system.add(address(name), supervised({ ...definition, behavior }, this.#maxFrameBytes), recoveredOf(roles, `${ACTORS}/${name}`));
+    }
+  }
+
+  /** Throws `ConfigurationError` (`UNKNOWN_ACTOR`). */
+  clientOf(definition: ActorDefinition): ActorClient<Message, Message> {
+    const client = this.#clients.get(definition);
+    if (client !== undefined) return client;
+    throw new ConfigurationError(
+      'UNKNOWN_ACTOR',
+      `actor ${definition.name} is not a part of node ${this.self}; pass the same object to startNode and to node.of`,
+    );
+  }
+
+  /** Rejects the pending requests. `failure`: why the node failed, if it did. */
+  close(failure: Error | undefined): void {
+    this.#asker?.close(failure);
+  }
+
+  #send(node: string, delivery: Delivery): void {
+    const { addresses, self } = this;
+    const message: Forward = { kind: 'forward', node, delivery };
+    if (!this.running().deliver({ from: addresses.of(self, ACTORS, ASKER), to: addresses.of(self, ACTORS, ROUTER), message }))
+      throw new OverloadedError(`the queue of node ${self} is full`);
+  }
+}
