@@ -138,7 +138,7 @@ test.each([
     code: 'UNKNOWN_OUTCOME',
     cause: { code: 'APPLY_FAILED', cause: { message: 'too much' } },
     message: expect.stringMatching(
-      /the state machine threw at (slot|instance) \d+ \(6\): Error: too much\. Every replica stops at this command, .* until "apply" returns a result for it$/,
+      /the state machine threw at (slot|instance) \d+ \(6\): Error: too much\. Every replica stops at this command, .* until "apply" returns a result for it \(role \w+ of group counters\)$/,
     ),
   });
 });
