@@ -157,7 +157,7 @@ export const checkOptions = (options: ZmqOptions, identity: NodeIdentity): Requi
     if (listed) refuse('BAD_OPTION', `node ${quoted([self])} is listed in the topology; give bind and peers instead of doors`);
     checkClient(options.doors ?? {}, identity);
   } else if (options.bind !== undefined) {
-    if (!listed && topology.nodes.length > 0)
+    if (!listed && !identity.joins && topology.nodes.length > 0)
       refuse(
         'NODE_NOT_LISTED',
         `node ${quoted([self])} has bind, but the topology lists ${quoted(topology.nodes)}; list it, or give doors to make it a client`,

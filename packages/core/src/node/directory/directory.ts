@@ -17,11 +17,13 @@ import {
   type Listening,
   type MembersTold,
   type News,
+  type Probed,
   type Reaches,
   type Tell,
   type ToNode,
 } from './messages.js';
 import { Places } from './places.js';
+import { Seeds } from './seeds.js';
 
 /** ms between two questions to a node that answers. */
 const EVERY = 30_000;
@@ -59,6 +61,7 @@ interface Asked {
 export class Directory implements Role<DirectoryMessage> {
   readonly #groups: GroupNames;
   readonly #places: Places;
+  readonly #seeds: Seeds;
   readonly #asked = new Map<string, Asked>();
   /** Clients, and when they asked last. */
   readonly #clients = new Map<string, number>();
@@ -70,12 +73,13 @@ export class Directory implements Role<DirectoryMessage> {
   /** This node was a member with the data that it has now, and is none any more. */
   #hasLeft: boolean;
 
-  /** `before`: what was kept, or heard from the node that this one joined through. */
+  /** `before`: what was kept, or heard from the node that this one joined through. `seeds`: the addresses in the `join` option. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<DirectoryMessage | ToNode>,
     private readonly about: About,
     before: News & Partial<Kept> = { places: [], groups: [] },
+    seeds: readonly string[] = [],
   ) {
     this.#self = context.self.node;
     this.#hasLeft = before.hasLeft ?? false;
@@ -83,6 +87,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.#groups = new GroupNames(about.topology.nodes, about.groups);
     for (const each of before.groups) this.#groups.learn(each);
     this.#places = new Places(context, effects, this.#groups, about.given, before.places);
+    this.#seeds = new Seeds(context, effects, seeds);
     this.#state = new SmallState(effects, () => encodeKept(this.#kept));
   }
 
@@ -110,7 +115,6 @@ export class Directory implements Role<DirectoryMessage> {
     const { node } = from;
     if (ask === 'nothing') this.#asked.set(node, { unanswered: 0, due: this.context.now() + EVERY });
     const learned = this.#learn({ places, groups }, node);
-    // Before the answer leaves.
     if (ask === 'again') this.#places.follow(node);
     if (ask !== 'nothing') this.effects.send(from, { kind: 'tell', ask: 'nothing', ...this.#news });
     if (ask !== 'nothing' && !this.#places.has(node)) this.#clients.set(node, this.context.now());
@@ -133,6 +137,14 @@ export class Directory implements Role<DirectoryMessage> {
     this.#places.reaches(node, reaches);
   }
 
+  probed(result: Probed): void {
+    const isIsolated = !this.#otherMembers.some((node) => this.#isResponsive(node));
+    this.#seeds.probed(result, isIsolated);
+    if (!('node' in result) || !this.#places.found(result.node, result.at, this.#isResponsive(result.node))) return;
+    this.#asked.set(result.node, { unanswered: 0, due: this.context.now() });
+    this.#ask();
+  }
+
   askTimer(): void {
     this.#ask();
   }
@@ -150,15 +162,27 @@ export class Directory implements Role<DirectoryMessage> {
           this.#forget(node);
           continue;
         }
-        if (asked.unanswered > 0) this.#places.follow(node);
+        if (asked.unanswered > 0 || this.#places.isUnreached(node)) this.#places.follow(node);
         const ask = asked.unanswered > 0 ? 'again' : 'answer';
         this.effects.send(this.context.address(DIRECTORY, node), { kind: 'tell', ask, ...this.#news });
         asked.due = now + Math.min(EVERY, RETRY * 2 ** asked.unanswered++);
       }
       next = Math.min(next, asked.due);
     }
+    const isResponsive = (node: string): boolean => this.#isResponsive(node);
+    if (!this.#otherMembers.every(isResponsive)) next = Math.min(next, this.#seeds.probe(isResponsive));
     this.#show();
     this.effects.startTimer('ask', Math.max(GATHER, next - now), { kind: 'askTimer' });
+  }
+
+  /** False for a node that this one does not ask, and for one that has left a request unanswered until the retry. */
+  #isResponsive(node: string): boolean {
+    const asked = this.#asked.get(node);
+    return asked !== undefined && asked.unanswered <= 1;
+  }
+
+  get #otherMembers(): readonly string[] {
+    return [...this.#groups.members].filter((node) => node !== this.#self);
   }
 
   #others(): Iterable<string> {
@@ -217,7 +241,7 @@ export class Directory implements Role<DirectoryMessage> {
   }
 
   #show(): void {
-    const silent = [...this.#asked].filter(([, { unanswered }]) => unanswered > 1).map(([node]) => node);
+    const silent = [...this.#asked.keys()].filter((node) => !this.#isResponsive(node));
     this.context.gauges.heard = { ...this.#news, silent } satisfies Heard;
   }
 

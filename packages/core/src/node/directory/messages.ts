@@ -86,13 +86,17 @@ export interface Reaches {
   readonly reaches: boolean;
 }
 
+/** Local: the result of a `probe`, which asks the transport which node is at an address. */
+export type Probed = { readonly kind: 'probed'; readonly at: string } & ({ readonly node: string } | { readonly failure: string });
+
 /** Local, to the other parts of this node. */
 export type ToNode =
   | { readonly kind: 'reach'; readonly node: string; readonly at: string }
+  | { readonly kind: 'probe'; readonly at: string }
   | { readonly kind: 'forget'; readonly node: string }
   | ({ readonly kind: 'members' } & GroupMembers);
 
-export type DirectoryMessage = Tell | AskCluster | Cluster | Listening | MembersTold | Reaches | AskTimer | Checkpointed;
+export type DirectoryMessage = Tell | AskCluster | Cluster | Listening | MembersTold | Reaches | Probed | AskTimer | Checkpointed;
 
 const news = {
   places: list(structure<Place>({ node: ascii, at: text, moves: index }), 13),

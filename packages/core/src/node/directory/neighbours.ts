@@ -1,3 +1,4 @@
+import { defer, EMPTY, finalize, take } from 'rxjs';
 import type { Address, AddressBook } from '../../actor/address.js';
 import type { Notice } from '../../actor/effect.js';
 import type { Message } from '../../actor/envelope.js';
@@ -18,6 +19,8 @@ export const MEMBERS_CHANGED = 'members changed';
 /** The directory among the other parts of its node: it acts on the transport, and hears and tells of members. */
 export class Neighbours {
   readonly #directory: Address;
+  /** Addresses with a probe in flight. */
+  readonly #probing = new Set<string>();
 
   /** `entries`: by group, the role that takes the requests of clients. `forgotten` is called with each node that the transport forgets. */
   constructor(
@@ -33,9 +36,9 @@ export class Neighbours {
     system.addCaller(addresses.of(self, NODES, 'node'), (message) => this.#act(message as ToNode));
   }
 
-  begin(about: About, { before }: Origin, recovered: Recovered): void {
+  begin(about: About, { before, identity }: Origin, recovered: Recovered): void {
     const { group, role } = this.#directory;
-    const actor = react<DirectoryMessage>((context, effects) => new Directory(context, effects, about, before));
+    const actor = react<DirectoryMessage>((context, effects) => new Directory(context, effects, about, before, identity.join));
     this.system.add(this.#directory, actor as Parameters<ActorSystem['add']>[1], recovered.roles.get(`${group}/${role}`));
   }
 
@@ -77,12 +80,32 @@ export class Neighbours {
       this.forgotten(message.node);
       return;
     }
+    if (message.kind === 'probe') this.#probe(message.at);
+    else this.#reach(message.node, message.at);
+  }
+
+  #reach(node: string, at: string): void {
     try {
-      this.transport.reach?.(message.node, message.at);
+      this.transport.reach?.(node, at);
     } catch (error) {
       this.logger.warn(
-        `node ${message.node} says that it is reached at an address of which this node can make nothing: ${errorFrom(error).message}`,
+        `this transport cannot use the last known address of node ${node} (${errorFrom(error).message}). That is expected on the first start after a transport swap: the address is replaced when node ${node} is back`,
       );
     }
+  }
+
+  /** Stopping the transport ends a probe that is still in flight. */
+  #probe(at: string): void {
+    if (this.#probing.has(at)) return;
+    this.#probing.add(at);
+    defer(() => this.transport.whoIs?.(at) ?? EMPTY)
+      .pipe(
+        take(1),
+        finalize(() => this.#probing.delete(at)),
+      )
+      .subscribe({
+        next: (node) => this.#tell({ kind: 'probed', at, node }),
+        error: (error) => this.#tell({ kind: 'probed', at, failure: errorFrom(error).message }),
+      });
   }
 }

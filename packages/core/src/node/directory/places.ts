@@ -7,8 +7,8 @@ import { isPlace, type Place, type ToNode } from './messages.js';
 const CORRECTS_EVERY = 30_000;
 
 /**
- * Knows where nodes are, as each said of itself, and tells the transport. Where the program has given an address, that one is used as long
- * as it works: it may lead through a tunnel, which nodes know nothing of.
+ * Tracks the address that each node advertises, and passes it to the transport. An address from the program is replaced only when it stops
+ * working and a probe finds the node at its advertised address: the configured one may be a tunnel, and the advertised one may be stale.
  */
 export class Places {
   readonly #places = new Map<string, Place>();
@@ -41,9 +41,9 @@ export class Places {
     for (const { node } of this.#places.values()) if (!this.#given.has(node)) this.#reach(node);
   }
 
-  /** All nodes whose places are known. */
+  /** All nodes with an advertised address, or one that a probe found. */
   get nodes(): Iterable<string> {
-    return this.#places.keys();
+    return [...this.#places.keys(), ...this.#reached.keys()];
   }
 
   has(node: string): boolean {
@@ -96,11 +96,21 @@ export class Places {
     }
   }
 
-  /** Nothing comes from there, or nothing arrives: it is where it has moved to. */
+  isUnreached(node: string): boolean {
+    return this.#unreached.has(node);
+  }
+
+  /** The address in use for this node does not work. Probes the advertised one, if that may be different. */
   follow(node: string): void {
     const place = this.#places.get(node);
     if (place === undefined) this.#warn(node);
-    else if (place.moves > 0 || !this.#given.has(node)) this.#reach(node);
+    else if ((place.moves > 0 || !this.#given.has(node)) && this.#reached.get(node) !== place.at)
+      this.effects.send(this.context.address('node'), { kind: 'probe', at: place.at });
+  }
+
+  /** A probe found the node at this address. Returns whether the transport switches to it. */
+  found(node: string, at: string, isResponsive: boolean): boolean {
+    return (!isResponsive || this.#places.get(node)?.at === at) && this.#reach(node, at);
   }
 
   forget(node: string): void {
@@ -108,11 +118,11 @@ export class Places {
     this.effects.send(this.context.address('node'), { kind: 'forget', node });
   }
 
-  #reach(node: string): void {
-    const at = this.#places.get(node)?.at;
-    if (node === this.#self || at === undefined || this.#reached.get(node) === at) return;
+  #reach(node: string, at = this.#places.get(node)?.at): boolean {
+    if (node === this.#self || at === undefined || this.#reached.get(node) === at) return false;
     this.#reached.set(node, at);
     this.effects.send(this.context.address('node'), { kind: 'reach', node, at });
+    return true;
   }
 
   #warn(node: string): void {
