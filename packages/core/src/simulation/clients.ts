@@ -31,6 +31,8 @@ export interface ClientsOptions<Client> {
   readonly clients: number;
   /** The machines whose nodes they use. */
   readonly nodes: readonly string[];
+  /** Which of these nodes accept requests; by default all. */
+  readonly acceptsRequests?: (node: string) => boolean;
   /** The client object of the node on `host`. */
   readonly of: (host: Host) => Client;
   /** How long an operation may take, ms; by default 2,000. */
@@ -130,8 +132,8 @@ export class Clients<Client = unknown> {
   #next(client: string, random: SeededRandom, number: number, wait: Delay): void {
     this.world.scheduler.schedule(() => {
       if (!this.#running) return;
-      const { think = between(0, 20), workload, nodes } = this.options;
-      const hosts = nodes.map((id) => this.world.host(id)).filter(({ up, paused }) => up && !paused);
+      const { think = between(0, 20), workload, nodes, acceptsRequests = () => true } = this.options;
+      const hosts = nodes.map((id) => this.world.host(id)).filter(({ id, up, paused }) => up && !paused && acceptsRequests(id));
       if (hosts.length === 0) {
         this.#next(client, random, number, BACK_OFF);
         return;

@@ -1,5 +1,6 @@
 import type { TracedEvent } from '../actor/tracer.js';
 import type { Invariant, Operation } from '../consensus/invariants/observer.js';
+import { ConfigurationError } from '../errors.js';
 import { createNode } from '../node/create-node.js';
 import type { Node, OffersClient } from '../node/node.js';
 import type { Group } from '../wiring/group.js';
@@ -14,6 +15,7 @@ import { calm } from './network.js';
 import { historyOf } from './operation-history.js';
 import { overhear, overloaded, simulated, watched } from './parts.js';
 import { PlatformTimerError } from './platform-timers.js';
+import { RoleLayout } from './role-layout.js';
 import { HISTORY_DEFAULTS, type History, type HistoryResult, type PartSimulationOptions, type Verdict } from './simulate.js';
 import { simulatedThreads } from './threads.js';
 import type { Flight } from './trace.js';
@@ -25,12 +27,18 @@ const MAX_EVENTS = 10_000;
 /** What a node was not asked for, or asked for in vain. */
 const ASKED_AGAIN: readonly (Operation['outcome'] | undefined)[] = [undefined, 'unknown', 'refused'];
 
+/** The client nodes that are added if no other node accepts requests. */
+const DEFAULT_CLIENT_NODES = ['outside-1', 'outside-2'];
+
 /** A cluster that nothing has happened to yet: its world, with the clients and the observers of its subject. */
 export class Scene<Client> {
   readonly world: World;
   readonly clients: Clients<Client>;
   readonly #coverage: Record<string, number> = {};
   readonly #groups = new WeakMap<Node, Group<Client> | OffersClient<Client>>();
+  readonly #layout: RoleLayout;
+  /** The machines that faults strike and clients use. The world and the clients share this list. */
+  readonly #nodes: string[];
 
   /** `listen` is called with every event, down to single messages; `follow`, if there is a `listen`, with every frame that leaves. */
   constructor(
@@ -43,19 +51,21 @@ export class Scene<Client> {
     const { clients, think = between(0, 50), workload, duration, recovery } = { ...HISTORY_DEFAULTS, ...options };
     const observing = [...options.invariants, ...this.#counted()];
     const nodes = [...topology.nodes, ...(newcomersCome ? [] : newcomers), ...clientNodes];
-    const { mayLose, mayFail, mostDrift, restart } = options;
+    this.#nodes = nodes;
+    this.#layout = new RoleLayout(topology, newcomers);
+    const { mayLose = (lost) => this.#layout.survivesLossOf(lost), mayFail, mostDrift, restart } = options;
     this.world = new World({
-      ...{ seed, nodes, cluster: topology, network, disk, invariants: observing, broker },
+      ...{ seed, nodes, cluster: topology, network, disk, invariants: observing, broker, mayLose },
       create: (life) => this.#create(life, observing),
       mostEvents: MAX_EVENTS * (nodes.length + clients) * ((duration + recovery) / 1000),
-      ...(mayLose && { mayLose }),
       ...(mayFail && { mayFail }),
       ...(restart && { restart }),
       ...(mostDrift !== undefined && { mostDrift }),
     });
     this.world.trace.sink = listen;
     this.world.trace.flights = follow;
-    this.clients = new Clients(this.world, { workload, clients, nodes, of: this.of, think });
+    const acceptsRequests = (node: string): boolean => this.#layout.acceptsRequests(node);
+    this.clients = new Clients(this.world, { workload, clients, nodes, acceptsRequests, of: this.of, think });
   }
 
   /** What the node that lives on a machine offers to clients. */
@@ -66,6 +76,7 @@ export class Scene<Client> {
     const { world, clients, options } = this;
     const verdict = judged(() => {
       world.boot();
+      this.#ensureEntryNodes();
       happen();
       this.comesBack();
       world.conclude();
@@ -86,18 +97,21 @@ export class Scene<Client> {
   }
 
   /**
-   * EventualProgress: once the faults are over, every node answers, and all agree, within the time stated. Who is
-   * told of a node that something is unknown or refused asks it again; a node that its disk has just stopped is asked when it is back.
+   * EventualProgress: once the faults are over, every member that accepts requests answers, and all agree, within the time stated. If no
+   * member accepts requests, the client nodes must answer. A probe with an unknown or refused outcome is repeated; a node that its disk has
+   * just stopped is probed when it is back.
    */
   comesBack(): void {
     const { world, clients } = this;
     const { topology, newcomers = [], recovery } = { ...HISTORY_DEFAULTS, ...this.options };
     const nodes = [...topology.nodes, ...newcomers.filter((id) => world.hosts.has(id))];
+    const accepting = (among: readonly string[]): readonly string[] => among.filter((node) => this.#layout.acceptsRequests(node));
+    const probed = accepting(nodes).length > 0 ? accepting(nodes) : accepting(this.#nodes);
     const probes = new Map<string, string>();
     const answers = (): readonly Operation[] => clients.operations.filter(({ node, id }) => probes.get(node) === id);
     const settled = world.runUntil(() => {
       const told = new Map(answers().map(({ node, outcome }) => [node, outcome]));
-      const toAsk = nodes.filter((node) => ASKED_AGAIN.includes(told.get(node)));
+      const toAsk = probed.filter((node) => ASKED_AGAIN.includes(told.get(node)));
       for (const node of toAsk) if (world.host(node).up) probes.set(node, clients.ask(node));
       return toAsk.length === 0 && clients.pending === 0 && world.agrees(nodes);
     }, recovery);
@@ -114,6 +128,18 @@ export class Scene<Client> {
     world.runFor(0);
   }
 
+  /** Without a node that accepts requests, a history would have no operations and prove nothing. */
+  #ensureEntryNodes(): void {
+    if (this.#nodes.some((node) => this.#layout.acceptsRequests(node))) return;
+    if (!DEFAULT_CLIENT_NODES.every((node) => this.#layout.acceptsRequests(node)))
+      throw new ConfigurationError('BAD_TOPOLOGY', 'no simulated node can accept requests; give a node the entry role of the protocol');
+    for (const node of DEFAULT_CLIENT_NODES) {
+      this.#nodes.push(node);
+      this.world.add(node);
+      this.world.restart(node);
+    }
+  }
+
   #counted(): readonly Invariant[] {
     return (this.options.coverage ?? []).map(({ watch, ...kind }) => {
       const { name } = kind;
@@ -128,7 +154,7 @@ export class Scene<Client> {
   #create(life: NodeParts, observing: readonly Invariant[]): Node {
     const { topology, group: groupOf, storage, newcomers = [], faults = [], besides, threads = 0 } = this.options;
     const part = groupOf(life);
-    const group = 'on' in part ? part : overloaded(life, watched(life, part));
+    const group = 'on' in part ? part : overloaded(life, watched(life, this.#layout.inspect(part)));
     const looking = [...overhear(life, observing), ...faults.flatMap(({ parts }) => parts?.(life) ?? [])];
     const { wiped } = this.world;
     const node = createNode(

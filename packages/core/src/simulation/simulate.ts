@@ -40,7 +40,10 @@ export interface Subject<Client> {
   readonly mostDrift?: number;
   /** Whether each command has the time of the node that led it, and none that all have in common. */
   readonly ownTimes?: boolean;
-  /** Whether the cluster can go on if these nodes lose their disks for good; by default, if these are fewer than half of the acceptors. */
+  /**
+   * Whether the cluster can continue if these nodes lose their disks. By default it can if every role keeps a node, and the remaining
+   * acceptors are a majority and satisfy the group's quorums.
+   */
   readonly mayLose?: (lost: ReadonlySet<string>) => boolean;
   /** Whether whoever runs the cluster starts a node again after this error, which is not of its disk. By default such an error violates NoFailure. */
   readonly mayFail?: (error: Error) => boolean;
@@ -55,7 +58,7 @@ export interface Subject<Client> {
   readonly newcomersCome?: boolean;
   /** Which program each node runs, where some are to run the next one beside the old. */
   readonly programs?: ChangingPrograms;
-  /** Nodes outside the topology that clients use too. */
+  /** Nodes outside the topology that clients use too. Two are added if no node accepts requests. */
   readonly clientNodes?: readonly string[];
   /** The model for checking at the end whether the history of all operations is linearizable. */
   readonly model?: Model<unknown>;

@@ -18,7 +18,7 @@ export const describeProgress = (machines: Iterable<Onlooked>): readonly string[
   const leaders = seen.filter(({ group }) => group?.phase === 'active');
   const names = leaders.map(({ id, group }) => `${id} (ballot ${group?.ballot})`).join(' and ');
   const leading = leaders.length === 0 ? 'nobody leads' : leaders.length === 1 ? `${names} leads` : `${names} both believe that they lead`;
-  const hasLeaders = !seen.some(({ group }) => group !== undefined && group.phase === undefined);
+  const hasLeaders = seen.some(({ group }) => group?.phase !== undefined) || seen.every(({ group }) => group === undefined);
   return [
     `${hasLeaders ? `${leading}; ` : ''}${chosen} slots are known to be chosen`,
     ...seen.map(({ id, state, status, group }) => {
