@@ -254,7 +254,7 @@ export class FastPhase2 implements Coordinator {
     const { picked, byValue: votes } = contested.votes.last;
     if (picked === undefined) return false;
     const { forced } = picked;
-    const value = forced ? picked.value : recovered(recovery, { slot, at: ballot, votes });
+    const value = forced ? picked.value : recovered(recovery, { slot, at: ballot, votes }, context);
     if (value === undefined) return false;
     this.#trace({ event: 'collided', ballot, slot, entry: value, forced });
     this.#classic.commander.propose(value, context.now(), slot);

@@ -1,4 +1,4 @@
-import type { Effects, Entry, Step } from '@synod/core/consensus';
+import type { ActorContext, Effects, Entry, Step } from '@synod/core/consensus';
 import { type LeaderWays, type Phase2, type Phase2Context, type Roster, way } from '@synod/core/multi-paxos';
 import type { VotesFor } from '../pick.js';
 import type { FastAccepted, FastPaxosMessage } from './messages.js';
@@ -14,11 +14,11 @@ export interface Collision {
 }
 
 /**
- * Decides with which of the `votes` a slot goes on. The other entries get other slots. `undefined`, or anything else, leaves the slot to the next
- * ballot, which takes a while.
+ * Returns the element of `votes` (or a shallow copy of it) that wins the slot. The other entries get later slots. `undefined` leaves the slot to
+ * the next ballot, which is slower. So does any other result, with a warning in the log.
  *
  * Safety does not depend on it: it is asked only if any of them may be chosen. But acceptors that come to different answers collide again. It is
- * asked often, and must neither wait nor throw.
+ * called often and must be synchronous. If it throws, the node fails.
  */
 export type RecoveryRule = (collision: Collision) => VotesFor<Entry> | undefined;
 
@@ -82,8 +82,18 @@ export const fastMode = way<NonNullable<FastWays['fastMode']>>('fastMode');
 /** The value with the most votes. */
 export const mostVotes: RecoveryRule = ({ votes: [most] }) => most;
 
-/** With which entry the slot goes on. */
-export const recovered = (rule: RecoveryRule, collision: Collision): Entry | undefined => {
+/** The actors that have already warned about an invalid result of their rule. */
+const warned = new WeakSet<ActorContext>();
+
+/** The entry that wins the slot. It is always one of the candidates, whatever the rule returns. */
+export const recovered = (rule: RecoveryRule, collision: Collision, context: ActorContext): Entry | undefined => {
   const chosen = rule(collision);
-  return collision.votes.find((votes) => votes === chosen)?.value;
+  const winner = collision.votes.find(({ value }) => value === chosen?.value);
+  if (winner === undefined && chosen !== undefined && !warned.has(context)) {
+    warned.add(context);
+    context.logger.warn(
+      `the recovery rule of group ${context.self.group} returned a value that is not one of the votes of slot ${collision.slot}, so the collision waits for the next ballot; return an element of "votes", or undefined`,
+    );
+  }
+  return winner?.value;
 };
