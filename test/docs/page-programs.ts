@@ -533,6 +533,19 @@ const it: TestRunner['it'] = (name) => { if (name.startsWith('carries frames bet
     },
   ],
   'docs/simulation.md': [{ file: 'examples/simulation/src/main.ts' }],
+  'docs/write-a-fast-paxos-plugin.md': [
+    { file: 'examples/fast-paxos-plugin/src/index.ts' },
+    { file: 'examples/fast-paxos-plugin/src/main.ts' },
+    {
+      before: `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode, state } from '@synod/core';\n${COUNTER}`,
+      replace: { "'synod-home-site'": "'../../../examples/fast-paxos-plugin/dist/index.js'" },
+      after: `const [cluster, network] = [colocated(['a', 'b', 'c']), new MemoryNetwork()];
+const nodes = await Promise.all(cluster.nodes.map((self) => startNode({ self, cluster }, memoryTransport(network), memoryStorage(), counters)));
+export const told = await nodes[0]?.of(counters).submit({ add: 2 }, { deadline: 60_000 });
+await Promise.all(nodes.map((node) => node.stop()));`,
+      tells: 2,
+    },
+  ],
   'docs/write-a-storage.md': [
     {
       before: `import { StorageError } from '@synod/core';

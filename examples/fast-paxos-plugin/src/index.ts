@@ -1,0 +1,26 @@
+import { quorums } from '@synod/core';
+import { type FastQuorums, type RecoveryRule, recovery } from '@synod/fast-paxos';
+
+/** The nodes of the home site are the fast quorum, so an uncontended command does not wait for a remote site. */
+export const homeQuorums =
+  (home: readonly string[]): FastQuorums =>
+  (members) => {
+    const isMajority = (nodes: ReadonlySet<string>) => members.filter((node) => nodes.has(node)).length > members.length / 2;
+    return {
+      members,
+      isFast: (nodes) => home.every((node) => nodes.has(node)),
+      // A new leader must learn what the home site may have chosen.
+      isPhase1: (nodes) => isMajority(nodes) && home.some((node) => nodes.has(node)),
+      isPhase2: isMajority,
+      fingerprint: `home(${[...home].sort()};${[...members].sort()})`,
+    };
+  };
+
+/** Colliding nodes win in turn, so the node closest to the acceptors cannot win every collision. */
+export const roundRobin: RecoveryRule = ({ slot, votes }) => {
+  const origins = votes.map(({ value }) => value.origin).sort();
+  return votes.find(({ value }) => value.origin === origins[slot % origins.length]);
+};
+
+/** The plug-in: parts for a group that runs `fastPaxos()`. */
+export const homeSite = (home: readonly string[]) => [quorums(homeQuorums(home)), recovery(roundRobin)] as const;
