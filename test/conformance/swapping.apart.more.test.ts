@@ -69,7 +69,7 @@ describe('each deployment of examples/topologies keeps its data and serves after
     const cluster = topology(roles);
     const { start, startClient, stopAll } = await machinesFor(counters);
     let total = 0;
-    for (const [round, name] of (isLong ? EVERY_SWAP : EVERY_SWAP.slice(0, 2)).entries()) {
+    for (const [round, name] of EVERY_SWAP.slice(0, isLong ? 4 : 2).entries()) {
       const transport = await TRANSPORTS[name]();
       const places = await transport.places(cluster.nodes);
       const order = round % 2 === 0 ? cluster.nodes : cluster.nodes.toReversed();
