@@ -23,4 +23,4 @@ export const roundRobin: RecoveryRule = ({ slot, votes }) => {
 };
 
 /** The plug-in: parts for a group that runs `fastPaxos()`. */
-export const homeSite = (home: readonly string[]) => [quorums(homeQuorums(home)), recovery(roundRobin)] as const;
+export const homeSite = (home: readonly string[]): ReturnType<typeof quorums>[] => [quorums(homeQuorums(home)), recovery(roundRobin)];
