@@ -222,6 +222,18 @@ importers:
         specifier: ^7.8.2
         version: 7.8.2
 
+  examples/fast-paxos-plugin:
+    dependencies:
+      '@synod/core':
+        specifier: workspace:^
+        version: link:../../packages/core
+      '@synod/fast-paxos':
+        specifier: workspace:^
+        version: link:../../packages/fast-paxos
+      '@synod/storage-file':
+        specifier: workspace:^
+        version: link:../../packages/storage-file
+
   examples/growing:
     dependencies:
       '@synod/core':
