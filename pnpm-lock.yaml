@@ -8,18 +8,15 @@ importers:
 
   .:
     dependencies:
-      '@inversifyjs/container':
-        specifier: ^3.1.3
-        version: 3.1.3(reflect-metadata@0.2.2)
       '@opentelemetry/api':
         specifier: ^1.9.0
         version: 1.10.0
-      abstract-level:
-        specifier: ^3.1.0
-        version: 3.1.1
       better-sqlite3:
         specifier: '>=12 <14'
         version: 12.9.0
+      classic-level:
+        specifier: 3.0.0
+        version: 3.0.0
       croner:
         specifier: ^11.1.0
         version: 11.1.0
@@ -35,18 +32,15 @@ importers:
       json5:
         specifier: 2.2.3
         version: 2.2.3
-      module-error:
-        specifier: ^1.0.1
-        version: 1.0.2
+      msgpackr:
+        specifier: 2.1.3
+        version: 2.1.3
       nats:
         specifier: ^2.29.3
         version: 2.29.3
-      node-gyp-build:
-        specifier: ^4.8.0
-        version: 4.8.4
-      node-gyp-build-optional-packages:
-        specifier: 5.2.2
-        version: 5.2.2
+      preact:
+        specifier: 10.29.8
+        version: 10.29.8
       prom-client:
         specifier: ^15.1.3
         version: 15.1.3
@@ -62,6 +56,9 @@ importers:
       wasmoon-lua5.1:
         specifier: 1.18.10
         version: 1.18.10
+      zeromq:
+        specifier: 6.8.0
+        version: 6.8.0
       zod:
         specifier: ^4.6.7
         version: 4.6.7
@@ -72,24 +69,15 @@ importers:
       '@types/node':
         specifier: ^20.19.0
         version: 20.19.43
-      classic-level:
-        specifier: 3.0.0
-        version: 3.0.0
       fast-check:
         specifier: ^4.10.2
         version: 4.10.2
-      msgpackr:
-        specifier: 2.1.3
-        version: 2.1.3
-      msgpackr-extract:
-        specifier: 3.0.7
-        version: 3.0.7
-      preact:
-        specifier: ^10.27.0
-        version: 10.29.8
       publint:
         specifier: ^0.3.25
         version: 0.3.25
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       typescript:
         specifier: 7.0.2
         version: 7.0.2
@@ -99,26 +87,8 @@ importers:
       vitest:
         specifier: ^4.0.0
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(yaml@2.9.1))
-      zeromq:
-        specifier: 6.8.0
-        version: 6.8.0
     optionalDependencies:
-      '@msgpackr-extract/msgpackr-extract-darwin-arm64':
-        specifier: 3.0.7
-        version: 3.0.7
-      '@msgpackr-extract/msgpackr-extract-darwin-x64':
-        specifier: 3.0.7
-        version: 3.0.7
-      '@msgpackr-extract/msgpackr-extract-linux-arm':
-        specifier: 3.0.7
-        version: 3.0.7
-      '@msgpackr-extract/msgpackr-extract-linux-arm64':
-        specifier: 3.0.7
-        version: 3.0.7
-      '@msgpackr-extract/msgpackr-extract-linux-x64':
-        specifier: 3.0.7
-        version: 3.0.7
-      '@msgpackr-extract/msgpackr-extract-win32-x64':
+      msgpackr-extract:
         specifier: 3.0.7
         version: 3.0.7
 
@@ -468,6 +438,9 @@ importers:
       inversify:
         specifier: ^8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
+      preact:
+        specifier: 10.29.8
+        version: 10.29.8
       prom-client:
         specifier: ^15.1.3
         version: 15.1.3
@@ -493,7 +466,7 @@ importers:
         specifier: workspace:^
         version: link:../storage-file
       preact:
-        specifier: ^10.27.0
+        specifier: 10.29.8
         version: 10.29.8
       rxjs:
         specifier: ^7.8.2
@@ -3401,6 +3374,7 @@ snapshots:
       '@msgpackr-extract/msgpackr-extract-linux-arm64': 3.0.7
       '@msgpackr-extract/msgpackr-extract-linux-x64': 3.0.7
       '@msgpackr-extract/msgpackr-extract-win32-x64': 3.0.7
+    optional: true
 
   msgpackr@2.1.3:
     optionalDependencies:
@@ -3437,6 +3411,7 @@ snapshots:
   node-gyp-build-optional-packages@5.2.2:
     dependencies:
       detect-libc: 2.1.2
+    optional: true
 
   node-gyp-build@4.8.4: {}
 

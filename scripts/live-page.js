@@ -1,5 +1,5 @@
 /** Makes the page that nodes serve to operators: one file, with its script and style within it. */
-import { mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { root } from './packages.js';
 
@@ -46,8 +46,14 @@ export const makeLivePage = async (file) => {
       rolldownOptions: { input: join(root, 'packages/playground/src/live/main.tsx') },
     },
   });
-  const script = output.find(({ type }) => type === 'chunk').code;
+  const { code: script, modules } = output.find(({ type }) => type === 'chunk');
+  const undeclared = Object.keys(modules).find((id) => /node_modules\/(?!\.pnpm\/|preact\/)/.test(id) && modules[id].renderedLength > 0);
+  if (undeclared !== undefined) throw new Error(`the live page may contain no library but Preact, and it contains ${undeclared}`);
   const style = output.find(({ fileName }) => fileName.endsWith('.css')).source;
+  // The script contains Preact, so the packages that ship this page declare its exact version.
+  const preact = join(root, 'node_modules/preact');
+  const { version } = JSON.parse(readFileSync(join(preact, 'package.json'), 'utf8'));
+  const notice = `This page contains Preact ${version}.\n\n${readFileSync(join(preact, 'LICENSE'), 'utf8')}`;
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(
     file,
@@ -65,6 +71,7 @@ export const makeLivePage = async (file) => {
 <script type="module">${script.replaceAll('</script', '<\\/script')}</script>
 </body>
 </html>
+<!-- ${notice}-->
 `,
   );
 };

@@ -1,9 +1,11 @@
 /** What the scripts know of the packages of this repository. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const root = fileURLToPath(new URL('..', import.meta.url));
+
+export const readSynod = () => JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
 export const readPackage = (name) => JSON.parse(readFileSync(join(root, 'packages', name, 'package.json'), 'utf8'));
 
@@ -13,3 +15,21 @@ export const packageNames = () =>
     .filter((entry) => entry.isDirectory() && !readPackage(entry.name).private)
     .map(({ name }) => name)
     .sort();
+
+/** The paths below `folder` that end in `suffix`, sorted, with forward slashes. */
+export const pathsIn = (folder, suffix) =>
+  readdirSync(folder, { recursive: true })
+    .map((path) => path.replaceAll('\\', '/'))
+    .filter((path) => path.endsWith(suffix))
+    .sort();
+
+/** The relative specifier by which the file `from` imports the file `to`. */
+export const specifierOf = (from, to) => posix.relative(posix.dirname(from), to).replace(/^(?!\.\.\/)/, './');
+
+/** Writes `files`, a map from relative path to text, below `folder`. */
+export const writeFiles = (folder, files) => {
+  for (const [path, text] of files) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
+  }
+};

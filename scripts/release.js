@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { apiNow, apiReleased, compareApis, keepApi, nextVersion } from './api.js';
+import { buildPackages } from './distribution/packages.js';
 import { packageNames, root } from './packages.js';
 import { releaseNotes } from './release-notes.js';
 import { repositoryUrl, stage, stageSynod } from './stage.js';
@@ -59,7 +60,7 @@ const prepare = (next, notes, api) => {
 /** Workflows that may have an identity attested say so in these. */
 const attests = () => repository !== undefined && ('ACTIONS_ID_TOKEN_REQUEST_URL' in process.env || 'SIGSTORE_ID_TOKEN' in process.env);
 
-const publish = () => {
+const publish = async () => {
   const provenance = values.provenance || attests();
   if (!values.publish) console.log('npm would receive these, with the next version once it is prepared:');
   console.log(`repository: ${repository ?? 'none; name it by --repository URL'}${provenance ? ', attested' : ''}`);
@@ -74,11 +75,10 @@ const publish = () => {
   ];
   const staging = mkdtempSync(join(tmpdir(), 'synod-release-'));
   try {
-    execFileSync(process.execPath, [join(root, 'scripts/prepare.js')], { stdio: 'inherit' });
-    const synod = stageSynod(join(staging, 'synod'), repository);
-    const names = stage({ directory: join(staging, 'names'), dependency: (_, of) => `^${of}`, repository });
-    // The names need it.
-    for (const cwd of [synod, ...names]) execFileSync('npm', ['publish', ...options], { cwd, stdio: 'inherit' });
+    const packages = await buildPackages();
+    const synod = stageSynod({ packages, to: join(staging, 'synod'), repository });
+    const separate = stage({ packages, directory: staging, dependency: (_, of) => `^${of}`, repository });
+    for (const cwd of [synod, ...separate]) execFileSync('npm', ['publish', ...options], { cwd, stdio: 'inherit' });
   } finally {
     rmSync(staging, { recursive: true, force: true });
   }
@@ -86,7 +86,7 @@ const publish = () => {
 
 if (values.publish) {
   if (apiReleased().version !== version) fail(`${version} is not prepared: run npm run release -- --prepare, and commit what it writes`);
-  publish();
+  await publish();
   execFileSync(process.execPath, [join(root, 'scripts/playground.js'), '--manual', '--build', join(root, 'site')], { stdio: 'inherit' });
 } else {
   const [released, api] = [apiReleased(), await apiNow()];
@@ -95,5 +95,5 @@ if (values.publish) {
   const notes = releaseNotes(next, changes, released.version);
   console.log(`last release: ${released.version}\nnext release: ${next}\n\n${notes}`);
   if (values.prepare) prepare(next, notes, api);
-  else publish();
+  else await publish();
 }

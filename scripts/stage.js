@@ -1,8 +1,9 @@
 /** Lays out the packages as they are packed and published. */
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join, posix } from 'node:path';
-import { packageNames, readPackage, root } from './packages.js';
+import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { writeAllInOne } from './distribution/all-in-one.js';
+import { readPackage, readSynod, root, writeFiles } from './packages.js';
 
 /**
  * The address of this repository on the web, or undefined: from what was given, else from git's remote. A remote that is a folder has none.
@@ -48,61 +49,40 @@ const layOut = ({ folder, to, parts, manifest, repository }) => {
   writeFileSync(join(to, 'package.json'), `${JSON.stringify({ ...manifest, ...where }, null, 2)}\n`);
 };
 
-/** What `synod` calls the entry `path` of the package `@synod/NAME`. */
-const entryOf = (name, path) => (name === 'core' && path === '.' ? 'synod' : path.replace('.', `synod/${name}`));
-
-/** Writes modules that export what `synod` does, so that a program may use both names and still have one copy. */
-const writeEntries = (name, manifest, to) => {
-  const entries = Object.keys(manifest.exports).map((path) => ({ path, file: path === '.' ? './index' : path }));
-  for (const { path, file } of entries)
-    for (const end of ['.js', '.d.ts']) writeFileSync(join(to, `${file}${end}`), `export * from '${entryOf(name, path)}';\n`);
-  for (const [command, path] of Object.entries(manifest.bin ?? {})) {
-    const program = readSynod().bin[command].replace('dist/', '../');
-    mkdirSync(join(to, dirname(path)), { recursive: true });
-    writeFileSync(join(to, path), `#!/usr/bin/env node\nawait import(new URL('${program}', import.meta.resolve('synod')));\n`);
-  }
-  const exports = Object.fromEntries(entries.map(({ path, file }) => [path, { types: `${file}.d.ts`, default: `${file}.js` }]));
-  const others = entries.filter(({ path }) => path !== '.').map(({ path, file }) => [path.slice(2), [`${file}.d.ts`]]);
-  return {
-    main: './index.js',
-    types: './index.d.ts',
-    exports,
-    ...(others.length > 0 && { typesVersions: { '*': Object.fromEntries(others) } }),
-  };
-};
-
-const readSynod = () => JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-
 /**
- * The packages `@synod/NAME`, each in a folder of its own under `directory`: they are other names for what `synod` has. `dependency(name, version)` says
- * how they ask for that.
+ * Lays out every `@synod/NAME` of `packages` (the result of `buildPackages`) in `directory/NAME`, and returns these folders.
+ *
+ * A package names another one twice. As an optional peer, so that it uses the project's copy and no package manager looks for it in a registry; and
+ * as a dependency, for a project that has none. `dependency(name, version)` is the specifier of the latter.
  */
-export const stage = ({ directory, dependency, repository }) =>
-  packageNames().map((name) => {
+export const stage = ({ packages, directory, dependency, repository }) =>
+  [...packages].map(([name, dist]) => {
     const to = join(directory, name);
-    const { files: _files, optionalDependencies: _optional, dependencies = {}, ...manifest } = readPackage(name);
-    // Programs import the others beside it, and may have installed this one alone.
-    const needed = ['synod', ...Object.keys(dependencies).filter((other) => other.startsWith('@synod/'))];
-    mkdirSync(to, { recursive: true });
+    const { files, devDependencies: _, ...manifest } = readPackage(name);
+    const ours = Object.keys(manifest.dependencies).filter((other) => other.startsWith('@synod/'));
+    const withOurs = (field, value) => ({ ...manifest[field], ...Object.fromEntries(ours.map((other) => [other, value(other)])) });
     layOut({
       folder: `packages/${name}`,
       to,
-      // Settings for other programs: alerts, a dashboard.
-      parts: existsSync(join(root, 'packages', name, 'monitoring')) ? ['monitoring'] : [],
+      // The source maps contain the sources.
+      parts: files.filter((part) => !['dist', 'src', 'README.md'].includes(part)),
       manifest: {
         ...manifest,
-        ...writeEntries(name, manifest, to),
-        dependencies: Object.fromEntries(needed.map((other) => [other, dependency(other, manifest.version)])),
+        dependencies: withOurs('dependencies', (other) => dependency(other, manifest.version)),
+        peerDependencies: withOurs('peerDependencies', () => `^${manifest.version}`),
+        peerDependenciesMeta: withOurs('peerDependenciesMeta', () => ({ optional: true })),
         publishConfig: { access: 'public' },
       },
       repository,
     });
+    writeFiles(join(to, 'dist'), dist);
     return to;
   });
 
-/** The package `synod`, which `scripts/prepare.js` has made, without what only this repository needs. */
-export const stageSynod = (to, repository) => {
+/** Lays out the package `synod` in `to`, without the fields that only this repository needs. */
+export const stageSynod = ({ packages, to, repository }) => {
   const { private: _, scripts, devDependencies, ...manifest } = readSynod();
-  layOut({ folder: '.', to, parts: ['dist', 'docs'], manifest, repository });
+  layOut({ folder: '.', to, parts: ['docs'], manifest, repository });
+  writeAllInOne(packages, join(to, 'dist'));
   return to;
 };

@@ -14,7 +14,7 @@ interface Manifest {
   readonly exports: Record<string, { readonly types: string; readonly default: string }>;
   readonly typesVersions?: { readonly '*': Record<string, readonly string[]> };
   readonly dependencies?: Record<string, string>;
-  readonly devDependencies?: Record<string, string>;
+  readonly peerDependencies?: Record<string, string>;
   readonly optionalDependencies?: Record<string, string>;
   readonly scripts?: Record<string, string>;
 }
@@ -22,6 +22,7 @@ interface Manifest {
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const manifestIn = (folder: string): Manifest => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
 const needed = ({ dependencies, optionalDependencies }: Manifest) => ({ ...dependencies, ...optionalDependencies });
+const declared = (manifest: Manifest) => ({ ...needed(manifest), ...manifest.peerDependencies });
 
 const synod = manifestIn(ROOT);
 /** Those that are published. */
@@ -51,29 +52,26 @@ describe('synod, the package that holds all others,', () => {
     expect(synod.bin).toEqual(Object.fromEntries(commands));
   });
 
-  test('asks for what they ask for, or brings it', () => {
-    const all = packages.flatMap(({ manifest }) => Object.entries(needed(manifest)).filter(([name]) => !name.startsWith('@synod/')));
-    expect({ ...synod.devDependencies, ...needed(synod) }).toMatchObject(Object.fromEntries(all));
-    const missing = all.map(([name]) => name).filter((name) => !(name in needed(synod)));
-    expect([...new Set(missing)].sort()).toEqual(['classic-level', 'msgpackr', 'msgpackr-extract', 'zeromq']);
+  test('declares exactly the libraries that they declare', () => {
+    const theirs = packages.flatMap(({ manifest }) => Object.entries(declared(manifest))).filter(([name]) => !name.startsWith('@synod/'));
+    expect(new Set(Object.entries(declared(synod)).map(String))).toEqual(new Set(theirs.map(String)));
   });
 
-  test('brings one exact version of each library, because it takes only some of its files', () => {
-    const brought = ['classic-level', 'msgpackr', 'msgpackr-extract', 'zeromq'].map((name) => synod.devDependencies?.[name]);
-    expect(brought.filter((version) => !/^\d+\.\d+\.\d+$/.test(version ?? ''))).toEqual([]);
-  });
-
-  test('needs nothing that has an install script, which package managers refuse', () => {
-    const scripts = Object.keys(needed(synod))
-      .map((name) => join(ROOT, 'node_modules', name))
-      .filter((folder) => existsSync(folder) && hasInstallScript(folder));
-    expect(scripts).toEqual([]);
+  test('has an approval line in the manual for every install script', () => {
+    const scripts = Object.keys(needed(synod)).filter((name) => hasInstallScript(join(ROOT, 'node_modules', name)));
+    const manual = readFileSync(join(ROOT, 'docs/install.md'), 'utf8');
+    expect(manual).toContain(`npm install-scripts approve ${scripts.sort().join(' ')}`);
+    expect(manual).toContain(`pnpm add ${scripts.map((name) => `--allow-build=${name}`).join(' ')}`);
   });
 });
 
 const hasInstallScript = (folder: string): boolean =>
   existsSync(join(folder, 'binding.gyp')) ||
   ['preinstall', 'install', 'postinstall'].some((name) => name in (manifestIn(folder).scripts ?? {}));
+
+test.each(packages)('$name shares RxJS and Inversify with the application', ({ manifest }) => {
+  expect(Object.keys(needed(manifest)).filter((name) => ['rxjs', 'inversify'].includes(name))).toEqual([]);
+});
 
 describe.each([{ name: 'synod', folder: ROOT, manifest: synod }, ...packages])('$name', ({ folder, manifest }) => {
   test('has the version and the engines of all others', () => {

@@ -1,18 +1,37 @@
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdir, readFile, symlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { Project } from './project.js';
+
+type Packages = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 interface Staging {
   repositoryUrl(given?: string): string | undefined;
   stage(options: {
+    readonly packages: Packages;
     readonly directory: string;
     readonly dependency: (name: string, version: string) => string;
     readonly repository?: string;
   }): readonly string[];
+  stageSynod(options: { readonly packages: Packages; readonly to: string }): string;
 }
 
-const { repositoryUrl, stage } = (await import(new URL('../../scripts/stage.js', import.meta.url).href)) as Staging;
+interface Manifest {
+  readonly version: string;
+  readonly exports: Record<string, { readonly default: string }>;
+  readonly dependencies: Record<string, string>;
+  readonly peerDependencies: Record<string, string>;
+}
+
+const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const script = (name: string): Promise<unknown> => import(pathToFileURL(join(ROOT, 'scripts', name)).href);
+const { repositoryUrl, stage, stageSynod } = (await script('stage.js')) as Staging;
+const { bundlePackages } = (await script('distribution/packages.js')) as { bundlePackages(): Promise<Packages> };
+const { evaluateOnce } = (await script('distribution/evaluate-once.js')) as { evaluateOnce(code: string, key: string): string };
+
+const manifestIn = (folder: string): Manifest => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
 
 test.each([
   'https://example.com/them/synod.git',
@@ -27,37 +46,117 @@ test.each(['/srv/git/synod', 'file:///srv/git/synod', 'synod', ''])('"%s" is no 
   expect(() => repositoryUrl(remote)).toThrow('is no address of a repository');
 });
 
+test('a chunk that exports a variable is refused, because importers would not see its changes', () => {
+  expect(() => evaluateOnce('let count = 0;\nexport { count };', 'key')).toThrow('exports the variable count');
+});
+
 describe('what is published', () => {
   const REPOSITORY = 'https://example.com/them/synod';
-  let directory: string;
+  let project: Project;
+  let modules: string;
+  let packages: Packages;
   let staged: readonly string[];
-  const read = (name: string, file: string) => readFile(join(directory, name, file), 'utf8');
+  const folderOf = (name: string): string => join(modules, '@synod', name);
+  const read = (name: string, file: string) => readFile(join(folderOf(name), file), 'utf8');
+  const print = (program: string): Promise<string> => project.run('--enable-source-maps', '--input-type=module', '--eval', program);
 
+  /** A project that has both kinds of package, with the libraries of this checkout. */
   beforeAll(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'synod-stage-'));
-    staged = stage({ directory, dependency: (_, version) => `^${version}`, repository: REPOSITORY }).map((one) => basename(one));
+    project = await Project.create();
+    modules = join(project.folder, 'node_modules');
+    packages = await bundlePackages();
+    const directory = join(modules, '@synod');
+    staged = stage({ packages, directory, dependency: (_, version) => `^${version}`, repository: REPOSITORY }).map((one) => basename(one));
+    stageSynod({ packages, to: join(modules, 'synod') });
+    for (const name of new Set(Object.keys(manifestIn(ROOT).dependencies).map((one) => one.replace(/\/.*/, ''))))
+      await symlink(join(ROOT, 'node_modules', name), join(modules, name));
   });
-  afterAll(() => rm(directory, { recursive: true, force: true }));
+  afterAll(() => project.remove());
 
   test('is each package but the playground, which is a page', async () => {
-    const packages = await readdir(new URL('../../packages', import.meta.url));
-    expect([...staged].sort()).toEqual(packages.filter((name) => name !== 'playground').sort());
+    const all = await readdir(join(ROOT, 'packages'));
+    expect([...staged].sort()).toEqual(all.filter((name) => name !== 'playground').sort());
   });
 
-  test('asks for versions that npm has, and says where its sources are', async () => {
-    const { version } = JSON.parse(await read('core', 'package.json')) as { version: string };
-    expect(JSON.parse(await read('storage-file', 'package.json'))).toMatchObject({
-      dependencies: { synod: `^${version}` },
+  test('asks for versions that npm has, and says where its sources are', () => {
+    const { version } = manifestIn(ROOT);
+    expect(manifestIn(folderOf('storage-file'))).toMatchObject({
+      dependencies: { '@synod/core': `^${version}` },
+      peerDependencies: { '@synod/core': `^${version}`, inversify: expect.any(String), rxjs: expect.any(String) },
       repository: { url: `git+${REPOSITORY}.git`, directory: 'packages/storage-file' },
       homepage: `${REPOSITORY}/tree/HEAD/packages/storage-file#readme`,
     });
   });
 
-  test('is another name for what synod has', async () => {
-    await expect(read('core', 'index.js')).resolves.toBe("export * from 'synod';\n");
-    await expect(read('core', 'testing.d.ts')).resolves.toBe("export * from 'synod/core/testing';\n");
-    await expect(read('storage-file', 'index.js')).resolves.toBe("export * from 'synod/storage-file';\n");
-    await expect(read('redis-store', 'bin/redis-store.js')).resolves.toContain('../redis-store/command.js');
+  test('imports only what it declares', () => {
+    const undeclared = [...packages].flatMap(([name, files]) => {
+      const { dependencies, peerDependencies } = manifestIn(folderOf(name));
+      return [...files]
+        .filter(([path]) => !path.endsWith('.map'))
+        .flatMap(([, text]) => [...text.matchAll(/^(?:import|export) .*?\bfrom ['"](?!node:)((?:@[\w-]+\/)?\w[\w.-]*)/gm)])
+        .filter(([, imported = '']) => !(imported in dependencies || imported in peerDependencies))
+        .map(([, imported]) => `${name} imports ${imported}`);
+    });
+    expect(undeclared).toEqual([]);
+  });
+
+  test('contains no code of other packages, except Preact in the page for operators, which it declares and credits', async () => {
+    const sources = [...packages.values()]
+      .flatMap((files) => [...files].filter(([path]) => path.endsWith('.map')))
+      .flatMap(([, text]) => (JSON.parse(text) as { sources: string[] }).sources);
+    expect(sources.filter((source) => !/^(\.\.\/)+src\//.test(source))).toEqual([]);
+    const files = readdirSync(join(modules, 'synod/dist'), { recursive: true, encoding: 'utf8' });
+    expect(files.filter((path) => /\.(node|wasm)$|package\.json$/.test(path))).toEqual([]);
+    const page = await read('operator', 'page/live.html');
+    expect(page).toContain(`This page contains Preact ${manifestIn(folderOf('operator')).dependencies.preact}.\n\nThe MIT License`);
+  });
+
+  test('exports what the sources export, and the same values by both names, whichever is imported first', async () => {
+    const entries = staged.flatMap((name) =>
+      Object.entries(manifestIn(folderOf(name)).exports).map(([path, { default: file }]) => ({
+        names: [path.replace('.', `synod/${name}`), path.replace('.', `@synod/${name}`)],
+        unbundled: pathToFileURL(join(ROOT, 'packages', name, file)).href,
+      })),
+    );
+    const differences = await print(`
+      for (const [i, { names, unbundled }] of ${JSON.stringify(entries)}.entries()) {
+        const first = await import(names[i % 2]);
+        const second = await import(names[1 - (i % 2)]);
+        const expected = Object.keys(await import(unbundled));
+        if (String(Object.keys(first)) !== String(expected)) console.log(names[0], 'has other exports');
+        for (const key of expected) if (first[key] !== second[key]) console.log(names[0], key, 'exists twice');
+      }
+      console.log('compared');`);
+    expect(differences).toBe('compared\n');
+  });
+
+  test('loads few files of its own, and its stack traces name the sources', async () => {
+    const printed = await print(`
+      import { Session } from 'node:inspector';
+      import { colocated } from 'synod';
+      const session = new Session();
+      let files = 0;
+      session.connect();
+      session.on('Debugger.scriptParsed', ({ params }) => { if (params.url.includes('/node_modules/synod/')) files++; });
+      session.post('Debugger.enable');
+      console.log(files);
+      try { colocated([]); } catch ({ stack }) { console.log(stack.split('\\n').find((line) => line.includes('/synod/'))); }`);
+    const [files, frame = ''] = printed.split('\n');
+    expect(Number(files)).toSatisfy((count: number) => count > 0 && count < 60);
+    const [, source = '', line] = /synod\/dist\/core\/(src\/.+\.ts):(\d+)/.exec(frame) ?? [];
+    expect(readFileSync(join(ROOT, 'packages/core', source), 'utf8').split('\n')[Number(line) - 1]).toMatch(/new \w*Error\(/);
+  });
+
+  test('keeps the import paths, commands and files of earlier releases', async () => {
+    const printed = await print(`
+      import { ClassicLevel } from 'synod/brought/classic-level';
+      import zeromq, { Dealer } from 'synod/brought/zeromq';
+      console.log(typeof ClassicLevel, typeof Dealer, zeromq.Dealer === Dealer);`);
+    expect(printed).toBe('function function true\n');
+    await expect(project.run('node_modules/synod/dist/operator/command/main.js', '--help')).resolves.toContain('synod status');
+    await expect(project.run('node_modules/@synod/redis-store/bin/redis-store.js', 'node', '--help')).resolves.toContain('Runs one node');
+    const files = ['redis-store/command.js', 'redis-store/main.js', 'threads/worker.js', 'page/live.html', 'monitoring/alerts.yaml'];
+    expect(files.filter((file) => !existsSync(join(modules, 'synod/dist', file)))).toEqual([]);
   });
 
   test('has a licence, and a page whose links lead somewhere from anywhere', async () => {

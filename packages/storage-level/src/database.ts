@@ -9,20 +9,12 @@ interface DatabaseOptions {
 }
 
 /**
- * The library: the package `synod` brings it, and in the workspace, or beside a bundle, it is installed. Bundlers would put its code into the program
- * and leave the binary behind; so they do not see it here. In a bundle of CommonJS there is no `import.meta.url`.
+ * Loads the library with `require`, which hides it from bundlers: they would inline its code and leave its binary behind. A CommonJS bundle has no
+ * `import.meta.url`.
  */
 const load = (): typeof Level => {
   const find = createRequire(typeof __filename === 'string' ? __filename : import.meta.url);
-  return find(isBrought(find) ? 'synod/brought/classic-level' : 'classic-level') as typeof Level;
-};
-
-const isBrought = (find: NodeJS.Require): boolean => {
-  try {
-    return find.resolve('synod/brought/classic-level') !== '';
-  } catch {
-    return false;
-  }
+  return find('classic-level') as typeof Level;
 };
 
 /** LevelDB is loaded when it is needed, so that a program in which it has no binary is told what to do. Throws `StorageError` (`NO_ADDON`). */

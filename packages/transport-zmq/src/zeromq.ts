@@ -3,13 +3,13 @@ import { ConfigurationError, errorFrom } from '@synod/core';
 import type * as ZeroMQ from 'zeromq';
 
 /**
- * The library: the package `synod` brings it, and in the workspace, or beside a bundle, it is installed. Bundlers would put its code into the program
- * and leave the binary behind; so they do not see it here. In a bundle of CommonJS there is no `import.meta.url`.
+ * Loads the library with `require`, which hides it from bundlers: they would inline its code and leave its binary behind. A CommonJS bundle has no
+ * `import.meta.url`.
  */
 const load = (): typeof ZeroMQ => {
   const find = createRequire(typeof __filename === 'string' ? __filename : import.meta.url);
   try {
-    return find(isBrought(find) ? 'synod/brought/zeromq' : 'zeromq') as typeof ZeroMQ;
+    return find('zeromq') as typeof ZeroMQ;
   } catch (thrown) {
     const cause = errorFrom(thrown);
     throw new ConfigurationError(
@@ -17,14 +17,6 @@ const load = (): typeof ZeroMQ => {
       `zmqTransport: zeromq does not load: ${cause.message.split('\n')[0]}. Beside a program that is a bundle, install zeromq (docs/install.md)`,
       { cause },
     );
-  }
-};
-
-const isBrought = (find: NodeJS.Require): boolean => {
-  try {
-    return find.resolve('synod/brought/zeromq') !== '';
-  } catch {
-    return false;
   }
 };
 

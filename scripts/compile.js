@@ -1,0 +1,68 @@
+/**
+ * Runs `tsc -b`, which trusts its build info. Output that disagrees with the build info is removed first: a `dist` that was partly deleted or
+ * half written, or one that another branch built.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { buildVersion, withVersion } from './build-version.js';
+import { root } from './packages.js';
+
+const filesIn = (folder) =>
+  existsSync(folder)
+    ? readdirSync(folder, { recursive: true, withFileTypes: true })
+        .filter((entry) => entry.isFile())
+        .map((entry) => join(entry.parentPath ?? entry.path, entry.name))
+    : [];
+
+const modified = (file) => statSync(file).mtimeMs;
+
+/** Whether what is built of a project is what its last build left: the compiler writes its notes last. */
+const isWhole = (project) => {
+  const notes = join(project, 'tsconfig.tsbuildinfo');
+  const [sources, dist] = [join(project, 'src'), join(project, 'dist')];
+  if (!existsSync(notes)) return false;
+  const finished = modified(notes);
+  const built = new Set(filesIn(dist));
+  const expected = filesIn(sources)
+    .filter((file) => /\.tsx?$/.test(file) && !file.endsWith('.d.ts'))
+    .map((file) => ({
+      file,
+      outputs: ['.js', '.js.map', '.d.ts', '.d.ts.map'].map((end) => join(dist, file.slice(sources.length).replace(/\.tsx?$/, end))),
+    }));
+  const known = new Set(expected.flatMap(({ outputs }) => outputs));
+  return (
+    [...built].every((file) => known.has(file) && modified(file) <= finished) &&
+    expected.every(({ file, outputs }) => modified(file) > finished || outputs.every((output) => built.has(output)))
+  );
+};
+
+/** Writes the version of this build. The file keeps its modification time, which `isWhole` checks. */
+const stampVersion = (module) => {
+  const { atime, mtime } = statSync(module);
+  const text = readFileSync(module, 'utf8');
+  const stamped = withVersion(text, buildVersion());
+  if (stamped === text) return;
+  writeFileSync(module, stamped);
+  utimesSync(module, atime, mtime);
+};
+
+const isPackage = (folder) => folder.startsWith('packages/');
+
+/** Compiles the projects in `folders` and those they reference, or all projects if the list is empty. Returns the compiler's exit code. */
+export const compile = (folders) => {
+  const { references } = JSON.parse(readFileSync(join(root, 'tsconfig.json'), 'utf8'));
+  // Nothing outside packages/ is a dependency of a package.
+  const onlyPackages = folders.length > 0 && folders.every(isPackage);
+  for (const { path } of references.filter((one) => !onlyPackages || isPackage(one.path))) {
+    const project = join(root, path);
+    if (!existsSync(join(project, 'src')) || isWhole(project)) continue;
+    for (const name of ['dist', 'tsconfig.tsbuildinfo']) rmSync(join(project, name), { recursive: true, force: true });
+  }
+  const tsc = join(dirname(createRequire(import.meta.url).resolve('typescript/package.json')), 'bin/tsc');
+  const { status } = spawnSync(process.execPath, [tsc, '-b', ...folders], { cwd: root, stdio: 'inherit' });
+  const version = join(root, 'packages/core/dist/version.js');
+  if (status === 0 && existsSync(version)) stampVersion(version);
+  return status ?? 1;
+};
