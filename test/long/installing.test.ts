@@ -1,11 +1,12 @@
 import { execFile } from 'node:child_process';
-import { cp, mkdtemp, readdir, readFile, realpath, rm } from 'node:fs/promises';
+import { cp, lstat, mkdtemp, readdir, readFile, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Project } from '../packaging/project.js';
+import { readmeProgram, totalsOver } from '../packaging/readme-program.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const run = promisify(execFile);
@@ -44,6 +45,34 @@ const WITH_A_PAGE = `
   console.log(await shown);
 `;
 
+/** Counts in a group that runs in a thread. The node and the thread's module import Synod by different names. */
+const GROUPS = `
+  import { group, multiPaxos, state } from 'synod';
+  export const counters = group('counters', multiPaxos(), state({ initial: { total: 0 }, apply: (value, add) => (value.total += add), read: () => 0 }));
+`;
+const IN_A_THREAD = `
+  import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
+  import { threads } from '@synod/threads';
+  import { counters } from './groups.mjs';
+  const parts = [memoryTransport(new MemoryNetwork()), memoryStorage(), counters, threads(1, new URL('./groups.mjs', import.meta.url))];
+  const node = await startNode({ self: 'a', cluster: colocated(['a']) }, ...parts);
+  console.log(await node.of(counters).submit(7));
+  await node.stop();
+`;
+
+/** Three processes count over ZeroMQ, are killed, and count on over NATS from the same data. */
+const expectReadmeProgramToRun = async (theirs: Project, rename = (program: string) => program): Promise<void> => {
+  await theirs.write('counter.mjs', rename(await readmeProgram()));
+  await expect(totalsOver('zmq', theirs, 'counter.mjs')).resolves.toEqual([1, 2, 3]);
+  await expect(totalsOver('nats', theirs, 'counter.mjs')).resolves.toEqual([4, 5, 6]);
+  await rm(join(theirs.folder, 'data'), { recursive: true });
+};
+
+const bytesIn = async (directory: string): Promise<number> => {
+  const files = await Promise.all((await readdir(directory, { recursive: true })).map((path) => lstat(join(directory, path))));
+  return files.reduce((sum, file) => sum + (file.isFile() ? file.size : 0), 0);
+};
+
 let folder: string;
 const projects: Project[] = [];
 const project = async (node?: string): Promise<Project> => {
@@ -62,6 +91,7 @@ afterAll(async () => {
 describe('the packages, from tarballs and with whatever versions npm has today,', () => {
   const OLDEST = '20.19.0';
   let tarballs: readonly string[];
+  const tarballOf = (name: string): string => tarballs.find((path) => new RegExp(`/${name}-\\d[^/]*$`).test(path)) as string;
 
   beforeAll(async () => {
     await run('node', ['scripts/pack.js', '--to', join(folder, 'packed')], { cwd: ROOT });
@@ -84,9 +114,42 @@ describe('the packages, from tarballs and with whatever versions npm has today,'
     await expect(theirs.run('with-a-page.mjs')).resolves.toBe('<!doctype html>\n');
   });
 
+  test("run the README's program from the separate packages, and mix with synod when that is added", async () => {
+    const theirs = await project();
+    const names = ['core', 'fast-paxos', 'storage-file', 'transport-nats', 'transport-zmq', 'threads'];
+    await theirs.install(...names.map((name) => tarballOf(`synod-${name}`)));
+    await expectReadmeProgramToRun(theirs, (program) =>
+      program.replace(/from (['"])synod(?:\/([\w-]+))?\1/g, (_, _quote, name = 'core') => `from '@synod/${name}'`),
+    );
+
+    await theirs.install(tarballOf('synod'));
+    await theirs.write('groups.mjs', GROUPS);
+    await theirs.write('in-a-thread.mjs', IN_A_THREAD);
+    await expect(theirs.run('in-a-thread.mjs')).resolves.toBe('7\n');
+  });
+
+  test("run the README's program from the tarball of synod, with no other tarball beside it", async () => {
+    const theirs = await project();
+    await cp(tarballOf('synod'), join(theirs.folder, 'vendor/synod.tgz'));
+    await theirs.install('./vendor/synod.tgz');
+    await expectReadmeProgramToRun(theirs);
+    const listed = await theirs.execute('npm', 'ls', '--all');
+    for (const library of ['zeromq', 'classic-level', 'msgpackr']) expect(listed).toContain(` ${library}@`);
+  });
+
+  test('install nothing unrelated, in under 20 MB, for core with one transport', async () => {
+    const theirs = await project();
+    await theirs.install(tarballOf('synod-core'), tarballOf('synod-transport-nats'));
+    const modules = join(theirs.folder, 'node_modules');
+    expect((await readdir(modules)).filter((name) => /^synod$|redis|wasmoon|prom|zod|level|zeromq|telemetry|preact/.test(name))).toEqual(
+      [],
+    );
+    expect(await bytesIn(modules)).toBeLessThan(20e6);
+  });
+
   test('bring those that they need when one is installed alone, and run without install scripts', async () => {
     const theirs = await project();
-    await theirs.install('--ignore-scripts', tarballs.find((name) => name.includes('transport-zmq')) as string);
+    await theirs.install('--ignore-scripts', tarballOf('synod-transport-zmq'));
     await theirs.write(
       'theirs.mjs',
       "import { startNode } from '@synod/core';\nimport '@synod/transport-zmq';\nconsole.log(typeof startNode);",
@@ -113,6 +176,8 @@ describe('npm install git+URL', () => {
     theirs = await project();
     await theirs.install(`git+file://${repository}`, 'rxjs@6', 'typescript@5.2', '@types/node@20');
   });
+
+  test("runs the README's program", () => expectReadmeProgramToRun(theirs));
 
   test('is all that a program needs, beside another rxjs', async () => {
     await theirs.write('theirs.mjs', (await quickstart()).replace('@synod/core', 'synod'));

@@ -7,21 +7,52 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Project } from '../packaging/project.js';
 
-// What the first lines of the README say, with every package manager: `npm run pack` in a clone, and the command that it prints in a project.
+// What docs/install.md says, with every package manager: `npm run pack` in a clone, and the command that it prints in a project.
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const run = promisify(execFile);
 
-/** The oldest and the newest of each: where npm finds the program, what it is called there, and what adds a package. */
-const MANAGERS = {
-  'npm 10': { from: 'npm@10', program: 'bin/npm-cli.js', add: 'install' },
-  'npm 12': { from: 'npm@12', program: 'bin/npm-cli.js', add: 'install' },
-  'pnpm 10': { from: 'pnpm@10', program: 'bin/pnpm.cjs', add: 'add' },
-  'pnpm 12': { from: `@pnpm/exe.${process.platform}-${process.arch}@12`, program: 'pnpm', add: 'add' },
-  "yarn 4 with Plug'n'Play": { from: '@yarnpkg/cli-dist@4', program: 'bin/yarn.js', add: 'add', runs: ['node'] },
-  'yarn 4 with node_modules': { from: '@yarnpkg/cli-dist@4', program: 'bin/yarn.js', add: 'add', settings: 'nodeLinker: node-modules\n' },
-  Bun: { from: `@oven/bun-${process.platform}-${process.arch === 'arm64' ? 'aarch64' : process.arch}@1`, program: 'bin/bun', add: 'add' },
-} as const;
+interface Manager {
+  /** Where npm finds the program, and its path there. */
+  readonly from: string;
+  readonly program: string;
+  /** The arguments that add a package, as docs/install.md gives them. */
+  readonly add: readonly string[];
+  /** The arguments that start a program, if Node alone cannot. */
+  readonly runs?: readonly string[];
+  /** The text of `.yarnrc.yml`. */
+  readonly settings?: string;
+  /** It finds the tarballs that a separate package needs only through `resolutions`. */
+  readonly needsResolutions?: true;
+}
+
+const APPROVAL = ['classic-level', 'msgpackr-extract', 'zeromq'].map((name) => `--allow-build=${name}`);
+const YARN = { from: '@yarnpkg/cli-dist@4', program: 'bin/yarn.js', needsResolutions: true } as const;
+
+/** The oldest and the newest of each. */
+const MANAGERS: Readonly<Record<string, Manager>> = {
+  'npm 10': { from: 'npm@10', program: 'bin/npm-cli.js', add: ['install'] },
+  'npm 12': { from: 'npm@12', program: 'bin/npm-cli.js', add: ['install'] },
+  'pnpm 10': { from: 'pnpm@10', program: 'bin/pnpm.cjs', add: ['add'] },
+  'pnpm 12': { from: `@pnpm/exe.${process.platform}-${process.arch}@12`, program: 'pnpm', add: ['add', ...APPROVAL] },
+  "yarn 4 with Plug'n'Play": { ...YARN, add: ['add', 'rxjs@7', 'inversify@8', 'reflect-metadata'], runs: ['node'] },
+  'yarn 4 with node_modules': { ...YARN, add: ['add'], settings: 'nodeLinker: node-modules\n' },
+  Bun: {
+    from: `@oven/bun-${process.platform}-${process.arch === 'arm64' ? 'aarch64' : process.arch}@1`,
+    program: 'bin/bun',
+    add: ['add'],
+    needsResolutions: true,
+  },
+};
+
+/** Imports both kinds of package. */
+const MIXED = `
+  import * as separate from '@synod/core';
+  import { fastPaxos } from '@synod/fast-paxos';
+  import * as synod from 'synod';
+  import * as plugIn from 'synod/fast-paxos';
+  console.log(Object.keys(synod).filter((name) => synod[name] !== separate[name]), fastPaxos === plugIn.fastPaxos);
+`;
 
 /** Loads everything that has a native part, by `require`. */
 const COMMON_JS = `
@@ -93,21 +124,26 @@ afterAll(async () => {
   await Promise.all([...projects.map((one) => one.remove()), rm(folder, { recursive: true, force: true })]);
 });
 
+/** The tarball of `@synod/NAME`. */
+const separate = (name: string): string => tarball.replace(/synod(?=-[^/]*$)/, `synod-${name}`);
 const newer = (): string => join(tools.folder, 'node_modules/node/bin/node');
 
-test.each(Object.entries(MANAGERS))('%s installs what npm run pack makes, without a setting or a warning', async (_name, manager) => {
+test.each(Object.entries(MANAGERS))('%s installs what npm run pack makes, and loads one copy of both kinds', async (_name, manager) => {
   const provider = await Project.create();
   const theirs = await Project.create({ node: newer() });
   projects.push(provider, theirs);
   await provider.install('--ignore-scripts', `manager@npm:${manager.from}`);
   const program = join(provider.folder, 'node_modules/manager', manager.program);
   await theirs.write('yarn.lock', '');
-  if ('settings' in manager) await theirs.write('.yarnrc.yml', manager.settings);
+  if (manager.settings !== undefined) await theirs.write('.yarnrc.yml', manager.settings);
   const isScript = /\.[cm]?js$/.test(program);
-  const said = await theirs.execute(isScript ? newer() : program, ...(isScript ? [program] : []), manager.add, tarball);
-  expect(said).not.toMatch(/install.?scripts|build scripts|better-sqlite3/i);
+  const add = (...what: readonly string[]) =>
+    theirs.execute(isScript ? newer() : program, ...(isScript ? [program] : []), ...manager.add, ...what);
+  if (manager.needsResolutions)
+    await theirs.write('package.json', JSON.stringify({ name: 'theirs', resolutions: { '@synod/core': `file:${separate('core')}` } }));
+  expect(await add(tarball)).not.toContain('better-sqlite3');
 
-  const runner = 'runs' in manager ? [program, ...manager.runs] : [];
+  const runner = manager.runs === undefined ? [] : [program, ...manager.runs];
   await theirs.write(
     'quickstart.mjs',
     (await readFile(join(ROOT, 'examples/quickstart/dist/main.js'), 'utf8')).replace('@synod/core', 'synod'),
@@ -117,6 +153,10 @@ test.each(Object.entries(MANAGERS))('%s installs what npm run pack makes, withou
   await expect(theirs.run(...runner, 'on-disk.mjs')).resolves.toBe('2 function\n');
   await theirs.write('common.cjs', COMMON_JS);
   await expect(theirs.run(...runner, 'common.cjs')).resolves.toBe('function 40 function\n');
+
+  await add(separate('core'), separate('fast-paxos'));
+  await theirs.write('mixed.mjs', MIXED);
+  await expect(theirs.run(...runner, 'mixed.mjs')).resolves.toBe('[] true\n');
 });
 
 describe('a monorepo whose packages have declarations', () => {
@@ -131,39 +171,43 @@ describe('a monorepo whose packages have declarations', () => {
 
   // The oldest compilers that docs/install.md names, with and without `skipLibCheck`.
   test.each([
-    { typescript: '5.2', skipLibCheck: true },
-    { typescript: '5.8', skipLibCheck: false },
-    { typescript: '6', skipLibCheck: false },
-  ])('compiles with TypeScript $typescript and skipLibCheck: $skipLibCheck', async ({ typescript, skipLibCheck }) => {
-    const provider = await Project.create();
-    const theirs = await Project.create({ node: newer() });
-    projects.push(provider, theirs);
-    await provider.install('--ignore-scripts', 'manager@npm:pnpm@11');
-    const devDependencies = { typescript, '@types/node': '20' };
-    await theirs.write('pnpm-workspace.yaml', 'packages:\n  - packages/*\n');
-    await theirs.write('packages/shared/package.json', manifest('shared', { dependencies: { synod: `file:${tarball}` }, devDependencies }));
-    await theirs.write(
-      'packages/app/package.json',
-      manifest('app', { dependencies: { '@theirs/shared': 'workspace:*', synod: `file:${tarball}` }, devDependencies }),
-    );
-    await theirs.write('packages/shared/src/index.ts', SHARED);
-    await theirs.write('packages/app/src/index.ts', APPLICATION);
-    const compilerOptions = {
-      strict: true,
-      declaration: true,
-      composite: true,
-      target: 'es2022',
-      module: 'nodenext',
-      types: ['node'],
-      skipLibCheck,
-    };
-    const config = { compilerOptions: { ...compilerOptions, rootDir: 'src', outDir: 'dist' }, include: ['src'] };
-    await theirs.write('packages/shared/tsconfig.json', JSON.stringify(config));
-    await theirs.write('packages/app/tsconfig.json', JSON.stringify({ ...config, references: [{ path: '../shared' }] }));
-    await theirs.execute(newer(), join(provider.folder, 'node_modules/manager/bin/pnpm.mjs'), 'install');
+    { typescript: '5.2', skipLibCheck: true, mixed: false },
+    { typescript: '5.8', skipLibCheck: false, mixed: false },
+    { typescript: '6', skipLibCheck: false, mixed: true },
+  ])(
+    'compiles with TypeScript $typescript, skipLibCheck: $skipLibCheck, both kinds: $mixed',
+    async ({ typescript, skipLibCheck, mixed }) => {
+      const provider = await Project.create();
+      const theirs = await Project.create({ node: newer() });
+      projects.push(provider, theirs);
+      await provider.install('--ignore-scripts', 'manager@npm:pnpm@11');
+      const devDependencies = { typescript, '@types/node': '20' };
+      await theirs.write('pnpm-workspace.yaml', 'packages:\n  - packages/*\n');
+      const dependencies = { synod: `file:${tarball}`, ...(mixed && { '@synod/core': `file:${separate('core')}` }) };
+      await theirs.write('packages/shared/package.json', manifest('shared', { dependencies, devDependencies }));
+      await theirs.write(
+        'packages/app/package.json',
+        manifest('app', { dependencies: { '@theirs/shared': 'workspace:*', ...dependencies }, devDependencies }),
+      );
+      await theirs.write('packages/shared/src/index.ts', SHARED);
+      await theirs.write('packages/app/src/index.ts', mixed ? APPLICATION.replace("'synod'", "'@synod/core'") : APPLICATION);
+      const compilerOptions = {
+        strict: true,
+        declaration: true,
+        composite: true,
+        target: 'es2022',
+        module: 'nodenext',
+        types: ['node'],
+        skipLibCheck,
+      };
+      const config = { compilerOptions: { ...compilerOptions, rootDir: 'src', outDir: 'dist' }, include: ['src'] };
+      await theirs.write('packages/shared/tsconfig.json', JSON.stringify(config));
+      await theirs.write('packages/app/tsconfig.json', JSON.stringify({ ...config, references: [{ path: '../shared' }] }));
+      await theirs.execute(newer(), join(provider.folder, 'node_modules/manager/bin/pnpm.mjs'), 'install', '--ignore-scripts');
 
-    const compiled = await theirs.run('packages/app/node_modules/typescript/bin/tsc', '-b', 'packages/app').catch(({ stdout }) => stdout);
-    expect(compiled).toBe('');
-    await expect(theirs.run('packages/app/dist/index.js')).resolves.toBe("2 2\n[ 'add', 2 ] 2\n");
-  });
+      const compiled = await theirs.run('packages/app/node_modules/typescript/bin/tsc', '-b', 'packages/app').catch(({ stdout }) => stdout);
+      expect(compiled).toBe('');
+      await expect(theirs.run('packages/app/dist/index.js')).resolves.toBe("2 2\n[ 'add', 2 ] 2\n");
+    },
+  );
 });

@@ -45,7 +45,7 @@ export class Project {
 
   /** npm and its scripts run on the project's Node, and know nothing of the npm that runs the tests. */
   private environment(): NodeJS.ProcessEnv {
-    const own = Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD$|NODE_ENV$|NODE_OPTIONS$|VITEST)/i.test(name));
+    const own = Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD$|NODE_ENV$|NODE_OPTIONS$|NODE_PATH$|VITEST)/i.test(name));
     return { ...Object.fromEntries(own), PATH: [dirname(this.node), process.env.PATH].join(delimiter) };
   }
 }
