@@ -1,6 +1,7 @@
 import type { StateMachine } from '@synod/core';
 import { type StateMachineUnderTest, stateMachineSuite, type TestRunner } from '@synod/core/testing';
 import { describe, expect, it, test } from 'vitest';
+import { deferredMachine } from '../../packages/core/src/replication/deferred-machine.js';
 import { type Bug, MachineDisk, MachineOnDisk } from '../simulator/src/machine-on-disk.js';
 
 /** Each command adds an item, and is told how many there were. */
@@ -40,12 +41,16 @@ const lists = (bug?: Bug): StateMachineUnderTest<string, number, 'all', readonly
 });
 
 stateMachineSuite({ describe, it }, lists());
+stateMachineSuite(
+  { describe, it },
+  { ...lists(), name: 'a deferred list', wrap: (machine) => deferredMachine(machine, () => machine) as typeof machine },
+);
 
 /** Runs the suite now, and returns the names of the rules that were broken. */
-const brokenBy = async (bug: Bug): Promise<readonly string[]> => {
+const brokenBy = async (subject: ReturnType<typeof lists>): Promise<readonly string[]> => {
   const rules: [name: string, body: () => Promise<void>][] = [];
   const runner: TestRunner = { describe: (_, body) => body(), it: (name, body) => void rules.push([name, body]) };
-  stateMachineSuite(runner, lists(bug));
+  stateMachineSuite(runner, subject);
   const broken: string[] = [];
   for (const [name, body] of rules)
     await body().catch(() => {
@@ -69,5 +74,16 @@ test.each<[Bug, string]>([
   ['shows later commands', GIVES],
   ['gives no results with its state', GIVES],
 ])('the suite finds a machine that %s', async (bug, rule) => {
-  expect(await brokenBy(bug)).toContain(rule);
+  expect(await brokenBy(lists(bug))).toContain(rule);
+});
+
+test('the suite finds a wrapper that hides a capability', async () => {
+  const wrap = (machine: List): StateMachine<string, number, 'all', readonly string[]> => ({
+    apply: (item) => machine.apply(item),
+    query: () => machine.query(),
+    snapshot: () => machine.snapshot(),
+    restore: (pieces) => machine.restore(pieces),
+  });
+  const create = () => ({ open: () => new List(), crash: () => {}, remove: () => {} });
+  expect(await brokenBy({ ...lists(), create, wrap })).toEqual(['keeps its optional capabilities behind wrappers and after a restart']);
 });

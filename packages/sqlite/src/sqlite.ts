@@ -93,7 +93,9 @@ export class Sqlite<Client, W = unknown, R = unknown> extends ContainerModule im
       ]),
       ...Object.keys(read).map((name) => [name, (argument?: unknown, options?: QueryOptions) => log.query(named(name, argument), options)]),
     ];
-    return Object.freeze(Object.fromEntries(calls)) as Client;
+    // A function of the same name hides `position`.
+    const members = Object.defineProperty({}, 'position', { get: () => log.position });
+    return Object.freeze(Object.create(members, Object.getOwnPropertyDescriptors(Object.fromEntries(calls)))) as Client;
   }
 }
 
@@ -127,7 +129,9 @@ const machinePart = (
  * An SQLite database that every node keeps on its own disk, and whose transactions are called by their names: `node.of(shop).book({ seat, who })`. Or a later version
  * of one. Throws `ConfigurationError` (`BAD_OPTION`, `BAD_VERSION`).
  */
-export const sqlite = <W, R>(options: SqliteOptions<W, R> | NextSqliteOptions<W, R>): Sqlite<SqliteCalls<W, R>, W, R> => {
+export const sqlite = <W, R>(
+  options: SqliteOptions<W, R> | NextSqliteOptions<W, R>,
+): Sqlite<SqliteCalls<W, R> & Omit<Pick<LogClient, 'position'>, keyof W | keyof R>, W, R> => {
   checkOptions(options);
   const { write, read } = options;
   const { name, settings, versions } =

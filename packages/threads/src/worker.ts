@@ -22,4 +22,4 @@ const port: ThreadPort = {
   messages$: new Observable((subscriber) => void parent.on('message', (message: object) => subscriber.next(message))),
   close: () => NEVER,
 };
-runGroups(port, schedulerOn(clockOf(moment)), groupsAmong(found));
+runGroups(port, schedulerOn(clockOf(moment)), groupsAmong(found), 'async');

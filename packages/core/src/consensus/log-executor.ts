@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter } from '../encoding/bytes.js';
 import * as fields from '../encoding/fields.js';
+import { wrapMachine } from '../replication/capabilities.js';
 import type { StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
 import { CallSessions, type LoggedCalls } from './calls/call-sessions.js';
 import { CalledMachine } from './machine-calls.js';
@@ -99,7 +100,7 @@ export class LogExecutor {
   /** The machine, which tells how to take back each command before it executes it. */
   #noting(machine: StateMachine): StateMachine {
     if (machine.undo === undefined) return machine;
-    return {
+    return wrapMachine(() => machine, {
       apply: (command, at) => {
         const undo = this.#undos && machine.undo?.(command);
         if (this.#undos && typeof undo !== 'function')
@@ -107,9 +108,6 @@ export class LogExecutor {
         if (undo !== undefined) this.#undos?.push(undo);
         return machine.apply(command, at);
       },
-      query: (query) => machine.query(query),
-      snapshot: () => machine.snapshot(),
-      restore: (pieces) => machine.restore(pieces),
-    };
+    });
   }
 }

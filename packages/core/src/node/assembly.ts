@@ -1,4 +1,3 @@
-import type { Container } from 'inversify';
 import type { Actor } from '../actor/actor.js';
 import type { AddressBook } from '../actor/address.js';
 import { ActorSystem, recoveredOf } from '../actor/system.js';
@@ -7,6 +6,7 @@ import type { Recovered } from '../storage/storage.js';
 import type { FrameCodec } from '../transport/frame.js';
 import { NO_INTRODUCTIONS } from '../transport/introductions.js';
 import { PARTITIONED } from '../wiring/partitioned.js';
+import type { Scope } from '../wiring/scope.js';
 import { LOGGER, type NodeIdentity, RANDOM, SCHEDULER, STORAGE, TRANSPORT, WALL_CLOCK } from '../wiring/tokens.js';
 import { type Reader, whyUnreadable } from './changed-protocol.js';
 import type { Counters } from './counters.js';
@@ -14,6 +14,7 @@ import { NODES, NODES_WIRE } from './directory/messages.js';
 import { Neighbours } from './directory/neighbours.js';
 import type { Origin } from './directory/origin.js';
 import { timedJournal } from './durations.js';
+import { claimReplicas } from './final-groups.js';
 import { ClusterIdentity } from './identity/cluster-identity.js';
 import { Electorate } from './identity/electorate.js';
 import { FirstMessages, FirstSent } from './identity/first-messages.js';
@@ -23,7 +24,7 @@ import { INTRODUCER } from './identity/messages.js';
 import { addLacking } from './lacking/lacking.js';
 import { LACKING } from './lacking/messages.js';
 import { doubtsOfNew } from './new-groups.js';
-import { decorated, get, groupsOf, type ResolvedGroup, rolesOn, takesPart, type WiredGroup, withoutContainers } from './parts.js';
+import { decorated, get, type ResolvedGroup, rolesOn, takesPart, type WiredGroup, withoutContainers } from './parts.js';
 import { PULSES_WIRE } from './pulses/messages.js';
 import { Pulses } from './pulses/pulses.js';
 import { REMARKS } from './remarks/messages.js';
@@ -36,10 +37,10 @@ import { ACTORS_WIRE } from './user-actors/messages.js';
 
 /** What a node has before its data are open. */
 export interface Beginnings {
-  readonly container: Container;
+  readonly scope: Scope;
   /** As the program says; undefined if it does not say what the cluster began with. */
   readonly identity: NodeIdentity;
-  readonly groups: readonly WiredGroup[] | undefined;
+  readonly groups: readonly WiredGroup[];
   readonly addresses: AddressBook;
   readonly traffic: Traffic;
   readonly tracer: Tracer;
@@ -60,7 +61,7 @@ export interface Assembly {
 
 /** Makes the actors. `connect` is called before the first of them begins. */
 export const assemble = (
-  { container, addresses, traffic, tracer, counters, threads, ...given }: Beginnings,
+  { scope, groups: wired, addresses, traffic, tracer, counters, threads, ...given }: Beginnings,
   origin: Origin,
   recovered: Recovered,
   failed: (error: Error) => void,
@@ -68,7 +69,7 @@ export const assemble = (
 ): void => {
   const { identity } = origin;
   const { self } = identity;
-  const wired = given.groups !== undefined && identity === given.identity ? given.groups : groupsOf(container, identity);
+  const { container } = scope;
   const groups = withoutContainers(wired);
   const [transport, logger, wallClock] = [get(container, TRANSPORT), get(container, LOGGER), get(container, WALL_CLOCK)];
   const kept = new Set([...recovered.roles.keys()].map((role) => role.slice(0, role.indexOf('/'))));
@@ -85,6 +86,11 @@ export const assemble = (
     keptIdentity(recovered),
   );
   threads?.place(identity, groups, addresses);
+  claimReplicas(
+    scope,
+    identity,
+    wired.filter((group) => !threads?.runs(group)),
+  );
   const codec = codecOf(identity, addresses, groups, [NODES_WIRE, PULSES_WIRE, ACTORS_WIRE], clusterIdentity, threads?.handOn);
   const outbox = new FirstMessages(traffic.outbox(codec), clusterIdentity);
   clusterIdentity.told = () => outbox.sendAgain();
@@ -154,11 +160,11 @@ export const assemble = (
     };
     threads.begin(node, identity, recovered, storage.stateDirectory);
   }
-  for (const { group, protocol, container: inner } of wired)
+  for (const { group, protocol, container: inner, actors } of wired)
     for (const role of rolesOn(identity, protocol)) {
       if (threads?.has(addresses.of(self, group.name, role.name))) continue;
       // The cast is safe: an actor gets only the messages that its role declares.
-      const actor = decorated(get(inner, role.actor) as Actor, inner, role.name);
+      const actor = decorated((actors?.get(role.name) ?? get(inner, role.actor)) as Actor, inner, role.name);
       reader = { node: self, group: group.name, protocol: protocol.name };
       system.add(addresses.of(self, group.name, role.name), actor, recoveredOf(recovered.roles, `${group.name}/${role.name}`));
     }

@@ -5,6 +5,7 @@ import type { Meter } from '../actor/meter.js';
 import type { ActorSystem } from '../actor/system.js';
 import { ConfigurationError, OverloadedError, RefusedError } from '../errors.js';
 import type { Group } from '../wiring/group.js';
+import { groupsIn } from '../wiring/group-like.js';
 import { Partitioned, type PartitionedClient, partitionedClient } from '../wiring/partitioned.js';
 import type { Memory, NodeIdentity } from '../wiring/tokens.js';
 import { takeBackup } from './backup/take-backup.js';
@@ -80,7 +81,9 @@ export class Clients {
     const named = new Set(
       groups.flatMap((each): readonly Group<unknown>[] => {
         if (typeof each === 'string') return [this.#called(each)];
-        return each instanceof Partitioned ? each.groups : [each];
+        const found = groupsIn(each);
+        if (found.length > 0) return found;
+        throw new ConfigurationError('UNKNOWN_GROUP', 'node.backup was given a part without a group; give it groups, or their names');
       }),
     );
     for (const each of named) this.of(each);

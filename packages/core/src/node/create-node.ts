@@ -1,10 +1,12 @@
 import type { ContainerModule } from 'inversify';
 import { ConfigurationError } from '../errors.js';
 import { isPlainName, PLAIN_NAME } from '../wiring/names.js';
+import type { Scope } from '../wiring/scope.js';
+import { type Mode, runSync, type Steps } from '../wiring/steps.js';
 import { type Topology, UNKNOWN } from '../wiring/topology.js';
 import { ComposedNode } from './composed-node.js';
 import type { Node } from './node.js';
-import { containerOf, groupsOf } from './parts.js';
+import { deploymentOf, groupsOf, nodeScopeOf } from './parts.js';
 
 /** Which node this is, and of which cluster. */
 export interface NodeOptions {
@@ -38,14 +40,28 @@ export interface JoinOptions extends Pick<NodeOptions, 'self' | 'name' | 'remark
 
 /**
  * Composes a node of its parts: exactly one transport, exactly one storage (a client needs none), any number of groups.
- * Throws `ConfigurationError` if they do not fit; nothing is opened before `start$` is subscribed to.
+ * Throws `ConfigurationError` if they do not fit; nothing is opened before `start$` is subscribed to. Async bindings and async modules need
+ * `startNode`.
  */
-export const createNode = (options: NodeOptions | JoinOptions, ...parts: ContainerModule[]): Node => compose(options, parts);
+export const createNode = (options: NodeOptions | JoinOptions, ...parts: ContainerModule[]): Node => {
+  const scope = nodeScopeOf(parts);
+  try {
+    return runSync(compose(scope, 'sync', options, parts));
+  } catch (error) {
+    void scope.abort();
+    throw error;
+  }
+};
 
 const MOST_REMARKED = 1_000;
 
 /** As `createNode`. */
-export const compose = (options: NodeOptions | JoinOptions, parts: readonly ContainerModule[]): ComposedNode => {
+export function* compose(
+  scope: Scope,
+  mode: Mode,
+  options: NodeOptions | JoinOptions,
+  parts: readonly ContainerModule[],
+): Steps<ComposedNode> {
   const { self, name = 'synod', cluster, joins = false, join, remark = '' }: Partial<NodeOptions & JoinOptions> = options ?? {};
   if (typeof self !== 'string' || !isPlainName(self))
     throw new ConfigurationError('BAD_NODE_ID', `node id ${JSON.stringify(self)}: allowed are ${PLAIN_NAME}`);
@@ -53,7 +69,7 @@ export const compose = (options: NodeOptions | JoinOptions, parts: readonly Cont
     throw new ConfigurationError('BAD_OPTION', `"remark" is no text of up to ${MOST_REMARKED} characters`);
   if (join !== undefined) {
     checkJoin(join, cluster);
-    const deployment = containerOf({ self, topology: UNKNOWN, cluster: name, joins: true, join, remark }, parts);
+    const deployment = yield* deploymentOf(scope, mode, { self, topology: UNKNOWN, cluster: name, joins: true, join, remark }, parts);
     return new ComposedNode(deployment.identity, deployment);
   }
   if (typeof cluster?.playing !== 'function')
@@ -62,9 +78,9 @@ export const compose = (options: NodeOptions | JoinOptions, parts: readonly Cont
       `"cluster" is ${JSON.stringify(cluster)}; it must be what colocated(['a', 'b', 'c']) or topology({ … }) returned${cluster === undefined ? '; a node that joins a running cluster has "join" instead' : ''}`,
     );
   const identity = { self, topology: cluster, cluster: name, joins, remark };
-  const deployment = containerOf(identity, parts);
-  return new ComposedNode(deployment.identity, deployment, groupsOf(deployment.container, deployment.identity));
-};
+  const deployment = yield* deploymentOf(scope, mode, identity, parts);
+  return new ComposedNode(deployment.identity, deployment, yield* groupsOf(scope, deployment.identity));
+}
 
 const checkJoin = (join: unknown, cluster: unknown): void => {
   if (!Array.isArray(join) || join.length === 0 || join.some((at) => typeof at !== 'string'))

@@ -1,10 +1,15 @@
-import { Container, type ContainerModule } from 'inversify';
+import type { ContainerModule } from 'inversify';
 import { from, lastValueFrom } from 'rxjs';
 import type { RecoveredRole } from '../actor/actor.js';
 import { ConfigurationError, StorageError } from '../errors.js';
 import type { DataCopy, LeftData } from '../storage/data-copy.js';
+import { MemoryStorage } from '../storage/memory-storage.js';
+import { claimMachine, unclaimMachine } from '../wiring/exclusive-machines.js';
+import { loadParts } from '../wiring/load-parts.js';
 import type { Purpose, Salvage, Salvaged } from '../wiring/salvage.js';
-import { LIMITS, NODE_IDENTITY, type NodeIdentity } from '../wiring/tokens.js';
+import type { Scope } from '../wiring/scope.js';
+import { runAsync } from '../wiring/steps.js';
+import { LIMITS, NODE_IDENTITY, type NodeIdentity, STORAGE } from '../wiring/tokens.js';
 import { NODES } from './directory/messages.js';
 import { refuseEncrypted } from './encrypted-data.js';
 import { areKin, type Founding, identityText } from './identity/founding.js';
@@ -32,6 +37,7 @@ export interface Gathered extends Origin {
  * with the data of the first copy, of a node's if there is one. Throws `StorageError` and `ConfigurationError`.
  */
 export const gather = async (
+  scope: Scope,
   copies: readonly DataCopy[],
   identityOf: (first: LeftData, label: string) => NodeIdentity,
   groups: readonly ContainerModule[],
@@ -62,7 +68,7 @@ export const gather = async (
     waiting.push({ label, data });
     // A backup does not say among whom the cluster began, as the directories may that are given with it.
     if (salvages === undefined && data.isBackup && nodes.length < copies.length) continue;
-    salvages ??= salvagesOf(identityOf(data, label), groups, purpose);
+    salvages ??= await salvagesOf(scope, identityOf(data, label), groups, purpose);
     for (const each of waiting.splice(0)) addTo(salvages, each);
   }
   if (salvages === undefined || cluster === undefined) throw new ConfigurationError('MISSING_PART', 'no copy of any data was given');
@@ -100,14 +106,26 @@ const addTo = (salvages: ReadonlyMap<string, Salvage>, { label, data }: Labelled
   }
 };
 
-const salvagesOf = (identity: NodeIdentity, parts: readonly ContainerModule[], purpose: Purpose): ReadonlyMap<string, Salvage> => {
-  const container = new Container();
+const salvagesOf = async (
+  scope: Scope,
+  identity: NodeIdentity,
+  parts: readonly ContainerModule[],
+  purpose: Purpose,
+): Promise<ReadonlyMap<string, Salvage>> => {
+  const { container } = scope;
   container.bind(NODE_IDENTITY).toConstantValue(identity);
   // Nothing is sent.
   container.bind(LIMITS).toConstantValue({ maxFrameBytes: Number.POSITIVE_INFINITY });
-  container.load(...parts);
+  await runAsync(loadParts(scope, 'the groups', parts));
+  // State machines must not get the directory of a node whose storage is bound in the parent container.
+  if (!container.isCurrentBound(STORAGE)) container.bind(STORAGE).toConstantValue(new MemoryStorage());
+  const groups = await runAsync(groupsOf(scope, identity));
   return new Map(
-    groupsOf(container, identity).map(({ group, protocol }) => {
+    groups.map(({ group, protocol, machine }) => {
+      if (machine !== undefined) {
+        claimMachine(machine, `the state of group ${group.name} that is read from a copy`);
+        scope.onClose(() => unclaimMachine(machine));
+      }
       const salvage = protocol.salvage?.(purpose);
       if (salvage !== undefined) return [group.name, salvage];
       throw new ConfigurationError(

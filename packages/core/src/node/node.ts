@@ -55,8 +55,8 @@ export interface NodeEvent {
   readonly [detail: string]: unknown;
 }
 
-/** Groups of a node, or their names. */
-export type NamedGroups = readonly (Group<unknown> | Partitioned<unknown> | string)[];
+/** Groups of a node, parts that contain groups, such as `replicated({ … })`, or names of groups. */
+export type NamedGroups = readonly (Group<unknown> | Partitioned<unknown> | OffersClient<unknown> | string)[];
 
 /** A part that offers more than the client of a group, such as locks on top of one: `node.of(part)` returns what `on` does. */
 export interface OffersClient<Client> extends ContainerModule {
@@ -130,6 +130,9 @@ export interface Node {
 
 /** A node that `startNode` has started. */
 export interface RunningNode extends Node {
-  /** Leaves the lead of its groups to others, so that nobody waits for an election, and resolves when nothing is left open. */
+  /**
+   * Leaves the lead of its groups to others, so that nobody waits for an election, and resolves when nothing is left open. That
+   * includes `onDeactivation` and `@preDestroy` of the services that the node's containers created.
+   */
   stop(): Promise<void>;
 }

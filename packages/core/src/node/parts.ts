@@ -3,14 +3,20 @@ import type { Actor } from '../actor/actor.js';
 import { adapted, consoleLogger, type Logger } from '../actor/logger.js';
 import { type Random, systemRandom } from '../actor/random.js';
 import { TRACING_LEVELS, type Tracing } from '../actor/tracer.js';
-import { ConfigurationError, errorFrom, SynodError } from '../errors.js';
+import { ConfigurationError, errorFrom } from '../errors.js';
+import type { StateMachine } from '../replication/state-machine.js';
 import type { Transport } from '../transport/transport.js';
 import { BEGINS_WITH, identityIn } from '../wiring/begins-with.js';
 import { ACTOR_DECORATOR, type DecoratedRole } from '../wiring/decorate.js';
 import { GROUP, type Group } from '../wiring/group.js';
 import { loadParts } from '../wiring/load-parts.js';
+import { PREPARE_MACHINE } from '../wiring/machine-bindings.js';
+import { parentAmong } from '../wiring/parent-container.js';
 import { PROTOCOL, type Protocol, type RoleDefinition } from '../wiring/protocol.js';
+import { SCOPE, Scope } from '../wiring/scope.js';
+import { type Mode, type Steps, step } from '../wiring/steps.js';
 import {
+  CERTIFICATES,
   GROUP_NAME,
   LIMITS,
   LOGGER,
@@ -34,6 +40,9 @@ import { memoryStorage } from './memory-parts.js';
 import { monotonicScheduler } from './monotonic-scheduler.js';
 import { processMemory } from './process-memory.js';
 import { actorsIn } from './user-actors/actor-part.js';
+import { explained, get, missing, one, preload } from './resolve.js';
+import { SERVICE } from './service.js';
+import { THREADS } from './threads/port.js';
 
 /** A group, and its protocol. */
 export interface ResolvedGroup {
@@ -46,6 +55,9 @@ export interface ResolvedGroup {
 /** With the container that its actors come from: it takes more memory than they do, so nothing keeps it once they are made. */
 export interface WiredGroup extends ResolvedGroup {
   readonly container: Container;
+  readonly machine: StateMachine | undefined;
+  /** By role, actors that were resolved in advance, because they may have async dependencies. */
+  readonly actors?: ReadonlyMap<string, Actor<never>>;
 }
 
 /** The same groups without their containers. */
@@ -61,9 +73,14 @@ const ONE_AT_MOST: readonly (readonly [ServiceIdentifier, what: string])[] = [
   [METRICS, 'metrics'],
 ];
 
-const defaults = (container: Container, { self }: NodeIdentity): void => {
+function* defaults(container: Container, parent: Container | undefined, { self }: NodeIdentity): Steps<void> {
+  // The logger is adapted on activation, which must not change the parent's.
+  if (parent?.isBound(LOGGER) && !container.isCurrentBound(LOGGER)) {
+    const logger = yield* one(new Container({ parent }), LOGGER, 'the parent container', 'logger');
+    container.bind(LOGGER).toConstantValue(logger);
+  }
   container.onActivation(LOGGER, (_, logger) => adapted(logger));
-  for (const [token, what] of ONE_AT_MOST) if (container.isBound(token)) one(container, token, 'the node', what);
+  const given = ONE_AT_MOST.filter(([token]) => container.isBound(token));
   const bind = <T>(token: ServiceIdentifier<T>, value: T): void => {
     if (!container.isBound(token)) container.bind(token).toConstantValue(value);
   };
@@ -73,44 +90,60 @@ const defaults = (container: Container, { self }: NodeIdentity): void => {
   bind<Logger>(LOGGER, consoleLogger(self));
   bind<Tracing>(TRACING, 'off');
   if (!container.isBound(MEMORY)) container.bind(MEMORY).toDynamicValue(processMemory);
-};
+  for (const [token, what] of given) yield* one(container, token, 'the node', what);
+}
 
 /** The parts of a deployment. */
 export interface Deployment {
+  readonly scope: Scope;
+  /** Whether bindings may be async. */
+  readonly mode: Mode;
   readonly container: Container;
   readonly identity: NodeIdentity;
   /** What to warn of, unless the data of the node explain it. */
   readonly doubt?: string;
 }
 
+/** The scope of a node with these parts. A node has one transport and one storage, also if their classes are bound in transient scope. */
+export const nodeScopeOf = (parts: readonly unknown[]): Scope => new Scope(parentAmong(parts), [TRANSPORT, STORAGE]);
+
 /** Loads the parts of a deployment. Throws `ConfigurationError`, saying which part is missing or which two overlap. */
-export const containerOf = (given: NodeIdentity, parts: readonly ContainerModule[]): Deployment => {
-  const container = new Container();
-  loadParts(container, 'the node', parts);
+export function* deploymentOf(scope: Scope, mode: Mode, given: NodeIdentity, parts: readonly ContainerModule[]): Steps<Deployment> {
+  const { container } = scope;
+  yield* loadParts(scope, 'the node', parts);
   const isGivenStorage = container.isBound(STORAGE);
   // Who joins by an address, and keeps nothing, is a client.
   const identity = given.join !== undefined && !isGivenStorage ? { ...given, joins: false } : given;
   container.bind(NODE_IDENTITY).toConstantValue(identity);
-  defaults(container, identity);
-  one(container, TRANSPORT, 'the node', 'transport', 'zmqTransport({ … }) or memoryTransport(network)');
+  yield* defaults(container, parentAmong(parts), identity);
+  const transport: Transport = yield* single(container, TRANSPORT, 'transport', 'zmqTransport({ … }) or memoryTransport(network)');
   // A client keeps nothing that must survive.
   const isClient = !takesPart(identity);
   if (isClient && !isGivenStorage) container.load(memoryStorage());
-  one(container, STORAGE, 'the node', 'storage', 'fileStorage({ … }) or memoryStorage()');
-  const transport = get<Transport>(container, TRANSPORT);
+  yield* single(container, STORAGE, 'storage', 'fileStorage({ … }) or memoryStorage()');
   if (identity.join !== undefined && transport.whoIs === undefined)
     throw new ConfigurationError(
       'CANNOT_JOIN',
       `the transport of node ${identity.self} reaches only the nodes that it is given when it is made, so it cannot ask at an address; instead of "join" give "cluster": what the cluster began with, and, if it is to become a member, "joins: true"`,
     );
   container.bind(LIMITS).toConstantValue(transport.capabilities);
+  yield* preload(container, [SERVICE, CERTIFICATES, THREADS, MEMORY, TRACING, ACTOR_DECORATOR, GROUP]);
   const { self = identity.self } = transport;
   return {
+    scope,
+    mode,
     container,
     identity: self === identity.self ? identity : { ...identity, self, called: identity.self },
     ...(isClient && isGivenStorage && { doubt: misplaced(identity) }),
   };
-};
+}
+
+/** As `one`. A binding in the parent container, or an alias, keeps its own scope, and is refused if that is transient. */
+function* single<T>(container: Container, token: ServiceIdentifier<T>, what: string, example: string): Steps<T> {
+  const part = yield* one(container, token, 'the node', what, example);
+  if (part === get(container, token)) return part;
+  throw new ConfigurationError('BAD_PART', `the ${what} of the node is created again for each use; bind it inSingletonScope()`);
+}
 
 /** What the program calls the node. */
 export const nameOf = ({ self, called = self }: NodeIdentity): string => called;
@@ -126,47 +159,62 @@ const misplaced = ({ self, topology }: NodeIdentity): string =>
  * Resolves the groups of a deployment. Throws `ConfigurationError`: `MISSING_PART`, `OVERLAPPING_PARTS`, `UNKNOWN_ROLE`, or the error of a
  * protocol that cannot run on this topology.
  */
-export const groupsOf = (container: Container, identity: NodeIdentity): readonly WiredGroup[] => {
+export function* groupsOf(scope: Scope, identity: NodeIdentity): Steps<readonly WiredGroup[]> {
+  const { container } = scope;
   const { topology } = identity;
   const groups = container.isBound(GROUP) ? container.getAll(GROUP) : [];
   if (groups.length === 0 && actorsIn(container).length === 0)
     throw new ConfigurationError('MISSING_PART', 'the node has no group: add group(name, multiPaxos(), stateMachine)');
   const names = new Set<string>();
-  const resolved = groups.map((group) => {
+  const resolved: WiredGroup[] = [];
+  for (const group of groups) {
     if (names.has(group.name))
       throw new ConfigurationError('OVERLAPPING_PARTS', `two groups are named ${JSON.stringify(group.name)}; give each its own name`);
     names.add(group.name);
-    return resolvedGroup(container, group, identity, groups.length > 1);
-  });
+    resolved.push(yield* resolvedGroup(scope, group, identity, groups.length > 1));
+  }
   checkRoles(container, topology, resolved);
   for (const each of resolved) each.protocol.validate(each.topology);
   return follow(resolved, identity);
-};
+}
 
-const resolvedGroup = (container: Container, group: Group<unknown>, identity: NodeIdentity, isOneOfMany: boolean): WiredGroup => {
-  const inner = new Container({ parent: container });
+function* resolvedGroup(node: Scope, group: Group<unknown>, identity: NodeIdentity, isOneOfMany: boolean): Steps<WiredGroup> {
+  const scope = new Scope(node, [STATE_MACHINE]);
+  const inner = scope.container;
+  inner.bind(SCOPE).toConstantValue(scope);
   const began = identity.quorumsAtFirst?.get(group.name);
   if (began !== undefined) inner.bind(QUORUMS_AT_FIRST).toConstantValue(began);
   inner.bind(GROUP_NAME).toConstantValue(group.name);
   inner.bind(ONE_OF_MANY).toConstantValue(isOneOfMany);
   const owner = `group ${group.name}`;
-  loadParts(inner, owner, group.parts);
+  if (parentAmong(group.parts) !== undefined)
+    throw new ConfigurationError('BAD_PART', `parentContainer(…) is a part of ${owner}; pass it to the node instead`);
+  yield* loadParts(scope, owner, group.parts);
   for (const { name } of actorsIn(inner))
     throw new ConfigurationError('BAD_PART', `actor ${name} is a part of ${owner}; pass it to startNode instead`);
   // The parts of the node were made before it was known what the cluster began with.
   const own = identityIn(group.name, identity, inner.isCurrentBound(BEGINS_WITH) ? inner.get(BEGINS_WITH) : undefined);
   inner.bind(NODE_IDENTITY).toConstantValue(own);
-  if (inner.isBound(STATE_MACHINE)) one(inner, STATE_MACHINE, owner, 'state machine', STATE_MACHINE_EXAMPLE);
+  const prepareMachine = async (): Promise<void> => {
+    for (const prepare of inner.getAll(PREPARE_MACHINE)) await prepare();
+  };
+  if (inner.isBound(PREPARE_MACHINE))
+    yield* explained(
+      `the state machine of ${owner}`,
+      step(() => {}, prepareMachine),
+    );
+  const machine = inner.isBound(STATE_MACHINE) ? yield* one(inner, STATE_MACHINE, owner, 'state machine') : undefined;
+  yield* preload(inner, [ACTOR_DECORATOR]);
   try {
-    one(inner, PROTOCOL, owner, 'protocol', 'multiPaxos()');
-    return { group, protocol: get(inner, PROTOCOL), topology: own.topology, container: inner };
+    const protocol = yield* one(inner, PROTOCOL, owner, 'protocol', 'multiPaxos()');
+    return { group, protocol, topology: own.topology, container: inner, machine };
   } catch (error) {
     // Only a protocol that asks for a state machine needs one.
     if (error instanceof ConfigurationError && !inner.isBound(STATE_MACHINE) && error.message.includes(String(STATE_MACHINE)))
       throw missing(owner, 'state machine', STATE_MACHINE_EXAMPLE);
     throw error;
   }
-};
+}
 
 const STATE_MACHINE_EXAMPLE = 'stateMachine(() => …) or state({ … })';
 
@@ -239,30 +287,4 @@ export const tracingOf = (container: Container): Tracing => {
   throw new ConfigurationError('BAD_TRACING', `TRACING is bound to ${JSON.stringify(wrong)}; bind one of ${allowed}`);
 };
 
-export const optional = <T>(container: Container, token: ServiceIdentifier<T>): T | undefined => container.get(token, { optional: true });
-
-/** Resolves a part. What a missing or ambiguous binding throws becomes a `ConfigurationError`. */
-export const get = <T>(container: Container, token: ServiceIdentifier<T>): T => {
-  try {
-    return container.get(token);
-  } catch (thrown) {
-    const cause = errorFrom(thrown);
-    if (cause instanceof SynodError) throw cause;
-    throw new ConfigurationError('MISSING_PART', `a part of the deployment cannot be put together: ${cause.message}`, { cause });
-  }
-};
-
-const missing = (owner: string, what: string, example: string): ConfigurationError =>
-  new ConfigurationError('MISSING_PART', `${owner} has no ${what}: add a part such as ${example}`);
-
-const one = (container: Container, token: ServiceIdentifier, owner: string, what: string, example = ''): void => {
-  if (!container.isBound(token)) throw missing(owner, what, example);
-  try {
-    if (container.getAll(token).length > 1)
-      throw new ConfigurationError('OVERLAPPING_PARTS', `${owner} has more than one ${what}; leave all but one out`);
-  } catch (thrown) {
-    const cause = errorFrom(thrown);
-    if (cause instanceof SynodError) throw cause;
-    throw new ConfigurationError('MISSING_PART', `the ${what} of ${owner} cannot be put together: ${cause.message}`, { cause });
-  }
-};
+export { get, optional } from './resolve.js';

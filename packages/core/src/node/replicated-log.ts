@@ -1,6 +1,6 @@
 import type { Observable } from 'rxjs';
 import type { Change, ChangedState, Changes, ChangesOptions } from '../replication/changes.js';
-import type { LogClient, QueryOptions } from '../replication/client.js';
+import type { LogClient, QueryOptions, SubmitOptions } from '../replication/client.js';
 import type { Group } from '../wiring/group.js';
 import type { OffersClient } from './node.js';
 
@@ -42,10 +42,61 @@ interface TypedChanges<Calls, Commands extends keyof Calls, Reads extends keyof 
   ): Observable<Change<Told<Calls, Commands>, AnswerOf<Calls, Commands>> | ChangedState<Told<Calls, Reads>, AnswerOf<Calls, Reads>>>;
 }
 
-/** The group of a replicated value, for whoever follows it: `node.of(logOf(ledger)).changes()` tells commands and results with their types. */
-export const logOf = <Calls>({ group }: FollowedValue<Calls>): Group<ReplicatedLog<Calls>> => group as Group<ReplicatedLog<Calls>>;
+/** The name of a read that needs no argument. */
+type BareRead<Calls> = { [Name in ReadsOf<Calls> & string]: [Name] extends Told<Calls, Name> ? Name : never }[ReadsOf<Calls> & string];
 
-/** What `replicated` returns. */
-interface FollowedValue<Calls> extends OffersClient<Calls> {
+type CommandsOf<Calls> = Exclude<keyof Calls, ReadsOf<Calls>> & string;
+type ArgumentOf<Call> = Call extends (...given: infer Given) => unknown ? Given[0] : never;
+
+/** A command as `['add', 2]` or `{ add: 2 }`. */
+type CommandOf<Calls, Name extends keyof Calls & string> =
+  | (readonly [Name, unknown?] & Told<Calls, Name>)
+  | { readonly [Only in Name]: ArgumentOf<Calls[Only]> };
+
+/** A read as `['count', 'pens']`, or as `'total'` if it needs no argument. */
+type ReadOf<Calls, Name extends keyof Calls & string> =
+  | (readonly [Name, unknown?] & Told<Calls, Name>)
+  | ([Name] extends [BareRead<Calls>] ? Name : never);
+
+/** Queries a replicated value by the name of a read and its argument. */
+export type NamedQueryOf<Calls> = <Name extends ReadsOf<Calls> & string>(
+  name: Name,
+  ...argument: undefined extends ArgumentOf<Calls[Name]> ? [ArgumentOf<Calls[Name]>?] : [ArgumentOf<Calls[Name]>]
+) => AnswerOf<Calls, Name>;
+
+type ValueChange<Calls> = Change<Told<Calls, CommandsOf<Calls>>, AnswerOf<Calls, CommandsOf<Calls>>>;
+type ValueState<Calls> = ChangedState<Told<Calls, ReadsOf<Calls>> | BareRead<Calls>, AnswerOf<Calls, ReadsOf<Calls>>>;
+
+/** The members of `LogClient`, with the types of the calls of a replicated value. */
+export interface ValueLog<Calls> extends Pick<LogClient, 'position' | 'upgrade' | 'changeMembers' | 'changeMembers$'> {
+  submit<Name extends CommandsOf<Calls>>(command: CommandOf<Calls, Name>, options?: SubmitOptions): Promise<AnswerOf<Calls, Name>>;
+  submit$<Name extends CommandsOf<Calls>>(command: CommandOf<Calls, Name>, options?: SubmitOptions): Observable<AnswerOf<Calls, Name>>;
+  query<Name extends ReadsOf<Calls> & string>(query: ReadOf<Calls, Name>, options?: QueryOptions): Promise<AnswerOf<Calls, Name>>;
+  query$<Name extends ReadsOf<Calls> & string>(query: ReadOf<Calls, Name>, options?: QueryOptions): Observable<AnswerOf<Calls, Name>>;
+  changes(
+    options?: ChangesOptions,
+  ): Changes<
+    Told<Calls, CommandsOf<Calls>>,
+    AnswerOf<Calls, CommandsOf<Calls>>,
+    Told<Calls, ReadsOf<Calls>> | BareRead<Calls>,
+    AnswerOf<Calls, ReadsOf<Calls>>
+  >;
+  changes$(options?: ChangesOptions): Observable<ValueChange<Calls> | ValueState<Calls>>;
+}
+
+/** What `node.of(replicated({ … }))` returns: the commands and reads by name, and each member of the group's client whose name they do not use. */
+export type ValueClient<Calls> = [keyof Calls] extends [never]
+  ? Calls
+  : Calls & Omit<ValueLog<Calls>, keyof Calls> & { readonly '~calls'?: Calls };
+
+/** The commands and reads of a client. The property `~calls` exists only as a type. */
+export type CallsIn<Client> = '~calls' extends keyof Client ? Exclude<Client['~calls'], undefined> : Client;
+
+/** The group of a replicated value, for whoever follows it: `node.of(logOf(ledger)).changes()` tells commands and results with their types. */
+export const logOf = <Client>({ group }: FollowedValue<Client>): Group<ReplicatedLog<CallsIn<Client>>> =>
+  group as Group<ReplicatedLog<CallsIn<Client>>>;
+
+/** What `replicated` and `sqlite` return. */
+export interface FollowedValue<Client> extends OffersClient<Client> {
   readonly group: Group<LogClient<NamedCall, unknown, NamedCall, unknown>>;
 }

@@ -1,16 +1,20 @@
-import { Container, type ContainerModule } from 'inversify';
+import type { ContainerModule } from 'inversify';
 import { from, lastValueFrom, type ObservableInput } from 'rxjs';
 import { randomHex, systemRandom } from '../actor/random.js';
 import { ConfigurationError, StorageError } from '../errors.js';
 import type { DataCopy, LeftData } from '../storage/data-copy.js';
 import type { Recovered, Storage } from '../storage/storage.js';
-import type { Group } from '../wiring/group.js';
+import { loadParts } from '../wiring/load-parts.js';
+import { parentAmong } from '../wiring/parent-container.js';
+import type { Part } from '../wiring/part.js';
 import type { Extract, Salvaged } from '../wiring/salvage.js';
+import { Scope } from '../wiring/scope.js';
+import { runAsync } from '../wiring/steps.js';
 import { STORAGE } from '../wiring/tokens.js';
 import type { NodeOptions } from './create-node.js';
 import { amongFounders } from './directory/origin.js';
 import { gather, type Origin } from './gather.js';
-import { get } from './parts.js';
+import { resolve } from './resolve.js';
 import { DONE, isHalfRestored, RESTORE_ROLE, UNDER_WAY } from './restore-mark.js';
 
 /** What `restoreNode` takes. */
@@ -39,22 +43,38 @@ export interface Restored extends Origin {
  * Never start nodes on the copies themselves: two of them may both lack what the third knows. With copies of a majority, everything that
  * was acknowledged before the first copy was made is restored; of later commands, some may be.
  *
- * Rejects with `ConfigurationError` or `StorageError`. After a failure or an interruption, call it again on the same storage.
+ * `parts`: the groups, and the parts that bind their services. Rejects with `ConfigurationError` or `StorageError`. After a failure or an interruption, call it again on the same storage.
  *
  *     await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, fileStorage({ directory: './data/a' }), counters);
  */
 export const restoreNode = async (
+  options: RestoreOptions,
+  copies: readonly DataCopy[],
+  storagePart: ContainerModule,
+  ...parts: readonly Part[]
+): Promise<Restored> => {
+  const scope = new Scope(parentAmong(parts));
+  const found = await restore(scope, options, copies, storagePart, parts).catch(async (error) => {
+    await scope.abort();
+    throw error;
+  });
+  await scope.close();
+  return found;
+};
+
+const restore = async (
+  scope: Scope,
   { self, name, cluster, tell = () => {}, confirm = () => true }: RestoreOptions,
   copies: readonly DataCopy[],
   storagePart: ContainerModule,
-  ...groups: readonly Group<unknown>[]
+  groups: readonly Part[],
 ): Promise<Restored> => {
   const identity = { self, cluster: name, topology: cluster };
   const identityFor = (first: LeftData, label: string) => {
     if (first.cluster === name) throw sameName(name, label);
     return amongFounders(identity, first);
   };
-  const gathered = await gather(copies, identityFor, groups, 'restore', (reading) => tell({ reading }));
+  const gathered = await gather(scope, copies, identityFor, groups, 'restore', (reading) => tell({ reading }));
   const checkpoints = checkpointsOf(gathered.groups, (role) => cluster.plays(self, role), self);
   const { groups: _, ...origin } = gathered;
   const found: Restored = {
@@ -62,9 +82,10 @@ export const restoreNode = async (
     groups: new Map([...gathered.groups].map(([group, salvaged]) => [group, extractOf(salvaged)])),
   };
   if (!(await confirm(found))) throw new ConfigurationError('NOT_CONFIRMED', 'what was found is not wanted; nothing was written');
-  const container = new Container();
-  container.load(storagePart);
-  await write(get(container, STORAGE), { node: self, cluster: name }, checkpoints, (writing) => tell({ writing }));
+  const target = new Scope(scope);
+  await runAsync(loadParts(target, 'the storage', [storagePart]));
+  const storage = await runAsync(resolve(target.container, STORAGE));
+  await write(storage, { node: self, cluster: name }, checkpoints, (writing) => tell({ writing }));
   return found;
 };
 

@@ -1,15 +1,27 @@
 import type { ContainerModule } from 'inversify';
 import { concat, defer, lastValueFrom, timer } from 'rxjs';
+import { runEagerly } from '../wiring/steps.js';
 import { compose, type JoinOptions, type NodeOptions } from './create-node.js';
+import { unclaimReplicas } from './final-groups.js';
 import type { NodeEvent, RunningNode } from './node.js';
+import { nodeScopeOf } from './parts.js';
 
 /**
- * Composes a node of its parts and starts it. Rejects with `ConfigurationError` if the parts do not fit, with `StorageError` if the data
+ * Composes a node of its parts and starts it. Modules and bindings may be async. Rejects with `ConfigurationError` if the parts do not fit, with `StorageError` if the data
  * are not this node's, or with the error of the transport or of whatever else stops the node so soon. Then nothing is left open.
  */
 export const startNode = async (options: NodeOptions | JoinOptions, ...parts: ContainerModule[]): Promise<RunningNode> => {
-  const node = compose(options, parts);
-  await lastValueFrom(node.start$(), { defaultValue: undefined });
+  const scope = nodeScopeOf(parts);
+  const composed = runEagerly(compose(scope, 'async', options, parts));
+  const abort = async (error: unknown): Promise<never> => {
+    await scope.abort();
+    throw error;
+  };
+  const node = composed instanceof Promise ? await composed.catch(abort) : composed;
+  await lastValueFrom(node.start$(), { defaultValue: undefined }).catch((error) => {
+    unclaimReplicas(scope);
+    throw error;
+  });
   // Nobody can subscribe to its events yet. Whoever does so at once when this has resolved hears these, too.
   const early: NodeEvent[] = [];
   const all$ = node.events$;

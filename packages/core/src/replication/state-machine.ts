@@ -19,6 +19,7 @@ export interface Restoring {
 
 /**
  * For a state that lies on disk, where the machine keeps it itself, as a database does. No copy of it goes to the log's storage: only what finds it again.
+ * Keep the files in the directory that the factory receives: `stateMachine(({ directory }) => new Ledger(directory))`.
  *
  * `restore` then gets that after a restart, and may find the state further on than it was. Commands of slots that are in it come again, and must have the results
  * that they had, and no second effect. If the state is gone, or older, `restore` throws `StateLostError`, and it is fetched from another node.
@@ -110,6 +111,8 @@ export interface StateMachine<Command = unknown, Result = unknown, Query = unkno
    * not known, as when a state on disk is ahead of the commands that come again.
    */
   digest?(): string;
+  /** Returns a 32-bit digest of the state changes since the previous call, and resets it. */
+  takeWriteDigest?(): number;
   /** The log time at which the machine next needs `advance`, if at all. Cheap: called after every slot. */
   deadline?(): number | undefined;
   /**

@@ -1,15 +1,23 @@
 import { ByteReader, ByteWriter } from '../encoding/bytes.js';
 import { ConfigurationError, StorageError } from '../errors.js';
+import { forwardCapabilities } from './capabilities.js';
 import type { Codec } from './codec.js';
 import type { HeldState } from './held-state.js';
-import type { MachineVersions, Restoring, StateMachine } from './state-machine.js';
+import type { MachineVersions, Restoring, StateMachine, StateOnDisk } from './state-machine.js';
 import { heldIn } from './value-machine.js';
+import { VersionDirectories } from './version-directories.js';
 
 /** One version of a state machine: its rules, and how it goes on from the state of the version before. */
 export interface Version {
   readonly version: number;
   /** A fresh machine; or, if there was a version before, one with its state. Does not change `before`. */
   create(before?: StateMachine): StateMachine;
+  /** As `create`, but a machine on disk gets the persistent directory of this version instead of a temporary one. */
+  open?(before?: StateMachine): StateMachine;
+  /** Deletes that directory. */
+  remove?(): void;
+  /** Closes a machine of any version that is no longer used. */
+  release?(machine: StateMachine): void;
   /** Whether the log goes to it only when an operator wants it (`upgrade`). */
   readonly waits?: boolean;
   /** Whether a command cannot be given to the version before. */
@@ -111,6 +119,9 @@ export class VersionedMachine implements StateMachine, MachineVersions {
   #now = 1;
   /** Of the newest version: for questions that do not concern the state. */
   readonly #newest: StateMachine;
+  /** Undefined if the state is in memory. */
+  readonly #directories: VersionDirectories | undefined;
+  readonly onDisk: StateOnDisk | undefined;
   readonly undo?: (command: unknown) => () => void;
   readonly digest?: () => string;
   readonly codecs?: NonNullable<StateMachine['codecs']>;
@@ -123,6 +134,17 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     if (undo !== undefined) this.undo = (command) => (this.#machine.undo as NonNullable<typeof undo>)(command);
     if (digest !== undefined) this.digest = () => this.#marked(this.#machine.digest?.() ?? '');
     if (codecs !== undefined) this.codecs = codecs;
+    if (this.#machine.onDisk !== undefined) {
+      this.#release(this.#machine);
+      this.#directories = new VersionDirectories(
+        chain,
+        () => this.#now,
+        (pieces) => this.#withVersion(pieces),
+      );
+      this.#machine = this.#directories.open(1);
+      this.onDisk = this.#directories.onDisk;
+    }
+    forwardCapabilities(this, () => this.#machine);
   }
 
   get waits(): boolean {
@@ -135,10 +157,6 @@ export class VersionedMachine implements StateMachine, MachineVersions {
 
   get inForce(): number {
     return this.#now;
-  }
-
-  get resultsAreOwn(): boolean {
-    return this.#machine.resultsAreOwn === true;
   }
 
   /** As `heldIn`. */
@@ -158,8 +176,11 @@ export class VersionedMachine implements StateMachine, MachineVersions {
   }
 
   switchTo(version: number): void {
-    this.#machine = this.#from(this.#machine, this.#now, version);
-    this.#now = version;
+    if (version === this.#now) return;
+    const directories = this.#directories;
+    const migrate = (next: Version, before: StateMachine): StateMachine =>
+      directories !== undefined && next.version === version ? directories.migrate(before, version) : next.create(before);
+    this.#replace(this.#from(this.#machine, this.#now, version, migrate), version);
   }
 
   /** On a copy of the present state. */
@@ -169,6 +190,7 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     const migrated = this.#from(copy, this.#now, (this.chain.at(-1) as Version).version);
     // What cannot be written to a snapshot is no state.
     for (const _ of migrated.snapshot());
+    this.#release(migrated);
   }
 
   needs(command: unknown): number {
@@ -200,7 +222,10 @@ export class VersionedMachine implements StateMachine, MachineVersions {
   }
 
   snapshot(): Iterable<Uint8Array> {
-    const pieces = this.#machine.snapshot();
+    return this.#withVersion(this.#machine.snapshot());
+  }
+
+  #withVersion(pieces: Iterable<Uint8Array>): Iterable<Uint8Array> {
     if (this.#now === 1) return pieces;
     const mark = markOf(this.#now);
     return (function* () {
@@ -218,7 +243,8 @@ export class VersionedMachine implements StateMachine, MachineVersions {
   restoring(): Restoring {
     let begun: { readonly version: number; readonly machine: StateMachine; readonly state: Restoring } | undefined;
     const begin = (version: number): NonNullable<typeof begun> => {
-      const machine = this.#at(version);
+      checkKnown(this, 'the log', version);
+      const machine = this.#directories?.open(version) ?? this.#at(version);
       const pieces: Uint8Array[] = [];
       const state = machine.restoring?.() ?? { add: (piece) => pieces.push(piece), finish: () => machine.restore(pieces) };
       return { version, machine, state };
@@ -233,8 +259,7 @@ export class VersionedMachine implements StateMachine, MachineVersions {
       finish: () => {
         const { version, machine, state } = begun ?? begin(1);
         state.finish();
-        this.#machine = machine;
-        this.#now = version;
+        this.#replace(machine, version);
       },
     };
   }
@@ -244,8 +269,35 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     return this.#from(this.chain[0].create(), 1, version);
   }
 
-  #from(machine: StateMachine, now: number, version: number): StateMachine {
+  /** Migrates step by step, and releases each source except the active machine. */
+  #from(
+    machine: StateMachine,
+    now: number,
+    version: number,
+    migrate = (next: Version, before: StateMachine) => next.create(before),
+  ): StateMachine {
     checkKnown(this, 'the log', version);
-    return this.chain.reduce((before, next) => (next.version > now && next.version <= version ? next.create(before) : before), machine);
+    return this.chain
+      .filter((next) => next.version > now && next.version <= version)
+      .reduce((before, next) => {
+        const after = migrate(next, before);
+        if ((before.onDisk === undefined) !== (after.onDisk === undefined))
+          throw new ConfigurationError(
+            'BAD_VERSION',
+            `version ${next.version} of the state machine differs from the one before in "onDisk"; keep all versions on disk, or all in memory`,
+          );
+        if (before !== this.#machine) this.#release(before);
+        return after;
+      }, machine);
+  }
+
+  #replace(machine: StateMachine, version: number): void {
+    if (this.#directories === undefined && machine !== this.#machine) this.#release(this.#machine);
+    this.#machine = machine;
+    this.#now = version;
+  }
+
+  #release(machine: StateMachine): void {
+    this.chain[0].release?.(machine);
   }
 }

@@ -5,6 +5,7 @@ import type { Crash } from '../consensus/invariants/observer.js';
 import type { At, StateMachine } from '../replication/state-machine.js';
 import { check } from './check.js';
 import type { TestRunner } from './runner.js';
+import { checkCapabilities } from './state-machine-capabilities.js';
 import type { StateMachinePlace, StateMachineUnderTest } from './state-machine-under-test.js';
 
 /** When the log begins, ms since 1970, and how much later each slot is. */
@@ -23,6 +24,7 @@ const copied = (pieces: Iterable<Uint8Array>): readonly Uint8Array[] => Array.fr
 /** The machine of a node, and what its storage has of it. */
 class Node<Command, Result, Query, Answer> {
   #machine: StateMachine<Command, Result, Query, Answer>;
+  unwrapped: StateMachine<Command, Result, Query, Answer> | undefined;
   next = 0;
   #saved: { readonly next: number; readonly pieces: readonly Uint8Array[] } | undefined;
   /** By slot; none of those that it has taken over. */
@@ -34,7 +36,12 @@ class Node<Command, Result, Query, Answer> {
     private readonly subject: StateMachineUnderTest<Command, Result, Query, Answer>,
     readonly place: StateMachinePlace<Command, Result, Query, Answer> = subject.create(),
   ) {
-    this.#machine = place.open();
+    this.#machine = this.#open();
+  }
+
+  #open(): StateMachine<Command, Result, Query, Answer> {
+    this.unwrapped = this.place.open();
+    return this.subject.wrap?.(this.unwrapped) ?? this.unwrapped;
   }
 
   get machine(): StateMachine<Command, Result, Query, Answer> {
@@ -92,7 +99,7 @@ class Node<Command, Result, Query, Answer> {
   async crash(how: Crash = 'kill', meanwhile?: () => unknown): Promise<void> {
     const end = this.next;
     this.place.crash(how);
-    this.#machine = this.place.open();
+    this.#machine = this.#open();
     this.next = this.#saved?.next ?? 0;
     if (this.#saved !== undefined) this.#machine.restore(this.#saved.pieces);
     if (meanwhile !== undefined) {
@@ -154,6 +161,15 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
     rule('comes to the same by the same commands', (one, other) => {
       for (const node of [one, other]) node.execute(60);
       same(one, other, 'at any time');
+    });
+
+    rule('keeps its optional capabilities behind wrappers and after a restart', async (one) => {
+      const first = one.unwrapped as StateMachine;
+      checkCapabilities(first, one.machine as StateMachine, 'behind its wrapper');
+      one.execute(10);
+      await one.checkpoint();
+      await one.crash();
+      checkCapabilities(first, one.machine as StateMachine, 'after a restart');
     });
 
     rule('is unchanged by a crash, whenever it comes', async (one, other) => {

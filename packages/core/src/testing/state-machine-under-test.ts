@@ -16,6 +16,8 @@ export interface StateMachineUnderTest<Command, Result, Query, Answer> {
   readonly name: string;
   /** A place with nothing in it. */
   create(): StateMachinePlace<Command, Result, Query, Answer>;
+  /** A wrapper that you put around the machine, such as one for metrics. The suite tests the machine through it, and checks that it hides no optional member. */
+  wrap?(machine: StateMachine<Command, Result, Query, Answer>): StateMachine<Command, Result, Query, Answer>;
   /** Commands that do everything which the machine can, in an order that makes sense. About twenty; they are given to it again and again. */
   readonly commands: readonly Command[];
   /** Queries whose answers tell of the whole state. */

@@ -1,4 +1,4 @@
-import { ContainerModule, type ResolutionContext, type ServiceIdentifier } from 'inversify';
+import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import { sharedByCopies } from '../copies.js';
 import { ConfigurationError } from '../errors.js';
 import type { LogClient } from '../replication/client.js';
@@ -8,11 +8,12 @@ import { WITHOUT_MAPS } from '../replication/plain-data.js';
 import type { OwnCopy } from '../replication/read-only.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import { heldIn, type ValueMachine, valueMachine } from '../replication/value-machine.js';
-import { checkFirst, checkVersion, type Version, VersionedMachine } from '../replication/versions.js';
+import { checkFirst, checkVersion } from '../replication/versions.js';
+import { bindMachines, type MachineChain, type MachineDefinition } from './machine-bindings.js';
+import type { MachineSource } from './machine-source.js';
 import { isPlainName, PLAIN_NAME } from './names.js';
 import { noPromise, refuseAsync } from './no-promises.js';
 import { type Immediate, type NextReadableValue, type ReadableValue, readerOf } from './readable-value.js';
-import { GROUP_NAME, LOGGER, STATE_MACHINE, STATE_MACHINES } from './tokens.js';
 
 declare const CLIENT: unique symbol;
 declare const MACHINE: unique symbol;
@@ -36,11 +37,8 @@ export class StateMachinePart<Command, Result, Query, Answer> extends ContainerM
 /** Tells an operator. */
 type Tell = (message: string) => void;
 
-/** All versions of a state machine, the first one first. `tell`: absent where data are only read. */
-type Versions = (tell?: Tell) => readonly [Version, ...Version[]];
-
 /** Of each part that was made by `state` or `stateMachine`. */
-const VERSIONS = sharedByCopies<Versions>('versions');
+const VERSIONS = sharedByCopies<MachineChain>('machine-chains');
 
 /** What follows on an earlier version of a state machine. (`docs/upgrade-your-application.md`) */
 export interface NextVersion<Before, Command> {
@@ -54,7 +52,17 @@ export interface NextVersion<Before, Command> {
   readonly inForce?: 'by itself' | 'by call';
 }
 
-/** `create` is called for every node that executes, and wherever else a copy of the state is needed: what it makes must share nothing. */
+/**
+ * A state machine as a part, from a factory or from a class. A factory receives the directory for a state on disk. The group's container
+ * instantiates a class, and injects its services.
+ *
+ * Every replica and every copy of the state gets a new instance, and instances must share no state. A node refuses to start with a singleton
+ * (`ConfigurationError`: `BAD_STATE_MACHINE`).
+ */
+export function stateMachine<Command, Result, Query, Answer>(
+  create: MachineSource<StateMachine<Command, Result, Query, Answer>>,
+): StateMachinePart<Command, Result, Query, Answer>;
+/** The same, for a factory with optional parameters of its own. */
 export function stateMachine<Command, Result, Query, Answer>(
   create: () => StateMachine<Command, Result, Query, Answer>,
 ): StateMachinePart<Command, Result, Query, Answer>;
@@ -63,38 +71,27 @@ export function stateMachine<Command, Result, Query, Answer>(
  * (`BAD_VERSION`).
  */
 export function stateMachine<Machine extends StateMachine<Command, Result, Query, Answer>, Command, Result, Query, Answer>(
-  create: () => Machine & StateMachine<Command, Result, Query, Answer>,
+  create: MachineSource<Machine & StateMachine<Command, Result, Query, Answer>>,
   next: NextVersion<ContainerModule, Command> & {
     migrate(before: StateMachine, now: Machine): void;
   },
 ): StateMachinePart<Command, Result, Query, Answer>;
 export function stateMachine(
-  create: () => object,
+  create: MachineSource,
   next?: NextVersion<object, never> & { migrate(before: StateMachine, now: never): void },
 ): StateMachinePart<unknown, unknown, unknown, unknown> {
   if (typeof create !== 'function')
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
-      `stateMachine(…): found ${create === null ? 'null' : typeof create}; give it a function that makes a new state machine, such as () => new Counter()`,
+      `stateMachine(…): found ${create === null ? 'null' : typeof create}; give it a function that makes a new state machine, such as () => new Counter(), or a class`,
     );
-  return partOf(next, () => (before) => {
-    const now = checkMade(create());
+  const factory: MachineDefinition['factory'] = (_warn, instance) => (before) => {
+    const now = instance();
     if (before !== undefined) next?.migrate(before, now as never);
     return now;
-  });
+  };
+  return partOf(next, factory, '', create);
 }
-
-/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) at a start, and not at the first command or snapshot, which would stop every replica. */
-const checkMade = (made: object): StateMachine => {
-  const missing = (['apply', 'snapshot', 'restore'] as const).filter(
-    (name) => typeof (made as StateMachine | undefined)?.[name] !== 'function',
-  );
-  if (missing.length === 0) return made as StateMachine;
-  throw new ConfigurationError(
-    'BAD_STATE_MACHINE',
-    `stateMachine(…): what the function returned has no function ${missing.map((name) => `"${name}"`).join(', ')}; it must return a new state machine with apply, query, snapshot and restore`,
-  );
-};
 
 /** What has such a state. */
 export interface HasState<State> {
@@ -195,38 +192,19 @@ const migrated = ({ migrate }: { migrate(before: unknown): unknown }, before: un
   );
 };
 
-const partWith = (versions: Versions, remark: string): StatePart<unknown, unknown, unknown, unknown, unknown> => {
-  const create = (tell: Tell): StateMachine => {
-    const all = versions(tell);
-    return all.length > 1 ? new VersionedMachine(all) : all[0].create();
-  };
-  const part = new StatePart<unknown, unknown, unknown, unknown, unknown>(({ bind }) => {
-    const tellOf = (context: ResolutionContext): Tell => {
-      const [logger, name] = [context.get(LOGGER, { optional: true }), context.get(GROUP_NAME, { optional: true })];
-      return (message) => logger?.warn(name === undefined ? message : `group ${name}: ${message}`);
-    };
-    bind(STATE_MACHINE)
-      .toDynamicValue((context) => {
-        const tell = tellOf(context);
-        if (remark !== '') tell(remark);
-        return create(tell);
-      })
-      .inSingletonScope();
-    bind(STATE_MACHINES).toDynamicValue((context) => {
-      const tell = tellOf(context);
-      return { create: () => create(tell) };
-    });
-  });
-  VERSIONS.set(part, versions);
+const partWith = (chain: MachineChain, remark: string): StatePart<unknown, unknown, unknown, unknown, unknown> => {
+  const part = new StatePart<unknown, unknown, unknown, unknown, unknown>((options) => bindMachines(options, chain, remark));
+  VERSIONS.set(part, chain);
   return part;
 };
 
 const partOf = (
   next: NextVersion<object, never> | undefined,
-  create: (tell: Tell | undefined) => Version['create'],
+  factory: MachineDefinition['factory'],
   remark = '',
+  source?: MachineSource,
 ): StatePart<unknown, unknown, unknown, unknown, unknown> => {
-  if (next === undefined) return partWith((tell) => [{ version: 1, create: create(tell) }], remark);
+  if (next === undefined) return partWith([{ version: 1, factory, ...(source && { source }) }], remark);
   const { before, isNew, inForce } = next;
   const earlier = VERSIONS.get(before);
   if (earlier === undefined)
@@ -234,19 +212,17 @@ const partOf = (
       'BAD_VERSION',
       'before is no state machine; give it what state({ … }) or stateMachine(…) returned for the version before',
     );
-  const version = checkVersion(next.version, earlier().at(-1)?.version);
+  const version = checkVersion(next.version, earlier.at(-1)?.version);
   if (inForce !== undefined && inForce !== 'by itself' && inForce !== 'by call')
     throw new ConfigurationError('BAD_OPTION', `inForce is ${JSON.stringify(inForce)}; allowed are "by itself", "by call"`);
-  const versions: Versions = (tell) => [
-    ...earlier(tell),
-    {
-      version,
-      create: create(tell),
-      waits: inForce === 'by call',
-      ...(isNew && { isNew: (command: unknown) => isNew(command as never) }),
-    },
-  ];
-  return partWith(versions, remark);
+  const definition: MachineDefinition = {
+    version,
+    factory,
+    waits: inForce === 'by call',
+    ...(source && { source }),
+    ...(isNew && { isNew: (command: unknown) => isNew(command as never) }),
+  };
+  return partWith([...earlier, definition], remark);
 };
 
 /** One replicated thing: a protocol, what it replicates, and its roles. A part of a deployment, and the typed handle to its client. */

@@ -1,26 +1,32 @@
-import type { Container, ContainerModule } from 'inversify';
+import type { ContainerModule } from 'inversify';
 import { ConfigurationError, errorFrom, SynodError } from '../errors.js';
 import { thrownText } from '../replication/thrown.js';
+import type { Scope } from './scope.js';
+import { type Steps, step } from './steps.js';
 
 /**
  * Loads the parts of a node or a group. Throws `ConfigurationError` (`BAD_PART`), which says what was found instead of a part, such as
  * `multiPaxos` instead of `multiPaxos()`.
  */
-export const loadParts = (container: Container, owner: string, parts: readonly unknown[]): void => {
+export function* loadParts(scope: Scope, owner: string, parts: readonly unknown[]): Steps<void> {
   const at = (i: number): string => `part ${i + 1} of ${owner}`;
   // What is no part at all is told before anything is made.
   for (const [i, part] of parts.entries()) if (!isPart(part)) refuse(`${at(i)} is not a part: found ${foundInstead(part)}`);
   for (const [i, part] of parts.entries())
     try {
-      container.load(part as ContainerModule);
+      const loading = scope.load(part as ContainerModule);
+      if (loading === undefined) continue;
+      const refuseAsync = (): void => {
+        loading.catch(() => {});
+        refuse(`${at(i)} is async, and createNode is synchronous; use startNode`);
+      };
+      yield* step(refuseAsync, () => loading);
     } catch (thrown) {
       const cause = errorFrom(thrown);
       if (cause instanceof SynodError) throw cause;
-      if (/asynchronous/i.test(cause.message))
-        refuse(`${at(i)} is async, and a part binds at once: await what it needs before you make it`, cause);
       refuse(`${at(i)} cannot be loaded: ${thrownText(cause)}`, cause);
     }
-};
+}
 
 const refuse = (message: string, cause?: Error): never => {
   throw new ConfigurationError('BAD_PART', message, { cause });
@@ -38,6 +44,6 @@ const foundInstead = (part: unknown): string => {
   if (typeof part.then === 'function') return 'a Promise; await it first';
   if (typeof part.registry === 'function')
     return 'a ContainerModule of Inversify 6 or older. Make it with Inversify 7 or 8, as new ContainerModule(({ bind }) => …); for a logger, a clock, chance or metrics there are logger(…), clock(…), random(…) and meter(…)';
-  if (typeof part.load === 'function') return 'a Container; give the ContainerModules that it was made of';
+  if (typeof part.load === 'function') return 'a Container; give the ContainerModules that it was made of, or parentContainer(container)';
   return `an object with ${Object.keys(part).join(', ') || 'nothing in it'}`;
 };

@@ -69,6 +69,9 @@ export const STORAGE = token<Storage>('storage');
 /** The state machine of a group. Bound by `state` and `stateMachine`. */
 export const STATE_MACHINE = token<StateMachine>('state-machine');
 
+/** For a class given to `stateMachine`: the directory of the instance that is being created (`MachinePlace.directory`). */
+export const STATE_DIRECTORY = token<string>('state-directory');
+
 /** Makes state machines that share nothing. */
 export interface StateMachines {
   create(): StateMachine;

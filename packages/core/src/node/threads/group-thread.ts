@@ -1,4 +1,15 @@
-import { catchError, concat, defer, EMPTY, first, from, Observable, type SchedulerLike, Subject, type Subscription, timeout } from 'rxjs';
+import {
+  catchError,
+  concat,
+  defer,
+  from,
+  Observable,
+  ReplaySubject,
+  type SchedulerLike,
+  Subject,
+  type Subscription,
+  throwError,
+} from 'rxjs';
 import type { RoleGauges } from '../../actor/actor.js';
 import { type Address, type AddressBook, EVERY_NODE } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
@@ -72,9 +83,6 @@ const NEXT_ROUND = 0.001;
 /** So many messages may wait until a thread has heard the last ones. */
 const MOST_WAITING = 65_536;
 
-/** A thread that does not confirm its halt within this time is terminated anyway. */
-const HALT_TIMEOUT_MS = 2000;
-
 /** A thread that runs groups of this node, as the rest of the node sees it. */
 export class GroupThread {
   readonly #parcel: Parcel<ToThread>;
@@ -92,15 +100,16 @@ export class GroupThread {
   #node: NodeOfThreads | undefined;
   #writer: JournalWriter | undefined;
   #waiting = 0;
+  #needsClose = false;
+  #hasEnded = false;
+  readonly #closed$ = new ReplaySubject<never>();
   #asked = 0;
-  /** Whether the thread is alive and has started its actors. */
-  #hasActors = false;
   load: ThreadLoad = { handled: 0, queued: 0, isShort: false };
 
   /** `loaded` is called with the names of the groups that it could run, `ready` when its actors have their data. */
   constructor(
     private readonly port: ThreadPort,
-    private readonly scheduler: SchedulerLike,
+    scheduler: SchedulerLike,
     private readonly loaded: (groups: readonly string[]) => void,
     private readonly ready: () => void,
     private readonly failed: (error: Error) => void,
@@ -109,7 +118,7 @@ export class GroupThread {
     this.#subscription = port.messages$.subscribe({
       next: (message) => this.#hear(message as FromThread),
       error: (error) => {
-        this.#hasActors = false;
+        this.#closed$.complete();
         failed(errorFrom(error));
       },
     });
@@ -178,21 +187,26 @@ export class GroupThread {
     });
   }
 
-  /** Lets the thread unsubscribe from its actors, so that their teardown runs, and then closes it. */
-  end(): Observable<unknown> {
-    this.#subscription.unsubscribe();
+  /** Its actors handle nothing more. */
+  end(): ReturnType<ThreadPort['close']> {
+    this.#hasEnded = true;
     this.#answers$.complete();
-    const halted$ = new Observable<object>((subscriber) => {
-      subscriber.add(this.port.messages$.subscribe(subscriber));
-      this.port.post({ halt: true } satisfies ToThread, []);
-    }).pipe(
-      first((message) => (message as FromThread).halted === true),
-      timeout({ first: HALT_TIMEOUT_MS, scheduler: this.scheduler }),
-      catchError(() => EMPTY),
-    );
+    const terminate = (): ReturnType<ThreadPort['close']> => {
+      this.#subscription.unsubscribe();
+      return this.port.close();
+    };
+    if (!this.#needsClose) return terminate();
+    this.port.post({ close: true } satisfies ToThread, []);
     return concat(
-      this.#hasActors ? halted$ : EMPTY,
-      defer(() => this.port.close()),
+      this.#closed$.pipe(
+        catchError((error) =>
+          concat(
+            defer(terminate),
+            throwError(() => error),
+          ),
+        ),
+      ),
+      defer(terminate),
     );
   }
 
@@ -217,6 +231,9 @@ export class GroupThread {
 
   #hear(message: FromThread): void {
     const { groups, isReady, heard = 0, failure, answers = [] } = message;
+    if (message.isClosed) return failure === undefined ? this.#closed$.complete() : this.#closed$.error(errorOf(failure));
+    if (this.#hasEnded) return;
+    if (message.needsClose) this.#needsClose = true;
     if (heard > 0) this.#parcel.heard();
     if (failure !== undefined) return this.failed(errorOf(failure));
     if (groups !== undefined) this.loaded(groups);
@@ -227,14 +244,12 @@ export class GroupThread {
     this.#write(message, node);
     this.#deliver(message, node);
     for (const answer of answers) this.#answers$.next(answer);
-    if (!isReady) return;
-    this.#hasActors = true;
-    this.ready();
+    if (isReady) this.ready();
   }
 
   /** What leaves was held back until the records before it were durable: those that come with it are others. */
   #deliver({ frames, local = [] }: FromThread, node: NodeOfThreads): void {
-    const { self, inner, system, addresses, counters } = node;
+    const { self, inner, system, addresses, counters, first } = node;
     for (const [i, frame] of (frames === undefined ? [] : unpack(frames.bytes)).entries()) {
       const to = frames?.to[i] as string;
       if (to === self)
@@ -245,7 +260,7 @@ export class GroupThread {
         );
       else {
         const sent = { to, frame };
-        node.first.note(sent);
+        first.note(sent);
         sendFrame(node, sent);
       }
     }

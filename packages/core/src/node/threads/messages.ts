@@ -61,11 +61,11 @@ export interface Question {
 }
 
 export interface ToThread {
+  /** The node is stopping: close the containers, and answer `isClosed`. Sent only after `needsClose`. */
+  readonly close?: boolean;
   readonly begin?: Beginning;
   /** All parts of the node are ready. */
   readonly run?: boolean;
-  /** The node is stopping: unsubscribe from all actors, then reply with `halted`. */
-  readonly halt?: boolean;
   readonly frames?: Packed;
   readonly local?: readonly LocalMessage[];
   /** So many appends have become durable. */
@@ -140,7 +140,10 @@ export interface ThreadLoad {
 }
 
 export interface FromThread {
-  readonly halted?: boolean;
+  /** Its containers have services to deactivate, so it must receive `close` before it is terminated. */
+  readonly needsClose?: boolean;
+  /** With `failure` if a deactivation handler threw. */
+  readonly isClosed?: boolean;
   /** The names of the groups that it could run: it has loaded the program. */
   readonly groups?: readonly string[];
   /** Its actors have read their data. */

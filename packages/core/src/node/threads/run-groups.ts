@@ -6,11 +6,17 @@ import { errorFrom } from '../../errors.js';
 import type { Storage } from '../../storage/storage.js';
 import type { Transport } from '../../transport/transport.js';
 import { GROUP } from '../../wiring/group.js';
+import { groupsIn } from '../../wiring/group-like.js';
 import { loadParts } from '../../wiring/load-parts.js';
+import { parentAmong } from '../../wiring/parent-container.js';
+import { Scope } from '../../wiring/scope.js';
+import { type Mode, runAsync, runSync, type Steps } from '../../wiring/steps.js';
 import { LOGGER, MEMORY, type Memory, RANDOM, SCHEDULER, STORAGE, TRANSPORT, WALL_CLOCK } from '../../wiring/tokens.js';
 import { believeClocks$ } from '../believe-clocks.js';
+import { claimReplicas } from '../final-groups.js';
 import { handOver$, leave$ } from '../hand-over.js';
-import { containerOf, get, groupsOf } from '../parts.js';
+import { deploymentOf, get, groupsOf, nodeScopeOf, rolesApart } from '../parts.js';
+import { preload } from '../resolve.js';
 import type { Beginning, FromThread, Question, ToThread } from './messages.js';
 import { OtherNodes } from './other-nodes.js';
 import { pack, unpack } from './packed.js';
@@ -24,26 +30,20 @@ import { ThreadJournal } from './thread-journal.js';
 /** ms from the end of a turn until its thread tells what its actors show and have measured. */
 const TELLS_AFTER = 50;
 
-/** Those of the values that a module exports which are groups, or offer more than one, as `replicated` returns it. */
+/** The exports of a module that its threads need: parts that contain groups, and `parentContainer(…)`. */
 export const groupsAmong = (exported: readonly unknown[]): readonly ContainerModule[] =>
   [...new Set(exported)].filter((found): found is ContainerModule => {
     if (typeof (found as Partial<ContainerModule> | null | undefined)?.load !== 'function' || found instanceof Container) return false;
-    const container = new Container();
-    container.load(found as ContainerModule);
-    return container.isBound(GROUP);
+    return parentAmong([found]) !== undefined || groupsIn(found as ContainerModule).length > 0;
   });
 
 /**
  * Runs groups of a node in this thread. `parts`: the groups, as `startNode` was given them; which of them are meant, and their data, come from the other
- * side. `scheduler`: on the clock of the node.
+ * side. `scheduler`: on the clock of the node. `mode`: `async` supports async bindings and deactivation; virtual time needs `sync`.
  */
-export const runGroups = (port: ThreadPort, scheduler: SchedulerLike, parts: readonly ContainerModule[]): void => {
-  const thread = new GroupThread(port, scheduler, parts);
-  port.messages$.subscribe((message) => {
-    if (!(message as ToThread).halt) return thread.hear(message as ToThread);
-    thread.halt();
-    port.post({ halted: true } satisfies FromThread, []);
-  });
+export const runGroups = (port: ThreadPort, scheduler: SchedulerLike, parts: readonly ContainerModule[], mode: Mode = 'sync'): void => {
+  const thread = new GroupThread(port, scheduler, parts, mode);
+  port.messages$.subscribe((message) => thread.hear(message as ToThread));
 };
 
 class GroupThread {
@@ -55,31 +55,37 @@ class GroupThread {
   readonly #journal: ThreadJournal;
   #memory: Memory | undefined;
   #actors: ThreadActors | undefined;
+  #scope: Scope | undefined;
+  #wiring: Promise<void> | undefined;
   #heard = 0;
   #willTell = false;
 
   constructor(
-    port: ThreadPort,
+    private readonly port: ThreadPort,
     private readonly scheduler: SchedulerLike,
     private readonly parts: readonly ContainerModule[],
+    private readonly mode: Mode,
   ) {
     this.#parcel = new Parcel(port, scheduler, 0, (next, owned) => this.#seal(next, owned));
     this.#others = new OtherNodes(this.#parcel, () => scheduler.now());
     this.#journal = new ThreadJournal(this.#parcel, scheduler, () => this.#others.freeBytes);
     this.#try(() => {
-      const container = new Container();
-      loadParts(container, 'the threads', parts);
+      const scope = new Scope();
+      const { container } = scope;
+      runSync(loadParts(scope, 'the threads', parts));
       this.#parcel.next.groups = container.isBound(GROUP) ? container.getAll(GROUP).map(({ name }) => name) : [];
     });
   }
 
-  hear({ begin, run, frames, local = [], durable, saved = [], surroundings, questions = [] }: ToThread): void {
+  hear({ close, begin, run, frames, local = [], durable, saved = [], surroundings, questions = [] }: ToThread): void {
+    if (close) return void this.#close();
     this.#heard++;
     // Whatever comes of it, the other side must know.
     void this.#parcel.next;
     this.#try(() => {
       if (surroundings !== undefined) this.#others.told(surroundings);
-      if (begin !== undefined) this.#begin(begin);
+      if (begin !== undefined && this.mode === 'sync') runSync(this.#begin(begin));
+      else if (begin !== undefined) this.#wiring = runAsync(this.#begin(begin)).catch((error) => this.#failed(errorFrom(error)));
       const actors = this.#actors;
       if (actors === undefined) return;
       if (run) actors.system.start();
@@ -92,13 +98,26 @@ class GroupThread {
     });
   }
 
-  halt(): void {
+  async #close(): Promise<void> {
+    await this.#wiring;
     this.#actors?.system.halt();
+    const failure = await this.#scope?.close().catch((error) => plainError(errorFrom(error)));
+    this.port.post({ isClosed: true, ...(failure && { failure }) } satisfies FromThread, []);
   }
 
-  #begin(beginning: Beginning): void {
+  *#begin(beginning: Beginning): Steps<void> {
     const identity = identityOf(beginning.identity);
-    const container = this.#containerOf(beginning);
+    const scope = nodeScopeOf(this.parts);
+    this.#scope = scope;
+    const { container } = yield* deploymentOf(scope, this.mode, identity, [...this.parts, this.#surroundings(beginning)]);
+    const groups = yield* groupsOf(scope, identity);
+    const own = groups.filter(({ group }) => beginning.groups.includes(group.name));
+    claimReplicas(scope, identity, own);
+    for (const { container, protocol } of own)
+      yield* preload(
+        container,
+        rolesApart(identity, protocol).map(({ actor }) => actor),
+      );
     const { scheduler } = this;
     const tracer = new Tracer(identity.self, beginning.tracing, () => scheduler.now());
     if (tracer.rules) tracer.events$.subscribe((event) => this.#parcel.add('told', { kind: 'trace', event: { ...event } }));
@@ -126,7 +145,7 @@ class GroupThread {
       soon: () => void this.#parcel.next,
       local: (envelope: Parameters<typeof plainMessage>[0]) => this.#parcel.add('local', plainMessage(envelope)),
     };
-    const actors = new ThreadActors(identity, groupsOf(container, identity), beginning, given, out, (error) => this.#failed(error));
+    const actors = new ThreadActors(identity, groups, beginning, given, out, (error) => this.#failed(error));
     actors.system.notices$.subscribe(({ from, notice }) => this.#parcel.add('told', { kind: 'notice', from: plainAddress(from), notice }));
     this.#actors = actors;
     this.#tell();
@@ -134,16 +153,16 @@ class GroupThread {
   }
 
   /** What the groups may ask for besides their own parts. */
-  #containerOf({ identity, capabilities, stateDirectory }: Beginning): Container {
+  #surroundings({ capabilities, stateDirectory }: Beginning): ContainerModule {
     const transport: Partial<Transport> = { capabilities, inbound$: NEVER, status$: NEVER };
-    const storage: Partial<Storage> = { stateDirectory };
-    const outer = new ContainerModule(({ bind, isBound }) => {
+    // The main thread has already refused a durable storage without a directory, if a state machine needs one.
+    const storage: Partial<Storage> = { stateDirectory, capabilities: { durable: stateDirectory !== undefined } };
+    return new ContainerModule(({ bind, isBound }) => {
       bind(TRANSPORT).toConstantValue(transport as Transport);
       bind(STORAGE).toConstantValue(storage as Storage);
       bind(SCHEDULER).toConstantValue(this.scheduler);
       if (!isBound(LOGGER)) bind(LOGGER).toConstantValue(this.#logger);
     });
-    return containerOf(identityOf(identity), [...this.parts, outer]).container;
   }
 
   get #logger(): Logger {
@@ -181,6 +200,7 @@ class GroupThread {
       next.frames = { to: frames.map(({ to }) => to), bytes };
       owned.push(bytes.bytes.buffer);
     }
+    if (this.mode === 'async' && this.#scope?.needsClose) next.needsClose = true;
     next.heard = this.#heard;
     this.#heard = 0;
   }
@@ -203,7 +223,7 @@ class GroupThread {
   }
 
   #failed(error: Error): void {
-    this.halt();
+    this.#actors?.system.halt();
     this.#parcel.next.failure = plainError(error);
   }
 }

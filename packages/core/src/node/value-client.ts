@@ -1,0 +1,54 @@
+import { map } from 'rxjs';
+import type { Change, ChangedState, Changes } from '../replication/changes.js';
+import type { LogClient } from '../replication/client.js';
+import type { NamedCall } from './replicated-log.js';
+
+type Log = LogClient<NamedCall, unknown, NamedCall, unknown>;
+type Item = Change<NamedCall, unknown> | ChangedState<NamedCall, unknown>;
+
+/** Converts `'total'` and `{ add: 2 }` to the form in the log. Anything else is returned as it is, for the state machine to accept or refuse. */
+export const namedCall = (call: unknown, argument?: unknown): NamedCall => {
+  if (typeof call === 'string') return argument === undefined ? [call] : [call, argument];
+  const [only, ...others] = typeof call === 'object' && call !== null && !Array.isArray(call) ? Object.entries(call) : [];
+  return only !== undefined && others.length === 0 ? namedCall(...only) : (call as NamedCall);
+};
+
+const withNamedReads = (item: Item): Item => {
+  const { state } = item;
+  return state === undefined ? item : { ...item, state: { query: (query) => state.query(namedCall(query)) } };
+};
+
+const namedChanges = (changes: ReturnType<Log['changes']>): Changes<NamedCall, unknown, NamedCall, unknown> => ({
+  next: async () => {
+    const next = await changes.next();
+    return next.done ? next : { done: false, value: withNamedReads(next.value) };
+  },
+  return: () => changes.return(),
+  [Symbol.asyncIterator]() {
+    return this;
+  },
+});
+
+/** The client of a replicated value: its calls, and the members of `log`. A call hides a member of the same name, and only calls are enumerable. */
+export const valueClient = (log: Log, calls: Readonly<Record<string, unknown>>): object => {
+  const members: Log = {
+    get position() {
+      return log.position;
+    },
+    submit: (command, options) => log.submit(namedCall(command), options),
+    submit$: (command, options) => log.submit$(namedCall(command), options),
+    query: (query, options) => log.query(namedCall(query), options),
+    query$: (query, options) => log.query$(namedCall(query), options),
+    changes: (options) => namedChanges(log.changes(options)),
+    changes$: (options) => log.changes$(options).pipe(map(withNamedReads)),
+    changeMembers: (changes, options) => log.changeMembers(changes, options),
+    changeMembers$: (changes, options) => log.changeMembers$(changes, options),
+    upgrade: (options) => log.upgrade(options),
+  };
+  return Object.freeze(Object.create(hidden(members), Object.getOwnPropertyDescriptors(calls)));
+};
+
+const hidden = (members: object): object => {
+  for (const name of Object.keys(members)) Object.defineProperty(members, name, { enumerable: false });
+  return members;
+};

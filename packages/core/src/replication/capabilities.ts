@@ -1,0 +1,76 @@
+import type { StateMachine, StateOnDisk } from './state-machine.js';
+
+/** The name of an optional member of `StateMachine`. */
+export type Capability = { [Name in keyof StateMachine]-?: undefined extends StateMachine[Name] ? Name : never }[keyof StateMachine];
+
+/**
+ * Every optional member of `StateMachine`: the compiler rejects a list that lacks one. `state` members read or change the state of an instance;
+ * `rules` members are the same for all instances of a machine.
+ */
+const KINDS = {
+  onDisk: 'state',
+  versions: 'state',
+  restoring: 'state',
+  undo: 'state',
+  digest: 'state',
+  takeWriteDigest: 'state',
+  deadline: 'state',
+  advance: 'state',
+  validate: 'rules',
+  removes: 'rules',
+  engine: 'rules',
+  resultsAreOwn: 'rules',
+  codecs: 'rules',
+} as const satisfies Record<Capability, 'state' | 'rules'>;
+
+export const CAPABILITIES = Object.keys(KINDS) as readonly Capability[];
+
+/**
+ * Gives a wrapper each capability of the wrapped machine that it does not define itself. `target` returns the machine that holds the state;
+ * `template` returns one of the same kind, which decides which capabilities exist and answers the `rules` members.
+ */
+export const forwardCapabilities = (wrapper: StateMachine, target: () => StateMachine, template = target): void => {
+  for (const name of CAPABILITIES) {
+    if (name in wrapper) continue;
+    const source = KINDS[name] === 'state' ? target : template;
+    const call = (...args: unknown[]): unknown => {
+      const machine = source();
+      return Reflect.apply(machine[name] as () => unknown, machine, args);
+    };
+    Object.defineProperty(wrapper, name, {
+      configurable: true,
+      get: () => {
+        const member = template()[name];
+        return member === undefined ? undefined : typeof member === 'function' ? call : source()[name];
+      },
+      set: (value: unknown) => void Object.defineProperty(wrapper, name, { value, writable: true }),
+    });
+  }
+};
+
+/** A machine that forwards everything except `overrides`. `target` and `template` are as in `forwardCapabilities`. */
+export const wrapMachine = (target: () => StateMachine, overrides: Partial<StateMachine> = {}, template = target): StateMachine => {
+  const wrapper: StateMachine = {
+    apply: (command, at) => target().apply(command, at),
+    query: (query) => target().query(query),
+    snapshot: () => target().snapshot(),
+    restore: (pieces) => target().restore(pieces),
+    ...overrides,
+  };
+  forwardCapabilities(wrapper, target, template);
+  return wrapper;
+};
+
+/** The `onDisk` of a wrapper: it forwards to the machine that `target` returns at each call, except for `overrides`. */
+export const wrapOnDisk = (target: () => StateMachine, overrides: Partial<StateOnDisk>): Required<StateOnDisk> => {
+  const disk = (): StateOnDisk => target().onDisk as StateOnDisk;
+  return {
+    checkpoint: () => disk().checkpoint(),
+    sync: () => disk().sync?.() ?? [],
+    saved: () => disk().saved(),
+    isBusy: () => disk().isBusy?.() ?? false,
+    bytes: () => disk().bytes(),
+    close: () => disk().close(),
+    ...overrides,
+  };
+};

@@ -1,0 +1,36 @@
+import { wrapMachine, wrapOnDisk } from './capabilities.js';
+import type { MachineVersions, StateMachine } from './state-machine.js';
+
+/**
+ * A machine that is opened when its state is first needed. Until then `template`, a machine of the same kind, provides codecs and validation.
+ *
+ * Every client and every thread of a node has a state machine, and has it before the storage is locked. Only the role that executes commands
+ * accesses the state, so only that role opens the directory.
+ */
+export const deferredMachine = (template: StateMachine, open: () => StateMachine): StateMachine => {
+  let machine: StateMachine | undefined;
+  let isClosed = false;
+  const target = (): StateMachine => machine ?? (isClosed ? template : (machine = open()));
+  const close = (): void => {
+    isClosed = true;
+    machine?.onDisk?.close();
+  };
+  const current = (): MachineVersions => target().versions as MachineVersions;
+  const { onDisk, versions } = template;
+  const overrides: Partial<StateMachine> = {
+    ...(onDisk && { onDisk: wrapOnDisk(target, { close }) }),
+    ...(versions && {
+      versions: {
+        known: versions.known,
+        waits: versions.waits,
+        needs: (command) => versions.needs(command),
+        get inForce() {
+          return current().inForce;
+        },
+        switchTo: (version, at) => current().switchTo(version, at),
+        tryNewest: () => current().tryNewest(),
+      },
+    }),
+  };
+  return wrapMachine(target, overrides, () => machine ?? template);
+};

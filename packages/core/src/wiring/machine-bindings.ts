@@ -1,0 +1,138 @@
+import type { ContainerModuleLoadOptions, Newable, ResolutionContext, ServiceIdentifier } from 'inversify';
+import { ConfigurationError } from '../errors.js';
+import { wrapMachine } from '../replication/capabilities.js';
+import { deferredMachine } from '../replication/deferred-machine.js';
+import type { StateMachine } from '../replication/state-machine.js';
+import { type Version, VersionedMachine } from '../replication/versions.js';
+import type { Storage } from '../storage/storage.js';
+import { createTemporaryDirectory, removeDirectory } from './directories.js';
+import { inBackground, MachineInstances, type MachineOwner } from './machine-instances.js';
+import { isClass, type MachineSource, mayReuseInstance, resolveDependencies } from './machine-source.js';
+import { SCOPE } from './scope.js';
+import { GROUP_NAME, LOGGER, STATE_MACHINE, STATE_MACHINES, STORAGE, type StateMachines } from './tokens.js';
+
+/** One version of a state machine, as `state` and `stateMachine` define it. */
+export interface MachineDefinition extends Pick<Version, 'version' | 'waits' | 'isNew'> {
+  /** The argument of `stateMachine`; absent for `state`. */
+  readonly source?: MachineSource;
+  /** Returns a function that creates a machine, with the state of `before` if given. `instance` creates an empty one from `source`. */
+  factory(warn: (message: string) => void, instance: () => StateMachine): Version['create'];
+}
+
+/** All versions, the first one first. */
+export type MachineChain = readonly [MachineDefinition, ...MachineDefinition[]];
+
+/** In the container of a group: resolves the async dependencies of its state machine. */
+export const PREPARE_MACHINE = Symbol.for('@synod/core/prepare-machine') as ServiceIdentifier<() => Promise<void>>;
+
+/** Binds the replica and the factory of copies. `remark`: a warning to log when the replica is created. */
+export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: MachineChain, remark: string): void => {
+  const sources = chain.flatMap(({ source }) => source ?? []);
+  let first: StateMachine | undefined;
+  let hasOwnFiles = false;
+  bind(STATE_MACHINE)
+    .toDynamicValue((context) => {
+      const owner = ownerOf(context, chain);
+      if (remark !== '') owner.warn(remark);
+      const instances = new MachineInstances(owner, chain.length > 1 ? { purpose: 'a version' } : {});
+      first = build(chain, owner, instances);
+      if (instances.directories > 0) return replicaOnDisk(chain, owner, first, context.get(STORAGE, { optional: true }));
+      hasOwnFiles = first.onDisk !== undefined;
+      return first;
+    })
+    .inSingletonScope();
+  // Only protocols that need copies resolve this.
+  bind<StateMachines | undefined>(STATE_MACHINES)
+    .toDynamicValue((context) => {
+      const owner = ownerOf(context, chain);
+      const current = context.get(STATE_MACHINE);
+      // An activation handler may have wrapped it.
+      const replica = first ?? current;
+      // A second instance would open the same files.
+      if (hasOwnFiles) return undefined;
+      for (const source of sources.filter(mayReuseInstance)) refuseSingleton(source, owner, replica);
+      return copiesOf(chain, owner, replica);
+    })
+    .inSingletonScope();
+  const classes = sources.filter(isClass);
+  if (classes.length > 0) bind(PREPARE_MACHINE).toDynamicValue((context) => () => prepare(classes, ownerOf(context, chain)));
+};
+
+const ownerOf = (context: ResolutionContext, chain: MachineChain): MachineOwner => {
+  const [logger, name] = [context.get(LOGGER, { optional: true }), context.get(GROUP_NAME, { optional: true })];
+  // A scope keeps its container in memory, and factories without parameters do not need it.
+  const needsScope = chain.some(({ source }) => source !== undefined && (source.length > 0 || isClass(source)));
+  return {
+    name: name ?? 'replicated',
+    scope: needsScope ? context.get(SCOPE, { optional: true }) : undefined,
+    warn: (message) => logger?.warn(name === undefined ? message : `group ${name}: ${message}`),
+  };
+};
+
+const build = (chain: MachineChain, { warn }: MachineOwner, instances: MachineInstances): StateMachine => {
+  const versions = chain.map(({ source, factory, ...rest }): Version => {
+    const instance = (version?: number) => (): StateMachine => {
+      const before = instances.directories;
+      const machine = instances.create(source as MachineSource, version);
+      if (chain.length > 1 && machine.onDisk !== undefined && instances.directories === before)
+        throw new ConfigurationError(
+          'BAD_STATE_MACHINE',
+          'a state machine with onDisk and versions needs several instances, and they would open the same files. Take the location from the factory: stateMachine(({ directory }) => new MyMachine(directory))',
+        );
+      return machine;
+    };
+    return {
+      ...rest,
+      create: factory(warn, instance()),
+      open: factory(warn, instance(rest.version)),
+      release: (machine) => instances.release(machine),
+      remove: () => instances.remove(rest.version),
+    };
+  }) as [Version, ...Version[]];
+  return versions.length > 1 ? new VersionedMachine(versions) : (versions[0].open as Version['create'])();
+};
+
+/** `template`: a machine on a temporary directory. */
+const replicaOnDisk = (chain: MachineChain, owner: MachineOwner, template: StateMachine, storage: Storage | undefined): StateMachine => {
+  const stateDirectory = storage?.stateDirectory;
+  if (stateDirectory === undefined && storage?.capabilities.durable === true)
+    throw new ConfigurationError(
+      'BAD_STATE_MACHINE',
+      `the state machine of group ${owner.name} needs a directory, and the storage of this node provides none, so its files would be lost at a restart. Use fileStorage({ … }) without encrypted(…), which does not encrypt these files`,
+    );
+  return deferredMachine(template, () => build(chain, owner, new MachineInstances(owner, { purpose: 'the replica', stateDirectory })));
+};
+
+/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if a source returns the same instance twice. */
+const refuseSingleton = (source: MachineSource, owner: MachineOwner, replica: StateMachine): void => {
+  const instances = new MachineInstances(owner, { purpose: 'a copy', replica });
+  instances.create(source);
+  if (instances.needsCleanup) inBackground(owner, () => instances.close());
+};
+
+/** Callers may keep a copy for any length of time, so it is closed when it has been garbage-collected, or when the node stops. */
+const UNREACHABLE = new FinalizationRegistry<() => void>((close) => close());
+
+const closing = (owner: MachineOwner, instances: MachineInstances) => (): void => inBackground(owner, () => instances.close());
+
+const copiesOf = (chain: MachineChain, owner: MachineOwner, replica: StateMachine): StateMachines => ({
+  create: () => {
+    const instances = new MachineInstances(owner, { purpose: 'a copy', replica });
+    const machine = build(chain, owner, instances);
+    if (!instances.needsCleanup) return machine;
+    const copy = machine instanceof VersionedMachine ? machine : wrapMachine(() => machine);
+    UNREACHABLE.register(copy, closing(owner, instances));
+    return copy;
+  },
+});
+
+const prepare = async (classes: readonly Newable<object>[], { scope }: MachineOwner): Promise<void> => {
+  for (const source of classes) {
+    let path: string | undefined;
+    try {
+      await resolveDependencies(source, scope, () => (path ??= createTemporaryDirectory()));
+    } finally {
+      if (path !== undefined) removeDirectory(path);
+    }
+  }
+};

@@ -1,0 +1,95 @@
+import { ContainerModule, type Newable } from 'inversify';
+import { ConfigurationError, errorFrom } from '../errors.js';
+import type { StateMachine } from '../replication/state-machine.js';
+import { type Cleanup, Scope } from './scope.js';
+import { STATE_DIRECTORY } from './tokens.js';
+
+/** What the factory of a state machine receives. */
+export interface MachinePlace {
+  /**
+   * An existing directory that belongs to this instance alone. For a node's replica it is inside the data directory, and the same after a restart;
+   * for a copy it is temporary. Read it before the factory returns.
+   */
+  readonly directory: string;
+}
+
+/** The argument of `stateMachine(…)`: a factory, or a class that the group's container instantiates. */
+export type MachineSource<Machine = object> = ((place: MachinePlace) => Machine) | Newable<Machine>;
+
+export interface Instance {
+  readonly machine: StateMachine;
+  /** Runs `@preDestroy`. */
+  readonly destroy?: Cleanup;
+}
+
+export const isClass = (source: MachineSource): source is Newable<object> =>
+  /^class\b/.test(Function.prototype.toString.call(source)) || typeof source.prototype?.apply === 'function';
+
+/**
+ * Whether the source may return an existing instance, so that an extra call at startup should find out. A factory that unconditionally uses `new` is
+ * spared the call, since it may keep a reference to the instance that it created last. This decides only how early a shared instance is refused.
+ */
+export const mayReuseInstance = (source: MachineSource): boolean => {
+  const code = Function.prototype.toString.call(source);
+  return isClass(source) || !/\bnew\b/.test(code) || /\?|\|\||\bif\b/.test(code);
+};
+
+/** Creates one machine. `group`: the scope of its group. Throws `ConfigurationError`, or the error of the source. */
+export const instantiate = (source: MachineSource, group: Scope | undefined, directory: () => string): Instance => {
+  if (!isClass(source)) {
+    const place = Object.defineProperty({}, 'directory', { get: directory }) as MachinePlace;
+    // A factory whose only parameters have default values keeps them.
+    return { machine: checked(source.length === 0 ? (source as () => object)() : source(place)) };
+  }
+  const scope = scopeOf(source, group, directory);
+  try {
+    return { machine: checked(scope.container.get(source)), destroy: () => scope.close() };
+  } catch (thrown) {
+    void scope.abort();
+    if (!/asynchronous/i.test(errorFrom(thrown).message)) throw thrown;
+    throw new ConfigurationError(
+      'BAD_STATE_MACHINE',
+      `stateMachine(${source.name}): instances are created synchronously while the node runs. Start the node with startNode, bind each async dependency inSingletonScope(), and give the class itself no async @postConstruct`,
+      { cause: thrown },
+    );
+  }
+};
+
+/** Creates and destroys one instance of a class asynchronously. Its async singleton dependencies are then available to `instantiate`. */
+export const resolveDependencies = async (source: Newable<object>, group: Scope | undefined, directory: () => string): Promise<void> => {
+  const scope = scopeOf(source, group, directory);
+  const machine = await scope.container.getAsync(source).catch(async (error) => {
+    await scope.abort();
+    throw error;
+  });
+  (machine as Partial<StateMachine>).onDisk?.close();
+  await scope.close();
+};
+
+/** Each instance has a container of its own, in which it is a singleton: Inversify runs `@preDestroy` for singletons only. */
+const scopeOf = (source: Newable<object>, group: Scope | undefined, directory: () => string): Scope => {
+  const scope = new Scope(group);
+  const module = new ContainerModule(({ bind, isBound }) => {
+    bind(STATE_DIRECTORY).toDynamicValue(directory);
+    if (!isBound(source)) bind(source).toSelf().inSingletonScope();
+  });
+  scope.load(module);
+  return scope;
+};
+
+/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) at a start, and not at the first command or snapshot, which would stop every replica. */
+const checked = (made: object): StateMachine => {
+  if (made instanceof Promise)
+    throw new ConfigurationError(
+      'BAD_STATE_MACHINE',
+      'stateMachine(…): the function returned a Promise; await its services before you start the node, or inject them into a class: stateMachine(MyMachine)',
+    );
+  const missing = (['apply', 'snapshot', 'restore'] as const).filter(
+    (name) => typeof (made as StateMachine | undefined)?.[name] !== 'function',
+  );
+  if (missing.length === 0) return made as StateMachine;
+  throw new ConfigurationError(
+    'BAD_STATE_MACHINE',
+    `stateMachine(…): what the function returned has no function ${missing.map((name) => `"${name}"`).join(', ')}; it must return a new state machine with apply, query, snapshot and restore`,
+  );
+};

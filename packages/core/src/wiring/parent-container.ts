@@ -1,0 +1,27 @@
+import { Container, ContainerModule } from 'inversify';
+import { ConfigurationError } from '../errors.js';
+import type { Part } from './part.js';
+
+/**
+ * Makes the application's container the parent of the node's, so that parts can inject its services. The node never deactivates them. Throws
+ * `ConfigurationError` (`BAD_PART`).
+ */
+export const parentContainer = (parent: Container): Part => {
+  if (!(parent instanceof Container))
+    throw new ConfigurationError(
+      'BAD_PART',
+      'parentContainer(…) needs a Container from the same copy of Inversify that Synod uses; check with "npm ls inversify" that only one is installed',
+    );
+  return Object.assign(new ContainerModule(() => {}), { [PARENT]: parent });
+};
+
+/** The parent is needed before the node's container exists, so it is read from the part. */
+const PARENT = Symbol.for('@synod/core/parent');
+
+/** Throws `ConfigurationError` (`OVERLAPPING_PARTS`). */
+export const parentAmong = (parts: readonly unknown[]): Container | undefined => {
+  const parents = new Set(parts.flatMap((part) => (part as { [PARENT]?: Container } | null | undefined)?.[PARENT] ?? []));
+  if (parents.size > 1)
+    throw new ConfigurationError('OVERLAPPING_PARTS', 'there is more than one parentContainer(…); leave all but one out');
+  return [...parents][0];
+};

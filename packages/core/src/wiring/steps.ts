@@ -1,0 +1,51 @@
+/**
+ * Wiring code that runs both synchronously (`createNode`, the simulator) and asynchronously (`startNode`). It yields an operation that may be
+ * asynchronous, and receives its result, or `undefined` in synchronous mode, where the operation is skipped.
+ */
+export type Steps<Result> = Generator<() => unknown, Result, { readonly value: unknown } | undefined>;
+
+export type Mode = 'sync' | 'async';
+
+/** One step, with an implementation for each mode. */
+export function* step<T>(sync: () => T, async: () => T | Promise<T>): Steps<T> {
+  const result = yield async;
+  return result === undefined ? sync() : (result.value as T);
+}
+
+export const runSync = <Result>(steps: Steps<Result>): Result => {
+  for (;;) {
+    const next = steps.next(undefined);
+    if (next.done) return next.value;
+  }
+};
+
+/**
+ * Runs in asynchronous mode, but synchronously up to the first promise: a node without async bindings starts within the call of `startNode`, as programs
+ * with a virtual scheduler expect. An error always comes as a rejection.
+ */
+export const runEagerly = <Result>(steps: Steps<Result>, resume = () => steps.next(undefined)): Result | Promise<Result> => {
+  try {
+    for (let next = resume(); ; ) {
+      if (next.done) return next.value;
+      const result = attempt(next.value);
+      if (result instanceof Promise)
+        return result.then(
+          (value) => runEagerly(steps, () => steps.next({ value })),
+          (error) => runEagerly(steps, () => steps.throw(error)),
+        );
+      next = steps.next({ value: result });
+    }
+  } catch (error) {
+    return Promise.reject(error);
+  }
+};
+
+export const runAsync = async <Result>(steps: Steps<Result>): Promise<Result> => runEagerly(steps);
+
+const attempt = (operation: () => unknown): unknown => {
+  try {
+    return operation();
+  } catch (error) {
+    return Promise.reject(error);
+  }
+};

@@ -1,0 +1,48 @@
+import {
+  backupCopy,
+  colocated,
+  type Group,
+  type LogClient,
+  logger,
+  MemoryNetwork,
+  memoryTransport,
+  multiPaxos,
+  type NamedGroups,
+  type Node,
+  type Part,
+  type RunningNode,
+  silentLogger,
+  startNode,
+} from '@synod/core';
+import { expect, onTestFinished } from 'vitest';
+
+export const ALONE = { self: 'a', cluster: colocated(['a']) };
+export const PATIENT = { deadline: 60_000 };
+
+/** Multi-Paxos that elects a leader quickly. */
+export const quickPaxos = () => multiPaxos({ election: { least: 150, most: 500 } });
+
+/** Starts a cluster of one node, which stops at the end of the test. `parts` must include a storage. */
+export const startAlone = async (...parts: readonly Part[]): Promise<RunningNode> => {
+  const node = await startNode(ALONE, memoryTransport(new MemoryNetwork()), logger(silentLogger), ...parts);
+  onTestFinished(() => node.stop().catch(() => {}));
+  return node;
+};
+
+/** Switches a group to version 2 of its state machine, which is possible once the node has tried the migration. */
+export const upgradeToVersion2 = (node: Node, group: Group<Pick<LogClient, 'upgrade'>>): Promise<void> =>
+  expect
+    .poll(() =>
+      node
+        .of(group)
+        .upgrade(PATIENT)
+        .then(() => node.status().groups[group.name]?.version),
+    )
+    .toBe(2);
+
+/** A backup of a node, in memory. */
+export const backupOf = async (node: Node, ...groups: NamedGroups) => {
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of node.backup(...groups)) chunks.push(chunk.slice());
+  return backupCopy('backup', () => chunks);
+};
