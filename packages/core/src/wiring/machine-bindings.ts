@@ -45,9 +45,8 @@ export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: Machin
   bind<StateMachines | undefined>(STATE_MACHINES)
     .toDynamicValue((context) => {
       const owner = ownerOf(context, chain);
-      const current = context.get(STATE_MACHINE);
-      // An activation handler may have wrapped it.
-      const replica = first ?? current;
+      // An activation handler of the replica may request copies, and must not resolve the replica again.
+      const replica = first ?? context.get(STATE_MACHINE);
       // A second instance would open the same files.
       if (hasOwnFiles) return undefined;
       for (const source of sources.filter(mayReuseInstance)) refuseSingleton(source, owner, replica);
