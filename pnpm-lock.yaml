@@ -177,6 +177,15 @@ importers:
         specifier: ^8.18.1
         version: 8.18.2
 
+  examples/dependency-injection:
+    dependencies:
+      '@synod/core':
+        specifier: workspace:^
+        version: link:../../packages/core
+      inversify:
+        specifier: ^8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+
   examples/fast-paxos:
     dependencies:
       '@synod/core':

@@ -30,6 +30,9 @@ export { MemoryNetwork } from './transport/memory-transport.js';
 export { VERSION } from './version.js';
 export { beginsWith } from './wiring/begins-with.js';
 export { decorate } from './wiring/decorate.js';
+export type { GroupLike } from './wiring/group-like.js';
+export type { MachinePlace } from './wiring/machine-source.js';
+export { parentContainer } from './wiring/parent-container.js';
 export type { Part } from './wiring/part.js';
 export type { GroupStatus } from './wiring/protocol.js';
 export { clock, logger, meter, random, tracing } from './wiring/surroundings.js';
@@ -44,6 +47,7 @@ export {
   type NodeIdentity,
   RANDOM,
   SCHEDULER,
+  STATE_DIRECTORY,
   TRACING,
   WALL_CLOCK,
   type WallClock,
@@ -69,7 +73,7 @@ export {
   type ReplicatedOptions,
   replicated,
 } from './node/replicated.js';
-export { logOf, type ReplicatedLog } from './node/replicated-log.js';
+export { logOf, type ReplicatedLog, type ValueClient, type ValueLog } from './node/replicated-log.js';
 export { type Codec, msgpack } from './replication/codec.js';
 export type { CommandContext } from './replication/command-context.js';
 export { Entries, entries } from './replication/entries.js';

@@ -40,6 +40,7 @@ import { NODES } from './directory/messages.js';
 import type { Neighbours } from './directory/neighbours.js';
 import { type Origin, originOf } from './directory/origin.js';
 import { refuseEncrypted } from './encrypted-data.js';
+import { finalGroups$ } from './final-groups.js';
 import { briefStatusOf, type Known } from './group-status.js';
 import { type HandOverOptions, handOver$, leave$ } from './hand-over.js';
 import type { ClusterIdentity } from './identity/cluster-identity.js';
@@ -137,7 +138,7 @@ export class ComposedNode implements Node {
       return concat(
         this.#own.services.start$(this),
         defer(() => this.#threads?.loaded$ ?? EMPTY).pipe(takeUntil(this.#ended$)),
-        this.#open().pipe(concatMap((recovered) => this.#origin(recovered).pipe(tap((origin) => this.#assemble(origin, recovered))))),
+        this.#open().pipe(concatMap((recovered) => this.#origin(recovered).pipe(concatMap((origin) => this.#wire(origin, recovered))))),
         defer(() => this.#threads?.ready$ ?? EMPTY).pipe(takeUntil(this.#ended$)),
         // Stopped or failed while it started: then nothing more is opened, and there is nothing to run.
         defer(() => (this.#state === 'starting' ? this.#own.transport.start() : EMPTY)),
@@ -286,16 +287,23 @@ export class ComposedNode implements Node {
     return originOf(this.given, recovered, () => askCluster$(parts), logger).pipe(takeUntil(this.#ended$));
   }
 
-  #assemble(origin: Origin, recovered: Recovered): void {
-    const { container, doubt } = this.deployment;
+  #wire(origin: Origin, recovered: Recovered): Observable<unknown> {
+    return finalGroups$(this.deployment, origin.identity, this.#wired).pipe(
+      takeUntil(this.#ended$),
+      tap((groups) => this.#assemble(origin, recovered, groups)),
+    );
+  }
+
+  #assemble(origin: Origin, recovered: Recovered, groups: readonly WiredGroup[]): void {
+    const { scope, doubt } = this.deployment;
     const last = origin.before?.places.find(({ node }) => node === this.id);
     if (last !== undefined) this.#own.transport.wasAt?.(last.at);
     if (doubt !== undefined && !takesPart(origin.identity)) this.#own.logger.warn(doubt);
     const { addresses, traffic, tracer, counters } = this.#own;
     const beginnings = {
-      container,
+      scope,
       identity: this.given,
-      groups: this.#wired,
+      groups,
       threads: this.#threads,
       addresses,
       traffic,
@@ -388,12 +396,13 @@ export class ComposedNode implements Node {
       this.#failure$.next(failure);
     }
     this.#own.reports.tell(failure === undefined ? { event: 'stopped' } : { event: 'failed', reason: failure.message });
-    closeAll$(
+    const closed$ = closeAll$(
       () => this.#own.transport.stop(),
       () => this.#threads?.end$() ?? EMPTY,
       () => this.#own.storage.close(),
       () => this.#own.services.stop$(),
-    ).subscribe(this.#stopped$);
+    );
+    this.deployment.scope.closeAfter$(closed$).subscribe(this.#stopped$);
     this.#ended$.next();
     this.#own.tracer.end();
     this.#own.reports.end();

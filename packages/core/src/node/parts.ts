@@ -39,10 +39,10 @@ import { follow } from './following.js';
 import { memoryStorage } from './memory-parts.js';
 import { monotonicScheduler } from './monotonic-scheduler.js';
 import { processMemory } from './process-memory.js';
-import { actorsIn } from './user-actors/actor-part.js';
 import { explained, get, missing, one, preload } from './resolve.js';
 import { SERVICE } from './service.js';
 import { THREADS } from './threads/port.js';
+import { actorsIn } from './user-actors/actor-part.js';
 
 /** A group, and its protocol. */
 export interface ResolvedGroup {

@@ -18,7 +18,8 @@ import {
 } from '../wiring/group.js';
 import { type NoAsyncCommand, type NoAsyncRead, type NoPromises, noPromise, refuseAsync } from '../wiring/no-promises.js';
 import type { Node, OffersClient } from './node.js';
-import type { NamedCall } from './replicated-log.js';
+import type { NamedCall, ValueClient } from './replicated-log.js';
+import { valueClient } from './value-client.js';
 
 type Commands<State> = Readonly<Record<string, (value: State, argument: never, context: CommandContext) => unknown>>;
 type Queries<State> = Readonly<Record<string, (value: State, argument: never) => unknown>>;
@@ -142,7 +143,7 @@ export class Replicated<Client, State = unknown> extends ContainerModule impleme
       ...this.commands.map((name) => [name, (argument?: unknown, options?: SubmitOptions) => log.submit(named(name, argument), options)]),
       ...this.queries.map((name) => [name, (argument?: unknown, options?: QueryOptions) => log.query(named(name, argument), options)]),
     ];
-    return Object.freeze(Object.fromEntries(calls)) as Client;
+    return valueClient(log, Object.fromEntries(calls)) as Client;
   }
 }
 
@@ -156,13 +157,13 @@ const named = (name: string, argument: unknown): NamedCall => (argument === unde
 export function replicated<State, Changes, Asked = None, Reads = None, Before = unknown>(
   options: ReplicatedOptions<State, Changes, Asked, Reads> | NextReplicatedOptions<Before, State, Changes, Asked, Reads>,
   ...parts: ContainerModule[]
-): Replicated<CallsOf<Changes, Asked, Reads>, State>;
+): Replicated<ValueClient<CallsOf<Changes, Asked, Reads>>, State>;
 /** The same, for later versions that name their types. */
 // It takes the first version, too, since some compilers tell what is wrong by the last overload alone.
 export function replicated<Before, State, Changes, Asked = None, Reads = None>(
   options: ReplicatedOptions<State, Changes, Asked, Reads> | NextReplicatedOptions<Before, State, Changes, Asked, Reads>,
   ...parts: ContainerModule[]
-): Replicated<CallsOf<Changes, Asked, Reads>, State>;
+): Replicated<ValueClient<CallsOf<Changes, Asked, Reads>>, State>;
 export function replicated(given: object = {}, ...parts: ContainerModule[]): Replicated<never> {
   checkBefore(given);
   checkNames(given);

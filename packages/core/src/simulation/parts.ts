@@ -5,6 +5,7 @@ import type { Invariant } from '../consensus/invariants/observer.js';
 import { OverloadedError } from '../errors.js';
 import { decorate } from '../wiring/decorate.js';
 import { Group } from '../wiring/group.js';
+import { type GroupLike, groupOf } from '../wiring/group-like.js';
 import { type ClientPort, PROTOCOL } from '../wiring/protocol.js';
 import { LOGGER, MEMORY, RANDOM, SCHEDULER, STATE_MACHINE, TRACING, TRANSPORT, WALL_CLOCK } from '../wiring/tokens.js';
 import { ALL_ROLES } from '../wiring/topology.js';
@@ -32,9 +33,9 @@ export const simulated = ({ id, scheduler, random, wallClock, transport, tracing
   });
 
 /** The same group, but the state of its state machine is compared with that of other replicas. */
-export const watched = <Client>(life: NodeParts, { name, parts }: Group<Client>): Group<Client> =>
-  new Group(name, [
-    ...parts,
+export const watched = <Client>(life: NodeParts, part: GroupLike<Client>): Group<Client> =>
+  new Group(groupOf(part).name, [
+    ...groupOf(part).parts,
     new ContainerModule(({ onActivation }) => onActivation(STATE_MACHINE, (_context, machine) => life.watch(machine))),
   ]);
 

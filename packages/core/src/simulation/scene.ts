@@ -2,8 +2,10 @@ import type { TracedEvent } from '../actor/tracer.js';
 import type { Invariant, Operation } from '../consensus/invariants/observer.js';
 import { ConfigurationError } from '../errors.js';
 import { createNode } from '../node/create-node.js';
-import type { Node, OffersClient } from '../node/node.js';
+import type { Node } from '../node/node.js';
+import type { ActorWithClient } from '../node/user-actors/actor-part.js';
 import type { Group } from '../wiring/group.js';
+import { groupOf } from '../wiring/group-like.js';
 import { Clients } from './clients.js';
 import { between } from './delay.js';
 import { quickDisk } from './disk.js';
@@ -35,7 +37,7 @@ export class Scene<Client> {
   readonly world: World;
   readonly clients: Clients<Client>;
   readonly #coverage: Record<string, number> = {};
-  readonly #groups = new WeakMap<Node, Group<Client> | OffersClient<Client>>();
+  readonly #groups = new WeakMap<Node, Group<Client> | ActorWithClient<Client>>();
   readonly #layout: RoleLayout;
   /** The machines that faults strike and clients use. The world and the clients share this list. */
   readonly #nodes: string[];
@@ -152,9 +154,9 @@ export class Scene<Client> {
   }
 
   #create(life: NodeParts, observing: readonly Invariant[]): Node {
-    const { topology, group: groupOf, storage, newcomers = [], faults = [], besides, threads = 0 } = this.options;
-    const part = groupOf(life);
-    const group = 'on' in part ? part : overloaded(life, watched(life, this.#layout.inspect(part)));
+    const { topology, group: partOf, storage, newcomers = [], faults = [], besides, threads = 0 } = this.options;
+    const part = partOf(life);
+    const group = 'actorDefinition' in part ? part : overloaded(life, watched(life, this.#layout.inspect(groupOf(part))));
     const looking = [...overhear(life, observing), ...faults.flatMap(({ parts }) => parts?.(life) ?? [])];
     const { wiped } = this.world;
     const node = createNode(

@@ -2,9 +2,10 @@ import type { ContainerModule } from 'inversify';
 import type { TracedEvent } from '../actor/tracer.js';
 import type { Coverage, Invariant, Operation } from '../consensus/invariants/observer.js';
 import type { Quorums } from '../consensus/quorum.js';
-import type { OffersClient } from '../node/node.js';
+import type { ActorWithClient } from '../node/user-actors/actor-part.js';
 import type { Phrasebook } from '../tracing/phrases.js';
 import type { Group } from '../wiring/group.js';
+import type { GroupLike } from '../wiring/group-like.js';
 import type { Topology } from '../wiring/topology.js';
 import type { ChangingPrograms } from './changing-programs.js';
 import { between, type Delay } from './delay.js';
@@ -101,9 +102,9 @@ export interface History {
 /** What `simulate` takes: what is tested, and the history that it goes through. */
 export type SimulationOptions<Client> = Subject<Client> & History;
 
-/** `SimulationOptions` whose `group` may also return another part with a client, such as a user actor. */
+/** `SimulationOptions` whose `group` may also return `replicated({ … })` or a user actor. */
 export type PartSimulationOptions<Client> = Omit<SimulationOptions<Client>, 'group'> & {
-  readonly group: (life: NodeParts) => Group<Client> | OffersClient<Client>;
+  readonly group: (life: NodeParts) => GroupLike<Client> | ActorWithClient<Client>;
 };
 
 /** What the invariants say of a history. `undecided`: the search took too long, or an actor started a platform timer. */

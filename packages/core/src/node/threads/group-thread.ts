@@ -8,7 +8,9 @@ import {
   type SchedulerLike,
   Subject,
   type Subscription,
+  takeUntil,
   throwError,
+  timer,
 } from 'rxjs';
 import type { RoleGauges } from '../../actor/actor.js';
 import { type Address, type AddressBook, EVERY_NODE } from '../../actor/address.js';
@@ -83,6 +85,9 @@ const NEXT_ROUND = 0.001;
 /** So many messages may wait until a thread has heard the last ones. */
 const MOST_WAITING = 65_536;
 
+/** A thread that has not finished its teardown within this time is terminated anyway. */
+const CLOSE_TIMEOUT_MS = 10_000;
+
 /** A thread that runs groups of this node, as the rest of the node sees it. */
 export class GroupThread {
   readonly #parcel: Parcel<ToThread>;
@@ -109,7 +114,7 @@ export class GroupThread {
   /** `loaded` is called with the names of the groups that it could run, `ready` when its actors have their data. */
   constructor(
     private readonly port: ThreadPort,
-    scheduler: SchedulerLike,
+    private readonly scheduler: SchedulerLike,
     private readonly loaded: (groups: readonly string[]) => void,
     private readonly ready: () => void,
     private readonly failed: (error: Error) => void,
@@ -187,7 +192,7 @@ export class GroupThread {
     });
   }
 
-  /** Its actors handle nothing more. */
+  /** Lets the thread tear down its actors and services, then terminates it. */
   end(): ReturnType<ThreadPort['close']> {
     this.#hasEnded = true;
     this.#answers$.complete();
@@ -199,6 +204,7 @@ export class GroupThread {
     this.port.post({ close: true } satisfies ToThread, []);
     return concat(
       this.#closed$.pipe(
+        takeUntil(timer(CLOSE_TIMEOUT_MS, this.scheduler)),
         catchError((error) =>
           concat(
             defer(terminate),

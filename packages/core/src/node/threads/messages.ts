@@ -61,7 +61,7 @@ export interface Question {
 }
 
 export interface ToThread {
-  /** The node is stopping: close the containers, and answer `isClosed`. Sent only after `needsClose`. */
+  /** The node is stopping: unsubscribe from the actors, close the containers, and answer `isClosed`. Sent only after `needsClose`. */
   readonly close?: boolean;
   readonly begin?: Beginning;
   /** All parts of the node are ready. */
@@ -140,7 +140,7 @@ export interface ThreadLoad {
 }
 
 export interface FromThread {
-  /** Its containers have services to deactivate, so it must receive `close` before it is terminated. */
+  /** It has actors to unsubscribe from or services to deactivate, so it must receive `close` before it is terminated. */
   readonly needsClose?: boolean;
   /** With `failure` if a deactivation handler threw. */
   readonly isClosed?: boolean;

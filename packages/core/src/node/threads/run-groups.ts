@@ -99,9 +99,10 @@ class GroupThread {
   }
 
   async #close(): Promise<void> {
-    await this.#wiring;
+    // In `sync` mode nothing is awaited, because virtual time cannot wait for a promise.
+    if (this.#wiring !== undefined) await this.#wiring;
     this.#actors?.system.halt();
-    const failure = await this.#scope?.close().catch((error) => plainError(errorFrom(error)));
+    const failure = this.mode === 'async' && (await this.#scope?.close().catch((error) => plainError(errorFrom(error))));
     this.port.post({ isClosed: true, ...(failure && { failure }) } satisfies FromThread, []);
   }
 
@@ -200,7 +201,7 @@ class GroupThread {
       next.frames = { to: frames.map(({ to }) => to), bytes };
       owned.push(bytes.bytes.buffer);
     }
-    if (this.mode === 'async' && this.#scope?.needsClose) next.needsClose = true;
+    if (this.#scope !== undefined) next.needsClose = true;
     next.heard = this.#heard;
     this.#heard = 0;
   }

@@ -46,8 +46,18 @@ export const actorsIn = (container: Container): readonly ActorDefinition[] => {
   throw new ConfigurationError('OVERLAPPING_PARTS', `two actors are named ${JSON.stringify(duplicate.name)}; give each its own name`);
 };
 
+declare const CLIENT: unique symbol;
+
+/** A user actor whose client has the type `Client`. */
+export interface ActorWithClient<Client> extends ContainerModule {
+  readonly [CLIENT]: Client;
+  readonly actorDefinition: ActorDefinition;
+}
+
 /** A user actor as a part of a node. `node.of(part)` returns its `ActorClient`. */
 export class ActorPart<In extends Message, Out extends Message> extends ContainerModule implements OffersClient<ActorClient<In, Out>> {
+  declare readonly [CLIENT]: ActorClient<In, Out>;
+
   constructor(readonly actorDefinition: ActorDefinition) {
     super(({ bind }) => {
       bind(USER_ACTOR).toConstantValue(actorDefinition);
@@ -61,7 +71,7 @@ export class ActorPart<In extends Message, Out extends Message> extends Containe
 }
 
 /** Also recognizes a part that another copy of this package created. */
-export const isActorPart = (part: object): part is { readonly actorDefinition: ActorDefinition } => 'actorDefinition' in part;
+export const isActorPart = (part: object): part is ActorWithClient<unknown> => 'actorDefinition' in part;
 
 const DEFAULT_MIN_BACK_OFF_MS = 100;
 const DEFAULT_MAX_BACK_OFF_MS = 10_000;
