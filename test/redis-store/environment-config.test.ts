@@ -118,6 +118,11 @@ describe('a guard that the environment asks for', () => {
     expect(guarded({})).toEqual(described());
   });
 
+  test.each(['two words ', 'two words \n', '\ttwo words\r\n\n'])('has no surrounding whitespace: %j', (text) => {
+    for (const variables of [{ SYNOD_REDIS_PASSWORD: text }, { SYNOD_REDIS_PASSWORD_FILE: `${fileWith(text)} ` }])
+      expect(guarded(variables).redis).toEqual({ requirepass: 'two words' });
+  });
+
   test.each<[variables: Record<string, string>, more: object, problem: string]>([
     [{ SYNOD_REDIS_PASSWORD: '' }, {}, 'SYNOD_REDIS_PASSWORD: found an empty text; allowed is a password'],
     [{ SYNOD_REDIS_PASSWORD_FILE: '' }, {}, 'SYNOD_REDIS_PASSWORD: found an empty text; allowed is a password'],

@@ -6,14 +6,15 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
  * What the variable holds, or else the file whose path stands in the variable of that name with `_FILE`, as containers get their secrets.
+ * Surrounding whitespace is removed, because editors, `echo` and files of variables add it unnoticed.
  * `refuse` throws what it is told, which never has the secret in it.
  */
 export const secretIn = (env: Environment, name: string, refuse: (message: string) => never): string | undefined => {
-  const [said, path] = [env[name], env[`${name}_FILE`]];
-  if (said) return path ? refuse(`${name}: found with ${name}_FILE; allowed is one or the other`) : lineIn(said);
+  const [said, path] = [env[name], env[`${name}_FILE`]?.trim()];
+  if (said) return path ? refuse(`${name}: found with ${name}_FILE; allowed is one or the other`) : said.trim();
   if (!path) return undefined;
   try {
-    return lineIn(textOfFile(readFileSync(path)));
+    return textOfFile(readFileSync(path)).trim();
   } catch (error) {
     // Otherwise it may be the secret itself.
     const isPath = /^(\.{0,2}|[A-Za-z]:)[\\/]/.test(path);
@@ -23,6 +24,3 @@ export const secretIn = (env: Environment, name: string, refuse: (message: strin
     );
   }
 };
-
-/** Editors and `echo` end a file with a new line, and some files of variables end each with a carriage return. */
-const lineIn = (text: string): string => text.replace(/[\r\n]\s*$/, '');

@@ -13,7 +13,8 @@ export const ENVIRONMENT_HELP = `Without --config and --join the deployment may 
   SYNOD_REDIS      where it serves Redis clients, HOST:PORT
   SYNOD_OPERATOR   where it answers operators, HOST:PORT
 
-Names are looked up at each connection, so nodes may get other addresses. With --config and --join, too, the environment may hold:
+Any of these without SYNOD_PEERS is an error. Names are looked up at each connection, so nodes may get other addresses.
+With --config and --join, too, the environment may hold:
 
   SYNOD_REDIS_PASSWORD   what Redis clients must give, as "requirepass" in a file
   SYNOD_TLS_KEY, SYNOD_TLS_CERT, SYNOD_TLS_CA   paths as in "tls" of a file
@@ -23,6 +24,11 @@ Secrets may stand in files: SYNOD_REDIS_PASSWORD_FILE and SYNOD_TOKEN_FILE are t
 
 /** In place of the name of a file. */
 export const ENVIRONMENT = 'the environment';
+
+/** The variables that describe a deployment. They apply only without `--config` and `--join`. */
+export const DEPLOYMENT_VARIABLES = ['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUSTER', 'DATA', 'REDIS', 'OPERATOR'].map(
+  (name) => `SYNOD_${name}`,
+);
 
 /** Whether it describes a deployment. */
 export const isInEnvironment = ({ SYNOD_PEERS }: Environment): boolean => set(SYNOD_PEERS) !== undefined;

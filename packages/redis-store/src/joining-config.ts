@@ -12,8 +12,8 @@ export interface Joining {
   readonly address?: string | undefined;
   readonly redis?: string | undefined;
   readonly operator?: string | undefined;
-  readonly data: string;
-  readonly cluster: string;
+  readonly data?: string | undefined;
+  readonly cluster?: string | undefined;
   /** That of the store; Multi-Paxos unless said. */
   readonly protocol?: string | undefined;
   /** That of the store; what its members speak unless said. */
@@ -28,8 +28,8 @@ export const joiningConfig = async ({
   address,
   redis,
   operator,
-  data,
-  cluster,
+  data = '.synod',
+  cluster = 'demo',
   protocol,
   transport,
 }: Joining): Promise<KvConfig> => {

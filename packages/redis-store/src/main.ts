@@ -1,15 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type NodeEvent, StorageError } from '@synod/core';
 import type { NodeMessage } from './cluster/node-process.js';
-import { ConfigError, dataTextOf, type KvConfig, type NodeConfig, PROTOCOLS, readConfig } from './config.js';
-import { defaultConfig } from './default-config.js';
+import { ConfigError, dataTextOf, type KvConfig, type NodeConfig, PROTOCOLS } from './config.js';
 import { startStoreNode } from './deployment.js';
 import { doorSettingsOf, placesBeside } from './door-settings.js';
-import { ENVIRONMENT_HELP, environmentConfig, isInEnvironment } from './environment-config.js';
+import { ENVIRONMENT_HELP } from './environment-config.js';
 import { withGuards } from './environment-guards.js';
 import { onlyOthersAreGuarded } from './guard-of-others.js';
-import { joiningConfig } from './joining-config.js';
 import { hasKeptData } from './kept-data.js';
+import { nodeDeployment } from './node-deployment.js';
 import { eventText } from './operator/event-text.js';
 import { operatorPlaces } from './operator/operator-places.js';
 import { OperatorPort } from './operator/operator-port.js';
@@ -22,6 +21,7 @@ import {
   endWith,
   endWithReader,
   FAILED,
+  logLine,
   readOptions,
   refuseWords,
   serveWithoutOutput,
@@ -102,8 +102,8 @@ type Tell = (event: NodeEvent) => void;
 
 const teller = ({ id: self, operator }: NodeConfig, json: boolean): Tell =>
   json
-    ? (event) => console.log(JSON.stringify({ time: new Date().toISOString(), self, ...event }))
-    : (event) => console.log(`node ${self} ${eventText(event, self, operator !== undefined)}`);
+    ? (event) => logLine(JSON.stringify({ time: new Date().toISOString(), self, ...event }))
+    : (event) => logLine(`node ${self} ${eventText(event, self, operator !== undefined)}`);
 
 /** To the process that started this one, if it was `npm start`, the demo or a test. */
 const report = (message: NodeMessage): void => {
@@ -138,7 +138,6 @@ const nodeOf = (config: KvConfig, id: string): NodeConfig => {
 const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<void> => {
   const { id } = self;
   const tell = teller(self, json);
-  serveWithoutOutput();
   // Until the node runs there is nothing to close: what is left is what a crash leaves.
   let stop = (): void => process.exit(0);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop());
@@ -229,17 +228,12 @@ const OPTIONS = {
   address: { type: 'string' },
   redis: { type: 'string' },
   operator: { type: 'string' },
-  data: { type: 'string', default: '.synod' },
-  cluster: { type: 'string', default: 'demo' },
+  data: { type: 'string' },
+  cluster: { type: 'string' },
   protocol: { type: 'string' },
   transport: { type: 'string' },
   help: { type: 'boolean', short: 'h', default: false },
 } as const;
-
-const deploymentOf = (config: string | undefined, node: string): KvConfig => {
-  if (config !== undefined) return readConfig(config);
-  return isInEnvironment(process.env) ? environmentConfig(process.env, node) : defaultConfig();
-};
 
 endWithReader();
 try {
@@ -252,11 +246,12 @@ try {
   else if (from !== undefined) await read(from, own.protocol === undefined ? undefined : choiceFrom('protocol', own.protocol, PROTOCOLS));
   else if (node === undefined) throw new UsageError('--node ID is missing; --help tells more');
   else {
-    const described = join === undefined ? deploymentOf(config, node) : await joiningConfig({ node, join, config, ...own });
+    const described = await nodeDeployment({ node, join, config, ...own }, process.env, console.error);
     const self = nodeOf(described, node);
     const deployment = withGuards(described, self, process.env);
     if (restores && words.length === 0)
       throw new UsageError('--restore: found nothing behind it; allowed are the file of a backup, or copies of data, one directory a node');
+    serveWithoutOutput();
     if (restores) await restore(deployment, self, words);
     else await run(deployment, self, json);
   }

@@ -1,6 +1,6 @@
 import { CHANGES, changeMembers, doneText, isChange, lossAfter, strangersAmong } from './operator/change-members.js';
 import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, connected, placeFrom } from './operator/connect.js';
-import { endWith, endWithReader, readOptions, UsageError, wordsLast } from './program.js';
+import { endWith, endWithReader, readOptions, serveWithoutOutput, UsageError, wordsLast } from './program.js';
 
 const HELP = `Shows and changes which nodes are the members of the cluster, while it serves.
 
@@ -47,6 +47,7 @@ try {
       const strangers = change === 'add' ? undefined : strangersAmong(nodes, members);
       // Names that nobody knows the store refuses to remove, and says the same.
       if (strangers !== undefined && change !== 'remove') console.log(strangers);
+      serveWithoutOutput();
       process.once('SIGINT', () => endWith(new Error(INTERRUPTED)));
       await changeMembers(redis, change, nodes, console.log, roles);
       if (strangers !== undefined && change === 'remove') console.log(strangers);

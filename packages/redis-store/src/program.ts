@@ -1,3 +1,4 @@
+import type { Writable } from 'node:stream';
 import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { oneLine } from '@synod/core/text';
 import { ConfigError } from './config-error.js';
@@ -98,21 +99,33 @@ export const choiceFrom = <T extends string>(option: string, text: string, choic
 /** Whether the program has more to do than to print. */
 let serves = false;
 
-/** From now on it goes on if its output cannot be written, as on a disk that is full: those whom it serves do not read that. */
+/** From now on the program keeps running if its output cannot be written, for example to a full disk or a closed pipe. */
 export const serveWithoutOutput = (): void => {
   serves = true;
 };
 
-/** Once nobody reads what the program prints, as behind `| head`, it ends: as a signal would end it, and without a word. */
+/** A stalled log reader can cost at most this much memory. */
+const MAX_UNWRITTEN_LOG_BYTES = 1 << 20;
+
+/** Writes a line to the log of a long-running program. Drops it while the reader is too far behind. */
+export const logLine = (line: string, log: Pick<Writable, 'write' | 'writableLength'> = process.stdout): void => {
+  if (log.writableLength < MAX_UNWRITTEN_LOG_BYTES) log.write(`${line}\n`);
+};
+
+/** A program that only prints exits silently when its reader is gone, as with `| head`. See `serveWithoutOutput` for the others. */
 export const endWithReader = (): void => {
   let ending = false;
   const end = (error: NodeJS.ErrnoException): void => {
-    if (error.code !== 'EPIPE') return serves ? undefined : endWith(new Error(`the output cannot be written: ${error.message}`));
+    if (serves) return;
+    if (error.code !== 'EPIPE') return endWith(new Error(`the output cannot be written: ${error.message}`));
     if (ending) return;
     ending = true;
     if (!process.emit('SIGTERM')) process.exit(0);
   };
   for (const stream of [process.stdout, process.stderr]) stream.on('error', end);
+  process.stdout.once('error', ({ message }) => {
+    if (serves) console.error(`cannot write to stdout (${message}); continuing without it`);
+  });
 };
 
 /** Says why the program ends, and ends it. */

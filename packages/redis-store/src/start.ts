@@ -2,6 +2,7 @@ import { chosenDeployment } from './chosen-deployment.js';
 import { LocalStore } from './cluster/local-store.js';
 import { readConfig } from './config.js';
 import { defaultConfig } from './default-config.js';
+import { DEPLOYMENT_VARIABLES } from './environment-config.js';
 import { withGuards } from './environment-guards.js';
 import { adviceFor } from './operator/advice.js';
 import { endWith, endWithReader, onlyOptions, serveWithoutOutput } from './program.js';
@@ -39,6 +40,9 @@ try {
   const { verbose, help, ...choice } = onlyOptions(OPTIONS);
   if (help) console.log(HELP);
   else {
+    const ignored = DEPLOYMENT_VARIABLES.filter((name) => process.env[name]?.trim());
+    if (ignored.length > 0)
+      console.error(`ignoring ${ignored.join(', ')}: only "redis-store node" reads its deployment from the environment`);
     const file = await chosenDeployment(choice, '.synod');
     const described = file === undefined ? defaultConfig() : readConfig(file);
     // As each node will do.

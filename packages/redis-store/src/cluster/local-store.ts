@@ -4,7 +4,7 @@ import { commandText } from '../operator/command-text.js';
 import { eventText } from '../operator/event-text.js';
 import { Leadership } from '../operator/leadership.js';
 import { whileWaiting } from '../operator/while-waiting.js';
-import { CALLED_WRONGLY, FAILED } from '../program.js';
+import { CALLED_WRONGLY, FAILED, logLine } from '../program.js';
 import { NodeProcess, type NotStartedError } from './node-process.js';
 import { forgetRunning, noteRunning, runningStore } from './running.js';
 import { howToStop, namesOf, nodesThatAnswer, nodesThatListen, type RunningNode } from './running-nodes.js';
@@ -12,7 +12,7 @@ import { howToStop, namesOf, nodesThatAnswer, nodesThatListen, type RunningNode 
 /** ms between two words on something that takes long. */
 const WORDS = 4_000;
 
-const say = (line: string): void => console.log(line);
+const say = (line: string): void => logLine(line);
 
 /** All nodes of a deployment, as children of this process, and what of them a user must know on the screen. */
 export class LocalStore {

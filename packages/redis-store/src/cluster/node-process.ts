@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { NodeEvent } from '@synod/core';
+import { DEPLOYMENT_VARIABLES } from '../environment-config.js';
 import type { Environment } from '../secrets.js';
 import { NODE_FLAGS } from './node-flags.js';
 
@@ -58,7 +59,7 @@ export class NodeProcess {
       execArgv: [...process.execArgv, ...NODE_FLAGS],
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       // What is in the environment is another deployment.
-      env: { ...process.env, SYNOD_PEERS: '', ...options.environment },
+      env: { ...process.env, ...Object.fromEntries(DEPLOYMENT_VARIABLES.map((name) => [name, undefined])), ...options.environment },
     });
     this.ended = once(this.#child, 'close').then(([code, signal]) => ({ code, signal }));
     this.listening = new Promise((resolve, reject) => {

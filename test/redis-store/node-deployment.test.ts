@@ -1,0 +1,28 @@
+import { expect, test, vi } from 'vitest';
+import { defaultConfig } from '../../packages/redis-store/src/default-config.js';
+import { nodeDeployment } from '../../packages/redis-store/src/node-deployment.js';
+
+const SYNOD_PEERS = 'a=127.0.0.1:7101';
+
+test('the built-in deployment is used only if nothing is configured', async () => {
+  const unrelated = { SYNOD_AT: 'a:1', SYNOD_PORT: 'tcp://a:1', SYNOD_TESTS: 'long', SYNOD_REDIS_PASSWORD: 'secret', SYNOD_DATA: '' };
+  expect(await nodeDeployment({ node: 'a' }, unrelated, vi.fn())).toEqual(defaultConfig());
+});
+
+test.each<[Record<string, string>, string]>([
+  [{ SYNOD_CLUSTER: 'shop', SYNOD_DATA: '/data' }, 'SYNOD_PEERS is not set, although the environment has SYNOD_CLUSTER, SYNOD_DATA'],
+  [{ SYNOD_NODE: 'a' }, 'SYNOD_PEERS is not set, although the environment has SYNOD_NODE'],
+  [{ SYNOD_PEERS: ' ' }, 'SYNOD_PEERS is empty'],
+  [{ SYNOD_PEER: SYNOD_PEERS }, 'SYNOD_PEER is not a known variable, and SYNOD_PEERS is not set'],
+  [{ SYNOD_PEERS, SYNOD_REDIS_PASWORD: 'secret' }, 'SYNOD_REDIS_PASSWORD is not set'],
+  [{ SYNOD_PEERS, SYNOD_DAAT: '/data' }, 'SYNOD_DATA is not set'],
+])('a partial environment is refused: %j', async (env, message) => {
+  await expect(nodeDeployment({ node: 'a' }, env, vi.fn())).rejects.toThrow(message);
+});
+
+test('options of a joining node are never ignored silently', async () => {
+  const [flags, warn] = [{ node: 'a', data: '/data', redis: '127.0.0.1:1' }, vi.fn()];
+  await expect(nodeDeployment(flags, {}, warn)).rejects.toThrow('--join is missing for --data, --redis');
+  await nodeDeployment(flags, { SYNOD_PEERS }, warn);
+  expect(warn.mock.calls).toEqual([['ignoring --data, --redis: the environment describes this node']]);
+});
