@@ -33,6 +33,8 @@ services:
     environment:
       <<: *environment
       SYNOD_NODE: a
+      # Sentinel replies send clients to the published port. Remove it on all nodes if your clients run in this network.
+      SYNOD_ANNOUNCE: 127.0.0.1:7001
     ports: ["127.0.0.1:7001:7001", "127.0.0.1:7301:7300"]
     volumes: ["a:/data"]
 
@@ -42,6 +44,7 @@ services:
     environment:
       <<: *environment
       SYNOD_NODE: b
+      SYNOD_ANNOUNCE: 127.0.0.1:7002
     ports: ["127.0.0.1:7002:7001", "127.0.0.1:7302:7300"]
     volumes: ["b:/data"]
 
@@ -51,6 +54,7 @@ services:
     environment:
       <<: *environment
       SYNOD_NODE: c
+      SYNOD_ANNOUNCE: 127.0.0.1:7003
     ports: ["127.0.0.1:7003:7001", "127.0.0.1:7303:7300"]
     volumes: ["c:/data"]
 

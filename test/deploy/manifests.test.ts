@@ -42,7 +42,8 @@ test('the image runs the store as an ordinary user, and has the ports and the vo
 test('with Compose each node is found where the others look for it, and has a disk and ports of its own', () => {
   const { ports: exposed, variables, volume } = image();
   const own = nodes.map(([host, { environment, ports, volumes: mounted }]) => {
-    const { SYNOD_NODE: id = '', ...common } = environment!;
+    const { SYNOD_NODE: id = '', SYNOD_ANNOUNCE: announced, ...common } = environment!;
+    expect(`${announced}:${exposed[0]}`).toBe(ports[0]);
     const self = environmentConfig({ ...variables, ...environment }, id).nodes.find((node) => node.id === id);
     expect(self).toMatchObject({ address: `tcp://${host}:${exposed[1]}`, listen: `tcp://*:${exposed[1]}` });
     const [disk, at] = mounted[0]!.split(':');

@@ -84,7 +84,7 @@ describe('a configuration', () => {
       nodes: [{ address: 'tcp://127.0.0.1:1' }, { address: 'tcp://127.0.0.1:2' }],
     });
     expect(problemsOf(file({ transport: 'tcp', nodes: [node('a', 1, { client: 'tcp://127.0.0.1:9' })] }))).toEqual([
-      'kv.json: nodes[0].client: found, but there is no such key; allowed is a node: id, address, and over TCP optionally listen, redis, operator, roles',
+      'kv.json: nodes[0].client: found, but there is no such key; allowed is a node: id, address, and over TCP optionally listen, redis, announce, operator, roles',
     ]);
     expect(problemsOf(file({ transport: 'tcp', nodes: [node('a', 1, { address: 'ipc:///tmp/a' })] }))).toEqual([
       'kv.json: nodes[0].address: found "ipc:///tmp/a"; allowed is an endpoint, "tcp://HOST:PORT"',
@@ -209,7 +209,7 @@ describe('a configuration', () => {
     [
       'an address where NATS knows the way',
       nats({ nodes: [node('a', 1)] }),
-      'kv.json: nodes[0].address: found, but there is no such key; allowed is a node: id, and over NATS optionally redis, operator, roles',
+      'kv.json: nodes[0].address: found, but there is no such key; allowed is a node: id, and over NATS optionally redis, announce, operator, roles',
     ],
     ['an unknown storage', file({ storage: 'tape' }), 'kv.json: storage: found "tape"; allowed is "file", "level" or "memory"'],
     [
@@ -251,7 +251,7 @@ describe('a configuration', () => {
     [
       'an unknown key',
       file({ nodes: [node('a', 1, { adress: 'x' })] }),
-      'kv.json: nodes[0].adress: found, but there is no such key; allowed is a node: id, address, and optionally listen, redis, client, operator, roles',
+      'kv.json: nodes[0].adress: found, but there is no such key; allowed is a node: id, address, and optionally listen, redis, announce, client, operator, roles',
     ],
     [
       'one id twice',

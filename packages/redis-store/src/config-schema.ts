@@ -4,6 +4,7 @@ import { foundNearPasswords, foundText } from './found.js';
 import { peerTls } from './peer-tls.js';
 import { redisSettings } from './redis-schema.js';
 import type { ListenAt } from './server/redis-server.js';
+import type { AnnouncedAddress } from './server/settings.js';
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
 /** Without them nothing is agreed upon; proposers may join as clients. */
@@ -33,6 +34,17 @@ const hostPort = z
   })
   .refine(({ port }) => port <= 65_535, allowed(`${HOST_PORT}, with a port of at most 65535`));
 
+const ANNOUNCE = allowed('"HOST" or "HOST:PORT" that Redis clients can connect to, such as "kv-a.example.com:7001"');
+const ANNOUNCED = /^(?:\[([\da-fA-F:.]+)\]|([\w.-]+))(?::(\d{1,5}))?$/;
+const announce = z
+  .string(ANNOUNCE)
+  .regex(ANNOUNCED, ANNOUNCE)
+  .transform((text): AnnouncedAddress => {
+    const [, ipv6, host, port] = ANNOUNCED.exec(text)!;
+    return { host: ipv6 ?? host!, ...(port !== undefined && { port: Number(port) }) };
+  })
+  .refine(({ host, port = 1 }) => port >= 1 && port <= 65_535 && host !== '0.0.0.0' && host !== '::', ANNOUNCE);
+
 const SERVER = 'a NATS server, "nats://HOST:PORT", "tls://HOST:PORT" or "HOST:PORT"';
 const server = z.string(allowed(SERVER)).regex(/^((nats|tls):\/\/)?[^/\s]+:\d{1,5}$/, allowed(SERVER));
 
@@ -44,7 +56,10 @@ const roles = z
 const nodes = <Place extends z.ZodRawShape>(place: Place, keys: string) =>
   z
     .array(
-      z.strictObject({ id: name, ...place, redis: hostPort.optional(), operator: hostPort.optional(), roles }, allowed(`a node: ${keys}`)),
+      z.strictObject(
+        { id: name, ...place, redis: hostPort.optional(), announce: announce.optional(), operator: hostPort.optional(), roles },
+        allowed(`a node: ${keys}`),
+      ),
       allowed('a list of nodes'),
     )
     .nonempty(allowed('at least one node'));
@@ -65,7 +80,7 @@ const zmq = z.strictObject(
     transport: z.literal('zmq', TRANSPORT),
     nodes: nodes(
       { address: endpoint, listen: endpoint.optional(), client: endpoint.optional() },
-      'id, address, and optionally listen, redis, client, operator, roles',
+      'id, address, and optionally listen, redis, announce, client, operator, roles',
     ),
   },
   allowed('an object with cluster, transport, data, nodes, and optionally protocol, reads, storage, redis, and over TCP tls'),
@@ -78,7 +93,7 @@ const tcp = z.strictObject(
     tls: peerTls.optional(),
     nodes: nodes(
       { address: tcpEndpoint, listen: tcpEndpoint.optional() },
-      'id, address, and over TCP optionally listen, redis, operator, roles',
+      'id, address, and over TCP optionally listen, redis, announce, operator, roles',
     ),
   },
   allowed('an object with cluster, data, nodes, and optionally transport, tls, protocol, reads, storage, redis'),
@@ -89,7 +104,7 @@ const nats = z.strictObject(
     ...common,
     transport: z.literal('nats', TRANSPORT),
     servers: z.array(server, allowed('a list of NATS servers')).nonempty(allowed('at least one NATS server')),
-    nodes: nodes({}, 'id, and over NATS optionally redis, operator, roles'),
+    nodes: nodes({}, 'id, and over NATS optionally redis, announce, operator, roles'),
   },
   allowed('an object with cluster, transport, servers, data, nodes, and optionally protocol, reads, storage, redis, and over TCP tls'),
 );
@@ -144,7 +159,7 @@ const conflicts = (config: Raw): string[] => {
       problems.push(`${place}: found ${JSON.stringify(value)}, which stands at ${other} too; allowed is one that nobody else has`);
     seen.set(`${kind} ${value}`, place);
   };
-  for (const [i, { id, address, redis, client, operator, roles }] of nodes.entries()) {
+  for (const [i, { id, address, redis, announce, client, operator, roles }] of nodes.entries()) {
     once('id', id, `nodes[${i}].id`);
     if (nodes.length > 1 && address !== undefined && ANYWHERE.test(address))
       problems.push(
@@ -153,6 +168,8 @@ const conflicts = (config: Raw): string[] => {
     if (address !== undefined) once('place', address.replace('tcp://', ''), `nodes[${i}].address`);
     if (client !== undefined) once('place', client.replace('tcp://', ''), `nodes[${i}].client`);
     if (operator !== undefined && operator.port !== 0) once('place', `${operator.host}:${operator.port}`, `nodes[${i}].operator`);
+    if (announce !== undefined && redis === undefined)
+      problems.push(`nodes[${i}].announce: the node has no Redis port to announce; configure one, or remove this setting`);
     if (redis === undefined) continue;
     if (redis.port !== 0) once('place', `${redis.host}:${redis.port}`, `nodes[${i}].redis`);
     if (roles !== undefined && !roles.includes('proposer'))

@@ -7,6 +7,7 @@ import { jsonIn } from './json.js';
 import { type PeerTls, placedPeerTls } from './peer-tls.js';
 import type { RedisSettings } from './redis-schema.js';
 import type { ListenAt } from './server/redis-server.js';
+import type { AnnouncedAddress } from './server/settings.js';
 
 export { ConfigError };
 
@@ -18,6 +19,8 @@ export interface NodeConfig {
   readonly listen?: string | undefined;
   /** Where it receives from Redis clients, if it serves any. */
   readonly redis?: ListenAt | undefined;
+  /** Where Redis clients reach it, if that differs from `redis`. */
+  readonly announce?: AnnouncedAddress | undefined;
   /** Where it receives from client nodes over ZeroMQ, if it serves any. */
   readonly client?: string | undefined;
   /** Where it answers its operators, over HTTP, if it does. */

@@ -22,8 +22,8 @@ import { remarkOf } from './guard-of-others.js';
 import { clientTransportOf, egalitarian, type LogAgreement, protocolOf, storageIn, transportOf } from './parts.js';
 import { readPem } from './pem-file.js';
 import type { Backend, StoreClient } from './server/backend.js';
+import { ObservedMachine, PeerChannel } from './server/peers/peer-channel.js';
 import { Audience } from './store/audience.js';
-import { KeyValueMachine } from './store/machine.js';
 import { StampedMachine } from './store/stamped-machine.js';
 import { UnorderedClient } from './unordered/client.js';
 import { removeExpired } from './unordered/expired-keys.js';
@@ -36,11 +36,11 @@ export interface StoreNode extends Backend {
 const STORE = 'kv';
 
 /** What is replicated, and by which log. `audience`: those at this node who are told what is done. */
-export const storeGroup = (agreement: LogAgreement, audience?: Audience) =>
+export const storeGroup = (agreement: LogAgreement, audience?: Audience, peers = new PeerChannel()) =>
   group(
     STORE,
     protocolOf(agreement),
-    stateMachine(() => new KeyValueMachine(audience)),
+    stateMachine(() => new ObservedMachine(audience, peers)),
   );
 
 /** The same without a log. */
@@ -117,9 +117,10 @@ export const startStoreOn = async (
 ): Promise<StoreNode> => {
   if (protocol === 'epaxos') return startUnordered(options, parts);
   const audience = new Audience();
-  const store = storeGroup({ protocol, reads }, audience);
+  const peers = new PeerChannel();
+  const store = storeGroup({ protocol, reads }, audience, peers);
   const node = await startNode(options, ...parts, store);
-  return { ...storeNode(node), protocol, audience, client: node.of(store) };
+  return { ...storeNode(node), protocol, audience, peers, client: node.of(store) };
 };
 
 const startUnordered = async (options: NodeOptions | JoinOptions, parts: readonly ContainerModule[]): Promise<StoreNode> => {

@@ -1,7 +1,8 @@
+import { isIP } from 'node:net';
 import { createSecureContext } from 'node:tls';
-import { ConfigError, type KvConfig } from './config.js';
+import { ConfigError, type KvConfig, type NodeConfig } from './config.js';
 import { readPem } from './pem-file.js';
-import { DEFAULT_SETTINGS, type DoorSettings, type Place } from './server/settings.js';
+import { type AnnouncedAddress, DEFAULT_SETTINGS, type DoorSettings } from './server/settings.js';
 
 /** What the file says about the Redis port, for the server, with certificates read. Throws `ConfigError`. */
 export const doorSettingsOf = ({ file, redis = {} }: Pick<KvConfig, 'file' | 'redis'>): DoorSettings => {
@@ -23,14 +24,31 @@ export const doorSettingsOf = ({ file, redis = {} }: Pick<KvConfig, 'file' | 're
   };
 };
 
-/** Where clients find the other nodes: who listens everywhere is found where the nodes find it. */
-export const placesBeside = ({ nodes }: Pick<KvConfig, 'nodes'>, self: string): readonly Place[] =>
-  nodes.flatMap(({ id, redis, address = '' }) => {
-    if (redis === undefined || id === self) return [];
-    const isEverywhere = /^(0\.0\.0\.0|::|\*)$/.test(redis.host);
-    const known = /^(?:\w+:\/\/)?\[?(.+?)\]?:\d+$/.exec(address)?.[1];
-    return [{ id, host: isEverywhere ? (known ?? redis.host) : redis.host, port: redis.port }];
-  });
+/** Where Sentinel replies send the clients of each node. */
+export const addressesOf = (
+  { nodes }: Pick<KvConfig, 'nodes'>,
+  self: NodeConfig,
+): Pick<DoorSettings, 'announce' | 'address' | 'others'> => ({
+  announce: announcedBy(self),
+  address: addressOf(self),
+  others: nodes.flatMap((node) => {
+    const address = addressOf(node);
+    return address === undefined || node.id === self.id ? [] : { id: node.id, host: address.host, port: address.port ?? node.redis!.port };
+  }),
+});
+
+const WILDCARD = /^(0\.0\.0\.0|::|\*)$/;
+
+/** A node that listens at a host name announces that name, because its certificate is for the name. */
+const announcedBy = ({ announce, redis }: NodeConfig): AnnouncedAddress | undefined =>
+  announce ?? (redis !== undefined && isIP(redis.host) === 0 && !WILDCARD.test(redis.host) ? { host: redis.host } : undefined);
+
+/** A node that listens at all addresses, and announces none, is found where the other nodes find it. */
+const addressOf = ({ announce, redis, address = '' }: NodeConfig): AnnouncedAddress | undefined => {
+  if (redis === undefined) return undefined;
+  const peerHost = /^tcp:\/\/\[?(.+?)\]?:\d+$/.exec(address)?.[1];
+  return announce ?? { host: WILDCARD.test(redis.host) ? (peerHost ?? redis.host) : redis.host };
+};
 
 /** With an authority clients must show a certificate of its own. */
 const clientsOf = (ca: Buffer): object => ({ ca, requestCert: true, rejectUnauthorized: true });

@@ -11,6 +11,7 @@ export const ENVIRONMENT_HELP = `Without --config and --join the deployment may 
   SYNOD_CLUSTER    the name of the store (demo)
   SYNOD_DATA       the directory above that of its data (.synod)
   SYNOD_REDIS      where it serves Redis clients, HOST:PORT
+  SYNOD_ANNOUNCE   where Sentinel replies send its Redis clients, HOST or HOST:PORT
   SYNOD_OPERATOR   where it answers operators, HOST:PORT
 
 Any of these without SYNOD_PEERS is an error. Names are looked up at each connection, so nodes may get other addresses.
@@ -26,7 +27,7 @@ Secrets may stand in files: SYNOD_REDIS_PASSWORD_FILE and SYNOD_TOKEN_FILE are t
 export const ENVIRONMENT = 'the environment';
 
 /** The variables that describe a deployment. They apply only without `--config` and `--join`. */
-export const DEPLOYMENT_VARIABLES = ['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUSTER', 'DATA', 'REDIS', 'OPERATOR'].map(
+export const DEPLOYMENT_VARIABLES = ['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUSTER', 'DATA', 'REDIS', 'ANNOUNCE', 'OPERATOR'].map(
   (name) => `SYNOD_${name}`,
 );
 
@@ -48,6 +49,7 @@ export const environmentConfig = (env: Environment, id: string, directory = proc
     address,
     listen: listen === undefined ? listenFor(address) : endpointOf(listen),
     redis: set(env.SYNOD_REDIS),
+    announce: set(env.SYNOD_ANNOUNCE),
     operator: set(env.SYNOD_OPERATOR),
   };
   const deployment = {

@@ -11,6 +11,7 @@ export interface Joining {
   readonly config?: string | undefined;
   readonly address?: string | undefined;
   readonly redis?: string | undefined;
+  readonly announce?: string | undefined;
   readonly operator?: string | undefined;
   readonly data?: string | undefined;
   readonly cluster?: string | undefined;
@@ -27,6 +28,7 @@ export const joiningConfig = async ({
   config,
   address,
   redis,
+  announce,
   operator,
   data = '.synod',
   cluster = 'demo',
@@ -39,7 +41,13 @@ export const joiningConfig = async ({
     throw new UsageError(
       '--join: found without --address; allowed is with it, such as --address tcp://10.0.0.4:7101, or with a --config that lists the node',
     );
-  const self = { id, address, ...(redis !== undefined && { redis }), ...(operator !== undefined && { operator }) };
+  const self = {
+    id,
+    address,
+    ...(redis !== undefined && { redis }),
+    ...(announce !== undefined && { announce }),
+    ...(operator !== undefined && { operator }),
+  };
   const deployment = {
     cluster,
     transport: transport === undefined ? await transportOfMembers(places, data, id) : choiceFrom('transport', transport, UNAIDED),

@@ -3,7 +3,7 @@ import { type Logger, type NodeEvent, StorageError } from '@synod/core';
 import type { NodeMessage } from './cluster/node-process.js';
 import { ConfigError, dataTextOf, type KvConfig, type NodeConfig, PROTOCOLS } from './config.js';
 import { startStoreNode } from './deployment.js';
-import { doorSettingsOf, placesBeside } from './door-settings.js';
+import { addressesOf, doorSettingsOf } from './door-settings.js';
 import { ENVIRONMENT_HELP } from './environment-config.js';
 import { withGuards } from './environment-guards.js';
 import { onlyOthersAreGuarded } from './guard-of-others.js';
@@ -36,7 +36,8 @@ import { noteIfNew, noteTransport } from './usual-transport.js';
 const HELP = `Runs one node of the replicated store, and serves Redis clients.
 
   redis-store node --node ID [--config FILE] [--json]
-  redis-store node --node ID --join ADDRESS --address ADDRESS [--redis HOST:PORT] [--operator HOST:PORT] [--data DIR] [--cluster NAME]
+  redis-store node --node ID --join ADDRESS --address ADDRESS [--redis HOST:PORT] [--announce HOST[:PORT]] [--operator HOST:PORT]
+                   [--data DIR] [--cluster NAME]
   redis-store node --node ID [--config FILE] --restore FROM…
   redis-store node --read FROM [--protocol epaxos]
 
@@ -68,6 +69,9 @@ an endpoint where client nodes come in; over NATS nodes have no "address", and t
 ["nats://127.0.0.1:4222"]. "protocol" is "multi-paxos" unless it is "fast-paxos", and stays what it was when the data were first
 written; "storage" is "file" unless it is "level" or "memory". A relative "data" begins at the file's directory; each node has a
 directory in it.
+
+"announce" at a node, "HOST" or "HOST:PORT", is where Sentinel replies send its Redis clients. Set it behind a port mapping, or to the
+name in the TLS certificate. With --join, use --announce.
 
 "operator" at a node, such as "127.0.0.1:7300", is where it answers operators, over HTTP: /livez, /readyz, /metrics, /status (@synod/operator).
 Who acts there gives the token that the node has in its environment, SYNOD_TOKEN; if it has none, only programs on its machine may.
@@ -147,7 +151,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   const data = dataTextOf(config, self);
   const wanted = doorSettingsOf(config);
   const { maxclients, why: whyFewer } = clientsWithin(wanted.maxclients);
-  const settings = { ...wanted, maxclients, hasOperators: self.operator !== undefined, others: placesBeside(config, self.id) };
+  const settings = { ...wanted, maxclients, hasOperators: self.operator !== undefined, ...addressesOf(config, self) };
   if (whyFewer !== undefined && self.redis !== undefined) tell({ event: 'lets in fewer clients', reason: whyFewer });
   const port = new OperatorPort(self, process.env, operatorPlaces(config, self));
   noteIfNew(config, self);
@@ -202,7 +206,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   if (isShut) shut();
   else {
     await listen(server, config, self);
-    port.opened();
+    port.opened(() => (self.redis === undefined ? undefined : server.whyNotReady));
     void guarded.then((are) => (are && self.redis !== undefined ? server.close().then(shut) : undefined));
   }
   tell({ event: 'listening', ...placesOf(config, isShut ? { ...self, redis: undefined } : self, port.url), data });
@@ -227,6 +231,7 @@ const OPTIONS = {
   join: { type: 'string' },
   address: { type: 'string' },
   redis: { type: 'string' },
+  announce: { type: 'string' },
   operator: { type: 'string' },
   data: { type: 'string' },
   cluster: { type: 'string' },

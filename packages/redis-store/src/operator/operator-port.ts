@@ -13,7 +13,7 @@ export class OperatorPort {
   /** Where it answers, once it does. */
   url: string | undefined;
   /** Why Redis clients should not be sent here, whatever the node can do. */
-  #closed: string | undefined = 'Redis clients are not let in yet';
+  #whyNotReady: () => string | undefined = () => 'Redis clients are not let in yet';
 
   /** `places`: where all nodes answer operators. Throws `ConfigError` if the token cannot be used. */
   constructor({ operator: at }: NodeConfig, env: Environment = process.env, places: Readonly<Record<string, string>> = {}) {
@@ -27,21 +27,23 @@ export class OperatorPort {
     const listening = (url: string): void => {
       this.url = url;
     };
-    this.parts = [operator({ listen: placeText(at), nodes: places, ...(token && { token }), listening, notReady: () => this.#closed })];
+    this.parts = [
+      operator({ listen: placeText(at), nodes: places, ...(token && { token }), listening, notReady: () => this.#whyNotReady() }),
+    ];
   }
 
-  /** Redis clients are let in. */
-  opened(): void {
-    this.#closed = undefined;
+  /** Redis clients are let in. From now on `whyNotReady` decides. */
+  opened(whyNotReady: () => string | undefined): void {
+    this.#whyNotReady = whyNotReady;
   }
 
   /** No Redis clients are let in, for this reason. */
   shut(reason: string): void {
-    this.#closed = reason;
+    this.#whyNotReady = () => reason;
   }
 
   /** From now on whoever asks is told that this node is not ready. */
   stopping(): void {
-    this.#closed = 'the node is about to stop';
+    this.shut('the node is about to stop');
   }
 }

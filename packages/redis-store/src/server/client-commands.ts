@@ -22,15 +22,29 @@ const listOf = (sessions: Iterable<Session>): TextReply => {
   return new TextReply(Array.from(sessions, (each) => each.describe(now)).join(''));
 };
 
-const list: RunAtDoor = (args, _session, { sessions }) => {
-  if (args.length === 0) return listOf(sessions);
+/** CLIENT LIST [TYPE type | ID id…] */
+const parseListFilter = (args: readonly string[]): Filter | Failure => {
+  if (args.length === 0) return () => true;
   const [option, ...values] = [args[0]!.toUpperCase(), ...args.slice(1)];
-  if (option === 'TYPE' && values.length === 1)
-    return isType(values[0]!) ? listOf([...sessions].filter(isOf(values[0]!))) : unknownType(values[0]!);
+  if (option === 'TYPE' && values.length === 1) return isType(values[0]!) ? isOf(values[0]!) : unknownType(values[0]!);
   if (option !== 'ID' || values.length === 0) return SYNTAX_ERROR;
   const ids = values.map(parseInteger);
   if (ids.some((id) => id === undefined || id < 1)) return new Failure('ERR Invalid client ID');
-  return listOf([...sessions].filter(({ id }) => ids.includes(id)));
+  return ({ id }) => ids.includes(id);
+};
+
+/** The lines of CLIENT LIST for the clients of this node. */
+export const listLocalClients = (args: readonly string[], { sessions }: Door): string => {
+  const filter = parseListFilter(args);
+  return filter instanceof Failure ? '' : listOf([...sessions].filter(filter)).text;
+};
+
+const list: RunAtDoor = (args, _session, door) => {
+  const filter = parseListFilter(args);
+  if (filter instanceof Failure) return filter;
+  const local = listOf([...door.sessions].filter(filter));
+  if (door.cluster === undefined || door.availability.isCutOff) return local;
+  return door.cluster.listClients(args).then((others) => new TextReply(local.text + others));
 };
 
 const isType = (word: string): boolean => /^(normal|master|slave|replica|pubsub)$/i.test(word);

@@ -75,7 +75,8 @@ export const rename = (session: Session, name: string): Failure | typeof OK => {
   return OK;
 };
 
-const reset = (_args: readonly string[], session: Session): Reply => {
+const reset = (_args: readonly string[], session: Session, { pubsub }: Door): Reply => {
+  pubsub.drop(session);
   session.reset();
   return new Status('RESET');
 };

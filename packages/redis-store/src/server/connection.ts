@@ -79,7 +79,7 @@ export class Connection {
     socket.on('close', () => {
       this.#ending = true;
       this.#session.unblock?.(NO_REPLY);
-      door.sessions.delete(this.#session);
+      door.leave(this.#session);
     });
     this.#limitIdleness(door.settings.timeout * 1000);
   }

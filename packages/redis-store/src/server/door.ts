@@ -1,18 +1,21 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { createHash, randomInt, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { StoreCommand } from '../store/command.js';
 import { FIRST_SCRIPTS, needsNewFormat, SECOND_SCRIPTS, STORE_COMMANDS } from '../store/commands.js';
 import { NEW, SCRIPTS_FORMAT, TYPES_FORMAT } from '../store/format.js';
 import { DATABASES, MAX_VALUE_BYTES } from '../store/limits.js';
 import { Failure, type Reply, replyWeight } from '../store/reply.js';
+import { Availability } from './availability.js';
 import type { Backend } from './backend.js';
+import { listLocalClients } from './client-commands.js';
 import { Crowd } from './crowd.js';
 import { infoText } from './info.js';
 import { LIMITS } from './limits.js';
 import { LogTime } from './log-time.js';
+import { ClusterView } from './peers/cluster-view.js';
 import { DEFAULT_USER, type Line, Session } from './session.js';
 import { type DoorSettings, KEEP_ALIVE } from './settings.js';
-import { hearerFor } from './subscriptions.js';
+import { PubSub } from './subscriptions.js';
 import { type Lookups, Traffic } from './traffic.js';
 
 /** ms in which a client gives its password. */
@@ -26,9 +29,16 @@ export class Door {
   readonly sessions = new Set<Session>();
   readonly crowd: Crowd;
   readonly logTime: LogTime;
+  readonly availability: Availability;
+  /** Undefined if the store has no log. */
+  readonly cluster: ClusterView | undefined;
+  readonly pubsub: PubSub;
   readonly startedAt = Date.now();
   traffic = new Traffic();
   port = 0;
+  /** This node has named itself to a Sentinel client since it last disconnected all clients. */
+  isSentinelMaster = false;
+  #hadReplica = false;
   #lastId = 0;
   readonly #passwords: ReadonlyMap<string, Buffer>;
   /** The format of the log, as far as it was looked at. It never becomes lower. */
@@ -39,7 +49,19 @@ export class Door {
     readonly settings: DoorSettings,
   ) {
     this.logTime = new LogTime(backend, () => this.takesNewCommands);
-    backend.audience?.hearers.add(hearerFor(this.sessions));
+    this.availability = new Availability(backend);
+    this.cluster =
+      backend.peers &&
+      new ClusterView(backend, backend.peers, {
+        isEnabled: () => this.#hasFormat(TYPES_FORMAT) && this.availability.hasReplica && !this.availability.isCutOff,
+        address: () => settings.address && { host: settings.address.host, port: settings.address.port ?? this.port },
+        listClients: (args) => listLocalClients(args, this),
+        onGap: () => this.pubsub.disconnectAll(),
+      });
+    // CLIENT LIST shows the ids of all nodes, and CLIENT KILL must not mistake one for the id of a local client.
+    if (this.cluster !== undefined) this.#lastId = randomInt(1, 2 ** 20) * 2 ** 32;
+    this.pubsub = new PubSub(this.cluster);
+    backend.audience?.hearers.add((channel, message) => this.pubsub.deliver(channel, message));
     this.crowd = new Crowd(() => Array.from(this.sessions, ({ line }) => line), settings.heldBytes);
     // What comes in is latin1 of the bytes that the client sent: UTF-8.
     const latin1 = (text: string): string => Buffer.from(text).toString('latin1');
@@ -88,6 +110,30 @@ export class Door {
     this.sessions.add(session);
     this.traffic.connections++;
     return session;
+  }
+
+  leave(session: Session): void {
+    this.sessions.delete(session);
+    this.pubsub.drop(session);
+  }
+
+  /**
+   * Call it every `CHECK_INTERVAL_MS`. A node that is stalled or has lost its replica disconnects the clients that would otherwise wait forever: subscribers, blocked
+   * clients and, as Redis Sentinel does in a failover, all that may have been sent here as to the master.
+   */
+  check(): void {
+    const { availability, pubsub } = this;
+    const awaited = this.backend.audience?.awaited;
+    availability.check(this.isSentinelMaster || pubsub.sessions.size > 0 || (awaited?.size ?? 0) > 0);
+    const lostReplica = this.#hadReplica && !availability.hasReplica;
+    this.#hadReplica = availability.hasReplica;
+    // Without a replica that wakes them, blocked clients poll.
+    if (awaited !== undefined) awaited.isFed = this.#hadReplica;
+    if (!availability.isStalled) this.cluster?.refresh();
+    if (!availability.isStalled && !lostReplica) return;
+    pubsub.disconnectAll();
+    for (const { unblock, line } of this.sessions) if (unblock !== undefined || this.isSentinelMaster) line.end();
+    this.isSentinelMaster = false;
   }
 
   /** Whoever has waited longest to give a password makes room for another client. False if nobody has for as long as that takes. */
@@ -142,6 +188,7 @@ export class Door {
         protocol,
         group,
         refusal,
+        serves: this.availability.whyNotServing === undefined,
         keyspaces,
         port,
         connections,

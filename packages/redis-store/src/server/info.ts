@@ -15,6 +15,8 @@ export interface InfoSource {
   readonly group: string;
   /** What `Backend.refusal` says. */
   readonly refusal: string | undefined;
+  /** Whether Sentinel replies name this node as the master. */
+  readonly serves: boolean;
   /** What DEBUG KEYSPACE answered for each database, if the replica could be asked. */
   readonly keyspaces: readonly Reply[];
   readonly port: number;
@@ -30,7 +32,7 @@ export interface InfoSource {
   readonly now: number;
 }
 
-/** INFO's sections, in the format that tools for Redis read. Every node takes writes, so each is `role:master` to them. */
+/** INFO's sections, in the format that tools for Redis read. Every node that serves takes writes, so it is `role:master` to them. */
 export const infoText = (source: InfoSource, wanted: readonly string[]): string => {
   const { status, protocol = 'multi-paxos', group, keyspaces } = source;
   const inGroup: GroupStatus = status.groups[group] ?? { roles: [] };
@@ -62,7 +64,7 @@ export const infoText = (source: InfoSource, wanted: readonly string[]): string 
     Persistence: { loading: 0 },
     Stats: source.traffic,
     CPU: { used_cpu_sys: (cpu.system / 1e6).toFixed(6), used_cpu_user: (cpu.user / 1e6).toFixed(6) },
-    Replication: { role: 'master', connected_slaves: 0 },
+    Replication: { ...(source.serves ? { role: 'master' } : { role: 'slave', master_link_status: 'down' }), connected_slaves: 0 },
     Cluster: { cluster_enabled: 0 },
     Synod: {
       synod_node: status.node,
@@ -92,9 +94,10 @@ export const infoText = (source: InfoSource, wanted: readonly string[]): string 
     },
     Keyspace: keyspaceLines(keyspaces),
   };
-  const asked = wanted.map((word) => word.toLowerCase()).filter((word) => !/^(all|default|everything)$/.test(word));
+  const asked = wanted.map((word) => word.toLowerCase());
+  const wantsAll = asked.length === 0 || asked.some((word) => /^(all|default|everything)$/.test(word));
   return Object.entries(sections)
-    .filter(([name]) => asked.length === 0 || asked.includes(name.toLowerCase()))
+    .filter(([name]) => wantsAll || asked.includes(name.toLowerCase()))
     .map(([name, fields]) => `# ${name}\r\n${lines(fields)}`)
     .join('\r\n');
 };

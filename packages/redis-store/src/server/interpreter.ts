@@ -11,9 +11,9 @@ import type { DoorCommand } from './door-command.js';
 import { answersDate, placeOfDate } from './log-time.js';
 import { unavailable } from './outcome.js';
 import { hasShape, shaped } from './reply-shape.js';
+import { NO_REPLY } from './resp.js';
 import type { Session } from './session.js';
 import { WHILE_LISTENING } from './subscription-commands.js';
-import { listenersTo } from './subscriptions.js';
 import { type DoorTask, Instead, type StoreTask, type Task } from './tasks.js';
 import type { QueuedCall } from './transaction.js';
 
@@ -30,11 +30,17 @@ const NO_TIME = unavailable('the cluster did not tell its time, by which this co
 /** These are done at once, transaction or not. */
 const NEVER_QUEUED = /^(MULTI|DISCARD|WATCH|QUIT|RESET)$/;
 
+/** A pipeline of these shares one log entry. */
+const CHANGES_SUBSCRIPTIONS = /^P?(UN)?SUBSCRIBE$/;
+
 /** Makes a task of a command when its turn has come. What a command changes at the door, it changes when the task is run. */
 export const interpret = (words: readonly string[], session: Session, door: Door): Task => {
   const name = words[0]!.toUpperCase();
   // A web page may make a browser send these to a port of its user's machine; what else it sends must not count.
   if (name === 'POST' || name === 'HOST:') return cut(session);
+  const { pending } = session.subscriptions;
+  if (pending !== undefined && !(words.length > 1 && CHANGES_SUBSCRIPTIONS.test(name)))
+    return afterSubscribing(pending, words, session, door);
   session.command = name;
   session.activeAt = Date.now();
   door.traffic.command(session.activeAt);
@@ -78,9 +84,17 @@ const fail = ({ transaction }: Session, failure: Failure): DoorTask => ({ access
 
 const queue = ({ transaction }: Session, call: QueuedCall): DoorTask => ({ access: 'door', run: () => transaction.queue(call) });
 
-/** Only the door knows who listens at this node. */
-const publishing = (call: Call, session: Session, { sessions }: Door): Task => {
-  const answer = (): number => listenersTo(sessions, call.args[0]!);
+/** Replies keep their order: a command waits until earlier changes of subscriptions are confirmed. */
+const afterSubscribing = (pending: Promise<void>, words: readonly string[], session: Session, door: Door): DoorTask => ({
+  access: 'door',
+  forStore: true,
+  // If they fail, the client is disconnected, and the command must not run.
+  run: () => pending.then(() => (session.subscriptions.hasFailed ? NO_REPLY : new Instead(interpret(words, session, door)))),
+});
+
+/** Subscribers are no part of the replicated state, so the server counts them. */
+const publishing = (call: Call, session: Session, { pubsub }: Door): Task => {
+  const answer = (): number => pubsub.receivers(call.args[0]!);
   return session.transaction.open ? queue(session, { ...call, answer }) : { ...taskOf(call), finish: answer };
 };
 

@@ -1,5 +1,6 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
+import { CHECK_INTERVAL_MS } from './availability.js';
 import type { Backend } from './backend.js';
 import { Connection } from './connection.js';
 import { Door } from './door.js';
@@ -24,6 +25,7 @@ export class RedisServer {
   readonly #connected = new Set<Socket>();
   /** Those of them that have not agreed on TLS yet, by where they come from: that is all that their two sockets have in common. */
   readonly #strangers = new Map<string, Socket>();
+  #checks: NodeJS.Timeout | undefined;
 
   constructor(backend: Backend, settings: DoorSettings = DEFAULT_SETTINGS) {
     this.#door = new Door(backend, settings);
@@ -36,6 +38,11 @@ export class RedisServer {
     this.#server.on('tlsClientError', (_error, socket: Socket) => socket.destroy());
   }
 
+  /** Why this node is not ready for clients, beyond what its status shows. */
+  get whyNotReady(): string | undefined {
+    return this.#door.availability.probeFailure;
+  }
+
   /** Resolves with the port. Rejects with what the system said: `EADDRINUSE` if somebody else listens there. */
   listen({ host, port }: ListenAt): Promise<number> {
     return new Promise((resolve, reject) => {
@@ -44,6 +51,8 @@ export class RedisServer {
         this.#server.off('error', reject);
         const address = this.#server.address();
         this.#door.port = typeof address === 'object' && address !== null ? address.port : port;
+        this.#checks = setInterval(() => this.#door.check(), CHECK_INTERVAL_MS).unref();
+        this.#door.check();
         resolve(this.#door.port);
       });
     });
@@ -51,6 +60,7 @@ export class RedisServer {
 
   /** Takes no more clients, and lets go of those that are there once they have the replies to what is under way. */
   async close(): Promise<void> {
+    clearInterval(this.#checks);
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     for (const { line } of this.#door.sessions) line.end();
     // Nothing of theirs is under way.
@@ -60,6 +70,7 @@ export class RedisServer {
     }, FAREWELL);
     await closed;
     clearTimeout(patience);
+    this.#door.cluster?.close();
   }
 
   #connect(socket: Socket): void {

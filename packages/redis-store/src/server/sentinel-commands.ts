@@ -1,61 +1,103 @@
-import { Status } from '../store/reply.js';
+import { Failure, Status } from '../store/reply.js';
 import type { Door } from './door.js';
-import { containerOf, type DoorCommand } from './door-command.js';
+import { containerOf, type DoorCommand, type RunAtDoor } from './door-command.js';
 import { type DoorReply, MapReply, NO_ARRAY } from './resp.js';
 import type { Session } from './session.js';
 import type { Place } from './settings.js';
 
-/** As Redis's Sentinel says that nobody should go there. */
-const AWAY = 's_down,disconnected';
+/** redis-py looks its name up in SENTINEL MASTERS. All other subcommands accept any name. */
+const MASTER_NAME = 'synod';
 
-const described = (name: string, { host, port }: Place, flags: string, more: Readonly<Record<string, string>> = {}): MapReply =>
+/** Redis Sentinel's flags for an instance that clients must avoid. */
+const DOWN = 's_down,disconnected';
+
+const described = (name: string, { host, port }: Omit<Place, 'id'>, flags: string, more: Readonly<Record<string, string>> = {}): MapReply =>
   new MapReply(Object.entries({ name, ip: host, port: String(port), runid: name, flags, ...more }));
 
-/** Where the client has found this node. */
-const here = ({ localAddress }: Session): Place => {
-  const colon = localAddress.lastIndexOf(':');
-  return { id: '', host: localAddress.slice(0, colon).replace(/^::ffff:/, ''), port: Number(localAddress.slice(colon + 1)) };
+/** The announced address, or else the one at which this connection arrived. */
+const ownAddress = ({ localAddress }: Session, { settings, port }: Door): Omit<Place, 'id'> => ({
+  host: settings.announce?.host ?? localAddress.slice(0, localAddress.lastIndexOf(':')).replace(/^::ffff:/, ''),
+  port: settings.announce?.port ?? port,
+});
+
+/** The other nodes that serve Redis clients. What a node has announced itself overrides the configuration. */
+const otherNodes = ({ settings, backend, cluster }: Door): readonly (Place & { readonly isUp: boolean })[] => {
+  const { node, peers } = backend.status();
+  const members = backend.members.list();
+  const configured = new Map(settings.others?.map((place) => [place.id, place]));
+  const nodes = cluster === undefined ? [...configured.keys()] : members.map((member) => member.node);
+  return nodes.flatMap((id) => {
+    const place = cluster?.peers.addressOf(id) ?? configured.get(id);
+    const isUp = members.find((member) => member.node === id)?.answers ?? peers[id] === 'connected';
+    return place === undefined || id === node ? [] : { ...place, isUp };
+  });
 };
 
-const others = ({ settings, backend }: Door, kind: string, more?: Readonly<Record<string, string>>): DoorReply => {
-  const { peers } = backend.status();
-  return (settings.others ?? []).map((place) =>
-    described(place.id, place, peers[place.id] === 'connected' ? kind : `${kind},${AWAY}`, more),
-  );
+const others = (door: Door, kind: string, more?: Readonly<Record<string, string>>): DoorReply =>
+  otherNodes(door).map((place) => described(place.id, place, place.isUp ? kind : `${kind},${DOWN}`, more));
+
+const master = (name: string, session: Session, door: Door, flags = 'master'): MapReply => {
+  const count = String(otherNodes(door).length);
+  return described(name, ownAddress(session, door), flags, { 'num-slaves': count, 'num-other-sentinels': count, quorum: '1' });
 };
 
-const master = (name: string, session: Session, { settings }: Door): MapReply => {
-  const count = String(settings.others?.length ?? 0);
-  return described(name, here(session), 'master', { 'num-slaves': count, 'num-other-sentinels': count, quorum: '1' });
-};
+const masters = (session: Session, door: Door, flags?: string): DoorReply =>
+  [MASTER_NAME, door.backend.group].map((name) => master(name, session, door, flags));
 
-/** Others may have a majority without this node. */
-const isCutOff = ({ backend }: Door): boolean => {
-  const { leader, obstacle } = backend.status().groups[backend.group] ?? {};
-  return leader === undefined && obstacle !== undefined;
-};
+const replicas: RunAtDoor = (_args, _session, door) => others(door, 'slave', { 'master-link-status': 'ok', 'slave-priority': '100' });
 
-const replicas = (_args: readonly string[], _session: Session, door: Door): DoorReply =>
-  others(door, 'slave', { 'master-link-status': 'ok', 'slave-priority': '100' });
+/** A subcommand that names this node as the master if it serves. */
+const naming =
+  (answer: RunAtDoor, refuse: (reason: string, session: Session, door: Door) => DoorReply): RunAtDoor =>
+  (args, session, door) => {
+    const reason = door.availability.whyNotServing;
+    if (reason !== undefined) return refuse(reason, session, door);
+    door.isSentinelMaster = true;
+    return answer(args, session, door);
+  };
 
 /**
- * What clients ask a Sentinel that are to go on when a node dies. Every node takes writes, so each names itself, whatever the master is called: whoever
- * gets an answer has found a node that lives. One that is cut off names none, so that the client asks the next.
+ * Lets Sentinel clients fail over between nodes. Every node takes writes, so each names itself as the master. A node that does not serve
+ * names none, and the client asks the next one.
  */
 export const SENTINEL: DoorCommand = containerOf('sentinel')('SENTINEL', 'tells clients where the nodes are', [
   {
     name: 'GET-MASTER-ADDR-BY-NAME',
     arity: 3,
-    run: (_args, session, door) => {
-      if (isCutOff(door)) return NO_ARRAY;
-      const { host, port } = here(session);
-      return [host, String(port)];
-    },
+    run: naming(
+      (_args, session, door) => {
+        const { host, port } = ownAddress(session, door);
+        return [host, String(port)];
+      },
+      () => NO_ARRAY,
+    ),
   },
-  { name: 'MASTER', arity: 3, run: ([name], session, door) => master(name!, session, door) },
-  { name: 'MASTERS', arity: 2, run: (_args, session, door) => [master(door.backend.group, session, door)] },
+  {
+    name: 'MASTER',
+    arity: 3,
+    run: naming(
+      ([name], session, door) => master(name!, session, door),
+      // node-redis asks the next Sentinel only after an error, not after a master that is flagged as down.
+      (reason) => new Failure(`ERR No such master with that name: ${reason}`),
+    ),
+  },
+  {
+    name: 'MASTERS',
+    arity: 2,
+    run: naming(
+      (_args, session, door) => masters(session, door),
+      (_reason, session, door) => masters(session, door, `master,o_down,${DOWN}`),
+    ),
+  },
   { name: 'REPLICAS', arity: 3, run: replicas },
   { name: 'SLAVES', arity: 3, run: replicas },
   { name: 'SENTINELS', arity: 3, run: (_args, _session, door) => others(door, 'sentinel') },
-  { name: 'CKQUORUM', arity: 3, run: () => new Status('OK 1 usable Sentinels. Quorum and failover authorization can be reached') },
+  {
+    name: 'CKQUORUM',
+    arity: 3,
+    run: (_args, _session, { availability: { whyNotServing } }) =>
+      whyNotServing === undefined
+        ? new Status('OK 1 usable Sentinels. Quorum and failover authorization can be reached')
+        : new Failure(`NOQUORUM ${whyNotServing}`),
+  },
 ]);

@@ -15,6 +15,10 @@ const configOf = (patterns: readonly string[], door: Door): MapReply =>
 
 const keys: RunAtDoor = ([pattern], { database }, door) => door.keys(pattern!, database);
 
+/** Every node that serves is a master without replicas. Any other looks like a replica that has lost its master. */
+const role: RunAtDoor = (_args, _session, { availability }) =>
+  availability.whyNotServing === undefined ? ['master', 0, []] : ['slave', '?', 0, 'connect', -1];
+
 const upgrade: RunAtDoor = async (_args, _session, { backend }) => {
   try {
     return new Status(`format ${await backend.client.upgrade()}`);
@@ -30,8 +34,7 @@ const server = doorCommandsOf('server');
 
 export const SERVER_COMMANDS: readonly DoorCommand[] = [
   server('INFO', -1, '', async (args, _session, door) => new TextReply(await door.info(args)), 'tells of this node, and of all databases'),
-  // Every node takes writes, and has no replicas in Redis's sense.
-  server('ROLE', 1, 'fast', () => ['master', 0, []], 'tells that this node takes writes'),
+  server('ROLE', 1, 'fast', role, 'tells whether this node takes writes'),
   containerOf('server')('CONFIG', 'GET tells the settings that Redis has too', [
     { name: 'GET', arity: -3, run: (patterns, _session, door) => configOf(patterns, door) },
     { name: 'SET', arity: -4, run: () => READ_ONLY },

@@ -48,10 +48,9 @@ export class Session {
     this.user = firstUser;
   }
 
-  /** As if it had just come in. */
+  /** As if it had just come in, except for its subscriptions (`PubSub.drop`). */
   reset(): void {
     this.transaction.close();
-    this.subscriptions.clear();
     this.name = '';
     this.database = 0;
     this.protocol = 2;

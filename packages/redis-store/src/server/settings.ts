@@ -7,6 +7,12 @@ export interface Place {
   readonly port: number;
 }
 
+/** Without a port, the one at which the node listens. */
+export interface AnnouncedAddress {
+  readonly host: string;
+  readonly port?: number | undefined;
+}
+
 /** What the configuration says about the Redis port of every node. */
 export interface DoorSettings {
   /** Passwords by user; `default` is who gives none. Without any, everybody may come in. */
@@ -19,6 +25,10 @@ export interface DoorSettings {
   readonly maxclients: number;
   /** What all clients of a node together may keep it from forgetting: commands that are not complete, and replies that they do not read. */
   readonly heldBytes?: number;
+  /** Where Sentinel replies send clients of this node. By default, to the address and port at which they came in. */
+  readonly announce?: AnnouncedAddress | undefined;
+  /** Where the other nodes send them: `announce`, or the best guess without it. */
+  readonly address?: AnnouncedAddress | undefined;
   /** The other nodes with a Redis port. */
   readonly others?: readonly Place[];
   /** Whether the node has a port for operators, at which the command "synod" asks. */

@@ -1,58 +1,55 @@
 import { globMatches } from '../store/glob.js';
+import { Failure, type Reply } from '../store/reply.js';
 import type { Door } from './door.js';
 import { containerOf, type DoorCommand, doorCommandsOf, type RunAtDoor } from './door-command.js';
-import { NO_REPLY, PushReply } from './resp.js';
-import type { Subscriptions } from './subscriptions.js';
+import type { Kind } from './peers/subscription-counts.js';
+import { NO_REPLY } from './resp.js';
 
-type Which = 'channels' | 'patterns';
+const NO_REPLICA = new Failure(
+  'ERR this node has no replica of the store and receives no messages: subscribe at a member with the role learner',
+);
 
-/** Each name has an answer of its own, with how much the client listens to then. */
+/** The events that Sentinel clients subscribe to, at any node. The store publishes none of them. */
+const SENTINEL_EVENT = /^(\+?switch-master|(\[-\+\]|[-+])([so]down|slave|sentinel|slave-reconf-done))$/;
+
 const subscribing =
-  (word: string, which: Which): RunAtDoor =>
-  (names, { subscriptions, line }) => {
-    for (const name of names) {
-      subscriptions[which].add(name);
-      line.push(new PushReply([word, name, subscriptions.size]));
-    }
+  (kind: Kind): RunAtDoor =>
+  (names, session, { pubsub, availability }) => {
+    const isLocal = names.every((name) => SENTINEL_EVENT.test(name));
+    if (!isLocal && !availability.hasReplica) return NO_REPLICA;
+    pubsub.change(session, 'subscribe', kind, names, isLocal);
     return NO_REPLY;
   };
 
 /** Without a name, from all. */
 const unsubscribing =
-  (word: string, which: Which): RunAtDoor =>
-  (names, { subscriptions, line }) => {
-    const given = names.length > 0 ? names : [...subscriptions[which]];
-    for (const name of given) {
-      subscriptions[which].delete(name);
-      line.push(new PushReply([word, name, subscriptions.size]));
-    }
-    if (given.length === 0) line.push(new PushReply([word, null, subscriptions.size]));
+  (kind: Kind): RunAtDoor =>
+  (names, session, { pubsub }) => {
+    pubsub.change(session, 'unsubscribe', kind, names);
     return NO_REPLY;
   };
 
-const allOf = ({ sessions }: Door, which: Which): ReadonlySet<string> =>
-  new Set(Array.from(sessions).flatMap(({ subscriptions }: { readonly subscriptions: Subscriptions }) => [...subscriptions[which]]));
+/** A linearizable read first brings the replica up to every subscription that any node has confirmed. */
+const counting =
+  (answer: (args: readonly string[], door: Door) => Reply): RunAtDoor =>
+  (args, _session, door) =>
+    door.cluster === undefined ? answer(args, door) : door.backend.client.query([]).then(() => answer(args, door));
 
-const pubsub = doorCommandsOf('pubsub');
+const command = doorCommandsOf('pubsub');
 
 export const SUBSCRIPTION_COMMANDS: readonly DoorCommand[] = [
-  pubsub('SUBSCRIBE', -2, 'pubsub', subscribing('subscribe', 'channels'), 'listens to channels'),
-  pubsub('UNSUBSCRIBE', -1, 'pubsub', unsubscribing('unsubscribe', 'channels'), 'listens to channels no more'),
-  pubsub('PSUBSCRIBE', -2, 'pubsub', subscribing('psubscribe', 'patterns'), 'listens to all channels that match patterns'),
-  pubsub('PUNSUBSCRIBE', -1, 'pubsub', unsubscribing('punsubscribe', 'patterns'), 'listens to patterns no more'),
-  containerOf('pubsub')('PUBSUB', 'tells what clients of this node listen to', [
+  command('SUBSCRIBE', -2, 'pubsub', subscribing('channels'), 'listens to channels'),
+  command('UNSUBSCRIBE', -1, 'pubsub', unsubscribing('channels'), 'listens to channels no more'),
+  command('PSUBSCRIBE', -2, 'pubsub', subscribing('patterns'), 'listens to all channels that match patterns'),
+  command('PUNSUBSCRIBE', -1, 'pubsub', unsubscribing('patterns'), 'listens to patterns no more'),
+  containerOf('pubsub')('PUBSUB', 'counts the subscriptions of all nodes', [
     {
       name: 'CHANNELS',
       arity: -2,
-      run: ([pattern = '*'], _session, door) => [...allOf(door, 'channels')].filter((name) => globMatches(pattern, name)),
+      run: counting(([pattern = '*'], { pubsub }) => [...pubsub.names('channels')].filter((name) => globMatches(pattern, name))),
     },
-    {
-      name: 'NUMSUB',
-      arity: -2,
-      run: (names, _session, { sessions }) =>
-        names.flatMap((name) => [name, Array.from(sessions).filter(({ subscriptions }) => subscriptions.channels.has(name)).length]),
-    },
-    { name: 'NUMPAT', arity: 2, run: (_args, _session, door) => allOf(door, 'patterns').size },
+    { name: 'NUMSUB', arity: -2, run: counting((names, { pubsub }) => names.flatMap((name) => [name, pubsub.count(name)])) },
+    { name: 'NUMPAT', arity: 2, run: counting((_args, { pubsub }) => pubsub.names('patterns').size) },
   ]),
 ];
 

@@ -1,41 +1,147 @@
-import type { Hearer } from '../store/audience.js';
 import { globMatches } from '../store/glob.js';
+import type { ClusterView } from './peers/cluster-view.js';
+import { KINDS, type Kind } from './peers/subscription-counts.js';
 import { PushReply } from './resp.js';
 import type { Session } from './session.js';
 
-/** What a client listens to: channels, and patterns of their names. */
+/** The channels and patterns of one client. Only `PubSub` changes them. */
 export class Subscriptions {
+  /** Confirmed to the client. */
   readonly channels = new Set<string>();
   readonly patterns = new Set<string>();
+  /** What they will be when all its commands are confirmed. */
+  requested: Readonly<Record<Kind, Set<string>>> | undefined;
+  /** Resolves when its latest (UN)SUBSCRIBE is confirmed; undefined if all are. */
+  pending: Promise<void> | undefined;
+  /** The client is being disconnected, because its subscriptions cannot be served. */
+  hasFailed = false;
 
   get size(): number {
     return this.channels.size + this.patterns.size;
   }
-
-  clear(): void {
-    this.channels.clear();
-    this.patterns.clear();
-  }
 }
 
-/** Tells the clients of a node what is published. Nobody is told again what his connection has lost. */
-export const hearerFor =
-  (sessions: ReadonlySet<Session>): Hearer =>
-  (channel, message) => {
-    for (const { subscriptions, line } of sessions) {
-      if (subscriptions.size === 0) continue;
-      if (subscriptions.channels.has(channel)) line.push(new PushReply(['message', channel, message]));
-      for (const pattern of subscriptions.patterns)
-        if (globMatches(pattern, channel)) line.push(new PushReply(['pmessage', pattern, channel, message]));
-    }
-  };
+/**
+ * Delivers published messages to the subscribers of this node, and counts the subscribers of all nodes. A change of subscriptions takes
+ * effect when the local replica executes its announcement, so a replica that lags or replays its log delivers no older message.
+ */
+export class PubSub {
+  readonly #subscribers = { channels: new Map<string, Set<Session>>(), patterns: new Map<string, Set<Session>>() };
+  readonly #sessions = new Set<Session>();
 
-/** How many messages of a channel the clients of a node get. */
-export const listenersTo = (sessions: ReadonlySet<Session>, channel: string): number => {
-  let count = 0;
-  for (const { subscriptions } of sessions) {
-    if (subscriptions.channels.has(channel)) count++;
-    for (const pattern of subscriptions.patterns) if (globMatches(pattern, channel)) count++;
+  /** Without `cluster`, changes take effect at once and counts are local. */
+  constructor(private readonly cluster?: ClusterView) {}
+
+  /** Clients with a subscription, confirmed or not. */
+  get sessions(): ReadonlySet<Session> {
+    return this.#sessions;
   }
-  return count;
-};
+
+  /** (P)SUBSCRIBE and (P)UNSUBSCRIBE. Pushes one reply for each name. With `isLocal`, does not wait for the log. */
+  change(session: Session, action: 'subscribe' | 'unsubscribe', kind: Kind, given: readonly string[], isLocal = false): void {
+    const { subscriptions, line } = session;
+    const requested = (subscriptions.requested ??= { channels: new Set(), patterns: new Set() });
+    const names = given.length > 0 ? given : [...requested[kind]];
+    const adds = action === 'subscribe';
+    let hasChanged = false;
+    this.#sessions.add(session);
+    for (const name of names) {
+      if (requested[kind].has(name) === adds) continue;
+      requested[kind][adds ? 'add' : 'delete'](name);
+      this.cluster?.announcer.count(kind, name, adds ? 1 : -1);
+      hasChanged = true;
+    }
+    const word = kind === 'patterns' ? `p${action}` : action;
+    this.#whenAnnounced(session, hasChanged && !isLocal, () => {
+      for (const name of names) {
+        if (adds) this.#add(session, kind, name);
+        else this.#remove(session, kind, name);
+        line.push(new PushReply([word, name, subscriptions.size]));
+      }
+      if (names.length === 0) line.push(new PushReply([word, null, subscriptions.size]));
+      if (subscriptions.size === 0 && subscriptions.pending === undefined) this.drop(session);
+    });
+  }
+
+  /** Ends all subscriptions of a client, without a reply. */
+  drop(session: Session): void {
+    if (!this.#sessions.delete(session)) return;
+    const { subscriptions } = session;
+    for (const kind of KINDS) {
+      for (const name of subscriptions[kind]) this.#remove(session, kind, name);
+      for (const name of subscriptions.requested![kind]) this.cluster?.announcer.count(kind, name, -1);
+    }
+    subscriptions.requested = undefined;
+    this.cluster?.announcer.flush();
+  }
+
+  /** A closed connection is the only way to let subscribers know that they may have missed messages. */
+  disconnectAll(): void {
+    for (const session of this.#sessions) this.#disconnect(session);
+  }
+
+  deliver(channel: string, message: string): void {
+    for (const { line } of this.#subscribers.channels.get(channel) ?? []) line.push(new PushReply(['message', channel, message]));
+    for (const [pattern, sessions] of this.#subscribers.patterns)
+      if (globMatches(pattern, channel)) for (const { line } of sessions) line.push(new PushReply(['pmessage', pattern, channel, message]));
+  }
+
+  /** The reply to PUBLISH. */
+  receivers(channel: string): number {
+    let total = this.#subscribers.channels.get(channel)?.size ?? 0;
+    for (const [pattern, { size }] of this.#subscribers.patterns) if (globMatches(pattern, channel)) total += size;
+    for (const [, counts] of this.cluster?.peers.live() ?? []) total += counts.receivers(channel);
+    return total;
+  }
+
+  /** Subscribers of a channel, without patterns. */
+  count(channel: string): number {
+    let total = this.#subscribers.channels.get(channel)?.size ?? 0;
+    for (const [, counts] of this.cluster?.peers.live() ?? []) total += counts.get('channels', channel);
+    return total;
+  }
+
+  /** The channels or patterns that have subscribers. */
+  names(kind: Kind): ReadonlySet<string> {
+    const names = new Set(this.#subscribers[kind].keys());
+    for (const [, counts] of this.cluster?.peers.live() ?? []) for (const name of counts[kind].keys()) names.add(name);
+    return names;
+  }
+
+  #whenAnnounced(session: Session, needsLog: boolean, confirm: () => void): void {
+    const { subscriptions } = session;
+    const { cluster } = this;
+    if (cluster === undefined || (!needsLog && subscriptions.pending === undefined)) {
+      confirm();
+      return;
+    }
+    const { requested } = subscriptions;
+    const pending = new Promise<void>((resolve) =>
+      cluster.announcer.flush((isConfirmed) => {
+        if (subscriptions.pending === pending) subscriptions.pending = undefined;
+        resolve();
+        if (subscriptions.requested !== requested) return;
+        if (isConfirmed) confirm();
+        else this.#disconnect(session);
+      }),
+    );
+    subscriptions.pending = pending;
+  }
+
+  #disconnect(session: Session): void {
+    this.drop(session);
+    session.subscriptions.hasFailed = true;
+    session.line.end();
+  }
+
+  #add(session: Session, kind: Kind, name: string): void {
+    session.subscriptions[kind].add(name);
+    this.#subscribers[kind].set(name, (this.#subscribers[kind].get(name) ?? new Set()).add(session));
+  }
+
+  #remove(session: Session, kind: Kind, name: string): void {
+    session.subscriptions[kind].delete(name);
+    const sessions = this.#subscribers[kind].get(name);
+    if (sessions?.delete(session) && sessions.size === 0) this.#subscribers[kind].delete(name);
+  }
+}

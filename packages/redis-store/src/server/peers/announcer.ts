@@ -1,0 +1,141 @@
+import { randomBytes } from 'node:crypto';
+import type { StoreClient } from '../backend.js';
+import { LIMITS } from '../limits.js';
+import type { Place } from '../settings.js';
+import { encodePeerMessage, type PeerMessageOf } from './peer-channel.js';
+import { KINDS, type Kind, SubscriptionCounts } from './subscription-counts.js';
+
+/** For an announcement to be executed by the local replica, and for the read that replaces it. */
+const DEADLINE_MS = 5_000;
+
+/** Called with true at the point of the log at which a change takes effect, or with false if the cluster did not answer. */
+export type Confirm = (isConfirmed: boolean) => void;
+
+export interface AnnouncerOptions {
+  readonly node: string;
+  readonly client: StoreClient;
+  /** Whether the log accepts announcements. */
+  readonly isEnabled: () => boolean;
+  readonly address: () => Omit<Place, 'id'> | undefined;
+}
+
+/**
+ * Writes the subscriber counts of this node to the log. One announcement is in flight at a time, and the changes that arrive meanwhile
+ * are batched into the next. Counts are absolute, so a retry is harmless.
+ */
+export class Announcer {
+  readonly run = randomBytes(8).toString('hex');
+  readonly #counts = new SubscriptionCounts();
+  readonly #changed = { channels: new Set<string>(), patterns: new Set<string>() };
+  #waiting: Confirm[] = [];
+  #sequence = 0;
+  #needsSync = true;
+  #isDue = true;
+  #isSending = false;
+  #inFlight: { readonly sequence: number; readonly settle: Confirm } | undefined;
+
+  constructor(private readonly options: AnnouncerOptions) {}
+
+  count(kind: Kind, name: string, change: 1 | -1): void {
+    this.#counts.set(kind, name, this.#counts.get(kind, name) + change);
+    this.#changed[kind].add(name);
+    this.#isDue = true;
+  }
+
+  /** Announces all counts again. With `sync`, also asks the other nodes for theirs. */
+  repeatAll(sync: boolean): void {
+    for (const kind of KINDS) for (const name of this.#counts[kind].keys()) this.#changed[kind].add(name);
+    this.#needsSync ||= sync;
+    this.#isDue = true;
+  }
+
+  /** Sends what is due. Confirmations are called in the order of the calls. */
+  flush(confirm?: Confirm): void {
+    if (confirm !== undefined) this.#waiting.push(confirm);
+    if (!this.#isSending && (this.#isDue || this.#waiting.length > 0)) void this.#sendAll();
+  }
+
+  /** The local replica has executed an announcement of this process. */
+  executed({ sequence }: PeerMessageOf<'subscriptions'>): void {
+    if (this.#inFlight?.sequence === sequence) this.#inFlight.settle(true);
+  }
+
+  /** The announcement in flight will not be seen, for example because a snapshot contains it. */
+  abort(): void {
+    this.#inFlight?.settle(false);
+  }
+
+  async #sendAll(): Promise<void> {
+    this.#isSending = true;
+    // Leaves the call stack of the replica, and batches the changes of this turn.
+    await undefined;
+    for (let isSent = true; this.#waiting.length > 0 || (isSent && this.#isDue); ) {
+      const waiting = this.#waiting;
+      this.#waiting = [];
+      const confirmAll: Confirm = (isConfirmed) => {
+        for (const confirm of waiting) confirm(isConfirmed);
+      };
+      isSent = await this.#announce(() => confirmAll(true));
+      // The log may refuse writes or have an old format. A read proves that the replica is current, which is all that subscribers need.
+      if (!isSent && waiting.length > 0) confirmAll(await this.#read());
+    }
+    this.#isSending = false;
+  }
+
+  #read(): Promise<boolean> {
+    return this.options.client.query([], { deadline: DEADLINE_MS }).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  async #announce(onExecuted: () => void): Promise<boolean> {
+    const changes = KINDS.flatMap((kind) => Array.from(this.#changed[kind], (name) => [kind, name] as const));
+    for (const kind of KINDS) this.#changed[kind].clear();
+    const sync = this.#needsSync;
+    this.#needsSync = this.#isDue = false;
+    const payloads = this.#payloadsOf(changes);
+    let isSent = this.options.isEnabled();
+    for (const [i, payload] of payloads.entries())
+      isSent &&= await this.#send(payload, sync && i === 0, i === payloads.length - 1 ? onExecuted : undefined);
+    if (isSent) return true;
+    // Before the first announcement no other node has a count that must be corrected to zero.
+    for (const [kind, name] of changes) if (this.#sequence > 0 || this.#counts.get(kind, name) > 0) this.#changed[kind].add(name);
+    this.#needsSync ||= sync;
+    this.#isDue = true;
+    return false;
+  }
+
+  #payloadsOf(changes: readonly (readonly [Kind, string])[]): readonly string[][] {
+    const payloads: string[][] = [[]];
+    let bytes = 0;
+    for (const [kind, name] of changes) {
+      if (bytes > 0 && bytes + name.length > LIMITS.batchBytes) {
+        payloads.push([]);
+        bytes = 0;
+      }
+      payloads.at(-1)!.push(kind, name, String(this.#counts.get(kind, name)));
+      bytes += name.length + 32;
+    }
+    return payloads;
+  }
+
+  /** Resolves with true when the local replica has executed it. The reply to `submit` may come earlier, from another replica. */
+  #send(payload: readonly string[], sync: boolean, onExecuted?: () => void): Promise<boolean> {
+    const { node, client, address } = this.options;
+    const sequence = ++this.#sequence;
+    return new Promise((resolve) => {
+      const settle: Confirm = (isExecuted) => {
+        if (this.#inFlight?.sequence !== sequence) return;
+        this.#inFlight = undefined;
+        clearTimeout(timeout);
+        if (isExecuted) onExecuted?.();
+        resolve(isExecuted);
+      };
+      const timeout = setTimeout(settle, DEADLINE_MS, false).unref();
+      this.#inFlight = { sequence, settle };
+      const requests = encodePeerMessage({ type: 'subscriptions', node, run: this.run, sequence, sync, address: address(), payload });
+      client.submit(requests, { deadline: DEADLINE_MS }).catch(() => settle(false));
+    });
+  }
+}

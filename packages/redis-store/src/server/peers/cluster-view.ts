@@ -1,0 +1,109 @@
+import { randomUUID } from 'node:crypto';
+import { Subscription } from 'rxjs';
+import { MAX_VALUE_BYTES } from '../../store/limits.js';
+import type { Backend } from '../backend.js';
+import { Announcer, type AnnouncerOptions } from './announcer.js';
+import { encodePeerMessage, type PeerChannel, type PeerMessage, type PeerMessageOf } from './peer-channel.js';
+import { PeerTable } from './peer-table.js';
+
+/** CLIENT LIST leaves out a node that has not answered by then. */
+const LIST_TIMEOUT_MS = 2_000;
+
+export interface LocalServer extends Pick<AnnouncerOptions, 'isEnabled' | 'address'> {
+  /** CLIENT LIST of this node. */
+  listClients(args: readonly string[]): string;
+  /** The replica has skipped log entries. */
+  onGap(): void;
+}
+
+/** Exchanges subscriber counts, addresses and client lists with the Redis servers of the other nodes. */
+export class ClusterView {
+  readonly node: string;
+  readonly peers = new PeerTable();
+  readonly announcer: Announcer;
+  readonly #subscription = new Subscription();
+  readonly #listRequests = new Map<string, (reply: PeerMessageOf<'clients'>) => void>();
+  /** Until the replica has executed an announcement of this process it replays history, and requests in it must not be answered. */
+  #isCurrent = false;
+
+  constructor(
+    private readonly backend: Backend,
+    channel: PeerChannel,
+    private readonly server: LocalServer,
+  ) {
+    this.node = backend.status().node;
+    this.announcer = new Announcer({ node: this.node, client: backend.client, isEnabled: server.isEnabled, address: server.address });
+    this.#subscription.add(channel.messages$.subscribe((message) => this.#receive(message)));
+    this.#subscription.add(channel.gaps$.subscribe(() => this.#onGap()));
+  }
+
+  /** Call it periodically while the node can reach the cluster: it tracks which nodes are up, and retries announcements. */
+  refresh(): void {
+    if (this.peers.observe(this.backend.members.list())) this.announcer.repeatAll(true);
+    this.announcer.flush();
+  }
+
+  close(): void {
+    this.#subscription.unsubscribe();
+    this.announcer.abort();
+  }
+
+  /** CLIENT LIST of all other nodes that answer in time. */
+  listClients(args: readonly string[]): Promise<string> {
+    const missing = new Set(Array.from(this.peers.live(), ([node]) => node));
+    if (missing.size === 0) return Promise.resolve('');
+    const id = randomUUID();
+    let text = '';
+    return new Promise((resolve) => {
+      const finish = (): void => {
+        clearTimeout(timeout);
+        this.#listRequests.delete(id);
+        resolve(text);
+      };
+      const timeout = setTimeout(finish, LIST_TIMEOUT_MS);
+      this.#listRequests.set(id, ({ node, payload }) => {
+        text += payload.join('');
+        if (missing.delete(node) && missing.size === 0) finish();
+      });
+      this.#send({ type: 'list clients', node: this.node, id, payload: args }).catch(finish);
+    });
+  }
+
+  #receive(message: PeerMessage): void {
+    if (message.type === 'subscriptions') this.#receiveCounts(message);
+    else if (message.type === 'clients') this.#listRequests.get(message.id)?.(message);
+    else if (this.#isCurrent && message.node !== this.node) setImmediate(() => this.#answer(message));
+  }
+
+  #receiveCounts(message: PeerMessageOf<'subscriptions'>): void {
+    if (message.node === this.node) {
+      if (message.run !== this.announcer.run) return;
+      this.#isCurrent = true;
+      this.announcer.executed(message);
+      return;
+    }
+    const isComplete = this.peers.update(message);
+    if (isComplete && !message.sync) return;
+    this.announcer.repeatAll(!isComplete);
+    if (this.#isCurrent) this.announcer.flush();
+  }
+
+  #answer({ id, payload }: PeerMessageOf<'list clients'>): void {
+    const text = this.server.listClients(payload);
+    const lines = text.slice(0, text.lastIndexOf('\n', MAX_VALUE_BYTES) + 1);
+    // If this fails, the node that asked times out.
+    this.#send({ type: 'clients', node: this.node, id, payload: [lines] }).catch(() => {});
+  }
+
+  #send(message: PeerMessage): Promise<unknown> {
+    return this.backend.client.submit(encodePeerMessage(message), { deadline: LIST_TIMEOUT_MS });
+  }
+
+  #onGap(): void {
+    this.#isCurrent = false;
+    this.server.onGap();
+    this.peers.invalidate();
+    this.announcer.repeatAll(true);
+    this.announcer.abort();
+  }
+}

@@ -1,0 +1,93 @@
+import type { At, Restoring } from '@synod/core';
+import { Subject } from 'rxjs';
+import { z } from 'zod';
+import type { Audience } from '../../store/audience.js';
+import { STORE_COMMANDS } from '../../store/commands.js';
+import { KeyValueMachine } from '../../store/machine.js';
+import type { Reply } from '../../store/reply.js';
+import type { Requests } from '../../store/request.js';
+
+const header = z.discriminatedUnion('type', [
+  /** Payload: kind, name and number of subscribers, for each channel and pattern whose count has changed. */
+  z.object({
+    type: z.literal('subscriptions'),
+    node: z.string(),
+    /** Identifies the process. */
+    run: z.string(),
+    sequence: z.number(),
+    /** Asks all other nodes for their complete counts. */
+    sync: z.boolean(),
+    address: z.object({ host: z.string(), port: z.number() }).optional(),
+  }),
+  /** Payload: the arguments of CLIENT LIST. */
+  z.object({ type: z.literal('list clients'), node: z.string(), id: z.string() }),
+  /** Payload: the text of CLIENT LIST. */
+  z.object({ type: z.literal('clients'), node: z.string(), id: z.string() }),
+]);
+
+export type PeerMessage = z.infer<typeof header> & { readonly payload: readonly string[] };
+export type PeerMessageOf<Type extends PeerMessage['type']> = Extract<PeerMessage, { type: Type }>;
+
+/**
+ * Messages between the Redis servers of the nodes travel through the log, which orders them with every PUBLISH. A message is a
+ * `DEBUG PEER header payload…` call. It changes no state, every release can execute it, and clients cannot forge it, because their DEBUG
+ * reaches the log only within a transaction.
+ */
+const CARRIER = STORE_COMMANDS.get('DEBUG')!;
+const SUBCOMMAND = 'PEER';
+
+export const encodePeerMessage = ({ payload, ...fields }: PeerMessage): Requests => [
+  { command: CARRIER, args: [SUBCOMMAND, Buffer.from(JSON.stringify(fields)).toString('latin1'), ...payload] },
+];
+
+/** Undefined for ordinary commands, and for message types of later releases. */
+const decodePeerMessage = ([request]: Requests): PeerMessage | undefined => {
+  if (request === undefined || !('command' in request) || request.command.op !== CARRIER.op) return undefined;
+  const [subcommand, fields = '', ...payload] = request.args;
+  if (subcommand !== SUBCOMMAND) return undefined;
+  try {
+    return { ...header.parse(JSON.parse(Buffer.from(fields, 'latin1').toString())), payload };
+  } catch {
+    return undefined;
+  }
+};
+
+/** What the local replica reports to the Redis server of its node, synchronously and in log order. */
+export class PeerChannel {
+  readonly messages$ = new Subject<PeerMessage>();
+  /** The state was replaced by a snapshot, so log entries were skipped or will be executed again. */
+  readonly gaps$ = new Subject<void>();
+}
+
+/** The state machine of the store, reporting to a `PeerChannel`. */
+export class ObservedMachine extends KeyValueMachine {
+  constructor(
+    audience: Audience | undefined,
+    private readonly channel: PeerChannel,
+  ) {
+    super(audience);
+  }
+
+  override apply(requests: Requests, at: At): readonly Reply[] {
+    const replies = super.apply(requests, at);
+    const message = decodePeerMessage(requests);
+    if (message !== undefined) this.channel.messages$.next(message);
+    return replies;
+  }
+
+  override restore(pieces: Iterable<Uint8Array>): void {
+    super.restore(pieces);
+    this.channel.gaps$.next();
+  }
+
+  override restoring(): Restoring {
+    const restoring = super.restoring();
+    return {
+      add: (piece) => restoring.add(piece),
+      finish: () => {
+        restoring.finish();
+        this.channel.gaps$.next();
+      },
+    };
+  }
+}

@@ -1,0 +1,60 @@
+import type { Member } from '@synod/core';
+import type { Place } from '../settings.js';
+import type { PeerMessageOf } from './peer-channel.js';
+import { KINDS, SubscriptionCounts } from './subscription-counts.js';
+
+interface Peer {
+  readonly run: string;
+  readonly counts: SubscriptionCounts;
+  sequence: number;
+  address: Omit<Place, 'id'> | undefined;
+  /** `returned`: it is reachable again, but has not confirmed its counts since. */
+  state: 'up' | 'down' | 'returned';
+}
+
+/** What the Redis servers of the other nodes have announced. This is soft state: it is in no snapshot, and is requested again when lost. */
+export class PeerTable {
+  readonly #peers = new Map<string, Peer>();
+
+  /** Returns false if earlier announcements of this process are missing. */
+  update({ node, run, sequence, sync, address, payload }: PeerMessageOf<'subscriptions'>): boolean {
+    const known = this.#peers.get(node);
+    const peer: Peer = known?.run === run ? known : { run, sequence: 0, counts: new SubscriptionCounts(), address, state: 'up' };
+    // A command that timed out may reach the log after its retry.
+    if (sequence <= peer.sequence) return true;
+    this.#peers.set(node, Object.assign(peer, { sequence, address, state: 'up' }));
+    for (let i = 0; i + 2 < payload.length; i += 3) {
+      const kind = KINDS.find((each) => each === payload[i]);
+      if (kind !== undefined) peer.counts.set(kind, payload[i + 1]!, Number(payload[i + 2]));
+    }
+    return known === undefined || known === peer || sync;
+  }
+
+  /** Stops counting nodes that are down or are no members. Returns true if one has returned, and must be asked for its counts. */
+  observe(members: readonly Member[]): boolean {
+    let hasReturned = false;
+    for (const [node, peer] of this.#peers) {
+      if (!members.some((member) => member.node === node && member.answers)) peer.state = 'down';
+      else if (peer.state === 'down') {
+        peer.state = 'returned';
+        hasReturned = true;
+      }
+    }
+    return hasReturned;
+  }
+
+  /** Forgets all counts, and keeps the addresses. */
+  invalidate(): void {
+    for (const [node, peer] of this.#peers) this.#peers.set(node, { ...peer, counts: new SubscriptionCounts() });
+  }
+
+  /** By node, the counts of the nodes that are up. */
+  *live(): Iterable<readonly [node: string, counts: SubscriptionCounts]> {
+    for (const [node, { state, counts }] of this.#peers) if (state === 'up') yield [node, counts];
+  }
+
+  addressOf(id: string): Place | undefined {
+    const address = this.#peers.get(id)?.address;
+    return address && { id, ...address };
+  }
+}
