@@ -6,16 +6,20 @@ const HELP = `A replicated store that any Redis client can use.
   redis-store node [OPTIONS]      one node, on each machine of a deployment
   redis-store members [OPTIONS]   shows and changes which nodes are members, while they serve
   redis-store cli [OPTIONS]       sends one command, for machines without redis-cli
+  redis-store import URL          copies a running Redis into the store
+  redis-store export URL          copies the store into a running Redis
   redis-store demo [OPTIONS]      kills the leader, loses a disk, kills all nodes, and checks that nothing is lost
 
 Each has --help.
 `;
 
-const PROGRAMS: ReadonlyMap<string, () => Promise<unknown>> = new Map([
+const PROGRAMS: ReadonlyMap<string, () => Promise<unknown>> = new Map<string, () => Promise<unknown>>([
   ['start', () => import('./start.js')],
   ['node', () => import('./main.js')],
   ['members', () => import('./members.js')],
   ['cli', () => import('./cli.js')],
+  ['import', () => import('./transfer/command.js').then(({ runTransfer }) => runTransfer('import'))],
+  ['export', () => import('./transfer/command.js').then(({ runTransfer }) => runTransfer('export'))],
   ['demo', () => import('./demo.js')],
 ]);
 

@@ -16,7 +16,7 @@ export interface Access {
   readonly db?: number;
   readonly username?: string;
   readonly password?: string;
-  readonly tls?: { readonly ca: Buffer };
+  readonly tls?: { readonly ca?: Buffer; readonly servername?: string };
 }
 
 /** ms to connect to a host, and to each of its addresses but the last: one may be far away, and another lead nowhere. */

@@ -41,11 +41,12 @@ export const accessFrom = async ({ pass, askpass, user, cacert }: Texts & { read
   };
 };
 
-const authorityFrom = (file: string): Buffer => {
+/** Throws `UsageError`. */
+export const authorityFrom = (file: string, option = '--cacert'): Buffer => {
   try {
     return readPem(file);
   } catch (error) {
-    throw new UsageError(`--cacert: ${(error as Error).message}; allowed is a PEM file`);
+    throw new UsageError(`${option}: ${(error as Error).message}; allowed is a PEM file`);
   }
 };
 

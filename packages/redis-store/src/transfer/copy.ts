@@ -1,0 +1,189 @@
+import { oneLine } from '@synod/core/text';
+import { DATABASES } from '../store/limits.js';
+import { Compatibility } from './compatibility.js';
+import { type Endpoint, isTooLarge, type Value } from './endpoint.js';
+import { commandsFor, differenceOf, readKey } from './keys.js';
+
+export interface CopyOptions {
+  /** Only this database; by default all. */
+  readonly database?: number | undefined;
+  /** Overwrite keys that exist in the target. */
+  readonly replace?: boolean;
+  /** Leave out what the target cannot take, and copy the rest. */
+  readonly skipUnsupported?: boolean;
+  /** Only check. */
+  readonly dryRun?: boolean;
+  readonly log: (line: string) => void;
+}
+
+export type CopyErrorCode = 'SAME_SERVER' | 'REDIS_CLUSTER' | 'UNSUPPORTED_DATA' | 'KEYS_EXIST' | 'INCOMPLETE' | 'DIFFERENT';
+
+/** Only after `INCOMPLETE` and `DIFFERENT` has the target been written to. */
+export class CopyError extends Error {
+  constructor(
+    readonly code: CopyErrorCode,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+/** So many keys are in memory and in flight at a time. */
+const CONCURRENT_KEYS = 64;
+const CONCURRENT_COMMANDS_PER_KEY = 64;
+const PROGRESS_INTERVAL_MS = 2_000;
+const MAX_NAME_LENGTH = 100;
+
+const describeKey = (database: number, key: string): string =>
+  `db ${database}, key "${oneLine(Buffer.from(key.slice(0, MAX_NAME_LENGTH), 'latin1').toString())}${key.length > MAX_NAME_LENGTH ? '…' : ''}"`;
+
+const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/** Copies keys between two servers in three passes: it checks everything without writing, copies, and compares. */
+export class Copy {
+  /** By database, the keys to copy. */
+  readonly #keys = new Map<number, Set<string>>();
+  /** By database, the keys that the target cannot take. */
+  readonly #skipped = new Map<number, Set<string>>();
+
+  constructor(
+    private readonly source: Endpoint,
+    private readonly target: Endpoint,
+    private readonly options: CopyOptions,
+  ) {}
+
+  /** Rejects with `CopyError`, or with the error of a connection. */
+  async run(): Promise<void> {
+    const { source, target, options } = this;
+    await this.#check();
+    if (options.dryRun) return options.log(`${counted(this.#total, 'key')} can be copied; nothing was written`);
+    await this.#forEachKey('copied', (_database, key) => this.#copyKey(key)).catch((error: Error) => {
+      throw new CopyError('INCOMPLETE', `the copy is incomplete (${error.message}): remove the cause, then repeat it with --replace`);
+    });
+    await this.#compare();
+    options.log(`done: ${counted(this.#total, 'key')} of ${source.name} compared equal in ${target.name}`);
+  }
+
+  get #total(): number {
+    return [...this.#keys.values()].reduce((sum, { size }) => sum + size, 0);
+  }
+
+  async #check(): Promise<void> {
+    const { source, target, options } = this;
+    for (const each of [source, target])
+      if ((await each.info()).get('cluster_enabled') === '1')
+        throw new CopyError('REDIS_CLUSTER', `${each.name} is part of a Redis Cluster, which is not supported: use a standalone Redis`);
+    if (await source.isSameAs(target))
+      throw new CopyError('SAME_SERVER', `${source.name} and ${target.name} are the same server: name two different ones`);
+    let [unsupported, existing] = [0, 0];
+    const refuse = (line: string): void => {
+      unsupported++;
+      options.log(`cannot copy: ${line}`);
+    };
+    const libraries = (await source.tryCall<Value[]>('FUNCTION', 'LIST')) ?? [];
+    if (libraries.length > 0) refuse(`the source has Redis functions (FUNCTION LIST shows ${libraries.length})`);
+    for (const database of await this.#sourceDatabases()) {
+      const keys = await this.#scanSource(database);
+      if ((await target.tryCall('SELECT', String(database))) !== undefined) this.#keys.set(database, keys);
+      else if (keys.size > 0) refuse(`db ${database} with ${counted(keys.size, 'key')}, because the target has no such database`);
+    }
+    for (const database of this.#keys.keys()) this.#skipped.set(database, new Set());
+    const compatibility = await Compatibility.of(source, target);
+    await this.#forEachKey('checked', async (database, key) => {
+      const data = await readKey(source, key);
+      const obstacle = data && (await compatibility.obstacle(key, data));
+      if (obstacle !== undefined) {
+        refuse(`${describeKey(database, key)} ${obstacle}`);
+        this.#skipped.get(database)!.add(key);
+      } else if (!options.replace && (await target.call('EXISTS', key)) !== '0' && ++existing <= 10)
+        options.log(`exists in the target: ${describeKey(database, key)}`);
+    });
+    if (unsupported > 0 && !options.skipUnsupported)
+      throw new CopyError(
+        'UNSUPPORTED_DATA',
+        `${counted(unsupported, 'item')} cannot be copied, and nothing was written: change the source, or add --skip-unsupported`,
+      );
+    if (existing > 0)
+      throw new CopyError(
+        'KEYS_EXIST',
+        `the target already has ${existing} of the keys, and nothing was written: empty it, or add --replace`,
+      );
+    for (const [database, keys] of this.#skipped) for (const key of keys) this.#keys.get(database)!.delete(key);
+  }
+
+  /** INFO alone is not enough: that of a busy node of the store may omit databases. */
+  async #sourceDatabases(): Promise<readonly number[]> {
+    if (this.options.database !== undefined) return [this.options.database];
+    const listed = [...(await this.source.info()).keys()].filter((name) => /^db\d+$/.test(name)).map((name) => Number(name.slice(2)));
+    const databases = new Set(listed);
+    for (let database = 0; database < DATABASES; database++)
+      if ((await this.source.tryCall('SELECT', String(database))) !== undefined) databases.add(database);
+    return [...databases].sort((a, b) => a - b);
+  }
+
+  async #scanSource(database: number): Promise<Set<string>> {
+    await this.source.call('SELECT', String(database));
+    const keys = new Set<string>();
+    for await (const page of this.source.scan('SCAN')) for (const key of page) keys.add(key);
+    return keys;
+  }
+
+  async #copyKey(key: string): Promise<void> {
+    const data = await readKey(this.source, key);
+    if (data === undefined) return;
+    let window: Promise<unknown>[] = [this.target.call('DEL', key)];
+    for (const command of commandsFor(key, data)) {
+      window.push(this.target.send(command));
+      if (window.length < CONCURRENT_COMMANDS_PER_KEY) continue;
+      await Promise.all(window);
+      window = [];
+    }
+    await Promise.all(window);
+  }
+
+  async #compare(): Promise<void> {
+    const { source, target, options } = this;
+    // Keys that the source has gained meanwhile are differences too.
+    for (const [database, keys] of this.#keys)
+      for (const key of await this.#scanSource(database)) if (!this.#skipped.get(database)!.has(key)) keys.add(key);
+    let different = 0;
+    await this.#forEachKey('compared', async (database, key) => {
+      const difference = differenceOf(...(await Promise.all([readKey(source, key), readKey(target, key)])), Date.now());
+      if (difference === undefined) return;
+      different++;
+      options.log(`differs: ${describeKey(database, key)} ${difference}`);
+    });
+    if (different > 0)
+      throw new CopyError(
+        'DIFFERENT',
+        `the comparison failed for ${counted(different, 'key')}: stop all clients that write to either side, empty the target, and copy again`,
+      );
+  }
+
+  async #forEachKey(verb: string, work: (database: number, key: string) => Promise<void>): Promise<void> {
+    const total = this.#total;
+    let done = 0;
+    const report = (): void => this.options.log(`${verb} ${done} of ${counted(total, 'key')}`);
+    const progress = setInterval(report, PROGRESS_INTERVAL_MS);
+    try {
+      for (const [database, keys] of this.#keys) {
+        await Promise.all([this.source, this.target].map((each) => each.call('SELECT', String(database))));
+        const all = [...keys];
+        for (let i = 0; i < all.length; i += CONCURRENT_KEYS) {
+          const batch = all.slice(i, i + CONCURRENT_KEYS);
+          const results = await Promise.allSettled(batch.map((key) => work(database, key)));
+          for (const [place, result] of results.entries()) {
+            if (result.status === 'fulfilled') continue;
+            if (!isTooLarge(result.reason)) throw result.reason;
+            // The store fails pipelined reads together if their replies are too large in total.
+            await work(database, batch[place]!);
+          }
+          done += batch.length;
+        }
+      }
+    } finally {
+      clearInterval(progress);
+    }
+    report();
+  }
+}

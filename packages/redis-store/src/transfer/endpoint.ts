@@ -1,0 +1,93 @@
+import { randomUUID } from 'node:crypto';
+import { type Redis, ReplyError } from 'ioredis';
+
+/** A reply in RESP2. Strings hold one byte per character (latin1), as in the store. Integers are strings too, so they keep all digits. */
+export type Value = null | string | readonly Value[];
+export type Command = readonly [name: string, ...args: string[]];
+
+const decode = (reply: unknown): Value => {
+  if (reply instanceof Buffer) return reply.toString('latin1');
+  return Array.isArray(reply) ? reply.map(decode) : (reply as Value);
+};
+
+/** Whether the server answered with an error, as opposed to a failed connection. */
+export const isReplyError = (error: unknown, pattern = /^/): error is Error =>
+  error instanceof ReplyError && pattern.test((error as Error).message);
+
+/** The store limits the size of a reply. */
+export const isTooLarge = (error: unknown): boolean => isReplyError(error, /^ERR (reply too large|the answer is larger)/);
+
+/** The server lacks the command, the option or the database, or this user may not use it. */
+const NOT_AVAILABLE = /^(ERR|NOPERM)/;
+
+const PAGE_SIZE = 1_000;
+
+/** The options of ioredis that an `Endpoint` relies on. */
+export const CLIENT_OPTIONS = { protocol: 2, stringNumbers: true, commandTimeout: 60_000 } as const;
+
+/** One side of a copy: a Redis server, or a node of the store. */
+export class Endpoint {
+  /** `redis` must have the `CLIENT_OPTIONS`. `name` is for messages, and contains no password. */
+  constructor(
+    private readonly redis: Redis,
+    readonly name: string,
+  ) {}
+
+  call<T extends Value = Value>(...command: Command): Promise<T> {
+    return this.send(command);
+  }
+
+  /** As `call`, for commands that may have more words than a function takes arguments. */
+  async send<T extends Value = Value>([name, ...args]: Command): Promise<T> {
+    try {
+      const words = args.map((arg) => Buffer.from(arg, 'latin1'));
+      return decode(await this.redis.callBuffer(name, words)) as T;
+    } catch (error) {
+      throw isReplyError(error) ? error : new Error(`${this.name}: ${(error as Error).message}`, { cause: error });
+    }
+  }
+
+  /** Undefined if the command is not available there. */
+  tryCall<T extends Value = Value>(...command: Command): Promise<T | undefined> {
+    return this.call<T>(...command).catch((error) => {
+      if (!isReplyError(error, NOT_AVAILABLE)) throw error;
+      return undefined;
+    });
+  }
+
+  /** Reads up to `count` elements, and retries with smaller counts while the reply is too large. */
+  async page<T extends Value>(command: (count: number) => Command): Promise<T> {
+    for (let count = PAGE_SIZE; ; count = Math.ceil(count / 8))
+      try {
+        return await this.call<T>(...command(count));
+      } catch (error) {
+        if (count === 1 || !isTooLarge(error)) throw error;
+      }
+  }
+
+  /** The pages of SCAN, HSCAN, SSCAN or ZSCAN. An element may come more than once. */
+  async *scan(...command: Command): AsyncIterable<readonly string[]> {
+    let cursor = '0';
+    do {
+      const [next, found] = await this.page<[string, string[]]>((count) => [...command, cursor, 'COUNT', String(count)]);
+      yield found;
+      cursor = next;
+    } while (cursor !== '0');
+  }
+
+  async info(): Promise<ReadonlyMap<string, string>> {
+    const text = await this.call<string>('INFO');
+    return new Map(Array.from(text.matchAll(/^(\w+):(.*)$/gm), ([, name, value]) => [name!, value!]));
+  }
+
+  /** Also true for two nodes of one store, because their CLIENT LIST covers the cluster. */
+  async isSameAs(other: Endpoint): Promise<boolean> {
+    const name = `redis-store-${randomUUID()}`;
+    await this.tryCall('CLIENT', 'SETNAME', name);
+    return (await other.tryCall<string>('CLIENT', 'LIST'))?.includes(name) ?? false;
+  }
+
+  close(): void {
+    this.redis.disconnect();
+  }
+}

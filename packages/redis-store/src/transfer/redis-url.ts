@@ -1,0 +1,44 @@
+import { isIP } from 'node:net';
+import { type Access, oneShotClient } from '../cluster/node-info.js';
+import { UsageError } from '../program.js';
+import type { ListenAt } from '../server/redis-server.js';
+import { CLIENT_OPTIONS, Endpoint } from './endpoint.js';
+
+export interface RedisUrl extends ListenAt, Pick<Access, 'username' | 'password'> {
+  readonly isTls: boolean;
+  readonly database: number | undefined;
+}
+
+/** Throws `UsageError`, whose message does not repeat the URL: it may contain a password. */
+export const parseRedisUrl = (text: string): RedisUrl => {
+  const invalid = new UsageError('the Redis URL is invalid: write redis://[USER:PASSWORD@]HOST[:PORT][/DB], or rediss:// for TLS');
+  try {
+    const { protocol, hostname, port, username, password, pathname, search, hash } = new URL(text);
+    if (!/^rediss?:$/.test(protocol) || hostname === '' || !/^(\/\d*)?$/.test(pathname) || search + hash !== '') throw invalid;
+    return {
+      host: hostname.replace(/^\[|\]$/g, ''),
+      port: Number(port || 6379),
+      isTls: protocol === 'rediss:',
+      database: pathname.length > 1 ? Number(pathname.slice(1)) : undefined,
+      ...(username !== '' && { username: decodeURIComponent(username) }),
+      ...(password !== '' && { password: decodeURIComponent(password) }),
+    };
+  } catch {
+    throw invalid;
+  }
+};
+
+/** `ca`: the authority of the server's certificate, if the system does not trust it. */
+export const connectToUrl = async ({ host, port, isTls, database: _, ...login }: RedisUrl, ca?: Buffer): Promise<Endpoint> => {
+  const name = `Redis at ${host}:${port}`;
+  const tls = { ...(ca && { ca }), ...(isIP(host) === 0 && { servername: host }) };
+  const redis = oneShotClient({ host, port }, { ...login, ...CLIENT_OPTIONS, ...(isTls && { tls }) });
+  let cause: Error | undefined;
+  redis.on('error', (error) => {
+    cause ??= error;
+  });
+  await redis.connect().catch((error: Error) => {
+    throw new Error(`cannot connect to ${name}: ${(cause ?? error).message}`);
+  });
+  return new Endpoint(redis, name);
+};

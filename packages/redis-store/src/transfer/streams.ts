@@ -1,0 +1,121 @@
+import type { Command, Endpoint, Value } from './endpoint.js';
+
+type Entry = readonly [id: string, fields: readonly string[]];
+type Pending = readonly [id: string, consumer: string, idleMs: string, deliveries: string];
+
+interface Group {
+  readonly name: string;
+  readonly lastDelivered: string;
+  readonly entriesRead: string | undefined;
+  readonly consumers: readonly string[];
+  readonly pending: readonly Pending[];
+}
+
+export interface StreamValue {
+  readonly entries: readonly Entry[];
+  readonly lastId: string;
+  /** Redis has these two since version 7. */
+  readonly entriesAdded: string | undefined;
+  readonly maxDeletedId: string | undefined;
+  readonly groups: readonly Group[];
+}
+
+const MAX_ID_PART = 2n ** 64n - 1n;
+
+const partsOf = (id: string): readonly [bigint, bigint] => id.split('-').map(BigInt) as [bigint, bigint];
+
+const compareIds = (a: string, b: string): number => {
+  const [[aTime, aSequence], [bTime, bSequence]] = [partsOf(a), partsOf(b)];
+  return Number(aTime - bTime || aSequence - bSequence);
+};
+
+/** Exclusive ranges would need Redis 6.2. */
+const idAfter = (id: string): string | undefined => {
+  const [time, sequence] = partsOf(id);
+  if (sequence < MAX_ID_PART) return `${time}-${sequence + 1n}`;
+  return time < MAX_ID_PART ? `${time + 1n}-0` : undefined;
+};
+
+/** XINFO replies with names and values in turn. */
+const fieldsOf = (reply: readonly Value[]): Readonly<Record<string, Value>> =>
+  Object.fromEntries(Array.from({ length: reply.length / 2 }, (_, i) => [reply[2 * i], reply[2 * i + 1]]));
+
+const readRange = async <Item extends Entry | Pending>(from: Endpoint, command: (start: string, count: string) => Command) => {
+  const items: Item[] = [];
+  for (let start: string | undefined = '-'; start !== undefined; ) {
+    const first: string = start;
+    const page = await from.page<Item[]>((count) => command(first, String(count)));
+    items.push(...page);
+    start = page.length === 0 ? undefined : idAfter(page.at(-1)![0]);
+  }
+  return items;
+};
+
+const readGroup = async (from: Endpoint, key: string, info: Readonly<Record<string, Value>>): Promise<Group> => {
+  const name = info.name as string;
+  const consumers = await from.call<Value[][]>('XINFO', 'CONSUMERS', key, name);
+  return {
+    name,
+    lastDelivered: info['last-delivered-id'] as string,
+    entriesRead: (info['entries-read'] ?? undefined) as string | undefined,
+    consumers: consumers.map((consumer) => fieldsOf(consumer).name as string).sort(),
+    pending: await readRange<Pending>(from, (start, count) => ['XPENDING', key, name, start, '+', count]),
+  };
+};
+
+export const readStream = async (from: Endpoint, key: string): Promise<StreamValue> => {
+  // The stream may grow meanwhile. In this order, its last id is not below any id that was read.
+  const groupInfos = await from.call<Value[][]>('XINFO', 'GROUPS', key);
+  const groups = await Promise.all(groupInfos.map((group) => readGroup(from, key, fieldsOf(group))));
+  const entries = await readRange<Entry>(from, (start, count) => ['XRANGE', key, start, '+', 'COUNT', count]);
+  const info = fieldsOf(await from.call<Value[]>('XINFO', 'STREAM', key));
+  return {
+    entries,
+    lastId: info['last-generated-id'] as string,
+    entriesAdded: info['entries-added'] as string | undefined,
+    maxDeletedId: info['max-deleted-entry-id'] as string | undefined,
+    groups: groups.sort((a, b) => (a.name < b.name ? -1 : 1)),
+  };
+};
+
+/** The commands that create the stream. */
+export function* streamCommands(key: string, stream: StreamValue): Iterable<Command> {
+  const { entries, groups } = stream;
+  // The only way to create a stream without an entry.
+  yield ['XGROUP', 'CREATE', key, '', '0', 'MKSTREAM'];
+  yield ['XGROUP', 'DESTROY', key, ''];
+  // An entry can be pending although it was deleted or trimmed. XCLAIM needs it to exist, so a placeholder stands in for a moment.
+  const removed = new Set(groups.flatMap(({ pending }) => pending.map(([id]) => id)));
+  for (const [id] of entries) removed.delete(id);
+  const placeholders = Array.from(removed, (id): Entry => [id, ['', '']]);
+  const all = removed.size === 0 ? entries : [...entries, ...placeholders].sort(([a], [b]) => compareIds(a, b));
+  for (const [id, fields] of all) yield ['XADD', key, id, ...fields];
+  for (const { name, lastDelivered, entriesRead, consumers, pending } of groups) {
+    yield ['XGROUP', 'CREATE', key, name, lastDelivered, 'ENTRIESREAD', entriesRead ?? '-1'];
+    for (const consumer of consumers) yield ['XGROUP', 'CREATECONSUMER', key, name, consumer];
+    for (const [id, consumer, idleMs, deliveries] of pending)
+      yield ['XCLAIM', key, name, consumer, '0', id, 'IDLE', idleMs, 'RETRYCOUNT', deliveries, 'FORCE', 'JUSTID'];
+  }
+  // XDEL raises the highest deleted id, which XSETID cannot lower to 0-0. XTRIM does not.
+  for (const id of removed) if (entries.length > 0 && compareIds(id, entries[0]![0]) > 0) yield ['XDEL', key, id];
+  if (removed.size > 0) yield ['XTRIM', key, 'MAXLEN', String(entries.length)];
+  const added = stream.entriesAdded ?? String(all.length);
+  yield ['XSETID', key, stream.lastId, 'ENTRIESADDED', added, 'MAXDELETEDID', stream.maxDeletedId ?? '0-0'];
+}
+
+/** What a copy must preserve exactly: everything except idle times, and counters that older servers lack. */
+export const comparableStream = ({ entries, lastId, groups }: StreamValue): unknown => ({
+  entries,
+  lastId,
+  groups: groups.map(({ entriesRead: _, pending, ...group }) => ({
+    ...group,
+    pending: pending.map(([id, consumer, , deliveries]) => [id, consumer, deliveries]),
+  })),
+});
+
+/** Whether both numbers of every id are below 2^53. */
+export const hasSafeIds = ({ entries, lastId, maxDeletedId = '0-0', groups }: StreamValue): boolean =>
+  [
+    ...[lastId, maxDeletedId, ...entries.map(([id]) => id)],
+    ...groups.flatMap(({ lastDelivered, pending }) => [lastDelivered, ...pending.map(([id]) => id)]),
+  ].every((id) => id.split('-').every((part) => Number.isSafeInteger(Number(part))));
