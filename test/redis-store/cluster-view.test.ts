@@ -88,6 +88,16 @@ test('a node without a replica refuses subscribers, except those of Sentinel eve
   expect(client.socket.destroyed).toBe(false);
 });
 
+test.each([{ noVote: 'it is no member yet' }, { catchingUp: 'it lacks 900 slots' }])(
+  'a node that is not ready is no master: %j',
+  async (trouble) => {
+    const status = () => ({ ...STATUS, groups: { kv: { roles: [], leader: 'b', ...trouble } } });
+    const client = await RawClient.to(await openDoor({}, undefined, { status }));
+    client.send('SENTINEL GET-MASTER-ADDR-BY-NAME synod\r\nROLE\r\nQUIT\r\n');
+    expect(await client.rest()).toMatch(/^\*-1\r\n\*5\r\n\$5\r\nslave/);
+  },
+);
+
 test('INFO takes any combination of sections', async () => {
   const sections = async (words: string) => {
     const client = await RawClient.to(await openDoor());

@@ -54,10 +54,11 @@ export class Availability {
     return this.#probesNeeded > 0 ? 'this node is catching up, and does not answer reads quickly yet' : undefined;
   }
 
-  /** The same, according to the status too. */
+  /** The same, according to the status too, as `/readyz` reads it. */
   get whyNotServing(): string | undefined {
     const group = this.#group;
     if (isCutOff(group)) return group.obstacle;
+    if (group.noVote !== undefined) return `this node has no vote: ${group.noVote}`;
     return group.catchingUp === undefined ? this.probeFailure : `this node is catching up: ${group.catchingUp}`;
   }
 
