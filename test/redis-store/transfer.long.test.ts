@@ -43,8 +43,8 @@ const fillWithAllTypes = async (redis: Redis): Promise<void> => {
   const large = Array.from({ length: 3 }, (_, i) => String(i).repeat(3 << 20));
   await Promise.all([
     ...[redis.set(bytes, bytes), redis.set('', ''), redis.set('largest', 'x'.repeat(4 << 20))],
-    ...[redis.rpush('list', many), redis.sadd('set', many), redis.hset('hash', many), redis.zadd('zset', ...many)],
-    ...[redis.rpush('large list', large), redis.sadd('large set', large), redis.hset('large hash', { ...large })],
+    ...[redis.rpush('list', ...many), redis.sadd('set', many), redis.hset('hash', many), redis.zadd('zset', ...many)],
+    ...[redis.rpush('large list', ...large), redis.sadd('large set', large), redis.hset('large hash', { ...large })],
     ...large.map((value, score) => redis.zadd('large zset', score, value)),
     ...large.map((value) => redis.xadd('large stream', '*', 'field', value)),
     ...many.slice(0, 1_500).flatMap((i) => [redis.set(`key:${i}`, i), redis.xadd('long stream', '*', 'n', i)]),
