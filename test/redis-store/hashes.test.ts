@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Draw } from '../../packages/redis-store/src/store/draw.js';
+import { draw } from '../../packages/redis-store/src/store/draw.js';
 import { openDoor } from './support/door.js';
 import { RawClient } from './support/raw-client.js';
 import { Replica } from './support/store.js';
@@ -82,11 +82,9 @@ test('drawing from a list takes what the list without the drawn ones has there',
   fc.assert(
     fc.property(fc.array(fc.nat(), { maxLength: 40 }), (numbers) => {
       const left = numbers.map((_, i) => i);
-      const draw = new Draw(left.slice());
-      for (const number of numbers) {
-        const nth = number % left.length;
-        expect(draw.take(nth)).toBe(left.splice(nth, 1)[0]);
-      }
+      const randoms = numbers.slice();
+      const drawn = draw({ size: left.length, at: (rank) => rank }, left.length, { chance: () => randoms.shift()! });
+      expect(drawn).toEqual(numbers.map((number) => left.splice(number % left.length, 1)[0]));
     }),
   );
 });

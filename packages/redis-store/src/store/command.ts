@@ -2,6 +2,7 @@ import type { Databases } from './databases.js';
 import { WrongType } from './entry.js';
 import type { Keyspace } from './keyspace.js';
 import { type Reply, WRONG_TYPE } from './reply.js';
+import type { Rules } from './rules.js';
 
 /**
  * - `write`: goes through the log, and every replica executes it. TTL and PTTL do too: only the log knows what time it is;
@@ -44,6 +45,7 @@ export interface CommandFacts {
 export interface StoreCommand extends CommandFacts {
   /** Its number in the log and on the wire: never another's, and never for another behaviour. */
   readonly op: number;
+  readonly rules: Rules;
   readonly access: Access;
   /** `keys` are those of the database that the client has selected. */
   readonly run: (keys: Keyspace, args: readonly string[], databases: Databases) => Reply;
@@ -61,7 +63,7 @@ export const storeCommandsOf =
     run: StoreCommand['run'],
     summary: string,
     flags: readonly string[] = [access === 'write' ? 'write' : 'readonly'],
-  ): StoreCommand => ({ op, name, arity, access, run, keys, group, summary, flags });
+  ): StoreCommand => ({ op, rules: 1, name, arity, access, run, keys, group, summary, flags });
 
 /** What a command answers. It is an error, and no reason to stop, if the key holds something that the command is not for. */
 export const perform = ({ run }: StoreCommand, args: readonly string[], keys: Keyspace, databases: Databases): Reply => {

@@ -2,11 +2,12 @@ import { BIT_COMMANDS } from './bits/commands.js';
 import { ALL_KEYS, KEYS_AND_VALUES, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from './command.js';
 import { lcs } from './common-text.js';
 import * as expiry from './expiry.js';
+import { RULES_2_FORMAT, SCRIPTS_FORMAT, TYPES_FORMAT } from './format.js';
 import * as hashes from './hashes.js';
 import * as introspection from './introspection.js';
 import * as keys from './keys.js';
 import { LIST_COMMANDS } from './lists/commands.js';
-import { FIRST, SECOND, THIRD } from './lua/editions.js';
+import { FIRST, FOURTH, SECOND, THIRD } from './lua/editions.js';
 import * as moves from './moves.js';
 import { PUBLISH } from './publishing.js';
 import * as ranges from './ranges.js';
@@ -40,11 +41,12 @@ const [first, second] = [FIRST, SECOND].map((edition) => scriptCommands(() => RE
   ScriptCommands,
 ];
 const scripts = scriptCommands(() => STORE_COMMANDS, THIRD);
+const fourth = scriptCommands(() => STORE_COMMANDS, FOURTH);
 /** Keys stand behind their number. */
 const SCRIPT = ['noscript', 'movablekeys'];
 
 /** One list of all: the log's numbers, the door's dispatch, COMMAND and the README come from it. */
-const ALL: readonly StoreCommand[] = [
+const VERSION_1: readonly StoreCommand[] = [
   // What the first release did by these numbers. New calls take it wherever it is what the command of this name does today (`oldOp`).
   string(2, 'SET', -3, 'write', ONE_KEY, strings.releasedSet, 'sets a value, and when it expires'),
   generic(16, 'EXPIRE', -3, 'write', ONE_KEY, expiry.releasedExpire, 'sets when it expires, in seconds'),
@@ -145,8 +147,37 @@ const ALL: readonly StoreCommand[] = [
   scripting(58, 'SCRIPT', -2, 'write', NO_KEYS, scripts.script, 'LOAD, EXISTS, FLUSH: what EVALSHA knows', ['noscript']),
 ];
 
-/** The commands of Redis that the store has, by name. */
-export const STORE_COMMANDS: ReadonlyMap<string, StoreCommand> = new Map(ALL.map((each) => [each.name, each]));
+const byName = (commands: readonly StoreCommand[]): ReadonlyMap<string, StoreCommand> => new Map(commands.map((each) => [each.name, each]));
+
+const NEWEST_OF_VERSION_1 = byName(VERSION_1);
+
+const SCRIPTS_OF_VERSION_2: Readonly<Record<string, StoreCommand['run']>> = {
+  EVAL: fourth.evaluate,
+  EVAL_RO: fourth.evaluateReadonly,
+  EVALSHA: fourth.evaluateHash,
+  EVALSHA_RO: fourth.evaluateHashReadonly,
+  SCRIPT: fourth.script,
+};
+
+/** The commands whose behaviour may depend on `hasLegacyRules`. All others are the same in both versions, and keep their opcodes. */
+const isRevised = ({ name, group }: StoreCommand): boolean =>
+  /^(list|set|sorted-set|stream|bitmap|scripting)$/.test(group) ||
+  /^(SETRANGE|HRANDFIELD|SORT|SORT_RO|MOVE|COPY|SWAPDB|MEMORY)$/.test(name);
+
+/** Added to the opcode of a command to get that of its version 2. */
+const VERSION_2_OFFSET = 256;
+
+const VERSION_2 = [...NEWEST_OF_VERSION_1.values()].filter(isRevised).map(
+  (command): StoreCommand => ({
+    ...command,
+    op: command.op + VERSION_2_OFFSET,
+    rules: 2,
+    run: SCRIPTS_OF_VERSION_2[command.name] ?? command.run,
+  }),
+);
+
+/** The commands of Redis that the store has, by name, each in its newest version. */
+export const STORE_COMMANDS = byName([...VERSION_1, ...VERSION_2]);
 
 /** The first number of a command that only logs have whose format is `TYPES_FORMAT`. */
 const FIRST_NEW_OP = 82;
@@ -154,21 +185,26 @@ const FIRST_NEW_OP = 82;
 export const needsNewFormat = ({ op }: StoreCommand): boolean => op >= FIRST_NEW_OP;
 
 /** What scripts of earlier editions find. */
-const RELEASED_COMMANDS: ReadonlyMap<string, StoreCommand> = new Map(
-  ALL.filter((each) => !needsNewFormat(each)).map((each) => [each.name, each]),
-);
+const RELEASED_COMMANDS: ReadonlyMap<string, StoreCommand> = byName(VERSION_1.filter((each) => !needsNewFormat(each)));
 
 /** Scripts by name as earlier releases run them: what a log must have that their nodes may still execute. */
 const scriptsFrom = (op: number): ReadonlyMap<string, StoreCommand> =>
-  new Map(ALL.filter((each) => each.op >= op && each.op < op + 4).map((each) => [each.name, each]));
+  byName(VERSION_1.filter((each) => each.op >= op && each.op < op + 4));
 export const FIRST_SCRIPTS = scriptsFrom(54);
 export const SECOND_SCRIPTS = scriptsFrom(78);
 
+/** The newest version of a command that every node of a log with this format executes; undefined if some nodes may not know the command. */
+export const commandForFormat = (command: StoreCommand, format: number): StoreCommand | undefined => {
+  if (format >= RULES_2_FORMAT) return command;
+  const older = command.rules === 1 ? command : NEWEST_OF_VERSION_1.get(command.name)!;
+  if (format >= TYPES_FORMAT || !needsNewFormat(older)) return older;
+  return (format >= SCRIPTS_FORMAT ? SECOND_SCRIPTS : FIRST_SCRIPTS).get(command.name);
+};
+
 /** Those too that no client sends. */
-export const COMMAND_OF_OP: readonly (StoreCommand | undefined)[] = [...ALL, WATCH_KEYS, CHECK_KEYS].reduce<(StoreCommand | undefined)[]>(
-  (byOp, each) => {
-    byOp[each.op] = each;
-    return byOp;
-  },
-  [],
-);
+export const COMMAND_OF_OP: readonly (StoreCommand | undefined)[] = [...VERSION_1, ...VERSION_2, WATCH_KEYS, CHECK_KEYS].reduce<
+  (StoreCommand | undefined)[]
+>((byOp, each) => {
+  byOp[each.op] = each;
+  return byOp;
+}, []);

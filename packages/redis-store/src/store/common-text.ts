@@ -1,7 +1,8 @@
-import type { Collection } from './collections/collection.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
+import { textOf } from './paged-string.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR } from './reply.js';
+import { chargeBytes } from './work.js';
 
 /** Pairs of chars that are compared: about 50 ms. */
 const MOST = 1 << 24;
@@ -50,8 +51,8 @@ const common = (one: string, other: string): { readonly text: string; readonly m
 
 /** `LCS key key [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]`. */
 export const lcs = (keys: Keyspace, [first, second, ...words]: readonly string[]): Reply => {
-  const [one, other] = [first, second].map((key) => keys.get(key!)?.value ?? '') as [string | Collection, string | Collection];
-  if (typeof one !== 'string' || typeof other !== 'string') return new Failure('ERR The specified keys must contain string values');
+  const [one, other] = [first, second].map((key) => textOf(keys.get(key!)?.value ?? ''));
+  if (one === undefined || other === undefined) return new Failure('ERR The specified keys must contain string values');
   const options = new Set<string>();
   let least = 0;
   for (let i = 0; i < words.length; i++) {
@@ -65,6 +66,7 @@ export const lcs = (keys: Keyspace, [first, second, ...words]: readonly string[]
   }
   if (options.has('LEN') && options.has('IDX')) return new Failure('ERR If you want both the length and indexes, please just use IDX.');
   if ((one.length + 1) * (other.length + 1) > MOST) return new Failure('ERR the values are too long to be compared with LCS');
+  chargeBytes(4 * one.length * other.length);
   const { text, matches } = common(one, other);
   if (options.has('LEN')) return text.length;
   if (!options.has('IDX')) return text;

@@ -1,23 +1,61 @@
-/** Draws from a list without putting back: `take(n)` is what a list without the drawn ones has at `n`. Each takes logarithmic time. */
-export class Draw<T> {
-  /** A Fenwick tree of how many are left: entry `i` covers as many as its lowest bit says, up to item `i`. */
-  readonly #left: Int32Array;
-  readonly #highestBit: number;
+import type { Databases } from './databases.js';
+import type { Integer } from './integers.js';
+import { Failure } from './reply.js';
+import { hasLegacyRules } from './rules.js';
+import { chargeReads } from './work.js';
 
-  constructor(private readonly items: readonly T[]) {
-    this.#left = Int32Array.from({ length: items.length + 1 }, (_, i) => i & -i);
-    this.#highestBit = items.length === 0 ? 0 : 2 ** (31 - Math.clz32(items.length));
-  }
+type Random = Pick<Databases, 'chance'>;
 
-  take(nth: number): T {
-    let [at, before] = [0, nth];
-    for (let bit = this.#highestBit; bit > 0; bit >>= 1) {
-      const next = at + bit;
-      if (next >= this.#left.length || this.#left[next]! > before) continue;
-      at = next;
-      before -= this.#left[next]!;
+/** A collection whose elements have ranks that depend only on its logical state. */
+interface Ranked<T> {
+  readonly size: number;
+  at(rank: number): T | undefined;
+}
+
+const MAX_REPEATED_PICKS = 100_000;
+
+/** The error for a count that asks for too many `what`, if it does. `withValues`: the reply has two items for each pick. */
+export const checkPickCount = (count: Integer, what: 'fields' | 'members', withValues: boolean): Failure | undefined => {
+  if (count < -MAX_REPEATED_PICKS) return new Failure(`ERR value is out of range: at most ${MAX_REPEATED_PICKS} ${what}`);
+  return withValues && count >= 2 ** 62 && !hasLegacyRules() ? new Failure('ERR value is out of range') : undefined;
+};
+
+/** Steps of one draw, in element reads. */
+const DRAW_READS = 10;
+
+/**
+ * Picks `count` distinct elements, or all if there are fewer. With a negative count, picks `-count` elements that may repeat. Each pick takes
+ * logarithmic time.
+ */
+export const draw = <T>(from: Ranked<T>, count: number, random: Random): T[] => {
+  const { size } = from;
+  const length = count < 0 ? -count : Math.min(count, size);
+  chargeReads(DRAW_READS * length);
+  if (count < 0 || length === 1) return Array.from({ length }, () => from.at(random.chance() % size)!);
+  const remaining = new RemainingRanks(size);
+  return Array.from({ length }, (_, taken) => from.at(remaining.take(random.chance() % (size - taken)))!);
+};
+
+/** The ranks that were not drawn yet: a sparse Fenwick tree, in which node `i` covers the `i & -i` ranks below `i`. */
+class RemainingRanks {
+  /** By node, how many of its ranks were taken. */
+  readonly #taken = new Map<number, number>();
+
+  constructor(private readonly size: number) {}
+
+  /** Removes and returns the `nth` remaining rank. */
+  take(nth: number): number {
+    let [rank, skip] = [0, nth];
+    for (let width = 2 ** (31 - Math.clz32(this.size)); width > 0; width >>= 1) {
+      const node = rank + width;
+      if (node > this.size) continue;
+      const taken = this.#taken.get(node) ?? 0;
+      if (width - taken > skip) this.#taken.set(node, taken + 1);
+      else {
+        rank = node;
+        skip -= width - taken;
+      }
     }
-    for (let i = at + 1; i < this.#left.length; i += i & -i) this.#left[i]!--;
-    return this.items[at]!;
+    return rank;
   }
 }

@@ -1,4 +1,5 @@
 import type { Collection } from './collections/collection.js';
+import type { PagedString } from './paged-string.js';
 import type { Item } from './trie.js';
 
 /** A key and what it holds: a string, or a collection. */
@@ -12,7 +13,8 @@ export interface Entry extends Item {
 }
 
 export interface StringEntry extends Entry {
-  readonly value: string;
+  /** `slice()` is the whole text of either. */
+  readonly value: string | PagedString;
 }
 
 /** A command met a key that holds something else than it is for. It must have changed nothing yet. */

@@ -1,6 +1,7 @@
 import type { Collection } from './collections/collection.js';
 import { Fingerprint, mixed } from './fingerprint.js';
 import { type Item, ordered, type Page, Trie } from './trie.js';
+import { chargeReads, chargeWrite } from './work.js';
 
 /** A field of a hash. Never changed: a write makes a new one. */
 export interface Field extends Item {
@@ -22,8 +23,6 @@ const fieldOf = (key: string, value: string): Field => {
 };
 
 const placeOf = (name: string, list: readonly Field[]): number => list.findIndex(({ key }) => key === name);
-
-const inOrder = (trie: Trie<Field>, from: number, count: number): Page<Field> => ordered((...page) => trie.page(...page), from, count);
 
 /** What a hash holds. */
 export class Fields implements Collection {
@@ -48,6 +47,7 @@ export class Fields implements Collection {
   }
 
   get(name: string): string | undefined {
+    chargeReads(1);
     const list = this.#list;
     if (list === undefined) return this.#trie!.get(name, mixed(fingerprint.start(name).a))?.value;
     const index = placeOf(name, list);
@@ -72,7 +72,21 @@ export class Fields implements Collection {
 
   /** All, in an order that depends on the state alone. */
   all(): readonly Field[] {
-    return this.#list ?? inOrder(this.#trie!, 0, Number.POSITIVE_INFINITY).entries;
+    chargeReads(this.size);
+    return this.#list ?? [...this.#trie!.sorted()];
+  }
+
+  /** The field with this rank in the order of `all`. */
+  at(rank: number): Field | undefined {
+    return this.#list === undefined ? this.#trie!.at(rank) : this.#list[rank];
+  }
+
+  /** The same as `all`, for callers that may stop early. */
+  *items(): Generator<Field> {
+    for (const field of this.#list ?? this.#trie!.sorted()) {
+      chargeReads(1);
+      yield field;
+    }
   }
 
   /** All, in any order. */
@@ -82,7 +96,8 @@ export class Fields implements Collection {
 
   /** As `ordered`; a list comes whole. */
   page(from: number, count: number): Page<Field> {
-    return this.#list === undefined ? inOrder(this.#trie!, from, count) : { entries: this.#list, next: 0 };
+    const trie = this.#trie;
+    return trie === undefined ? { entries: [...this.all()], next: 0 } : ordered((...page) => trie.page(...page), from, count);
   }
 
   successor(owner: object): Fields {
@@ -122,13 +137,14 @@ export class Fields implements Collection {
     const taken = trie.delete(name, mixed(fingerprint.start(name).a));
     // By size alone: a replica that has read these fields from a snapshot must come to the same.
     if (trie.size <= MAX_LIST) {
-      this.#list = inOrder(trie, 0, Number.POSITIVE_INFINITY).entries;
+      this.#list = [...trie.sorted()];
       this.#trie = undefined;
     }
     return taken;
   }
 
   #count({ key, value, a, b }: Field, sign: 1 | -1): void {
+    chargeWrite(key.length + value.length);
     this.bytes += sign * (key.length + value.length);
     this.a = (this.a + sign * mixed(a)) | 0;
     this.b = (this.b + sign * mixed(b)) | 0;

@@ -15,6 +15,9 @@ export const SCRIPTS_FORMAT = 5;
 /** The same for lists, sets, sorted sets and streams, and for scripts of the third edition, which find them. */
 export const TYPES_FORMAT = 7;
 
+/** The first format of the log whose nodes all know version 2 of the rules (`rules.ts`). */
+export const RULES_2_FORMAT = 8;
+
 /** The last number of a command that nodes of the old format have. */
 const LAST_OLD_OP = 23;
 

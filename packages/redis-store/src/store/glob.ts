@@ -1,3 +1,8 @@
+import { chargeBytes } from './work.js';
+
+/** One round of the matcher costs as much as hashing so many bytes. */
+const STEP_BYTES = 8;
+
 /**
  * Redis's patterns (KEYS, SCAN MATCH): `*`, `?`, `[abc]`, `[^a-z]`, and `\` before a char that means itself.
  * One position to go back to is enough, since only the last `*` can still take more: time is at most |pattern| × |text|.
@@ -8,6 +13,7 @@ export const globMatches = (pattern: string, text: string): boolean => {
   let star = -1;
   let retry = 0;
   while (t < text.length) {
+    chargeBytes(STEP_BYTES);
     const here = pattern[p];
     if (here === '*') {
       star = p++;
@@ -51,5 +57,6 @@ const classMatches = (pattern: string, open: number, code: number): number => {
       p += 2;
     } else if (pattern.charCodeAt(p) === code) found = true;
   }
+  chargeBytes(p - open);
   return found !== negated ? Math.min(p + 1, pattern.length) : 0;
 };

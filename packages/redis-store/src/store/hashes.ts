@@ -1,6 +1,6 @@
 import type { Databases } from './databases.js';
 import { formatDecimal, isInfinite, parseDecimal } from './decimals.js';
-import { Draw } from './draw.js';
+import { checkPickCount, draw } from './draw.js';
 import { type Field, Fields } from './fields.js';
 import { globMatches } from './glob.js';
 import { add, parseInteger } from './integers.js';
@@ -127,18 +127,10 @@ export const hrandfield = (keys: Keyspace, [key, amount, word, ...rest]: Words, 
   if (rest.length > 0 || (word !== undefined && !/^WITHVALUES$/i.test(word))) return SYNTAX_ERROR;
   const fields = keys.held(Fields, key!);
   if (fields === undefined) return amount === undefined ? null : [];
-  const all = [...fields.all()];
-  const pick = (of = all.length): number => databases.chance() % of;
-  if (amount === undefined) return all[pick()]!.key;
-  if (count < -MAX_PICKS) return new Failure(`ERR value is out of range: at most ${MAX_PICKS} fields`);
-  const picked: Field[] = [];
-  if (count < 0) for (let i = 0; i < -count; i++) picked.push(all[pick()]!);
-  else {
-    const draw = new Draw(all);
-    for (let left = all.length; left > 0 && picked.length < count; left--) picked.push(draw.take(pick(left)));
-  }
+  const tooMany = checkPickCount(count, 'fields', word !== undefined);
+  if (tooMany !== undefined) return tooMany;
+  const picked = draw(fields, Number(count), databases);
+  if (amount === undefined) return picked[0]!.key;
   const bytes = picked.reduce((sum, field) => sum + field.key.length + field.value.length, 0);
   return bytes > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : picked.flatMap((field) => (word === undefined ? [field.key] : nameAndValue(field)));
 };
-
-const MAX_PICKS = 100_000;

@@ -1,5 +1,8 @@
 /** Redis's integers: 64 bits, signed, written without sign, spaces or zeros that need not be there. */
 
+/** A number where that is exact, otherwise a bigint. `<` and `===` work on any two. */
+export type Integer = number | bigint;
+
 const MIN = -(2n ** 63n);
 const MAX = 2n ** 63n - 1n;
 const CANONICAL = /^(0|-?[1-9][0-9]{0,18})$/;
@@ -44,5 +47,5 @@ export const negate = (a: number | bigint): number | bigint | undefined => {
   return a === MIN ? undefined : normalized(-a);
 };
 
-const normalized = (exact: bigint): number | bigint =>
+export const normalized = (exact: bigint): number | bigint =>
   exact >= BigInt(Number.MIN_SAFE_INTEGER) && exact <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(exact) : exact;

@@ -3,6 +3,7 @@ import type { Databases } from './databases.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { Failure, NOT_AN_INTEGER, type Reply, Status, SYNTAX_ERROR, wrongArity } from './reply.js';
+import { hasLegacyRules } from './rules.js';
 
 /**
  * DEBUG DIGEST: what two replicas compare. DEBUG KEYSPACE: keys of the database, those with a deadline, log time. DEBUG TALLY: keys that queries
@@ -55,6 +56,7 @@ export const memory = (keys: Keyspace, [word, key, option, samples, ...rest]: re
   if (key === undefined) return wrongArity('memory|usage');
   if (rest.length > 0 || (option !== undefined && (!/^SAMPLES$/i.test(option) || samples === undefined))) return SYNTAX_ERROR;
   if (samples !== undefined && parseInteger(samples) === undefined) return NOT_AN_INTEGER;
+  if (Number(samples) < 0 && !hasLegacyRules()) return SYNTAX_ERROR;
   const value = keys.get(key)?.value;
   if (value === undefined) return null;
   return KEY_BYTES + key.length + (typeof value === 'string' ? value.length : value.bytes + ITEM_BYTES * value.size);

@@ -5,6 +5,7 @@ import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { DATABASES, MAX_REPLY_BYTES } from './limits.js';
 import { Failure, NOT_AN_INTEGER, OK, REPLY_TOO_LARGE, type Reply, replyWeight, Status, SYNTAX_ERROR } from './reply.js';
+import { hasLegacyRules } from './rules.js';
 import { parseScan } from './scan-options.js';
 import type { Page } from './trie.js';
 
@@ -48,14 +49,18 @@ const flush = (what: { clear(): void }, [mode]: readonly string[], { audience }:
 export const parseDatabase = (text: string): number | Failure => {
   const number = parseInteger(text);
   if (number === undefined) return NOT_AN_INTEGER;
+  if ((number < -(2 ** 31) || number >= 2 ** 31) && !hasLegacyRules()) return NOT_AN_INT32;
   return number >= 0 && number < DATABASES ? Number(number) : NO_DATABASE;
 };
+const NOT_AN_INT32 = new Failure('ERR value is out of range, value must between -2147483648 and 2147483647');
 const NO_DATABASE = new Failure(`ERR DB index is out of range`);
 
 export const swapdb = (_keys: Keyspace, args: readonly string[], databases: Databases): Reply => {
   const [one, other] = args.map(parseDatabase) as [number | Failure, number | Failure];
-  if (one instanceof Failure) return one === NOT_AN_INTEGER ? new Failure('ERR invalid first DB index') : one;
-  if (other instanceof Failure) return other === NOT_AN_INTEGER ? new Failure('ERR invalid second DB index') : other;
+  if (one instanceof Failure && (one !== NO_DATABASE || hasLegacyRules()))
+    return one === NO_DATABASE ? one : new Failure('ERR invalid first DB index');
+  if (other instanceof Failure && other !== NO_DATABASE) return new Failure('ERR invalid second DB index');
+  if (one instanceof Failure || other instanceof Failure) return NO_DATABASE;
   databases.swap(one, other);
   return OK;
 };

@@ -4,10 +4,12 @@ import { type Entry, type StringEntry, WrongType } from './entry.js';
 import { Fingerprint, mixed } from './fingerprint.js';
 import { MAX_EXPIRED_AT_ONCE, MAX_PAGE_BYTES } from './limits.js';
 import { Overdue, type OverdueKeys } from './overdue.js';
+import { PagedString } from './paged-string.js';
 import type { PackedText } from './records.js';
 import type { Tally } from './tally.js';
 import { ordered, type Page } from './trie.js';
 import { type Versions, Watches } from './watches.js';
+import { chargeBytes, chargeReads } from './work.js';
 
 /** Whoever waits as one of a group must learn that the stream is gone. */
 const isStream = ({ value }: Pick<Entry, 'value'>): boolean => typeof value !== 'string' && value.staysEmpty;
@@ -70,6 +72,7 @@ export class Keyspace {
 
   /** The entry of a key that is there and not past its deadline. */
   get(key: string): Entry | undefined {
+    chargeReads(1);
     const entry = this.#entries.get(key, this.#locate(key));
     const isThere = entry !== undefined && this.#isThere(entry);
     this.tally.lookedFor(isThere);
@@ -79,7 +82,7 @@ export class Keyspace {
   /** The same, of a key that must hold a string. Throws `WrongType`. */
   string(key: string): StringEntry | undefined {
     const entry = this.get(key);
-    if (entry !== undefined && typeof entry.value !== 'string') throw new WrongType();
+    if (entry !== undefined && typeof entry.value !== 'string' && !(entry.value instanceof PagedString)) throw new WrongType();
     return entry as StringEntry | undefined;
   }
 
@@ -130,13 +133,12 @@ export class Keyspace {
   }
 
   /** Adds to the end of the value and keeps the deadline: what was there is not hashed again. */
-  append(entry: StringEntry, tail: string): string {
+  append(entry: Entry & { readonly value: string }, tail: string): void {
     const value = entry.value + tail;
     // V8 joins strings lazily; reading a char makes one flat string of a long chain of short tails.
     if (value.length >> 10 !== entry.value.length >> 10) value.charCodeAt(0);
     const { a, b } = this.#fingerprint.resume(entry.a, entry.b).feed(tail);
     this.#replace({ key: entry.key, hash: entry.hash, value, a, b, deadline: entry.deadline });
-    return value;
   }
 
   /** Gives an entry another deadline (log time, ms), or none. */
@@ -266,7 +268,10 @@ export class Keyspace {
 
   /** Goes on from the key, which `#locate` has left. */
   #feed(value: string | Collection): Fingerprint {
-    if (typeof value === 'string') return this.#fingerprint.feed(value);
+    if (typeof value === 'string') {
+      chargeBytes(value.length);
+      return this.#fingerprint.feed(value);
+    }
     const { a, b } = this.#fingerprint.end().feed(value.type);
     return this.#fingerprint.resume(a ^ value.a, b ^ value.b);
   }

@@ -1,7 +1,10 @@
+import type { StringEntry } from './entry.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_VALUE_BYTES } from './limits.js';
+import { PagedString } from './paged-string.js';
 import { Failure, NOT_AN_INTEGER, type Reply, VALUE_TOO_LARGE } from './reply.js';
+import { hasLegacyRules } from './rules.js';
 
 /** `GETRANGE key start end`: both included, and counted from the end if negative. */
 export const getrange = (keys: Keyspace, [key, first, last]: readonly string[]): Reply => {
@@ -19,12 +22,26 @@ export const setrange = (keys: Keyspace, [key, offset, patch]: readonly string[]
   if (from === undefined) return NOT_AN_INTEGER;
   if (from < 0) return new Failure('ERR offset is out of range');
   const entry = keys.string(key!);
-  const value = entry?.value ?? '';
-  if (patch === '') return value.length;
+  const length = entry?.value.length ?? 0;
+  if (patch === '') return length;
   const start = Number(from);
   if (start + patch!.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
-  const patched = value.slice(0, start).padEnd(start, '\0') + patch + value.slice(start + patch!.length);
-  if (entry === undefined) keys.set(key!, patched);
+  overwrite(keys, key!, entry, start, patch!);
+  return Math.max(length, start + patch!.length);
+};
+
+/** Longer strings are paged when they are first overwritten. */
+const MAX_FLAT_BYTES = 4 << 10;
+
+/** Overwrites a part of the string in `entry`, or of a new one, and keeps its deadline. */
+export const overwrite = (keys: Keyspace, key: string, entry: StringEntry | undefined, offset: number, patch: string): void => {
+  const value = entry?.value ?? '';
+  if (typeof value !== 'string') {
+    keys.change(PagedString, key, (text) => text.write(offset, patch), 'quietly');
+    return;
+  }
+  const flat = value.slice(0, offset).padEnd(offset, '\0') + patch + value.slice(offset + patch.length);
+  const patched = flat.length <= MAX_FLAT_BYTES || hasLegacyRules() ? flat : PagedString.of(flat);
+  if (entry === undefined) keys.set(key, patched);
   else keys.update(entry, patched);
-  return patched.length;
 };

@@ -5,6 +5,7 @@ import { MAX_REPLY_BYTES, SHORT_SCRIPT_STEPS } from './limits.js';
 import { Overdue } from './overdue.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, Stopped } from './reply.js';
 import type { Call, Request, Requests } from './request.js';
+import { withRules } from './rules.js';
 import { CHECK_KEYS } from './watch-commands.js';
 
 /** What frees memory, and nothing else. */
@@ -84,4 +85,4 @@ const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => voi
 };
 
 const execute = ({ command, args, database = 0 }: Call, databases: Databases): Reply =>
-  perform(command, args, databases.at(database), databases);
+  withRules(command.rules, () => perform(command, args, databases.at(database), databases));

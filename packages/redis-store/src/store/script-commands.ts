@@ -5,6 +5,7 @@ import type { Keyspace } from './keyspace.js';
 import type { Edition } from './lua/editions.js';
 import { ScriptRunner } from './lua/runner.js';
 import { Failure, NOT_AN_INTEGER, OK, type Reply, Status, SYNTAX_ERROR, wrongArity } from './reply.js';
+import { hasLegacyRules } from './rules.js';
 
 const NO_SCRIPT = new Failure('NOSCRIPT No matching script. Please use EVAL.');
 
@@ -18,17 +19,22 @@ export interface ScriptCommands {
   readonly script: Run;
 }
 
+const keyCountOf = (words: readonly string[]): number | Failure => {
+  const count = parseInteger(words[1]!);
+  if (count === undefined) return NOT_AN_INTEGER;
+  if (count > words.length - 2) return new Failure("ERR Number of keys can't be greater than number of args");
+  return count < 0 ? new Failure("ERR Number of keys can't be negative") : Number(count);
+};
+
 /** EVAL and its kin. What scripts can call is asked for when they do, since that table has these commands in it too. */
 export const scriptCommands = (commands: () => ReadonlyMap<string, StoreCommand>, edition: Edition): ScriptCommands => {
   const runner = new ScriptRunner(commands, edition);
 
   /** `words`: the script or its hash, the number of keys, and so on. */
   const evaluate = (source: string, words: readonly string[], readonly: boolean, keys: Keyspace, databases: Databases): Reply => {
-    const count = parseInteger(words[1]!);
-    if (count === undefined) return NOT_AN_INTEGER;
-    if (count > words.length - 2) return new Failure("ERR Number of keys can't be greater than number of args");
-    if (count < 0) return new Failure("ERR Number of keys can't be negative");
-    const end = 2 + Number(count);
+    const count = keyCountOf(words);
+    if (count instanceof Failure) return count;
+    const end = 2 + count;
     return runner.run({ source, keys: words.slice(2, end), args: words.slice(end), readonly }, keys, databases);
   };
 
@@ -42,6 +48,8 @@ export const scriptCommands = (commands: () => ReadonlyMap<string, StoreCommand>
   const byHash =
     (readonly: boolean): Run =>
     (keys, words, databases) => {
+      const count = keyCountOf(words);
+      if (count instanceof Failure && !hasLegacyRules()) return count;
       const source = databases.scripts.use(words[0]!.toLowerCase());
       return source === undefined ? NO_SCRIPT : evaluate(source, words, readonly, keys, databases);
     };

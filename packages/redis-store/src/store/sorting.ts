@@ -4,10 +4,13 @@ import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES } from './limits.js';
 import { List } from './lists/list.js';
+import { textOf } from './paged-string.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from './reply.js';
+import { hasLegacyRules } from './rules.js';
 import { Members } from './sets/members.js';
 import { parseScore } from './sorted-sets/scores.js';
 import { SortedSet } from './sorted-sets/sorted-set.js';
+import { chargeReads } from './work.js';
 
 type Words = readonly string[];
 
@@ -59,7 +62,7 @@ const lookUp = (keys: Keyspace, pattern: string, item: string): string | null =>
   const key = pattern.slice(0, star) + item + pattern.slice(star + 1, isField ? arrow : undefined);
   const value = keys.get(key)?.value;
   if (isField) return value instanceof Fields ? (value.get(pattern.slice(arrow + 2)) ?? null) : null;
-  return typeof value === 'string' ? value : null;
+  return textOf(value) ?? null;
 };
 
 /** The items of a list, a set or a sorted set, in an order that depends on the state alone. */
@@ -80,7 +83,10 @@ const sorted = (keys: Keyspace, items: Words, { by, descending, byText }: Order)
   const weighed = items.map((item) => ({ item, weight: by === undefined ? item : lookUp(keys, by, item) }));
   const sign = descending ? -1 : 1;
   if (byText) return weighed.sort((one, other) => sign * compare(one.weight ?? '', other.weight ?? '')).map(({ item }) => item);
-  const scored = weighed.map(({ item, weight }) => ({ item, score: weight === null || weight === '' ? 0 : parseScore(weight) }));
+  const scored = weighed.map(({ item, weight }) => ({
+    item,
+    score: weight === null || weight === '' ? 0 : parseScore(hasLegacyRules() ? weight : weight.replace(/^[ \t-\r]+/, '')),
+  }));
   if (scored.some(({ score }) => score === undefined)) return NO_WEIGHT;
   return scored.sort((one, other) => sign * (compare(one.score!, other.score!) || compare(one.item, other.item))).map(({ item }) => item);
 };
@@ -91,9 +97,11 @@ const sorting =
     const order = parseOrder(words, mayStore);
     if (order instanceof Failure) return order;
     const items = itemsOf(keys, key!);
+    chargeReads(items.length * (32 - Math.clz32(items.length) + order.get.length));
     const isSorted = order.by === undefined || order.by.includes('*');
-    // A sorted set has an order of its own, which DESC turns round.
-    const turns = order.descending && keys.get(key!)?.value instanceof SortedSet;
+    // Sorted sets and lists have an order of their own, which DESC reverses.
+    const source = order.descending ? keys.get(key!)?.value : undefined;
+    const turns = source instanceof SortedSet || (source instanceof List && !hasLegacyRules());
     const all = isSorted ? sorted(keys, items, order) : turns ? items.toReversed() : items;
     if (all instanceof Failure) return all;
     const { get, skip, most, to } = order;

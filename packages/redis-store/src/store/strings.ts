@@ -4,6 +4,7 @@ import { farDeadlineFrom, type TimeUnit } from './expiry-time.js';
 import { add, negate, parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from './limits.js';
+import { PagedString, textOf } from './paged-string.js';
 import {
   Failure,
   NOT_A_FLOAT,
@@ -17,7 +18,7 @@ import {
 } from './reply.js';
 import { type Condition, parseSetOptions, UNITS } from './set-options.js';
 
-export const get = (keys: Keyspace, [key]: readonly string[]): Reply => keys.string(key!)?.value ?? null;
+export const get = (keys: Keyspace, [key]: readonly string[]): Reply => keys.string(key!)?.value.slice() ?? null;
 
 const setAs =
   (edition: 'released' | 'current') =>
@@ -32,7 +33,7 @@ const setAs =
     const previous = mustBeString ? keys.string(key!) : condition === 'always' && expiry !== 'keep' ? undefined : keys.get(key!);
     const done = holds(condition, previous);
     if (done) keys.set(key!, value!, expiry === 'keep' ? previous?.deadline : expiry);
-    if (answer === 'previous value') return (previous as StringEntry | undefined)?.value ?? null;
+    if (answer === 'previous value') return (previous as StringEntry | undefined)?.value.slice() ?? null;
     return done ? OK : null;
   };
 
@@ -41,7 +42,7 @@ export const set = setAs('current');
 
 const holds = (condition: Condition, entry: Entry | undefined): boolean => {
   if (condition === 'always') return true;
-  if (typeof condition === 'object') return condition.equal === (entry?.value === condition.value);
+  if (typeof condition === 'object') return condition.equal === (textOf(entry?.value) === condition.value);
   return (condition === 'if there') === (entry !== undefined);
 };
 
@@ -49,7 +50,7 @@ const holds = (condition: Condition, entry: Entry | undefined): boolean => {
 export const delex = (keys: Keyspace, [key, word, value]: readonly string[]): Reply => {
   if (word !== undefined && (!/^IF(EQ|NE)$/i.test(word) || value === undefined)) return SYNTAX_ERROR;
   const entry = word === undefined ? keys.get(key!) : keys.string(key!);
-  if (entry === undefined || (word !== undefined && /EQ/i.test(word) !== (entry.value === value))) return 0;
+  if (entry === undefined || (word !== undefined && /EQ/i.test(word) !== (textOf(entry.value) === value))) return 0;
   keys.delete(key!);
   return 1;
 };
@@ -79,7 +80,7 @@ export const getset = (keys: Keyspace, [key, value]: readonly string[]): Reply =
   if (value!.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
   const previous = keys.string(key!);
   keys.set(key!, value!);
-  return previous?.value ?? null;
+  return previous?.value.slice() ?? null;
 };
 
 /** `GETEX key [EX s|PX ms|EXAT s|PXAT ms|PERSIST]`. */
@@ -96,22 +97,27 @@ export const getex = (keys: Keyspace, [key, word, amount, ...rest]: readonly str
     if (at === undefined || Number(amount) <= 0) return new Failure("ERR invalid expire time in 'getex' command");
     keys.expireAt(entry, at);
   }
-  return entry.value;
+  return entry.value.slice();
 };
 
 export const getdel = (keys: Keyspace, [key]: readonly string[]): Reply => {
   const entry = keys.string(key!);
   if (entry === undefined) return null;
   keys.delete(key!);
-  return entry.value;
+  return entry.value.slice();
 };
 
 export const mget = (keys: Keyspace, args: readonly string[]): Reply => {
-  const values = args.map((key) => {
-    const value = keys.get(key)?.value;
-    return typeof value === 'string' ? value : null;
-  });
-  return replyWeight(values) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : values;
+  const values: Reply[] = [];
+  let room = MAX_REPLY_BYTES;
+  // All keys are looked up first: without a log, a lookup removes an expired key.
+  for (const entry of args.map((key) => keys.get(key))) {
+    const value = textOf(entry?.value) ?? null;
+    room -= replyWeight(value);
+    if (room < 0) return REPLY_TOO_LARGE;
+    values.push(value);
+  }
+  return values;
 };
 
 export const mset = (keys: Keyspace, args: readonly string[]): Reply => {
@@ -128,10 +134,12 @@ export const msetnx = (keys: Keyspace, args: readonly string[]): Reply => {
 
 export const append = (keys: Keyspace, [key, tail]: readonly string[]): Reply => {
   const entry = keys.string(key!);
-  if ((entry?.value.length ?? 0) + tail!.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
-  if (entry !== undefined) return keys.append(entry, tail!).length;
-  keys.set(key!, tail!);
-  return tail!.length;
+  const length = (entry?.value.length ?? 0) + tail!.length;
+  if (length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
+  if (entry === undefined) keys.set(key!, tail!);
+  else if (typeof entry.value === 'string') keys.append(entry as Entry & { readonly value: string }, tail!);
+  else keys.change(PagedString, key!, (text) => text.write(text.length, tail!), 'quietly');
+  return length;
 };
 
 export const strlen = (keys: Keyspace, [key]: readonly string[]): Reply => keys.string(key!)?.value.length ?? 0;
@@ -153,7 +161,7 @@ export const decrby = (keys: Keyspace, [key, by]: readonly string[]): Reply => {
 
 export const incrbyfloat = (keys: Keyspace, [key, by]: readonly string[]): Reply => {
   const entry = keys.string(key!);
-  const value = parseDecimal(entry?.value ?? '0');
+  const value = parseDecimal(entry?.value.slice() ?? '0');
   if (value !== undefined && isInfinite(by!)) return new Failure('ERR increment would produce NaN or Infinity');
   const increment = parseDecimal(by!);
   if (value === undefined || increment === undefined) return NOT_A_FLOAT;
@@ -165,7 +173,7 @@ export const incrbyfloat = (keys: Keyspace, [key, by]: readonly string[]): Reply
 
 const increase = (keys: Keyspace, key: string, increment: number | bigint): Reply => {
   const entry = keys.string(key);
-  const value = entry === undefined ? 0 : parseInteger(entry.value);
+  const value = entry === undefined ? 0 : parseInteger(entry.value.slice());
   if (value === undefined) return NOT_AN_INTEGER;
   const sum = add(value, increment);
   if (sum === undefined) return new Failure('ERR increment or decrement would overflow');

@@ -1,4 +1,5 @@
 import { MAX_SCAN_COUNT } from './limits.js';
+import { chargeReads } from './work.js';
 
 /** What a trie holds. Never changed: a write makes a new one. */
 export interface Item {
@@ -34,12 +35,15 @@ export const ordered = <T extends Item>(
     for (const entry of page.entries) if (counts(entry)) found.push(entry);
     next = page.next;
   } while (next !== 0 && found.length <= count);
-  found.sort((x, y) => (x.hash >>> 0) - (y.hash >>> 0) || (x.key < y.key ? -1 : 1));
+  found.sort(byHashAndKey);
   // Keys of one hash stay together, since the next page begins with a hash.
   let end = Math.min(count, found.length);
   while (end > 0 && end < found.length && found[end]!.hash === found[end - 1]!.hash) end++;
+  chargeReads(end);
   return end === found.length ? { entries: found, next: 0 } : { entries: found.slice(0, end), next: found[end]!.hash >>> 0 };
 };
+
+const byHashAndKey = (x: Item, y: Item): number => (x.hash >>> 0) - (y.hash >>> 0) || (x.key < y.key ? -1 : 1);
 
 const BITS = 5;
 const TOP = 32 - BITS;
@@ -51,6 +55,8 @@ class Branch<T> {
   constructor(
     readonly edition: number,
     readonly children: (Branch<T> | Leaf<T> | undefined)[],
+    /** Entries below this branch. */
+    public size: number,
   ) {}
 }
 
@@ -59,9 +65,13 @@ class Leaf<T> {
     readonly edition: number,
     readonly entries: T[],
   ) {}
+
+  get size(): number {
+    return this.entries.length;
+  }
 }
 
-const emptyBranch = <T>(edition: number): Branch<T> => new Branch(edition, new Array(1 << BITS).fill(undefined));
+const emptyBranch = <T>(edition: number): Branch<T> => new Branch(edition, new Array(1 << BITS).fill(undefined), 0);
 
 /**
  * The keys, by hash: a trie of 32-way branches, five bits a level from the top, over leaves of up to 16 entries.
@@ -73,17 +83,15 @@ const emptyBranch = <T>(edition: number): Branch<T> => new Branch(edition, new A
 export class Trie<T extends Item> {
   #edition: number;
   #root: Branch<T>;
-  #size: number;
 
   /** Holds the same as `before`, at no cost. That one must not be written any more. */
   constructor(before?: Trie<T>) {
     this.#edition = before === undefined ? 0 : before.#edition + 1;
     this.#root = before === undefined ? emptyBranch(0) : before.#root;
-    this.#size = before?.size ?? 0;
   }
 
   get size(): number {
-    return this.#size;
+    return this.#root.size;
   }
 
   get(key: string, hash: number): T | undefined {
@@ -94,6 +102,29 @@ export class Trie<T extends Item> {
     return index < 0 ? undefined : node.entries[index];
   }
 
+  /** The entry with this rank in the order of `sorted`. */
+  at(rank: number): T | undefined {
+    if (rank < 0 || rank >= this.size) return undefined;
+    let node: Branch<T> | Leaf<T> = this.#root;
+    let skip = rank;
+    while (node instanceof Branch) {
+      const children: Branch<T>['children'] = node.children;
+      let slot = 0;
+      for (; skip >= (children[slot]?.size ?? 0); slot++) skip -= children[slot]?.size ?? 0;
+      node = children[slot]!;
+    }
+    return node.entries.toSorted(byHashAndKey)[skip];
+  }
+
+  /** All entries by hash, then by key: the order does not depend on the history of the trie. The trie must not change during the iteration. */
+  *sorted(): Generator<T> {
+    const stack: (Branch<T> | Leaf<T>)[] = [this.#root];
+    for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
+      if (node instanceof Leaf) yield* node.entries.toSorted(byHashAndKey);
+      else for (const child of node.children.toReversed()) if (child !== undefined && child.size > 0) stack.push(child);
+    }
+  }
+
   /** Puts the entry in its key's place; returns what was there. */
   set(entry: T): T | undefined {
     let branch = (this.#root = this.#owned(this.#root));
@@ -102,7 +133,7 @@ export class Trie<T extends Item> {
       const child = branch.children[slot];
       if (child === undefined) {
         branch.children[slot] = new Leaf(this.#edition, [entry]);
-        this.#size++;
+        this.#countAdded(entry.hash);
         return undefined;
       }
       if (child instanceof Leaf) {
@@ -113,7 +144,7 @@ export class Trie<T extends Item> {
           branch.children[slot] = own;
           if (index < 0) {
             own.entries.push(entry);
-            this.#size++;
+            this.#countAdded(entry.hash);
             return undefined;
           }
           const previous = own.entries[index];
@@ -134,6 +165,7 @@ export class Trie<T extends Item> {
     for (let shift = TOP; ; shift -= BITS) {
       const slot = (hash >>> shift) & 31;
       const child = branch.children[slot]!;
+      branch.size--;
       if (child instanceof Branch) {
         branch = branch.children[slot] = this.#owned(child);
         continue;
@@ -142,7 +174,6 @@ export class Trie<T extends Item> {
       const index = indexOf(own.entries, key, hash);
       const [previous] = own.entries.splice(index, 1);
       branch.children[slot] = own.entries.length === 0 ? undefined : own;
-      this.#size--;
       return previous;
     }
   }
@@ -164,6 +195,7 @@ export class Trie<T extends Item> {
         const child = branch.children[slot];
         const start = base + slot * width;
         if (child instanceof Branch) {
+          if (child.size === 0) continue;
           const next = visit(child, shift - BITS, start);
           if (next > 0) return next;
         } else if (child !== undefined) {
@@ -180,8 +212,17 @@ export class Trie<T extends Item> {
     return { entries, next: visit(this.#root, TOP, 0) % 2 ** 32 };
   }
 
+  /** The branches on the path to `hash` must belong to this edition. */
+  #countAdded(hash: number): void {
+    let node: Branch<T> | Leaf<T> | undefined = this.#root;
+    for (let shift = TOP; node instanceof Branch; shift -= BITS) {
+      node.size++;
+      node = node.children[(hash >>> shift) & 31];
+    }
+  }
+
   #owned(branch: Branch<T>): Branch<T> {
-    return branch.edition === this.#edition ? branch : new Branch(this.#edition, branch.children.slice());
+    return branch.edition === this.#edition ? branch : new Branch(this.#edition, branch.children.slice(), branch.size);
   }
 
   #ownedLeaf(leaf: Leaf<T>): Leaf<T> {
@@ -190,6 +231,7 @@ export class Trie<T extends Item> {
 
   #split(leaf: Leaf<T>, shift: number): Branch<T> {
     const branch = emptyBranch<T>(this.#edition);
+    branch.size = leaf.size;
     for (const entry of leaf.entries) {
       const slot = (entry.hash >>> shift) & 31;
       const child = branch.children[slot];

@@ -1,7 +1,11 @@
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_VALUE_BYTES } from '../limits.js';
+import type { StringView } from '../paged-string.js';
+import { overwrite } from '../ranges.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
+import { hasLegacyRules } from '../rules.js';
+import { chargeBytes } from '../work.js';
 
 type Words = readonly string[];
 
@@ -16,11 +20,14 @@ const offsetOf = (text: string): number | undefined => {
 
 const bitAt = (value: string, offset: number): 0 | 1 => ((value.charCodeAt(offset >> 3) >> (7 - (offset & 7))) & 1) as 0 | 1;
 
+/** The byte that holds a bit; zero beyond the end. */
+const byteAt = (value: StringView, offset: number): string => value.slice(offset >>> 3, (offset >>> 3) + 1) || '\0';
+
 export const getbit = (keys: Keyspace, [key, at]: Words): Reply => {
   const offset = offsetOf(at!);
   if (offset === undefined) return BAD_OFFSET;
   const value = keys.string(key!)?.value ?? '';
-  return offset >= 8 * value.length ? 0 : bitAt(value, offset);
+  return bitAt(byteAt(value, offset), offset & 7);
 };
 
 /** `SETBIT key offset 0|1`: zero bytes fill what lies behind the old end. Answers what the bit was. */
@@ -31,12 +38,9 @@ export const setbit = (keys: Keyspace, [key, at, bit]: Words): Reply => {
   const entry = keys.string(key!);
   const place = Math.floor(offset / 8);
   if (place >= MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
-  const value = (entry?.value ?? '').padEnd(place + 1, '\0');
   const mask = 128 >> (offset & 7);
-  const byte = value.charCodeAt(place);
-  const changed = value.slice(0, place) + String.fromCharCode(bit === '1' ? byte | mask : byte & ~mask) + value.slice(place + 1);
-  if (entry === undefined) keys.set(key!, changed);
-  else keys.update(entry, changed);
+  const byte = byteAt(entry?.value ?? '', offset).charCodeAt(0);
+  overwrite(keys, key!, entry, place, String.fromCharCode(bit === '1' ? byte | mask : byte & ~mask));
   return byte & mask ? 1 : 0;
 };
 
@@ -46,15 +50,23 @@ interface Range {
 }
 
 /** Bits between two places, both included and counted from the end if negative: in bytes unless they are said to be bits. */
-const rangeIn = (value: string, first: string, last: string, unit: string | undefined): Range | Failure => {
+const rangeIn = (value: StringView, first: string, last: string, unit: string | undefined, isCounting: boolean): Range | Failure => {
   if (unit !== undefined && !/^(BYTE|BIT)$/i.test(unit)) return SYNTAX_ERROR;
   const [start, end] = [parseInteger(first), parseInteger(last)];
   if (start === undefined || end === undefined) return NOT_AN_INTEGER;
   const width = /^BIT$/i.test(unit ?? '') ? 1 : 8;
   const size = (8 * value.length) / width;
-  if (start < 0 && end < 0 && start > end) return { from: 0, to: 0 };
+  if (start < 0 && end < 0 && start > end && (isCounting || hasLegacyRules())) return { from: 0, to: 0 };
   const place = (index: number | bigint): number => Math.max(0, Number(index) + (index < 0 ? size : 0));
   return { from: place(start) * width, to: (Math.min(size - 1, place(end)) + 1) * width };
+};
+
+/** The bytes that hold a range, and the range counted from their start. */
+const bytesOf = (value: StringView, { from, to }: Range): Range & { readonly bytes: string } => {
+  if (from >= to) return { bytes: '', from: 0, to: 0 };
+  const bytes = value.slice(from >> 3, (to + 7) >> 3);
+  chargeBytes(bytes.length);
+  return { bytes, from: from & 7, to: to - (from & ~7) };
 };
 
 /** `BITCOUNT key [first last [BYTE|BIT]]`. */
@@ -62,12 +74,13 @@ export const bitcount = (keys: Keyspace, [key, first, last, unit, ...rest]: Word
   const value = keys.string(key!)?.value;
   if (value === undefined) return 0;
   if (rest.length > 0 || (first !== undefined && last === undefined)) return SYNTAX_ERROR;
-  const range = rangeIn(value, first ?? '0', last ?? '-1', unit);
+  const range = rangeIn(value, first ?? '0', last ?? '-1', unit, true);
   if (range instanceof Failure) return range;
+  const { bytes, from, to } = bytesOf(value, range);
   let count = 0;
-  for (let at = range.from; at < range.to; ) {
-    const isWhole = (at & 7) === 0 && at + 8 <= range.to;
-    count += isWhole ? ONES[value.charCodeAt(at >> 3)]! : bitAt(value, at);
+  for (let at = from; at < to; ) {
+    const isWhole = (at & 7) === 0 && at + 8 <= to;
+    count += isWhole ? ONES[bytes.charCodeAt(at >> 3)]! : bitAt(bytes, at);
     at += isWhole ? 8 : 1;
   }
   return count;
@@ -83,12 +96,13 @@ export const bitpos = (keys: Keyspace, [key, bit, first, last, unit, ...rest]: W
   const value = keys.string(key!)?.value;
   if (value === undefined) return wanted === 0 ? 0 : -1;
   if (rest.length > 0) return SYNTAX_ERROR;
-  const range = rangeIn(value, first ?? '0', last ?? '-1', unit);
+  const range = rangeIn(value, first ?? '0', last ?? '-1', unit, false);
   if (range instanceof Failure) return range;
-  for (let at = range.from; at < range.to; ) {
+  const { bytes, from, to } = bytesOf(value, range);
+  for (let at = from; at < to; ) {
     // Bytes in which there is none are passed over.
-    if ((at & 7) === 0 && value.charCodeAt(at >> 3) === (wanted === 1 ? 0 : 255)) at += 8;
-    else if (bitAt(value, at) === wanted) return at;
+    if ((at & 7) === 0 && bytes.charCodeAt(at >> 3) === (wanted === 1 ? 0 : 255)) at += 8;
+    else if (bitAt(bytes, at) === wanted) return range.from - from + at;
     else at++;
   }
   return wanted === 0 && last === undefined && range.from < range.to ? 8 * value.length : -1;
@@ -107,14 +121,20 @@ export const bitop = (keys: Keyspace, [word, to, ...names]: Words): Reply => {
   if (operate === undefined && name !== 'NOT') return SYNTAX_ERROR;
   if (name === 'NOT' && names.length !== 1) return new Failure('ERR BITOP NOT must be called with a single source key.');
   const values = names.map((key) => keys.string(key)?.value ?? '');
-  const length = Math.max(...values.map((value) => value.length));
+  const length = values.reduce((max, value) => Math.max(max, value.length), 0);
   if (length === 0) {
     keys.delete(to!);
     return 0;
   }
-  const [result, ...others] = values.map((value) => Buffer.from(value.padEnd(length, '\0'), 'latin1')) as [Buffer, ...Buffer[]];
-  for (let i = 0; i < length; i++)
-    result[i] = operate === undefined ? ~result[i]! : others.reduce((byte, other) => operate(byte, other[i]!), result[i]!);
+  chargeBytes(length * values.length);
+  const [result, operand] = [Buffer.alloc(length), Buffer.alloc(length)];
+  result.write(values[0]!.slice(), 'latin1');
+  if (operate === undefined) for (let i = 0; i < length; i++) result[i] = ~result[i]!;
+  else
+    for (const value of values.slice(1)) {
+      operand.fill(0, operand.write(value.slice(), 'latin1'));
+      for (let i = 0; i < length; i++) result[i] = operate(result[i]!, operand[i]!);
+    }
   keys.set(to!, result.toString('latin1'));
   return length;
 };

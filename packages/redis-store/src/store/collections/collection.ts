@@ -1,5 +1,5 @@
 /** As TYPE names them. */
-export type CollectionType = 'hash' | 'list' | 'set' | 'zset' | 'stream';
+export type CollectionType = 'string' | 'hash' | 'list' | 'set' | 'zset' | 'stream';
 
 /**
  * What a key holds that is more than a string. Whoever owns it may change it; a frozen view of the keys, or another key, that has it too must go on

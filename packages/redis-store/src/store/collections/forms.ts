@@ -1,5 +1,6 @@
 import { Fields } from '../fields.js';
 import { List } from '../lists/list.js';
+import { PagedString } from '../paged-string.js';
 import type { PieceReader, PieceWriter, Reading } from '../pieces.js';
 import { Members } from '../sets/members.js';
 import { SortedSet } from '../sorted-sets/sorted-set.js';
@@ -80,6 +81,18 @@ const FORMS: Readonly<Record<CollectionType, Form<Collection>>> = {
     },
   }),
   stream: formOf(STREAM_FORM),
+  string: formOf<PagedString>({
+    mark: 0xffff_fffa,
+    *write(writer, text) {
+      writer.f64(text.size);
+      yield* writeTexts(writer, text.pages());
+    },
+    *read(reader) {
+      const text = new PagedString({});
+      for (let left = yield* readNumber(reader); left > 0; left--) text.write(text.length, yield* readText(reader));
+      return text;
+    },
+  }),
 };
 
 const BY_MARK: ReadonlyMap<number, Form<Collection>> = new Map(Object.values(FORMS).map((form) => [form.mark, form]));

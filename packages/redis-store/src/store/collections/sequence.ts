@@ -1,3 +1,5 @@
+import { chargeReads } from '../work.js';
+
 /** A node with more parts is divided. */
 const FULL = 32;
 /** A node with fewer is joined to one beside it, if both together leave room. */
@@ -87,22 +89,27 @@ export class Sequence<T> {
     return count + countIn(node.parts as T[], isBefore);
   }
 
-  /** Those from one place up to another, which does not count. Nothing may be changed meanwhile. */
+  /** The items from place `from` up to, but excluding, `to`. Both may lie outside of the sequence. It must not change during the iteration. */
   *items(from = 0, to = this.size): Generator<T> {
-    for (let index = from; index < to; ) {
+    const end = Math.min(to, this.size);
+    for (let index = Math.max(0, from); index < end; ) {
       const { items, first } = this.#leafOf(index);
-      const end = Math.min(items.length, to - first);
-      for (let i = index - first; i < end; i++) yield items[i]!;
-      index = first + items.length;
+      for (; index < end && index - first < items.length; index++) {
+        chargeReads(1);
+        yield items[index - first]!;
+      }
     }
   }
 
-  /** The same from the last to the first. */
+  /** The same items from the last to the first. */
   *backwards(from = 0, to = this.size): Generator<T> {
-    for (let index = to - 1; index >= from; ) {
+    const start = Math.max(0, from);
+    for (let index = Math.min(to, this.size) - 1; index >= start; ) {
       const { items, first } = this.#leafOf(index);
-      for (let i = index - first; i >= Math.max(0, from - first); i--) yield items[i]!;
-      index = first - 1;
+      for (; index >= start && index >= first; index--) {
+        chargeReads(1);
+        yield items[index - first]!;
+      }
     }
   }
 

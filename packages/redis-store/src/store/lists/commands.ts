@@ -1,4 +1,5 @@
 import { NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command.js';
+import { withTimeout } from '../timeouts.js';
 import * as lists from './lists.js';
 import * as moving from './moving.js';
 
@@ -25,9 +26,9 @@ export const LIST_COMMANDS: readonly StoreCommand[] = [
   list(114, 'RPOPLPUSH', 3, 'write', TWO_KEYS, moving.rpoplpush, 'moves from the right end of one list to the left of another'),
   list(115, 'LMOVE', 5, 'write', TWO_KEYS, moving.lmove, 'moves from an end of one list to an end of another'),
   list(116, 'LMPOP', -4, 'write', NO_KEYS, moving.lmpop, 'takes from the first list that is there', ['write', 'movablekeys']),
-  list(117, 'BLPOP', -3, 'write', ALL_BUT_LAST, moving.blpop, 'LPOP that waits', BLOCKING),
-  list(118, 'BRPOP', -3, 'write', ALL_BUT_LAST, moving.brpop, 'RPOP that waits', BLOCKING),
-  list(119, 'BRPOPLPUSH', 4, 'write', TWO_KEYS, moving.brpoplpush, 'RPOPLPUSH that waits', BLOCKING),
-  list(120, 'BLMOVE', 6, 'write', TWO_KEYS, moving.blmove, 'LMOVE that waits', BLOCKING),
+  list(117, 'BLPOP', -3, 'write', ALL_BUT_LAST, withTimeout(moving.blpop), 'LPOP that waits', BLOCKING),
+  list(118, 'BRPOP', -3, 'write', ALL_BUT_LAST, withTimeout(moving.brpop), 'RPOP that waits', BLOCKING),
+  list(119, 'BRPOPLPUSH', 4, 'write', TWO_KEYS, withTimeout(moving.brpoplpush), 'RPOPLPUSH that waits', BLOCKING),
+  list(120, 'BLMOVE', 6, 'write', TWO_KEYS, withTimeout(moving.blmove), 'LMOVE that waits', BLOCKING),
   list(121, 'BLMPOP', -5, 'write', NO_KEYS, moving.blmpop, 'LMPOP that waits', [...BLOCKING, 'movablekeys']),
 ];

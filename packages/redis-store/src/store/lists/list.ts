@@ -1,6 +1,7 @@
 import type { Collection } from '../collections/collection.js';
 import { Sequence } from '../collections/sequence.js';
 import { Fingerprint, mixed } from '../fingerprint.js';
+import { chargeWrite } from '../work.js';
 
 /** Chars at each end by which the fingerprint knows what stands beside a text: a long neighbour must not be read at each change. */
 const GLANCE = 32;
@@ -83,6 +84,7 @@ export class List implements Collection {
 
   #count(text: string, sign: 1 | -1): void {
     const { a, b } = fingerprint.start(text);
+    chargeWrite(text.length);
     this.bytes += sign * text.length;
     this.#add(a, b, sign);
   }

@@ -63,7 +63,7 @@ export const llen = (keys: Keyspace, [key]: Words): Reply => keys.held(List, key
 
 /** Where something is, and how many from there on: places may count from the end, and lie beyond the ends. */
 export const rangeOf = (size: number, first: number, last: number): readonly [from: number, to: number] => {
-  const from = Math.max(0, first < 0 ? size + first : first);
+  const from = Math.min(size, Math.max(0, first < 0 ? size + first : first));
   return [from, Math.max(from, Math.min(size, (last < 0 ? size + last : last) + 1))];
 };
 

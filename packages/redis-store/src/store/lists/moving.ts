@@ -1,6 +1,7 @@
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { Failure, type Reply, SYNTAX_ERROR } from '../reply.js';
+import { checkTimeout } from '../timeouts.js';
 import { List } from './list.js';
 import { addTo, type End, popMany, takeFrom } from './lists.js';
 
@@ -32,7 +33,7 @@ export const lmove = (keys: Keyspace, [from, to, one, other]: Words): Reply => {
 };
 
 /** `LMPOP numkeys key … LEFT|RIGHT [COUNT n]`: of the first list that is there. */
-export const lmpop = (keys: Keyspace, [amount, ...words]: Words): Reply => {
+const popFirst = (keys: Keyspace, [amount, ...words]: Words, timeout: string): Reply => {
   const number = parseInteger(amount!);
   if (number === undefined || number < 1) return new Failure('ERR numkeys should be greater than 0');
   const [where = '', option, most, ...rest] = words.slice(Number(number));
@@ -41,6 +42,8 @@ export const lmpop = (keys: Keyspace, [amount, ...words]: Words): Reply => {
     return SYNTAX_ERROR;
   const count = most === undefined ? 1 : parseInteger(most);
   if (count === undefined || count < 1) return new Failure('ERR count should be greater than 0');
+  const badTimeout = checkTimeout(timeout);
+  if (badTimeout !== undefined) return badTimeout;
   const key = words.slice(0, Number(number)).find((each) => keys.held(List, each) !== undefined);
   if (key === undefined) return null;
   const texts = popMany(keys, key, end, Number(count));
@@ -60,4 +63,5 @@ export const brpop = poppingFirst('right');
 export const brpoplpush = rpoplpush;
 export const blmove = lmove;
 /** `BLMPOP timeout numkeys key …`. */
-export const blmpop = (keys: Keyspace, args: Words): Reply => lmpop(keys, args.slice(1));
+export const blmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args.slice(1), args[0]!);
+export const lmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args, '0');

@@ -1,8 +1,17 @@
+import { hasLegacyRules } from '../rules.js';
 import { NUMBER, STRING } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 
 /** Added to a number and taken off again, it leaves the nearest whole one. */
 const ROUNDING = 1.5 * 2 ** 52;
+
+const DOUBLE = Buffer.alloc(8);
+
+/** Redis takes the low bits of the double itself, which shows beyond 2^51. */
+const lowWordOf = (value: number): number => {
+  DOUBLE.writeDoubleLE(value);
+  return DOUBLE.readInt32LE();
+};
 
 /** Arguments of scripts are texts, and Lua counts with those too that are numbers. */
 const isNumber = (lua: Interpreter, state: number, index: number): boolean => {
@@ -31,7 +40,8 @@ const argumentsOf = (name: string, least: number): ((...called: Parameters<HostF
     const count = Math.max(least, api.lua_gettop(state));
     const given = Array.from({ length: count }, (_, i) => {
       if (!isNumber(lua, state, i + 1)) throw new LuaError(`bad argument #${i + 1} to '${name}' (number expected)`);
-      return (api.lua_tonumber(state, i + 1) + ROUNDING - ROUNDING) | 0;
+      const shifted = api.lua_tonumber(state, i + 1) + ROUNDING;
+      return hasLegacyRules() ? (shifted - ROUNDING) | 0 : lowWordOf(shifted);
     });
     return given as [number, ...number[]];
   };

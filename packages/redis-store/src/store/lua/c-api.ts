@@ -30,6 +30,11 @@ export interface LuaApi {
   lua_remove(state: number, index: number): void;
   lua_replace(state: number, index: number): void;
   lua_type(state: number, index: number): number;
+  lua_isnumber(state: number, index: number): number;
+  lua_tocfunction(state: number, index: number): number;
+  luaL_checknumber(state: number, index: number): number;
+  luaL_optnumber(state: number, index: number, otherwise: number): number;
+  luaL_checklstring(state: number, index: number, length: number): number;
   lua_toboolean(state: number, index: number): number;
   lua_tonumber(state: number, index: number): number;
   lua_tolstring(state: number, index: number, length: number): number;

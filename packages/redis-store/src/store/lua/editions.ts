@@ -8,6 +8,8 @@ import type { HostFunction, Texts } from './interpreter.js';
 import { json, read, write } from './json.js';
 import { PACKING, PACKING_FUNCTIONS } from './packing.js';
 import { PRELUDE, preludeWith } from './prelude.js';
+import { STRUCT, STRUCT_FUNCTIONS } from './struct.js';
+import { WIDE_INTEGER_FUNCTIONS, WIDE_INTEGERS } from './wide-integers.js';
 
 /**
  * What scripts find, and how they begin. Old and new nodes execute the same log side by side, and must come to the same: so an edition that was
@@ -77,4 +79,12 @@ export const THIRD: Edition = {
   isQuick: true,
   problemIn: problemInFirstLine,
   whyAbsent,
+};
+
+/** Has Redis's 64-bit integers, and `struct`. It runs with version 2 of the rules (`rules.ts`). */
+export const FOURTH: Edition = {
+  ...THIRD,
+  prelude: preludeWith(`${ADDITION}${PACKING}${WIDE_INTEGERS}${STRUCT}`),
+  functions: { ...THIRD.functions, ...WIDE_INTEGER_FUNCTIONS, ...STRUCT_FUNCTIONS },
+  texts: { ...THIRD.texts, chargesCopies: true },
 };

@@ -1,11 +1,6 @@
-import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { FIRST_UPVALUE, type LuaApi, NUMBER, STRING } from './c-api.js';
 import { install } from './host-functions.js';
-import { type Imports, Instance, Module } from './webassembly.js';
-
-/** Lua 5.1, which is Redis's, compiled from its C sources. */
-const LUA = createRequire(import.meta.url).resolve('wasmoon-lua5.1/dist/liblua5.1.wasm');
+import { instantiate } from './instantiate.js';
 
 /** Instructions between two looks at the step count. */
 const HOOK_EVERY = 1000;
@@ -15,9 +10,6 @@ const MARGIN = 80 << 10;
 
 /** Bytes of texts that go into Lua by way of one place. */
 const SCRATCH = 4 << 10;
-
-/** Thrown through Lua's C code, which takes it for the longjmp that it asked for. */
-const LONG_JUMP = Symbol('longjmp');
 
 /** A function that scripts can call. It takes its arguments from Lua's stack, and returns how many results it has pushed. */
 export type HostFunction = (lua: Interpreter, state: number) => number;
@@ -42,6 +34,8 @@ export interface Texts {
   readonly way: 'in blocks' | 'in place';
   /** Bytes that one function of the host may take out; then the script is out of steps. Lua has a text once, however many tables hold it. */
   readonly most: number;
+  /** Whether long copies within Lua's memory cost steps. Building a string that already exists allocates nothing, and would otherwise be free. */
+  readonly chargesCopies?: boolean;
 }
 
 /** What Lua's memory held at one moment. */
@@ -84,7 +78,10 @@ export class Interpreter {
     prelude: string,
     private readonly texts: Texts,
   ) {
-    this.api = instantiate();
+    this.api = instantiate((bytes) => {
+      // Not `spend`, which could throw in the middle of C's allocator. The next hook stops the script.
+      if (texts.chargesCopies) this.#steps -= bytes >> 6;
+    });
     const { api } = this;
     this.#bytes = Buffer.from(api.memory.buffer);
     this.#functions = Object.values(functions);
@@ -173,6 +170,11 @@ export class Interpreter {
     this.api.lua_pushcclosure(state, this.#caller, 2);
   }
 
+  /** Runs the C function at `index` in the current call frame, with its arguments. It must have no upvalues. */
+  callInPlace(state: number, index: number): number {
+    return this.api.__indirect_function_table.get(this.api.lua_tocfunction(state, index))(state);
+  }
+
   /** A string, or a number as Lua writes it. */
   text(state: number, index: number): string {
     const { api } = this;
@@ -255,46 +257,3 @@ export class Interpreter {
     this.api.stackRestore(stackBase);
   }
 }
-
-const instantiate = (): LuaApi => {
-  const lua = new Module(readFileSync(LUA));
-  const imports: Imports = {};
-  for (const { module, name } of Module.imports(lua)) {
-    // Files, clocks and the like: nothing that a script can reach calls them.
-    (imports[module] ??= {})[name] = () => {
-      throw new Error(`Lua asked its host for ${name}`);
-    };
-  }
-  let api: LuaApi;
-  Object.assign(imports.wasi_snapshot_preview1!, {
-    // An environment without variables.
-    environ_sizes_get: (count: number, size: number) => {
-      const words = new Uint32Array(api.memory.buffer);
-      words[count >> 2] = 0;
-      words[size >> 2] = 0;
-      return 0;
-    },
-    environ_get: () => 0,
-  });
-  Object.assign(imports.env!, {
-    invoke_vii: (place: number, first: number, second: number) => {
-      const stack = api.stackSave();
-      try {
-        api.__indirect_function_table.get(place)(first, second);
-      } catch (thrown) {
-        api.stackRestore(stack);
-        if (thrown !== LONG_JUMP) throw thrown;
-        api.setThrew(1, 0);
-      }
-    },
-    _emscripten_throw_longjmp: () => {
-      throw LONG_JUMP;
-    },
-    emscripten_memcpy_js: (to: number, from: number, size: number) => new Uint8Array(api.memory.buffer).copyWithin(to, from, from + size),
-    // The memory does not grow: what is out of memory at one node is so at all.
-    emscripten_resize_heap: () => 0,
-  });
-  api = new Instance(lua, imports).exports as unknown as LuaApi;
-  api.__wasm_call_ctors();
-  return api;
-};

@@ -6,6 +6,7 @@ import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
 import { Failure, OK, REPLY_TOO_LARGE, type Reply, replyWeight, Stopped, VALUE_TOO_LARGE } from '../reply.js';
 import { sha1 } from '../script-cache.js';
 import { GLOBALS, NUMBER, STRING } from './c-api.js';
+import { chargedCommand } from './command-cost.js';
 import { CompiledScripts } from './compiled.js';
 import type { Edition } from './editions.js';
 import { type HostFunction, Interpreter, LuaError, OutOfSteps } from './interpreter.js';
@@ -13,7 +14,7 @@ import { decode, encode } from './json.js';
 import { QuickScripts } from './quick/quick-scripts.js';
 import { Unsure } from './quick/unsure.js';
 import { TEXT_FUNCTIONS } from './text-functions.js';
-import { field, numberText, pushReply, topAsReply } from './values.js';
+import { argumentText, field, pushReply, topAsReply } from './values.js';
 
 export interface Script {
   readonly source: string;
@@ -216,13 +217,13 @@ export class ScriptRunner {
     for (let i = 1; i <= count; i++) {
       const type = lua.api.lua_type(state, i);
       if (type !== STRING && type !== NUMBER) reply = new Failure('ERR Lua redis lib command arguments must be strings or integers');
-      const word = type === NUMBER ? numberText(lua.api.lua_tonumber(state, i)) : lua.text(state, i);
+      const word = type === NUMBER ? argumentText(lua.api.lua_tonumber(state, i)) : lua.text(state, i);
       bytes += word.length;
       if (word.length > MAX_VALUE_BYTES) reply = VALUE_TOO_LARGE;
       words.push(word);
     }
-    lua.spend(100 + (bytes >> 2));
-    return reply ?? this.#perform(words.shift(), words);
+    const spend = (steps: number): void => lua.spend(steps);
+    return chargedCommand(bytes, spend, () => reply ?? this.#perform(words.shift(), words));
   }
 
   #perform(word: string | undefined, args: readonly string[]): Reply {

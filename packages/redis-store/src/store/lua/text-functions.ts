@@ -1,4 +1,6 @@
-import { FUNCTION, NUMBER, STRING, TABLE } from './c-api.js';
+import { hasLegacyRules } from '../rules.js';
+import { FUNCTION, NIL, NUMBER, STRING, TABLE } from './c-api.js';
+import { toInt, toPosition } from './c-integers.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 import { Matcher, PatternError } from './patterns.js';
 
@@ -9,6 +11,12 @@ const textAt = (lua: Interpreter, state: number, index: number, name: string): s
   const type = lua.api.lua_type(state, index);
   if (type !== STRING && type !== NUMBER) throw new LuaError(`bad argument #${index} to '${name}' (string expected)`);
   return lua.text(state, index);
+};
+
+/** An optional argument that C reads as an integer. */
+const integerAt = (lua: Interpreter, state: number, index: number, convert: (value: number) => number, otherwise: number): number => {
+  if (hasLegacyRules()) return lua.numberOr(state, index, otherwise);
+  return lua.api.lua_type(state, index) <= NIL ? otherwise : convert(lua.api.luaL_checknumber(state, index));
 };
 
 const guarded =
@@ -44,7 +52,7 @@ export const search = (matcher: Matcher, text: string, pattern: string, start: n
 const finder = (name: 'find' | 'match'): HostFunction =>
   guarded((lua, state) => {
     const [text, pattern] = [textAt(lua, state, 1, name), textAt(lua, state, 2, name)];
-    const init = Math.trunc(lua.numberOr(state, 3, 1));
+    const init = Math.trunc(integerAt(lua, state, 3, toPosition, 1));
     const start = Math.min(text.length, Math.max(0, init < 0 ? text.length + init : init - 1));
     const nothing = (): number => {
       lua.api.lua_pushnil(state);
@@ -78,7 +86,7 @@ const gsub: HostFunction = guarded((lua, state) => {
   const type = lua.api.lua_type(state, 3);
   if (type !== STRING && type !== NUMBER && type !== TABLE && type !== FUNCTION)
     throw new LuaError("bad argument #3 to 'gsub' (string/function/table expected)");
-  const most = lua.numberOr(state, 4, Number.POSITIVE_INFINITY);
+  const most = integerAt(lua, state, 4, toInt, Number.POSITIVE_INFINITY);
   const anchored = pattern.startsWith('^');
   const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
   let [result, count, at] = ['', 0, 0];

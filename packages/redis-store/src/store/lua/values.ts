@@ -1,4 +1,6 @@
+import { doubleText } from '../doubles.js';
 import { Failure, OK, type Reply, Status } from '../reply.js';
+import { hasLegacyRules } from '../rules.js';
 import { BOOLEAN, NUMBER, STRING, TABLE } from './c-api.js';
 import { type Interpreter, LuaError } from './interpreter.js';
 
@@ -7,10 +9,21 @@ const MAX_DEPTH = 100;
 
 const POWERS = Array.from({ length: 18 }, (_, digits) => 10 ** digits);
 
-/** A number in `digits` significant ones, as C's `%g`. Redis hands it to a command with 17. */
+/** Whether a number lies exactly between two with `digits` significant digits. C rounds it to the even one, and JavaScript away from zero. */
+export const isTie = (value: number, digits: number): boolean =>
+  value.toExponential(digits).includes('5e') && new RegExp(`\\.\\d{${digits - 1}}50+e`).test(value.toExponential(100));
+
+/** A number as the argument of a command. */
+export const argumentText = (value: number): string => (hasLegacyRules() ? numberText(value) : doubleText(value));
+
+/** A number with `digits` significant digits, as C's `%g`. */
 export const numberText = (value: number, digits = 17): string => {
   if (Number.isInteger(value) && Math.abs(value) < POWERS[digits]!) return Object.is(value, -0) ? '-0' : String(value);
   if (!Number.isFinite(value)) return Number.isNaN(value) ? 'nan' : value > 0 ? 'inf' : '-inf';
+  if (!hasLegacyRules() && isTie(value, digits)) {
+    const down = value.toExponential(digits).replace('5e', 'e');
+    if (/[02468]\.?e/.test(down)) return numberText(Number(down), digits);
+  }
   const [mantissa, exponent] = value.toExponential(digits - 1).split('e') as [string, string];
   const power = Number(exponent);
   const trim = (text: string): string => (text.includes('.') ? text.replace(/\.?0+$/, '') : text);

@@ -7,16 +7,34 @@ import { Members } from './members.js';
 type Words = readonly string[];
 type Sets = readonly (Members | undefined)[];
 
-/** What several sets make together; one that is not there is empty. */
-type Combination = (sets: Sets) => readonly string[];
+/** Combines several sets; a missing set is empty. The members come in an order that depends only on the state. */
+type Combination = (sets: Sets) => Iterable<string>;
 
-const union: Combination = (sets) => [...new Set(sets.flatMap((set) => set?.all() ?? []))];
+const union: Combination = (sets) => {
+  const members = new Set<string>();
+  for (const set of sets) for (const member of set?.all() ?? []) members.add(member);
+  return members;
+};
 
-const difference: Combination = ([first, ...others]) => (first?.all() ?? []).filter((member) => !others.some((set) => set?.has(member)));
+/** Takes the cheaper of two ways: look each member of the first set up in the others, or collect the members of the others. */
+const difference: Combination = ([first, ...others]) => {
+  const members = first?.all() ?? [];
+  if (members.length * others.length <= others.reduce((sum, set) => sum + (set?.size ?? 0), 0))
+    return members.filter((member) => !others.some((set) => set?.has(member)));
+  const excluded = new Set(union(others));
+  return members.filter((member) => !excluded.has(member));
+};
 
-const intersection: Combination = (sets) => {
+function* intersection(sets: Sets): Iterable<string> {
   const [smallest, ...others] = sets.toSorted((one, other) => (one?.size ?? 0) - (other?.size ?? 0));
-  return (smallest?.all() ?? []).filter((member) => others.every((set) => set?.has(member)));
+  for (const member of smallest?.items() ?? []) if (others.every((set) => set?.has(member))) yield member;
+}
+
+/** Counts the items, and stops at `limit` unless that is 0. */
+export const countUpTo = (items: Iterable<unknown>, limit: number): number => {
+  let count = 0;
+  for (const _ of items) if (++count === limit) break;
+  return count;
 };
 
 const setsOf = (keys: Keyspace, names: Words): Sets => names.map((key) => keys.held(Members, key));
@@ -24,7 +42,7 @@ const setsOf = (keys: Keyspace, names: Words): Sets => names.map((key) => keys.h
 const answering =
   (combine: Combination) =>
   (keys: Keyspace, names: Words): Reply => {
-    const members = combine(setsOf(keys, names));
+    const members = [...combine(setsOf(keys, names))];
     return replyWeight(members) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : members;
   };
 
@@ -32,7 +50,7 @@ const answering =
 const storing =
   (combine: Combination) =>
   (keys: Keyspace, [to, ...names]: Words): Reply => {
-    const members = combine(setsOf(keys, names));
+    const members = [...combine(setsOf(keys, names))];
     keys.delete(to!);
     if (members.length > 0)
       keys.change(Members, to!, (set) => {
@@ -57,6 +75,5 @@ export const sintercard = (keys: Keyspace, [amount, ...words]: Words): Reply => 
   if (rest.length > 0 || (option !== undefined && (!/^LIMIT$/i.test(option) || limit === undefined))) return SYNTAX_ERROR;
   const most = limit === undefined ? 0 : parseInteger(limit);
   if (most === undefined || most < 0) return new Failure("ERR LIMIT can't be negative");
-  const { length } = intersection(setsOf(keys, words.slice(0, Number(number))));
-  return most === 0 ? length : Math.min(length, Number(most));
+  return countUpTo(intersection(setsOf(keys, words.slice(0, Number(number)))), Number(most));
 };

@@ -57,6 +57,16 @@ export class Members implements Collection {
     return this.fields.all().map(({ key }) => key);
   }
 
+  /** The member with this rank in the order of `all`. */
+  at(rank: number): string | undefined {
+    return this.fields.at(rank)?.key;
+  }
+
+  /** The same as `all`, for callers that may stop early. */
+  *items(): Generator<string> {
+    for (const { key } of this.fields.items()) yield key;
+  }
+
   *[Symbol.iterator](): Iterator<string> {
     for (const { key } of this.fields) yield key;
   }

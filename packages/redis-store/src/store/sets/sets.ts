@@ -1,16 +1,15 @@
 import type { Databases } from '../databases.js';
-import { Draw } from '../draw.js';
+import { checkPickCount, draw } from '../draw.js';
 import { globMatches } from '../glob.js';
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
+import { hasLegacyRules } from '../rules.js';
 import { parseScan } from '../scan-options.js';
 import { Members } from './members.js';
 
 type Words = readonly string[];
-
-const MAX_PICKS = 100_000;
 
 export const sadd = (keys: Keyspace, [key, ...members]: Words): Reply => {
   if (members.some(({ length }) => length > MAX_VALUE_BYTES)) return VALUE_TOO_LARGE;
@@ -39,22 +38,15 @@ export const smembers = (keys: Keyspace, [key]: Words): Reply => {
 
 /** `SSCAN key cursor [MATCH pattern] [COUNT n]`. A small set comes whole. */
 export const sscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
-  const options = parseScan(cursor!, words, /^(MATCH|COUNT)$/);
+  // Redis ignores the options if the key is missing.
+  const isMissing = !hasLegacyRules() && keys.get(key!) === undefined;
+  const options = parseScan(cursor!, isMissing ? [] : words, /^(MATCH|COUNT)$/);
   if (options instanceof Failure) return options;
   const set = keys.held(Members, key!);
   const { from, count, pattern } = options;
   if (set === undefined || from >= 2 ** 32) return ['0', []];
   const { entries, next } = set.page(from, count);
   return [String(next), entries.map((entry) => entry.key).filter((member) => pattern === '*' || globMatches(pattern, member))];
-};
-
-/** So many different ones, by chance. */
-const drawn = (set: Members, count: number, databases: Databases): readonly string[] => {
-  const all = set.all();
-  const draw = new Draw(all);
-  const picked: string[] = [];
-  for (let left = all.length; left > 0 && picked.length < count; left--) picked.push(draw.take(databases.chance() % left));
-  return picked;
 };
 
 /** `SPOP key [count]`. */
@@ -64,7 +56,7 @@ export const spop = (keys: Keyspace, [key, amount, ...rest]: Words, databases: D
   if (count === undefined || count < 0) return new Failure('ERR value is out of range, must be positive');
   const set = keys.held(Members, key!);
   if (set === undefined) return amount === undefined ? null : [];
-  const picked = drawn(set, Number(count), databases);
+  const picked = draw(set, Number(count), databases);
   if (replyWeight(picked) > MAX_REPLY_BYTES) return REPLY_TOO_LARGE;
   if (picked.length > 0)
     keys.change(Members, key!, (own) => {
@@ -78,12 +70,11 @@ export const srandmember = (keys: Keyspace, [key, amount, ...rest]: Words, datab
   if (rest.length > 0) return SYNTAX_ERROR;
   const count = amount === undefined ? 1 : parseInteger(amount);
   if (count === undefined) return NOT_AN_INTEGER;
-  if (count < -MAX_PICKS) return new Failure(`ERR value is out of range: at most ${MAX_PICKS} members`);
+  const tooMany = checkPickCount(count, 'members', false);
+  if (tooMany !== undefined) return tooMany;
   const set = keys.held(Members, key!);
   if (set === undefined) return amount === undefined ? null : [];
-  const all = count < 0 ? set.all() : [];
-  const picked =
-    count < 0 ? Array.from({ length: -Number(count) }, () => all[databases.chance() % all.length]!) : drawn(set, Number(count), databases);
+  const picked = draw(set, Number(count), databases);
   if (amount === undefined) return picked[0]!;
   return replyWeight(picked) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : picked;
 };

@@ -2,14 +2,21 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
+import { countUpTo } from '../sets/combining.js';
 import { Members } from '../sets/members.js';
 import { parseScore, told } from './scores.js';
 import { SortedSet } from './sorted-set.js';
 
 type Words = readonly string[];
 
-/** Members with their scores: those of a plain set have 1. */
-type Scores = ReadonlyMap<string, number>;
+type Scores = Iterable<readonly [member: string, score: number]>;
+
+/** A view of a sorted set with weighted scores, or of a plain set, whose members have the score 1. */
+interface Operand {
+  readonly size: number;
+  scoreOf(member: string): number | undefined;
+  scores(): Scores;
+}
 
 type Aggregate = (one: number, other: number) => number;
 
@@ -30,40 +37,65 @@ interface Options {
 }
 
 /** What several sets make together. */
-type Combination = (sets: readonly Scores[], aggregate: Aggregate) => Scores;
+type Combination = (sets: readonly Operand[], aggregate: Aggregate) => Scores;
 
-const fewestFirst = (sets: readonly Scores[]): readonly Scores[] => sets.toSorted((one, other) => one.size - other.size);
+const fewestFirst = (sets: readonly Operand[]): readonly Operand[] => sets.toSorted((one, other) => one.size - other.size);
 
 const union: Combination = (sets, aggregate) => {
   const all = new Map<string, number>();
   for (const set of fewestFirst(sets))
-    for (const [member, score] of set) {
+    for (const [member, score] of set.scores()) {
       const previous = all.get(member);
       all.set(member, previous === undefined ? score : aggregate(previous, score));
     }
   return all;
 };
 
-const intersection: Combination = (sets, aggregate) => {
+function* intersection(sets: readonly Operand[], aggregate: Aggregate): Scores {
   const [fewest, ...others] = fewestFirst(sets);
-  const common = new Map<string, number>();
-  for (const [member, score] of fewest!)
-    if (others.every((set) => set.has(member)))
-      common.set(
-        member,
-        others.reduce((sum, set) => aggregate(sum, set.get(member)!), score),
-      );
-  return common;
+  for (const [member, first] of fewest!.scores()) {
+    let score: number | undefined = first;
+    for (let i = 0; i < others.length && score !== undefined; i++) {
+      const next = others[i]!.scoreOf(member);
+      score = next === undefined ? undefined : aggregate(score, next);
+    }
+    if (score !== undefined) yield [member, score];
+  }
+}
+
+/** Takes the cheaper of two ways: look each member of the first set up in the others, or remove the members of the others. */
+const difference: Combination = ([first, ...others]) => {
+  if (first!.size * others.length <= others.reduce((sum, { size }) => sum + size, 0))
+    return [...first!.scores()].filter(([member]) => others.every((set) => set.scoreOf(member) === undefined));
+  const remaining = new Map(first!.scores());
+  for (const set of others) for (const [member] of set.scores()) remaining.delete(member);
+  return remaining;
 };
 
-const difference: Combination = ([first, ...others]) => new Map([...first!].filter(([member]) => !others.some((set) => set.has(member))));
+const plainOperand = (set: Members, score: number): Operand => ({
+  size: set.size,
+  scoreOf: (member) => (set.has(member) ? score : undefined),
+  *scores() {
+    for (const member of set.items()) yield [member, score];
+  },
+});
 
-const scoresOf = (keys: Keyspace, name: string, weight: number): Scores => {
-  const value = keys.get(name)?.value;
-  if (value instanceof Members) return new Map(value.all().map((member) => [member, orZero(weight)]));
-  const set = keys.held(SortedSet, name);
-  return new Map(Array.from(set?.items() ?? [], ({ key, score }) => [key, weight === 1 ? score : orZero(weight * score)]));
-};
+const sortedOperand = (set: SortedSet, weight: number): Operand => ({
+  size: set.size,
+  scoreOf(member) {
+    const score = set.scoreOf(member);
+    return score === undefined ? undefined : orZero(weight * score);
+  },
+  *scores() {
+    for (const { key, score } of set.items()) yield [key, orZero(weight * score)];
+  },
+});
+
+const operandsOf = (keys: Keyspace, { names, weights }: Options): readonly Operand[] =>
+  names.map((name, i) => {
+    const [value, weight] = [keys.get(name)?.value, weights[i] ?? 1];
+    return value instanceof Members ? plainOperand(value, weight) : sortedOperand(keys.held(SortedSet, name) ?? new SortedSet({}), weight);
+  });
 
 /** `numkeys key … [WEIGHTS n …] [AGGREGATE SUM|MIN|MAX] [WITHSCORES]`. `open`: the options that the command has. */
 const parseOptions = (command: string, [amount, ...words]: Words, open: RegExp): Options | Failure => {
@@ -92,10 +124,9 @@ const parseOptions = (command: string, [amount, ...words]: Words, open: RegExp):
   return options;
 };
 
-const combined = (keys: Keyspace, combine: Combination, { names, weights, aggregate }: Options): SortedSet => {
-  const sets = names.map((name, i) => scoresOf(keys, name, weights[i] ?? 1));
+const combined = (keys: Keyspace, combine: Combination, options: Options): SortedSet => {
   const result = new SortedSet({});
-  for (const [member, score] of combine(sets, aggregate)) result.set(member, score);
+  for (const [member, score] of combine(operandsOf(keys, options), options.aggregate)) result.set(member, score);
   return result;
 };
 
@@ -139,6 +170,5 @@ export const zintercard = (keys: Keyspace, words: Words): Reply => {
   const options = parseOptions('zintercard', hasLimit ? words.slice(0, -2) : words, NONE);
   if (options instanceof Failure) return options;
   if (limit === undefined || limit < 0) return new Failure("ERR LIMIT can't be negative");
-  const { size } = combined(keys, intersection, options);
-  return limit === 0 ? size : Math.min(size, Number(limit));
+  return countUpTo(intersection(operandsOf(keys, options), options.aggregate), Number(limit));
 };

@@ -1,4 +1,5 @@
 import { NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from '../command.js';
+import { withTimeout } from '../timeouts.js';
 import * as adding from './adding.js';
 import * as combining from './combining.js';
 import * as popping from './popping.js';
@@ -34,8 +35,8 @@ export const SORTED_SET_COMMANDS: readonly StoreCommand[] = [
   sorted(170, 'ZPOPMAX', -2, 'write', ONE_KEY, popping.zpopmax, 'takes those with the highest scores'),
   sorted(171, 'ZSCAN', -3, 'read', ONE_KEY, sets.zscan, 'members with their scores, page by page'),
   sorted(172, 'ZRANDMEMBER', -2, 'read', ONE_KEY, sets.zrandmember, 'any members'),
-  sorted(173, 'BZPOPMIN', -3, 'write', ALL_BUT_LAST, popping.bzpopmin, 'ZPOPMIN that waits', BLOCKING),
-  sorted(174, 'BZPOPMAX', -3, 'write', ALL_BUT_LAST, popping.bzpopmax, 'ZPOPMAX that waits', BLOCKING),
+  sorted(173, 'BZPOPMIN', -3, 'write', ALL_BUT_LAST, withTimeout(popping.bzpopmin), 'ZPOPMIN that waits', BLOCKING),
+  sorted(174, 'BZPOPMAX', -3, 'write', ALL_BUT_LAST, withTimeout(popping.bzpopmax), 'ZPOPMAX that waits', BLOCKING),
   sorted(210, 'ZMPOP', -4, 'write', NO_KEYS, popping.zmpop, 'takes from the first sorted set that is there', ['write', 'movablekeys']),
   sorted(211, 'BZMPOP', -5, 'write', NO_KEYS, popping.bzmpop, 'ZMPOP that waits', [...BLOCKING, 'movablekeys']),
   sorted(212, 'ZUNION', -3, 'read', NO_KEYS, combining.zunion, 'what is in any of these', ['readonly', 'movablekeys']),

@@ -2,6 +2,7 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
+import { checkTimeout } from '../timeouts.js';
 import { told } from './scores.js';
 import { SortedSet } from './sorted-set.js';
 
@@ -50,7 +51,7 @@ export const bzpopmin = poppingFirst('lowest');
 export const bzpopmax = poppingFirst('highest');
 
 /** `ZMPOP numkeys key … MIN|MAX [COUNT n]`: of the first sorted set that is there. */
-export const zmpop = (keys: Keyspace, [amount, ...words]: Words): Reply => {
+const popFirst = (keys: Keyspace, [amount, ...words]: Words, timeout: string): Reply => {
   const number = parseInteger(amount!);
   if (number === undefined || number < 1) return new Failure('ERR numkeys should be greater than 0');
   const [where = '', option, most, ...rest] = words.slice(Number(number));
@@ -58,6 +59,8 @@ export const zmpop = (keys: Keyspace, [amount, ...words]: Words): Reply => {
     return SYNTAX_ERROR;
   const count = most === undefined ? 1 : parseInteger(most);
   if (count === undefined || count < 1) return new Failure('ERR count should be greater than 0');
+  const badTimeout = checkTimeout(timeout);
+  if (badTimeout !== undefined) return badTimeout;
   const key = firstOf(keys, words.slice(0, Number(number)));
   if (key === undefined) return null;
   const taken = popped(keys, key, /^MIN$/i.test(where) ? 'lowest' : 'highest', Number(count));
@@ -65,4 +68,5 @@ export const zmpop = (keys: Keyspace, [amount, ...words]: Words): Reply => {
 };
 
 /** `BZMPOP timeout numkeys key …`. */
-export const bzmpop = (keys: Keyspace, args: Words): Reply => zmpop(keys, args.slice(1));
+export const bzmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args.slice(1), args[0]!);
+export const zmpop = (keys: Keyspace, args: Words): Reply => popFirst(keys, args, '0');

@@ -1,23 +1,26 @@
+import { doubleText, readDouble } from '../doubles.js';
 import { parseDigits } from '../integers.js';
 import { Failure, type Reply } from '../reply.js';
+import { hasLegacyRules } from '../rules.js';
 import type { Scored, SortedSet } from './sorted-set.js';
 
-const FLOAT = /^[+-]?([0-9]+\.?[0-9]*|\.[0-9]+)(e[+-]?[0-9]+)?$/i;
-const INFINITE = /^([+-]?)inf(inity)?$/i;
-
-/** Undefined if it is no number. */
+/** Undefined if it is no number, or beyond the range of a double. */
 export const parseScore = (text: string): number | undefined => {
   const plain = parseDigits(text);
   if (plain !== undefined) return plain;
-  const infinite = INFINITE.exec(text);
-  if (infinite !== null) return infinite[1] === '-' ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
-  return text.length <= 400 && FLOAT.test(text) ? Number(text) : undefined;
+  if (hasLegacyRules()) return text.length > 400 || /x/i.test(text) ? undefined : readDouble(text)?.value;
+  const parsed = readDouble(text);
+  return parsed?.isInRange ? parsed.value : undefined;
 };
 
-export const scoreText = (score: number): string => {
-  if (Number.isFinite(score)) return Object.is(score, -0) ? '-0' : String(score);
-  return score > 0 ? 'inf' : '-inf';
+/** Redis is more lenient with bounds: they may be empty, start with whitespace, or be out of range. */
+const parseBound = (text: string): number | undefined => {
+  if (hasLegacyRules()) return parseScore(text);
+  return text === '' ? 0 : (parseDigits(text) ?? readDouble(text.replace(/^[ \t-\r]+/, ''))?.value);
 };
+
+export const scoreText = (score: number): string =>
+  hasLegacyRules() && Number.isFinite(score) && score !== 0 ? String(score) : doubleText(score);
 
 /** Places in a sorted set. */
 export type Span = readonly [from: number, to: number];
@@ -37,8 +40,8 @@ const spanOf = (set: SortedSet, isBelow: (item: Scored) => boolean, isWithin: (i
 export const byScore: Between = (set, min, max) => {
   const above = min.startsWith('(');
   const below = max.startsWith('(');
-  const least = parseScore(above ? min.slice(1) : min);
-  const most = parseScore(below ? max.slice(1) : max);
+  const least = parseBound(above ? min.slice(1) : min);
+  const most = parseBound(below ? max.slice(1) : max);
   if (least === undefined || most === undefined) return NO_SCORES;
   return spanOf(
     set,

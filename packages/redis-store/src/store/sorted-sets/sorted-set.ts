@@ -2,6 +2,7 @@ import type { Collection } from '../collections/collection.js';
 import { Sequence } from '../collections/sequence.js';
 import { Fingerprint, mixed } from '../fingerprint.js';
 import { type Item, ordered, type Page, Trie } from '../trie.js';
+import { chargeReads, chargeWrite } from '../work.js';
 
 /** A member with its score. Never changed: a write makes a new one. */
 export interface Scored extends Item {
@@ -73,7 +74,8 @@ export class SortedSet implements Collection {
     this.#byMember?.set(item);
     if (this.#byMember === undefined && this.size > FEW) {
       this.#byMember = new Trie();
-      for (const each of this.items()) this.#byMember.set(each);
+      // Not by `items`, which charges: whether the trie must be built differs between replicas.
+      for (let rank = 0; rank < this.size; rank++) this.#byMember.set(this.at(rank)!);
     }
     this.#count(item, 1);
     return previous === undefined;
@@ -123,6 +125,7 @@ export class SortedSet implements Collection {
   }
 
   #find(member: string): Scored | undefined {
+    chargeReads(1);
     if (this.#byMember !== undefined) return this.#byMember.get(member, mixed(fingerprint.start(member).a));
     for (let rank = 0; rank < this.size; rank++) {
       const item = this.at(rank)!;
@@ -145,6 +148,7 @@ export class SortedSet implements Collection {
     const { a, b } = fingerprint.start(key);
     number[0] = score;
     const bits = mixed(halves[0]! ^ mixed(halves[1]!));
+    chargeWrite(key.length);
     this.bytes += sign * key.length;
     this.a = (this.a + sign * mixed(a ^ bits)) | 0;
     this.b = (this.b + sign * mixed(b ^ bits)) | 0;

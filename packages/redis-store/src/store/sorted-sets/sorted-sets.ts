@@ -1,17 +1,16 @@
 import type { Databases } from '../databases.js';
-import { Draw } from '../draw.js';
+import { checkPickCount, draw } from '../draw.js';
 import { globMatches } from '../glob.js';
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
+import { hasLegacyRules } from '../rules.js';
 import { parseScan } from '../scan-options.js';
 import { scoreText, told } from './scores.js';
 import { SortedSet } from './sorted-set.js';
 
 type Words = readonly string[];
-
-const MAX_PICKS = 100_000;
 
 export const zrem = (keys: Keyspace, [key, ...members]: Words): Reply => {
   if (keys.held(SortedSet, key!) === undefined) return 0;
@@ -49,7 +48,9 @@ export const zrevrank = ranking('highest');
 
 /** `ZSCAN key cursor [MATCH pattern] [COUNT n]`: the cursor is a place in the order of members, which no score changes. */
 export const zscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
-  const options = parseScan(cursor!, words, /^(MATCH|COUNT)$/);
+  // Redis ignores the options if the key is missing.
+  const isMissing = !hasLegacyRules() && keys.get(key!) === undefined;
+  const options = parseScan(cursor!, isMissing ? [] : words, /^(MATCH|COUNT)$/);
   if (options instanceof Failure) return options;
   const set = keys.held(SortedSet, key!);
   const { from, count, pattern } = options;
@@ -69,14 +70,11 @@ export const zrandmember = (keys: Keyspace, [key, amount, word, ...rest]: Words,
   const count = amount === undefined ? 1 : parseInteger(amount);
   if (count === undefined) return NOT_AN_INTEGER;
   if (rest.length > 0 || (word !== undefined && !/^WITHSCORES$/i.test(word))) return SYNTAX_ERROR;
-  if (count < -MAX_PICKS) return new Failure(`ERR value is out of range: at most ${MAX_PICKS} members`);
+  const tooMany = checkPickCount(count, 'members', word !== undefined);
+  if (tooMany !== undefined) return tooMany;
   const set = keys.held(SortedSet, key!);
   if (set === undefined) return amount === undefined ? null : [];
-  const all = [...set.items()];
-  const draw = new Draw(all);
-  const picked = Array.from({ length: count < 0 ? -Number(count) : Math.min(Number(count), all.length) }, (_, i) =>
-    count < 0 ? all[databases.chance() % all.length]! : draw.take(databases.chance() % (all.length - i)),
-  );
+  const picked = draw(set, Number(count), databases);
   if (amount === undefined) return picked[0]!.key;
   const replies = told(picked, word !== undefined);
   return replyWeight(replies) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : replies;

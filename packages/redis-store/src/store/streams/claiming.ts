@@ -1,9 +1,10 @@
-import { parseInteger } from '../integers.js';
+import { type Integer, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { Failure, type Reply, SYNTAX_ERROR } from '../reply.js';
 import { toldEntry } from './answers.js';
+import { asCounter, plus } from './counters.js';
 import type { Group, Pending } from './group.js';
-import { noKeyOrGroup } from './groups.js';
+import { changeGroup, noKeyOrGroup } from './groups.js';
 import { BAD_ID, FIRST_ID, idText, isBefore, parseBound, parseId, type StreamId } from './ids.js';
 import { Stream } from './stream.js';
 
@@ -13,7 +14,7 @@ interface Claim {
   /** Log time (ms) of the delivery. */
   readonly at: number;
   /** What is counted; undefined if this one counts too. */
-  readonly deliveries: number | undefined;
+  readonly deliveries: Integer | undefined;
   /** Whether an entry may be taken that nobody has. */
   readonly force: boolean;
   /** Whether ids are enough for an answer, and no delivery. */
@@ -39,7 +40,7 @@ const parseClaim = (words: Words, now: number): Claim | Failure => {
     } else {
       const number = parseInteger(words[++i]!);
       if (number === undefined) return badNumber(`${option} option`, 'XCLAIM');
-      if (option === 'RETRYCOUNT') claim = { ...claim, deliveries: number < 0 ? undefined : Number(number) };
+      if (option === 'RETRYCOUNT') claim = { ...claim, deliveries: number < 0 ? undefined : asCounter(number) };
       else {
         const at = option === 'IDLE' ? now - Number(number) : Number(number);
         claim = { ...claim, at: at < 0 || at > now ? now : at };
@@ -51,7 +52,7 @@ const parseClaim = (words: Words, now: number): Claim | Failure => {
 
 const taken = (pending: Pending | undefined, id: StreamId, consumer: string, { at, deliveries, idsAlone }: Claim): Pending => ({
   ...{ id, consumer, at },
-  deliveries: deliveries ?? (pending?.deliveries ?? 0) + (idsAlone ? 0 : 1),
+  deliveries: deliveries ?? plus(pending?.deliveries ?? 0, idsAlone ? 0 : 1),
 });
 
 /** `XCLAIM key group consumer ms id … [options]`: takes entries over that others have had for so long. */
@@ -63,8 +64,7 @@ export const xclaim = (keys: Keyspace, [key, name, consumer, wait, ...words]: Wo
   const ids = words.slice(0, options < 0 ? words.length : options).map((word) => parseId(word)!);
   const claim = parseClaim(words.slice(ids.length), keys.time);
   if (claim instanceof Failure) return claim;
-  return keys.change(Stream, key!, (stream) => {
-    const group = stream.group(name!)!;
+  return changeGroup(keys, key!, name!, (group, stream) => {
     if (isBefore(group.last, claim.last)) group.last = claim.last;
     group.see(consumer!, keys.time);
     return ids.flatMap((id) => {
@@ -109,8 +109,7 @@ export const xautoclaim = (keys: Keyspace, [key, name, consumer, wait, start, ..
   }
   if (keys.held(Stream, key!)?.group(name!) === undefined) return noKeyOrGroup(key!, name!);
   const claim: Claim = { at: keys.time, deliveries: undefined, force: false, idsAlone, last: FIRST_ID };
-  return keys.change(Stream, key!, (stream) => {
-    const group = stream.group(name!)!;
+  return changeGroup(keys, key!, name!, (group, stream) => {
     group.see(consumer!, keys.time);
     const [given, gone]: [Reply[], Reply[]] = [[], []];
     let looked = 0;

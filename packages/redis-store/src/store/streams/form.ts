@@ -1,4 +1,5 @@
 import { type Form, readNumber, readText, writeText, writeTexts } from '../collections/form.js';
+import type { Integer } from '../integers.js';
 import type { PieceReader, PieceWriter, Reading } from '../pieces.js';
 import { Group } from './group.js';
 import { FIRST_ID, type StreamId } from './ids.js';
@@ -7,6 +8,8 @@ import { Stream } from './stream.js';
 /**
  * The last id, entries ever added, the last id deleted; then the entries, each with its id, the number of its texts, and these; then the groups, each with
  * its name, its last id, how many it has read (-1 if nobody knows), its consumers, and what these have.
+ *
+ * A number is an f64. An integer that needs a bigint is NaN, followed by its decimal text.
  */
 export const STREAM_FORM: Form<Stream> = {
   mark: 0xffff_fffb,
@@ -16,7 +19,7 @@ export const STREAM_FORM: Form<Stream> = {
       writeNumbers(writer, ...numbersOf(id), fields.length);
       yield* writeTexts(writer, fields);
     }
-    writer.f64(stream.groups().length);
+    writer.f64(stream.groupCount);
     for (const [name, group] of stream.groups()) {
       writeText(writer, name);
       yield* writeGroup(writer, group);
@@ -25,7 +28,7 @@ export const STREAM_FORM: Form<Stream> = {
   *read(reader) {
     const stream = new Stream({});
     const last = yield* readId(reader);
-    const [added, deleted] = [yield* readNumber(reader), yield* readId(reader)];
+    const [added, deleted] = [yield* readInteger(reader), yield* readId(reader)];
     for (let left = yield* readNumber(reader); left > 0; left--) {
       const id = yield* readId(reader);
       const fields: string[] = [];
@@ -55,7 +58,7 @@ function* writeGroup(writer: PieceWriter, group: Group): Generator<Uint8Array> {
 }
 
 function* readGroup(reader: PieceReader): Reading<Group> {
-  const [last, read] = [yield* readId(reader), yield* readNumber(reader)];
+  const [last, read] = [yield* readId(reader), yield* readInteger(reader)];
   const group = new Group(last, read < 0 ? undefined : read);
   const consumers = new Map<string, { readonly seenAt: number; readonly activeAt: number | undefined }>();
   for (let left = yield* readNumber(reader); left > 0; left--) {
@@ -65,19 +68,27 @@ function* readGroup(reader: PieceReader): Reading<Group> {
   }
   for (let left = yield* readNumber(reader); left > 0; left--) {
     const id = yield* readId(reader);
-    const [at, deliveries] = [yield* readNumber(reader), yield* readNumber(reader)];
+    const [at, deliveries] = [yield* readNumber(reader), yield* readInteger(reader)];
     group.give({ id, at, deliveries, consumer: yield* readText(reader) }, at);
   }
   for (const [name, times] of consumers) group.setConsumer(name, { pending: group.consumer(name)?.pending ?? 0, ...times });
   return group;
 }
 
-const numbersOf = ({ ms, seq }: StreamId): readonly [number, number] => [ms, seq];
+const numbersOf = ({ ms, seq }: StreamId): readonly [Integer, Integer] => [ms, seq];
 
-const writeNumbers = (writer: PieceWriter, ...numbers: readonly number[]): void => {
-  for (const number of numbers) writer.f64(number);
+const writeNumbers = (writer: PieceWriter, ...numbers: readonly Integer[]): void => {
+  for (const number of numbers) {
+    writer.f64(typeof number === 'number' ? number : Number.NaN);
+    if (typeof number === 'bigint') writeText(writer, String(number));
+  }
 };
 
+function* readInteger(reader: PieceReader): Reading<Integer> {
+  const number = yield* readNumber(reader);
+  return Number.isNaN(number) ? BigInt(yield* readText(reader)) : number;
+}
+
 function* readId(reader: PieceReader): Reading<StreamId> {
-  return { ms: yield* readNumber(reader), seq: yield* readNumber(reader) };
+  return { ms: yield* readInteger(reader), seq: yield* readInteger(reader) };
 }

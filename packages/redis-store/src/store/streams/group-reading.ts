@@ -2,8 +2,9 @@ import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, type Reply } from '../reply.js';
 import { entryBytes, fitting, toldEntry } from './answers.js';
+import { plus } from './counters.js';
 import type { Group, Pending } from './group.js';
-import { noKeyOrGroup } from './groups.js';
+import { changeGroup, noKeyOrGroup } from './groups.js';
 import { after, BAD_ID, idText, parseId, type StreamId } from './ids.js';
 import { advance } from './progress.js';
 import { parseReading, type Reading } from './reading.js';
@@ -43,9 +44,8 @@ const heldEntries = (stream: Stream, group: Group, id: StreamId, reading: Readin
   const from = after(id);
   const found: Held[] = [];
   let room = bytes;
-  for (const pending of from === undefined ? [] : group.pending(from)) {
+  for (const pending of from === undefined ? [] : group.pendingOf(consumer, from)) {
     if (found.length >= (reading.count ?? Number.POSITIVE_INFINITY)) break;
-    if (pending.consumer !== consumer) continue;
     const entry = stream.find(pending.id);
     room -= entry === undefined ? 0 : entryBytes(entry);
     if (room < 0 && found.length > 0) break;
@@ -57,7 +57,7 @@ const heldEntries = (stream: Stream, group: Group, id: StreamId, reading: Readin
 /** Gives them once more. What was deleted has no fields. */
 const giveAgain = (keys: Keyspace, group: Group, found: readonly Held[]): Reply => {
   for (const { pending, entry } of found)
-    if (entry !== undefined) group.give({ ...pending, at: keys.time, deliveries: pending.deliveries + 1 }, keys.time);
+    if (entry !== undefined) group.give({ ...pending, at: keys.time, deliveries: plus(pending.deliveries, 1) }, keys.time);
   return found.map(({ pending, entry }) => (entry === undefined ? [idText(pending.id), null] : toldEntry(entry)));
 };
 
@@ -84,11 +84,11 @@ export const xreadgroup = (keys: Keyspace, args: Words): Reply => {
     for (const entry of [...entries, ...held.map(({ entry }) => entry)]) room -= entry === undefined ? 0 : entryBytes(entry);
     if (room < 0 && !isFirst) break;
     const isNothing = id === undefined && entries.length === 0;
-    const given = keys.change(
-      Stream,
+    const given = changeGroup(
+      keys,
       key,
-      (own) => {
-        const group = own.group(name)!;
+      name,
+      (group, own) => {
         group.see(consumer, keys.time);
         return id === undefined ? giveNew(keys, own, group, entries, reading) : giveAgain(keys, group, held);
       },
@@ -105,5 +105,5 @@ export const xack = (keys: Keyspace, [key, name, ...texts]: Words): Reply => {
   if (keys.held(Stream, key!)?.group(name!) === undefined) return 0;
   const ids = texts.map((text) => parseId(text));
   if (ids.includes(undefined)) return BAD_ID;
-  return keys.change(Stream, key!, (own) => ids.filter((id) => own.group(name!)!.settle(id!)).length, 'quietly');
+  return changeGroup(keys, key!, name!, (group) => ids.filter((id) => group.settle(id!)).length, 'quietly');
 };

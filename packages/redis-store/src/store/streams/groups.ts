@@ -1,6 +1,7 @@
-import { parseInteger } from '../integers.js';
+import { type Integer, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { Failure, NOT_AN_INTEGER, OK, type Reply, Status, SYNTAX_ERROR, wrongArity } from '../reply.js';
+import { asCounter } from './counters.js';
 import { Group } from './group.js';
 import { BAD_ID, FIRST_ID, isBefore, parseId, type StreamId } from './ids.js';
 import { Stream } from './stream.js';
@@ -20,23 +21,32 @@ export const noGroup = (key: string, group: string): Failure =>
 export const noKeyOrGroup = (key: string, group: string): Failure =>
   new Failure(`NOGROUP No such key '${key}' or consumer group '${group}'`);
 
+/** Modifies a group that exists. `how`: see `Keyspace.change`. */
+export const changeGroup = <T>(
+  keys: Keyspace,
+  key: string,
+  name: string,
+  work: (group: Group, stream: Stream) => T,
+  how?: 'telling' | 'quietly',
+): T => keys.change(Stream, key, (stream) => stream.changeGroup(name, (group) => work(group, stream)), how);
+
 interface Options {
   /** How many entries the group is said to have read. */
-  readonly read: number | undefined;
+  readonly read: Integer | undefined;
   /** Whether there may be a new stream. */
   readonly creates: boolean;
 }
 
 /** `[MKSTREAM] [ENTRIESREAD n]`. */
 const parseOptions = (words: Words): Options | Failure => {
-  let [read, creates] = [undefined as number | undefined, false];
+  let [read, creates] = [undefined as Integer | undefined, false];
   for (let i = 0; i < words.length; i++) {
     if (/^MKSTREAM$/i.test(words[i]!)) creates = true;
     else if (/^ENTRIESREAD$/i.test(words[i]!) && i + 1 < words.length) {
       const count = parseInteger(words[++i]!);
       if (count === undefined) return NOT_AN_INTEGER;
       if (count < -1) return BAD_COUNT;
-      read = count < 0 ? undefined : Number(count);
+      read = count < 0 ? undefined : asCounter(count);
     } else return SYNTAX_ERROR;
   }
   return { read, creates };
@@ -74,20 +84,20 @@ const setId: Subcommand = (keys, key, name, [id, ...words]) => {
   if (stream.group(name) === undefined) return noGroup(key, name);
   const last = startOf(id === '-' ? '0' : id!, stream);
   if (last === undefined) return BAD_ID;
-  keys.change(Stream, key, (own) => Object.assign(own.group(name)!, { last, read: options.read }));
+  changeGroup(keys, key, name, (group) => Object.assign(group, { last, read: options.read }));
   return OK;
 };
 
 const createConsumer: Subcommand = (keys, key, name, [consumer]) => {
   if (keys.held(Stream, key)!.group(name)!.consumer(consumer!) !== undefined) return 0;
-  keys.change(Stream, key, (own) => own.group(name)!.see(consumer!, keys.time));
+  changeGroup(keys, key, name, (group) => group.see(consumer!, keys.time));
   return 1;
 };
 
 /** Answers how many entries it had. */
 const deleteConsumer: Subcommand = (keys, key, name, [consumer]) => {
   const found = keys.held(Stream, key)!.group(name)!.consumer(consumer!);
-  if (found !== undefined) keys.change(Stream, key, (own) => own.group(name)!.dismiss(consumer!));
+  if (found !== undefined) changeGroup(keys, key, name, (group) => group.dismiss(consumer!));
   return found?.pending ?? 0;
 };
 
@@ -120,7 +130,7 @@ const SMALLER = 'ERR The ID specified in XSETID is smaller than';
 export const xsetid = (keys: Keyspace, [key, text, ...words]: Words): Reply => {
   const last = parseId(text!);
   if (last === undefined) return BAD_ID;
-  let [added, deleted] = [undefined as number | undefined, undefined as StreamId | undefined];
+  let [added, deleted] = [undefined as Integer | undefined, undefined as StreamId | undefined];
   for (let i = 0; i < words.length; i += 2) {
     const [option, value] = [words[i]!, words[i + 1]];
     if (value === undefined) return SYNTAX_ERROR;
@@ -128,7 +138,7 @@ export const xsetid = (keys: Keyspace, [key, text, ...words]: Words): Reply => {
       const count = parseInteger(value);
       if (count === undefined) return NOT_AN_INTEGER;
       if (count < 0) return new Failure('ERR entries_added must be positive');
-      added = Number(count);
+      added = asCounter(count);
     } else if (/^MAXDELETEDID$/i.test(option)) {
       deleted = parseId(value);
       if (deleted === undefined) return BAD_ID;

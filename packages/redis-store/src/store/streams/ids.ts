@@ -1,51 +1,65 @@
+import { type Integer, normalized, parseInteger } from '../integers.js';
 import { Failure } from '../reply.js';
+import { hasLegacyRules } from '../rules.js';
 
-/**
- * When an entry was added, in ms, and its number within that moment. Redis has 64 bits for each; here each is a whole number up to 2^53, and
- * whatever is beyond that comes last.
- */
+/** When an entry was added, in ms, and its number within that millisecond. Both are unsigned and have 64 bits. */
 export interface StreamId {
-  readonly ms: number;
-  readonly seq: number;
+  readonly ms: Integer;
+  readonly seq: Integer;
 }
 
 export const BAD_ID = new Failure('ERR Invalid stream ID specified as stream command argument');
 
-const LAST = Number.MAX_SAFE_INTEGER;
 export const FIRST_ID: StreamId = { ms: 0, seq: 0 };
-const LAST_ID: StreamId = { ms: LAST, seq: LAST };
 
-const ID = /^([0-9]{1,20})(?:-([0-9]{1,20}))?$/;
+const MAX_UINT64 = 2n ** 64n - 1n;
+const MAX_ID_CHARS = 127;
 
-/** `seq`: what an id without one has. Undefined if it is none. */
-export const parseId = (text: string, seq = 0): StreamId | undefined => {
-  const match = ID.exec(text);
-  if (match === null) return undefined;
-  const [ms, own] = match.slice(1).map((digits) => (digits === undefined ? seq : Math.min(Number(digits), LAST)));
-  return { ms: ms!, seq: own! };
+/** Version 1 of the rules replaces larger numbers with 2^53 - 1. */
+const maxPart = (): Integer => (hasLegacyRules() ? Number.MAX_SAFE_INTEGER : MAX_UINT64);
+
+const parsePart = (text: string): Integer | undefined => {
+  if (hasLegacyRules()) return /^[0-9]{1,20}$/.test(text) ? Math.min(Number(text), Number.MAX_SAFE_INTEGER) : undefined;
+  const signed = parseInteger(text);
+  if (signed !== undefined) return signed < 0 ? undefined : signed;
+  // The syntax of C's `strtoull`.
+  const [, sign, digits] = /^[ \t-\r]*([+-]?)([0-9]+)$/.exec(text) ?? [];
+  if (digits === undefined || BigInt(digits) > MAX_UINT64) return undefined;
+  return normalized(BigInt.asUintN(64, sign === '-' ? -BigInt(digits) : BigInt(digits)));
+};
+
+/** `defaultSeq` completes an id that has only its first part. Undefined if the text is no id. */
+export const parseId = (text: string, defaultSeq: Integer = 0): StreamId | undefined => {
+  if (text.length > MAX_ID_CHARS) return undefined;
+  const dash = text.indexOf('-');
+  const [ms, seq] = dash < 0 ? [parsePart(text), defaultSeq] : [parsePart(text.slice(0, dash)), parsePart(text.slice(dash + 1))];
+  return ms === undefined || seq === undefined ? undefined : { ms, seq };
 };
 
 export const idText = ({ ms, seq }: StreamId): string => `${ms}-${seq}`;
 
 export const isBefore = (one: StreamId, other: StreamId): boolean => one.ms < other.ms || (one.ms === other.ms && one.seq < other.seq);
 
+const moved = (part: Integer, by: 1 | -1): Integer =>
+  typeof part === 'number' && part < Number.MAX_SAFE_INTEGER ? part + by : normalized(BigInt(part) + BigInt(by));
+
 /** The next that there can be; undefined behind the last. */
 export const after = ({ ms, seq }: StreamId): StreamId | undefined => {
-  if (seq < LAST) return { ms, seq: seq + 1 };
-  return ms < LAST ? { ms: ms + 1, seq: 0 } : undefined;
+  if (seq < maxPart()) return { ms, seq: moved(seq, 1) };
+  return ms < maxPart() ? { ms: moved(ms, 1), seq: 0 } : undefined;
 };
 
 const before = ({ ms, seq }: StreamId): StreamId | undefined => {
-  if (seq > 0) return { ms, seq: seq - 1 };
-  return ms > 0 ? { ms: ms - 1, seq: LAST } : undefined;
+  if (seq > 0) return { ms, seq: moved(seq, -1) };
+  return ms > 0 ? { ms: moved(ms, -1), seq: maxPart() } : undefined;
 };
 
 /** A bound of a range: `-`, `+`, an id, or `(` and an id that is left out. */
 export const parseBound = (text: string, end: 'first' | 'last'): StreamId | Failure => {
   if (text === '-') return FIRST_ID;
-  if (text === '+') return LAST_ID;
+  if (text === '+') return { ms: maxPart(), seq: maxPart() };
   const isOpen = text.startsWith('(');
-  const id = parseId(isOpen ? text.slice(1) : text, end === 'first' ? 0 : LAST);
+  const id = parseId(isOpen ? text.slice(1) : text, end === 'first' ? 0 : maxPart());
   if (id === undefined) return BAD_ID;
   const beside = isOpen ? (end === 'first' ? after(id) : before(id)) : id;
   return beside ?? new Failure(`ERR invalid ${end === 'first' ? 'start' : 'end'} ID for the interval`);

@@ -15,9 +15,13 @@ const flat = (facts: Readonly<Record<string, Reply>>): Reply => Object.entries(f
 
 const overview = (group: Group): Reply => {
   if (group.size === 0) return [0, null, null, null];
-  const ids = Array.from(group.pending(FIRST_ID), ({ id }) => idText(id));
   const busy = group.consumers().filter(([, { pending }]) => pending > 0);
-  return [group.size, ids[0]!, ids.at(-1)!, busy.map(([name, { pending }]) => [name, String(pending)])];
+  return [
+    group.size,
+    idText(group.at(0)!.id),
+    idText(group.at(group.size - 1)!.id),
+    busy.map(([name, { pending }]) => [name, String(pending)]),
+  ];
 };
 
 /** `XPENDING key group [[IDLE ms] first last count [consumer]]`: what was not acknowledged. */
@@ -34,10 +38,10 @@ export const xpending = (keys: Keyspace, [key, name, ...words]: Words): Reply =>
   if (group === undefined) return noKeyOrGroup(key!, name!);
   if (amount === undefined) return overview(group);
   const found: Reply[] = [];
-  for (const pending of group.pending(from)) {
+  for (const pending of consumer === undefined ? group.pending(from) : group.pendingOf(consumer, from)) {
     if (found.length >= most || isBefore(to, pending.id)) break;
     const idle = keys.time - pending.at;
-    if (idle < least || (consumer !== undefined && pending.consumer !== consumer)) continue;
+    if (idle < least) continue;
     found.push([idText(pending.id), pending.consumer, idle, pending.deliveries]);
   }
   return found;
@@ -58,7 +62,7 @@ const briefly = (stream: Stream): Reply => {
   const [first, last] = [stream.at(0), stream.at(stream.size - 1)];
   return flat({
     ...factsOf(stream),
-    groups: stream.groups().length,
+    groups: stream.groupCount,
     'first-entry': first === undefined ? null : toldEntry(first),
     'last-entry': last === undefined ? null : toldEntry(last),
   });
@@ -71,18 +75,19 @@ const fully = (stream: Stream, most: number): Reply => {
   return flat({ ...factsOf(stream), entries, groups: stream.groups().map(([name, group]) => groupInFull(name, group, stream, most)) });
 };
 
+/** `max` is at least 1. */
+const firstOf = <T>(items: Iterable<T>, max: number): readonly T[] => {
+  const found: T[] = [];
+  for (const item of items) if (found.push(item) >= max) break;
+  return found;
+};
+
 const groupInFull = (name: string, group: Group, stream: Stream, most: number): Reply => {
-  const pending: Reply[] = [];
-  const byConsumer = new Map<string, Reply[]>(group.consumers().map(([consumer]) => [consumer, []]));
-  for (const { id, consumer, at, deliveries } of group.pending(FIRST_ID)) {
-    if (pending.length < most) pending.push([idText(id), consumer, at, deliveries]);
-    const own = byConsumer.get(consumer)!;
-    if (own.length < most) own.push([idText(id), at, deliveries]);
-  }
+  const pending = firstOf(group.pending(FIRST_ID), most).map(({ id, consumer, at, deliveries }) => [idText(id), consumer, at, deliveries]);
   const consumers = group.consumers().map(([consumer, { seenAt, activeAt = -1, pending: count }]) =>
     flat({
       ...{ name: consumer, 'seen-time': seenAt, 'active-time': activeAt, 'pel-count': count },
-      pending: byConsumer.get(consumer)!,
+      pending: firstOf(group.pendingOf(consumer, FIRST_ID), most).map(({ id, at, deliveries }) => [idText(id), at, deliveries]),
     }),
   );
   return flat({
@@ -94,7 +99,7 @@ const groupInFull = (name: string, group: Group, stream: Stream, most: number): 
 const groupsOf = (stream: Stream): Reply =>
   stream.groups().map(([name, group]) =>
     flat({
-      ...{ name, consumers: group.consumers().length, pending: group.size, 'last-delivered-id': idText(group.last) },
+      ...{ name, consumers: group.consumerCount, pending: group.size, 'last-delivered-id': idText(group.last) },
       ...{ 'entries-read': group.read ?? null, lag: lagOf(group, stream) },
     }),
   );

@@ -1,6 +1,10 @@
 import type { Collection } from '../collections/collection.js';
+import { NameMap } from '../collections/name-map.js';
 import { Sequence } from '../collections/sequence.js';
 import { Fingerprint, mixed } from '../fingerprint.js';
+import type { Integer } from '../integers.js';
+import { chargeWrite } from '../work.js';
+import { plus } from './counters.js';
 import type { Group } from './group.js';
 import { FIRST_ID, isBefore, type StreamId } from './ids.js';
 
@@ -19,16 +23,17 @@ interface Kept extends StreamEntry {
 const fingerprint = new Fingerprint();
 
 const kept = ({ id, fields }: StreamEntry): Kept => {
-  fingerprint.resume(spread(0, id), id.seq);
+  fingerprint.resume(spread(0, id), lowWord(id.seq));
   for (const text of fields) fingerprint.feed(text).end();
   return { id, fields, a: mixed(fingerprint.a), b: mixed(fingerprint.b) };
 };
 
-/** Goes on with an id. `^` takes the lower 32 bits of a number. */
-const spread = (lane: number, { ms, seq }: StreamId): number => {
-  const low = mixed(lane ^ ms);
-  return mixed(mixed(low ^ Math.floor(ms / 2 ** 32)) ^ seq ^ Math.floor(seq / 2 ** 32));
-};
+const lowWord = (value: Integer): number => (typeof value === 'number' ? value | 0 : Number(BigInt.asIntN(32, value)));
+const highWord = (value: Integer): number => Math.floor(Number(value) / 2 ** 32);
+
+/** Mixes an id into a lane of a fingerprint. */
+const spread = (lane: number, { ms, seq }: StreamId): number =>
+  mixed(mixed(mixed(lane ^ lowWord(ms)) ^ highWord(ms)) ^ lowWord(seq) ^ highWord(seq));
 
 /** What a stream holds, in the order of ids. It stays when its last entry goes, since no later one may have an earlier id. */
 export class Stream implements Collection {
@@ -40,11 +45,12 @@ export class Stream implements Collection {
   last: StreamId = FIRST_ID;
   bytes = 0;
   /** How many entries it ever had. */
-  added = 0;
+  added: Integer = 0;
   /** The last id that was deleted, other than from the beginning on. */
   deleted: StreamId = FIRST_ID;
-  /** By name; most streams have none. */
-  #groups: Map<string, Group> | undefined;
+  /** Most streams have none. A group in this map is never modified: see `changeGroup`. */
+  #groups: NameMap<Group> | undefined;
+  /** The fingerprint sums over entries and groups. */
   #a = 0;
   #b = 0;
 
@@ -60,15 +66,11 @@ export class Stream implements Collection {
   }
 
   get a(): number {
-    let a = this.#a + spread(spread(this.added | 0, this.deleted), this.last);
-    if (this.#groups !== undefined) for (const [name, group] of this.#groups) a += mixed(fingerprint.start(name).a ^ group.a);
-    return a | 0;
+    return (this.#a + spread(spread(lowWord(this.added), this.deleted), this.last)) | 0;
   }
 
   get b(): number {
-    let b = this.#b;
-    if (this.#groups !== undefined) for (const [name, group] of this.#groups) b += mixed(fingerprint.start(name).b ^ group.b);
-    return b | 0;
+    return this.#b;
   }
 
   /** Of the first entry that there is; `FIRST_ID` if there is none. */
@@ -81,7 +83,7 @@ export class Stream implements Collection {
     const own = kept(entry);
     this.#entries.insert(this.size, own);
     this.last = entry.id;
-    this.added++;
+    this.added = plus(this.added, 1);
     this.#count(own, 1);
   }
 
@@ -115,7 +117,11 @@ export class Stream implements Collection {
 
   /** By their names. */
   groups(): readonly (readonly [name: string, group: Group])[] {
-    return [...(this.#groups ?? [])].sort(([one], [other]) => (one < other ? -1 : 1));
+    return this.#groups?.sorted() ?? [];
+  }
+
+  get groupCount(): number {
+    return this.#groups?.size ?? 0;
   }
 
   group(name: string): Group | undefined {
@@ -123,14 +129,23 @@ export class Stream implements Collection {
   }
 
   setGroup(name: string, group: Group | undefined): void {
-    this.#groups ??= new Map();
-    if (group === undefined) this.#groups.delete(name);
-    else this.#groups.set(name, group);
+    this.#groups ??= new NameMap();
+    const previous = this.#groups.set(name, group);
+    if (previous !== undefined) this.#countGroup(name, previous, -1);
+    if (group !== undefined) this.#countGroup(name, group, 1);
+  }
+
+  /** Replaces an existing group with a copy that `work` has modified. */
+  changeGroup<T>(name: string, work: (group: Group) => T): T {
+    const group = this.group(name)!.successor();
+    const result = work(group);
+    this.setGroup(name, group);
+    return result;
   }
 
   successor(owner: object): Stream {
     const stream = new Stream(owner, this.#entries);
-    stream.#groups = this.#groups && new Map(Array.from(this.#groups, ([name, group]) => [name, group.successor()]));
+    stream.#groups = this.#groups && new NameMap(this.#groups);
     stream.last = this.last;
     stream.bytes = this.bytes;
     stream.added = this.added;
@@ -140,8 +155,17 @@ export class Stream implements Collection {
     return stream;
   }
 
+  #countGroup(name: string, group: Group, sign: 1 | -1): void {
+    const { a, b } = fingerprint.start(name);
+    this.#a = (this.#a + sign * mixed(a ^ group.a)) | 0;
+    this.#b = (this.#b + sign * mixed(b ^ group.b)) | 0;
+  }
+
   #count({ fields, a, b }: Kept, sign: 1 | -1): void {
-    for (const { length } of fields) this.bytes += sign * length;
+    for (const { length } of fields) {
+      chargeWrite(length);
+      this.bytes += sign * length;
+    }
     this.#a = (this.#a + sign * a) | 0;
     this.#b = (this.#b + sign * b) | 0;
   }

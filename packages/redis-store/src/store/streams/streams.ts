@@ -1,4 +1,4 @@
-import { parseInteger } from '../integers.js';
+import { type Integer, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_VALUE_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE, wrongArity } from '../reply.js';
@@ -14,13 +14,13 @@ const ZERO = new Failure('ERR The ID specified in XADD must be greater than 0-0'
 const EXHAUSTED = new Failure('ERR The stream has exhausted the last possible ID, unable to add more items');
 
 /** What a new entry is to have: `*`, `ms-*`, or all of it. */
-type WantedId = StreamId | { readonly ms: number | undefined };
+type WantedId = StreamId | { readonly ms: Integer | undefined };
 
 const ANY: WantedId = { ms: undefined };
 
 const parseWanted = (text: string): WantedId | Failure => {
   if (text === '*') return ANY;
-  const open = /^([0-9]+)-\*$/.exec(text)?.[1];
+  const open = /^([^-]+)-\*$/.exec(text)?.[1];
   const id = parseId(open ?? text);
   if (id === undefined) return BAD_ID;
   if (open !== undefined) return { ms: id.ms };
@@ -30,7 +30,7 @@ const parseWanted = (text: string): WantedId | Failure => {
 /** `now`: log time. */
 const nextId = (wanted: WantedId, { last }: Stream, now: number): StreamId | Failure => {
   if ('seq' in wanted) return isBefore(last, wanted) ? wanted : NOT_LATER;
-  const { ms = Math.max(now, last.ms) } = wanted;
+  const { ms = isBefore(last, { ms: now, seq: 0 }) ? now : last.ms } = wanted;
   if (ms === last.ms) {
     const next = after(last) ?? EXHAUSTED;
     // Who names the moment gets an id of that moment.

@@ -5,7 +5,7 @@ import { NOTHING, numberOf, type Returned, written } from './operations.js';
 import { type Callable, NULL, Table, type Value } from './table.js';
 import { textLibrary } from './text-library.js';
 import { Unpacker } from './unpacking.js';
-import { unsure } from './unsure.js';
+import { declineIf, unsure } from './unsure.js';
 
 /** More values than this are too many for some functions of Lua. */
 const MAX_VALUES = 7_000;
@@ -15,8 +15,13 @@ export type Library = Readonly<Record<string, Value | Readonly<Record<string, Va
 
 const text = (value: Value): string => (typeof value === 'string' ? value : typeof value === 'number' ? written(value) : unsure());
 const table = (value: Value): Table => (value instanceof Table ? value : unsure());
-const whole = (value: Value, otherwise: number): number =>
-  value === undefined ? otherwise : typeof value === 'number' && Number.isSafeInteger(value) ? value : unsure();
+const whole = (value: Value, otherwise: number): number => {
+  if (value === undefined) return otherwise;
+  if (typeof value !== 'number' || !Number.isSafeInteger(value)) return unsure();
+  // C keeps only the low 32 bits.
+  declineIf(value !== (value | 0));
+  return value;
+};
 const number = (value: Value): number => (typeof value === 'number' ? value : unsure());
 
 /** What Lua compares with it depends on the order. */

@@ -20,6 +20,8 @@ export class Names {
   readonly #changedByCalls = new Set<string>();
   /** Whether Lua could refuse the source for having too many of them. */
   areTooMany = false;
+  /** Whether `arg` is used within a function that takes `...`. Lua 5.1 declares a hidden local of that name there. */
+  usesImplicitArg = false;
 
   /** A function begins, or the script itself. */
   enter(takesRest: boolean): void {
@@ -60,6 +62,7 @@ export class Names {
 
   /** What a local is called; undefined if there is none of this name. */
   find(name: string): string | undefined {
+    this.usesImplicitArg ||= name === 'arg' && this.#functions.some(({ takesRest }) => takesRest);
     for (let at = this.#functions.length - 1; at >= 0; at--) {
       const { blocks } = this.#functions[at]!;
       for (let i = blocks.length - 1; i >= 0; i--) {

@@ -1,8 +1,8 @@
 import { parseDigits } from '../../integers.js';
-import { numberText } from '../values.js';
+import { isTie, numberText } from '../values.js';
 import type { Budget } from './budget.js';
 import { Table, type Value } from './table.js';
-import { unsure } from './unsure.js';
+import { declineIf, unsure } from './unsure.js';
 
 /** What a function has returned: one value as it is, others in an array. */
 export type Returned = Value | readonly Value[];
@@ -10,9 +10,16 @@ export type Returned = Value | readonly Value[];
 /** A function returned nothing. */
 export const NOTHING: readonly Value[] = [];
 
-/** A number as Lua writes it into a text, with 14 digits, or as Redis does for its commands. Lua takes some zeros with a sign for others. */
-export const written = (value: number, digits = 14): string =>
-  Number.isNaN(value) || Object.is(value, -0) ? unsure() : numberText(value, digits);
+/** Lua's compiler takes some zeros with a sign for others, and NaN has a sign that JavaScript does not show. */
+export const writable = (value: number): number => (Number.isNaN(value) || Object.is(value, -0) ? unsure() : value);
+
+const DIGITS = 14;
+
+/** A number as Lua writes it into a text. */
+export const written = (value: number): string => {
+  declineIf(!(Number.isInteger(value) && Math.abs(value) < 10 ** DIGITS) && isTie(value, DIGITS));
+  return numberText(writable(value), DIGITS);
+};
 
 const DECIMAL = /^[ \t-\r]*[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?[ \t-\r]*$/;
 /** Hexadecimal ones and the like, which few have. */
@@ -29,6 +36,8 @@ export const numberOf = (value: Value): number | undefined => {
   if (plain !== undefined) return plain;
   if (value.length > MAX_DIGITS) return unsure();
   if (DECIMAL.test(value)) return Number(value);
+  // C stops reading at a zero byte.
+  declineIf(value.includes('\0'));
   return ODD.test(value) ? unsure() : undefined;
 };
 
@@ -91,6 +100,8 @@ export const operationsWith = (budget: Budget, methods: Readonly<Record<string, 
     },
     /** For `for`. */
     count: (value: Value): number => (typeof value === 'number' ? value : unsure()),
+    /** Lua subtracts the step before the first iteration and adds it again, which may round. */
+    checkStart: (from: number, step: number): void => declineIf(!Object.is(from - step + step, from)),
     concatenate: (one: Value, other: Value): string => {
       const text = concatenated(one) + concatenated(other);
       budget.take(text.length);

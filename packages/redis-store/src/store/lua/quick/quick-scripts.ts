@@ -1,9 +1,10 @@
 import { MAX_VALUE_BYTES } from '../../limits.js';
 import { Failure, OK, type Reply, replyWeight, Status } from '../../reply.js';
-import { toInteger } from '../values.js';
+import { chargedCommand } from '../command-cost.js';
+import { argumentText, toInteger } from '../values.js';
 import { Budget } from './budget.js';
 import { type Library, libraryWith, replyOf } from './library.js';
-import { operationsWith, type Returned, written } from './operations.js';
+import { operationsWith, type Returned, writable } from './operations.js';
 import { type Callable, NULL, Table, type Value } from './table.js';
 import { Translator } from './translator.js';
 import { Unsure, unsure } from './unsure.js';
@@ -27,6 +28,7 @@ export class QuickScripts {
   /** By source, the one used last at the end; undefined for those that are Lua's. */
   readonly #translated = new Map<string, Translated | undefined>();
   #size = 0;
+  readonly #spend = (steps: number): void => this.#budget.spend(steps);
 
   /** `perform`: a command of the store, which has cost as many steps as it says. */
   constructor(private readonly perform: (name: string | undefined, args: readonly string[]) => Reply) {
@@ -81,13 +83,12 @@ export class QuickScripts {
     let bytes = 0;
     for (let i = 0; i < words.length; i++) {
       const word = words[i];
-      const text = typeof word === 'string' ? word : typeof word === 'number' ? written(word, 17) : unsure();
+      const text = typeof word === 'string' ? word : typeof word === 'number' ? argumentText(writable(word)) : unsure();
       if (text.length > MAX_VALUE_BYTES) unsure();
       bytes += text.length;
       words[i] = text;
     }
-    this.#budget.spend(100 + (bytes >> 2));
-    const reply = this.perform(words.shift() as string | undefined, words as string[]);
+    const reply = chargedCommand(bytes, this.#spend, () => this.perform(words.shift() as string | undefined, words as string[]));
     this.#budget.take(replyWeight(reply));
     return reply;
   }

@@ -1,6 +1,6 @@
 import type { Budget } from './budget.js';
 import { inOrder } from './order.js';
-import { unsure } from './unsure.js';
+import { declineIf, unsure } from './unsure.js';
 
 /** What scripts call: it returns one value as it is, and others as an array. */
 export type Callable = (...args: Value[]) => Value | readonly Value[];
@@ -70,6 +70,8 @@ export class Table {
     budget.spend(items.length + this.madeFor + 50 * (this.#fields?.size ?? 0));
     const names = this.#fields === undefined ? [] : [...this.#fields.keys()];
     if (this.#hasGaps || (names.length > 0 && items.length > 0) || (this.#hasRoom && names.length + items.length > 1)) unsure();
+    // Items may have gone to the slots that were reserved for fields, where their order depends on their hashes.
+    declineIf(items.length > 1 && this.madeFor > 0);
     if (names.length < 2) return names.length > 0 ? names : items.map((_, i) => i + 1);
     return names.every((name) => typeof name === 'string') ? inOrder(names, this.madeFor) : unsure();
   }

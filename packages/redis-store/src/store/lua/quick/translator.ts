@@ -1,3 +1,4 @@
+import { hasLegacyRules } from '../../rules.js';
 import { MAX_STACK } from './budget.js';
 import { BINDING_OF_ONE, binary, bindingOf, type Expression, list, type Place, test, unary, value } from './expression.js';
 import type { Library } from './library.js';
@@ -55,7 +56,7 @@ export class Translator {
       if (this.reader.token.kind !== 'end') fail();
       return block;
     });
-    if (names.areTooMany || names.dependOnOrder || nestingOf(body) > MAX_NESTING) fail();
+    if (names.areTooMany || names.dependOnOrder || (names.usesImplicitArg && !hasLegacyRules()) || nestingOf(body) > MAX_NESTING) fail();
     const used = [...this.#used].map(([name, where]) => `const ${name} = library${where};\n`).join('');
     return `'use strict';
 const { ${this.operations.join(', ')} } = lua;
@@ -194,14 +195,14 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     const bounds = [this.#expression()];
     while (this.reader.skip(',')) bounds.push(this.#expression());
     if (bounds.length < 2 || bounds.length > 3) fail();
-    const [at, last, step] = ['at', 'last', 'step'].map((each) => this.#names.fresh(each));
+    const [at, last, step, checked] = ['at', 'last', 'step', 'checked'].map((each) => this.#names.fresh(each));
     const [from, to, by = '1'] = bounds.map((each) => `count(${value(each)})`);
     const goesOn = bounds.length === 2 ? `${at} <= ${last}` : `${step} > 0 ? ${at} <= ${last} : ${last} <= ${at}`;
     this.#names.open();
     const local = this.#names.declare(name);
     const block = this.#loop(() => this.#body('do'));
     this.#names.close();
-    return `for (let ${at} = ${from}, ${last} = ${to}, ${step} = ${by}; ${goesOn}; ${at} += ${step}) {let ${local} = ${at}; ${block}}`;
+    return `for (let ${at} = ${from}, ${last} = ${to}, ${step} = ${by}, ${checked} = checkStart(${at}, ${step}); ${goesOn}; ${at} += ${step}) {let ${local} = ${at}; ${block}}`;
   }
 
   /** Over a table. */
@@ -377,6 +378,9 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     this.reader.expect('}');
     const named = fields.filter(([key]) => key !== undefined).length;
     if (named === 0) return { js: `make([${list(fields.map(([, item]) => item))}])`, kind: 'value' };
+    // Lua stores the positional items last, so they replace fields with the same index.
+    const hasComputedKey = fields.some(([key]) => key !== undefined && !/^"\w*"$/.test(key));
+    if (hasComputedKey && named < fields.length && !hasLegacyRules()) fail();
     const table = this.#names.place();
     const steps = fields.map(([key, item], i) => {
       if (key !== undefined) return `set(${table}, ${key}, ${value(item)})`;

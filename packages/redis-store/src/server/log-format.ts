@@ -1,0 +1,74 @@
+import type { StoreCommand } from '../store/command.js';
+import { commandForFormat, needsNewFormat, STORE_COMMANDS } from '../store/commands.js';
+import { NEW, RULES_2_FORMAT } from '../store/format.js';
+import type { Failure } from '../store/reply.js';
+import type { Backend } from './backend.js';
+import { unavailable } from './outcome.js';
+
+/** The node's status is too expensive to compute for every command of a cluster that is not upgraded yet. */
+const STATUS_CACHE_MS = 1;
+
+/** Every format has this command, and it changes nothing. */
+const PROBE = [{ command: STORE_COMMANDS.get('DBSIZE')!, args: [] }];
+
+const UNKNOWN_FORMAT = unavailable('this node has not reached a majority since it started; nothing happened');
+
+/**
+ * The format of the log, which decides which commands may be proposed. A node that has just started reports a format that is too low until it has executed
+ * the log. So a low format counts only after a round trip through the cluster has confirmed it.
+ */
+export class LogFormat {
+  /** Never decreases. */
+  #format = 1;
+  #readAt = Number.NEGATIVE_INFINITY;
+  #isConfirmed = false;
+  #confirming: Promise<Failure | undefined> | undefined;
+
+  constructor(private readonly backend: Backend) {}
+
+  /** EPaxos has no log, so nothing shows when the last old node is gone. It keeps the commands of its first release. */
+  get current(): number {
+    if (this.backend.protocol === 'epaxos') return NEW;
+    if (this.#format < RULES_2_FORMAT && performance.now() - this.#readAt >= STATUS_CACHE_MS) this.#read();
+    return this.#format;
+  }
+
+  /** The version of the command that all nodes execute; undefined if some may not know it. */
+  versionOf(command: StoreCommand): StoreCommand | undefined {
+    return needsNewFormat(command) ? commandForFormat(command, this.current) : command;
+  }
+
+  /** Whether a command must wait for `confirm` before it is refused or given an older version. */
+  get isInDoubt(): boolean {
+    return !this.#isConfirmed && this.backend.protocol !== 'epaxos' && this.current < RULES_2_FORMAT;
+  }
+
+  /** Resolves with the reply for the client if the cluster does not answer. */
+  confirm(): Promise<Failure | undefined> {
+    this.#confirming ??= this.#probe()
+      .then(
+        () => undefined,
+        () => UNKNOWN_FORMAT,
+      )
+      .finally(() => {
+        this.#confirming = undefined;
+      });
+    return this.#confirming;
+  }
+
+  async #probe(): Promise<void> {
+    const { client } = this.backend;
+    await client.query(PROBE);
+    // A quorum read can succeed on a new log before its first entry sets the format. A write cannot.
+    if (this.#read() < NEW) await client.submit(PROBE);
+    this.#read();
+    this.#isConfirmed = true;
+  }
+
+  #read(): number {
+    const { backend } = this;
+    this.#readAt = performance.now();
+    this.#format = Math.max(this.#format, Number(backend.status().groups[backend.group]?.format ?? 1));
+    return this.#format;
+  }
+}

@@ -1,0 +1,41 @@
+import { Fingerprint, mixed } from '../fingerprint.js';
+import { type Item, Trie } from '../trie.js';
+import { chargeReads } from '../work.js';
+
+interface Named<T> extends Item {
+  readonly value: T;
+}
+
+const fingerprint = new Fingerprint();
+
+const hashOf = (name: string): number => mixed(fingerprint.start(name).a);
+
+/** A map from names to immutable values that is copied in constant time. */
+export class NameMap<T> {
+  readonly #trie: Trie<Named<T>>;
+
+  /** Starts with the contents of `before`, which must not be changed afterwards. */
+  constructor(before?: NameMap<T>) {
+    this.#trie = new Trie(before === undefined ? undefined : before.#trie);
+  }
+
+  get size(): number {
+    return this.#trie.size;
+  }
+
+  get(name: string): T | undefined {
+    return this.#trie.get(name, hashOf(name))?.value;
+  }
+
+  /** Deletes the name if `value` is undefined. Returns the previous value. */
+  set(name: string, value: T | undefined): T | undefined {
+    const hash = hashOf(name);
+    return (value === undefined ? this.#trie.delete(name, hash) : this.#trie.set({ key: name, hash, value }))?.value;
+  }
+
+  /** All entries, sorted by name. */
+  sorted(): readonly (readonly [name: string, value: T])[] {
+    chargeReads(this.size * (32 - Math.clz32(this.size)));
+    return Array.from(this.#trie.sorted(), ({ key, value }) => [key, value] as const).sort(([one], [other]) => (one < other ? -1 : 1));
+  }
+}

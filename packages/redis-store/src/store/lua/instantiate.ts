@@ -1,0 +1,57 @@
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import type { LuaApi } from './c-api.js';
+import { type Imports, Instance, Module } from './webassembly.js';
+
+/** Lua 5.1, which is Redis's, compiled from its C sources. */
+const LUA = createRequire(import.meta.url).resolve('wasmoon-lua5.1/dist/liblua5.1.wasm');
+
+/** Thrown through Lua's C code, which takes it for the longjmp that it asked for. */
+const LONG_JUMP = Symbol('longjmp');
+
+/** Creates an instance of Lua with a memory of its own. `onCopy` is called for each long `memcpy`. */
+export const instantiate = (onCopy: (bytes: number) => void): LuaApi => {
+  const lua = new Module(readFileSync(LUA));
+  const imports: Imports = {};
+  for (const { module, name } of Module.imports(lua)) {
+    // Files, clocks and the like: nothing that a script can reach calls them.
+    (imports[module] ??= {})[name] = () => {
+      throw new Error(`Lua asked its host for ${name}`);
+    };
+  }
+  let api: LuaApi;
+  Object.assign(imports.wasi_snapshot_preview1!, {
+    // An environment without variables.
+    environ_sizes_get: (count: number, size: number) => {
+      const words = new Uint32Array(api.memory.buffer);
+      words[count >> 2] = 0;
+      words[size >> 2] = 0;
+      return 0;
+    },
+    environ_get: () => 0,
+  });
+  Object.assign(imports.env!, {
+    invoke_vii: (place: number, first: number, second: number) => {
+      const stack = api.stackSave();
+      try {
+        api.__indirect_function_table.get(place)(first, second);
+      } catch (thrown) {
+        api.stackRestore(stack);
+        if (thrown !== LONG_JUMP) throw thrown;
+        api.setThrew(1, 0);
+      }
+    },
+    _emscripten_throw_longjmp: () => {
+      throw LONG_JUMP;
+    },
+    emscripten_memcpy_js: (to: number, from: number, size: number) => {
+      onCopy(size);
+      new Uint8Array(api.memory.buffer).copyWithin(to, from, from + size);
+    },
+    // The memory does not grow: what is out of memory at one node is so at all.
+    emscripten_resize_heap: () => 0,
+  });
+  api = new Instance(lua, imports).exports as unknown as LuaApi;
+  api.__wasm_call_ctors();
+  return api;
+};

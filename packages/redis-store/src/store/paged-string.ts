@@ -1,0 +1,97 @@
+import type { Collection } from './collections/collection.js';
+import { Sequence } from './collections/sequence.js';
+import { Fingerprint, mixed } from './fingerprint.js';
+import { chargeWrite } from './work.js';
+
+/** Part of the digest: all replicas must use the same size. */
+const PAGE_BYTES = 512;
+
+const fingerprint = new Fingerprint();
+
+/** What commands read of a string, whether it is paged or not. */
+export type StringView = Pick<string, 'length' | 'slice'>;
+
+/** A long string that SETBIT or SETRANGE has modified. A write costs only the pages that it touches, for the copy and for the digest. */
+export class PagedString implements Collection, StringView {
+  readonly type = 'string';
+  readonly staysEmpty = false;
+  readonly encoding = 'raw';
+  /** All but the last one are full. */
+  readonly #pages: Sequence<string>;
+  a = 0;
+  b = 0;
+  bytes = 0;
+
+  constructor(
+    readonly owner: object,
+    pages?: Sequence<string>,
+  ) {
+    this.#pages = new Sequence(pages);
+  }
+
+  static of(text: string): PagedString {
+    const paged = new PagedString({});
+    paged.write(0, text);
+    return paged;
+  }
+
+  /** In pages. */
+  get size(): number {
+    return this.#pages.size;
+  }
+
+  get length(): number {
+    return this.bytes;
+  }
+
+  pages(): Iterable<string> {
+    return this.#pages.items();
+  }
+
+  /** Neither bound may be negative. */
+  slice(from = 0, to = this.bytes): string {
+    const first = Math.floor(from / PAGE_BYTES);
+    const start = first * PAGE_BYTES;
+    return [...this.#pages.items(first, Math.ceil(to / PAGE_BYTES))].join('').slice(from - start, to - start);
+  }
+
+  /** Overwrites the bytes from `offset` on. Zero bytes fill a gap between the end and `offset`. */
+  write(offset: number, text: string): void {
+    const from = Math.min(offset, this.bytes);
+    const patch = '\0'.repeat(offset - from) + text;
+    for (let done = 0; done < patch.length; ) {
+      const [index, within] = [Math.floor((from + done) / PAGE_BYTES), (from + done) % PAGE_BYTES];
+      const part = patch.slice(done, done + PAGE_BYTES - within);
+      const page = this.#pages.at(index) ?? '';
+      // A copy: a slice would keep all of `patch` in memory.
+      this.#setPage(index, Buffer.from(page.slice(0, within) + part + page.slice(within + part.length), 'latin1').toString('latin1'));
+      done += part.length;
+    }
+  }
+
+  successor(owner: object): PagedString {
+    return Object.assign(new PagedString(owner, this.#pages), { a: this.a, b: this.b, bytes: this.bytes });
+  }
+
+  #setPage(index: number, page: string): void {
+    const previous = this.#pages.at(index);
+    if (previous === undefined) this.#pages.insert(index, page);
+    else {
+      this.#pages.replace(index, page);
+      this.#count(index, previous, -1);
+    }
+    this.#count(index, page, 1);
+  }
+
+  #count(index: number, page: string, sign: 1 | -1): void {
+    chargeWrite(page.length);
+    const { a, b } = fingerprint.start(String(index)).feed(page);
+    this.bytes += sign * page.length;
+    this.a = (this.a + sign * mixed(a)) | 0;
+    this.b = (this.b + sign * mixed(b)) | 0;
+  }
+}
+
+/** The whole text of a value; undefined if it is no string. */
+export const textOf = (value: string | Collection | undefined): string | undefined =>
+  typeof value === 'string' ? value : value instanceof PagedString ? value.slice() : undefined;
