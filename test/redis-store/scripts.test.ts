@@ -25,10 +25,10 @@ test('a script gives and gets values as in Redis', () => {
     return {KEYS, ARGV} -> [["k1","k2"],["a1","a2"]]
     return {1, 'a', 2.9, -2.9, true, false, {3}, nil, 4} -> [1,"a",2,-2,1,null,[3]]
     return redis.call('SET', KEYS[1], 0.1) -> "OK"
-    return redis.call('GET', KEYS[1]) -> "0.10000000000000001"
+    return redis.call('GET', KEYS[1]) -> "0.1"
     return redis.call('GET', 'none') == false -> 1
-    return redis.call('MGET', KEYS[1], KEYS[2]) -> ["0.10000000000000001",null]
-    return redis.call('SET', KEYS[1], 1e17).ok .. redis.call('GET', KEYS[1]) -> "OK1e+17"
+    return redis.call('MGET', KEYS[1], KEYS[2]) -> ["0.1",null]
+    return redis.call('SET', KEYS[1], 1e17).ok .. redis.call('GET', KEYS[1]) -> "OK100000000000000000"
     return tonumber('0x10') + tonumber(' 5 ') -> 21
     return tostring(10/2) .. ' ' .. tostring(2^63) -> "5 9.2233720368548e+18"
     return redis.status_reply('FINE') -> "FINE"
@@ -84,7 +84,8 @@ test('old and new nodes run scripts alike, as they were released, until the log 
   const released = doorAt(4).asKnown(today)!;
   const opAt = (format: number, name: string, protocol?: ProtocolName): number | undefined =>
     doorAt(format, protocol).asKnown(STORE_COMMANDS.get(name)!)?.op;
-  expect([opAt(4, 'EVAL'), opAt(5, 'EVAL'), opAt(7, 'EVAL'), opAt(7, 'EVAL', 'epaxos'), opAt(1, 'GET')]).toEqual([54, 78, today.op, 54, 1]);
+  expect([opAt(4, 'EVAL'), opAt(5, 'EVAL'), opAt(7, 'EVAL'), opAt(7, 'EVAL', 'epaxos'), opAt(1, 'GET')]).toEqual([54, 78, 82, 54, 1]);
+  expect([opAt(8, 'EVAL'), opAt(8, 'EVAL', 'epaxos')]).toEqual([today.op, 54]);
   // Nodes that do not know it would part from the others.
   expect([opAt(6, 'LPUSH'), opAt(7, 'LPUSH'), opAt(7, 'LPUSH', 'epaxos')]).toEqual([undefined, 100, undefined]);
   const replica = new Replica();

@@ -1,6 +1,8 @@
 import { parseInteger } from './integers.js';
+import type { Keyspace } from './keyspace.js';
 import { MAX_SCAN_COUNT } from './limits.js';
 import { Failure, NOT_AN_INTEGER, SYNTAX_ERROR } from './reply.js';
+import { hasLegacyRules } from './rules.js';
 
 export interface ScanOptions {
   /** A hash, or more than any. */
@@ -31,4 +33,10 @@ export const parseScan = (cursor: string, words: readonly string[], allowed: Reg
     }
   }
   return { from: Number(from), count, pattern, type };
+};
+
+/** For SSCAN and ZSCAN. Redis ignores wrong options if the key is missing. */
+export const parseMemberScan = (keys: Keyspace, key: string, cursor: string, words: readonly string[]): ScanOptions | Failure => {
+  const options = parseScan(cursor, words, /^(MATCH|COUNT)$/);
+  return options instanceof Failure && !hasLegacyRules() && keys.get(key) === undefined ? parseScan(cursor, [], /^/) : options;
 };

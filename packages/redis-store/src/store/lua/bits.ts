@@ -10,7 +10,7 @@ const DOUBLE = Buffer.alloc(8);
 /** Redis takes the low bits of the double itself, which shows beyond 2^51. */
 const lowWordOf = (value: number): number => {
   DOUBLE.writeDoubleLE(value);
-  return DOUBLE.readInt32LE();
+  return Number.isNaN(value) ? 0 : DOUBLE.readInt32LE();
 };
 
 /** Arguments of scripts are texts, and Lua counts with those too that are numbers. */

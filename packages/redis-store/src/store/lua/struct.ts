@@ -57,7 +57,9 @@ const paddingAt = (offset: number, { alignment }: Field): number => (alignment -
 
 const encodeNumber = (value: number, { letter, size, isLittleEndian }: Field): string => {
   const bytes = Buffer.alloc(Math.max(size, 8));
-  if (letter === 'f') bytes.writeFloatLE(value);
+  // The bits of a NaN depend on the machine, and must not reach the state.
+  if (Number.isNaN(value) && (letter === 'f' || letter === 'd')) bytes.writeUInt16LE(letter === 'f' ? 0xffc0 : 0xfff8, size - 2);
+  else if (letter === 'f') bytes.writeFloatLE(value);
   else if (letter === 'd') bytes.writeDoubleLE(value);
   else bytes.writeBigUInt64LE(value < 0 ? BigInt.asUintN(64, toLong(value)) : toUnsignedLong(value));
   const field = bytes.subarray(0, size);
@@ -67,8 +69,10 @@ const encodeNumber = (value: number, { letter, size, isLittleEndian }: Field): s
 const decodeNumber = (text: string, { letter, size, isLittleEndian }: Field): number => {
   const given = Buffer.from(text, 'latin1');
   const bytes = Buffer.concat([isLittleEndian ? given : given.reverse()], 8);
-  if (letter === 'f') return bytes.readFloatLE();
-  if (letter === 'd') return bytes.readDoubleLE();
+  if (letter === 'f' || letter === 'd') {
+    const float = letter === 'f' ? bytes.readFloatLE() : bytes.readDoubleLE();
+    return Number.isNaN(float) ? Number.NaN : float;
+  }
   const value = bytes.readBigUInt64LE();
   return Number(letter === letter.toLowerCase() ? BigInt.asIntN(Math.min(64, 8 * size), value) : value);
 };

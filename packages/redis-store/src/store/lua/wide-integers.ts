@@ -25,7 +25,12 @@ const convert = ({ api }: Interpreter, state: number, index: number, to: (value:
   return value;
 };
 
-const callOriginal = (lua: Interpreter, state: number): number => lua.callInPlace(state, BOUND);
+const ADAPTER_STEPS = 10;
+
+const callOriginal = (lua: Interpreter, state: number): number => {
+  lua.spend(ADAPTER_STEPS);
+  return lua.callInPlace(state, BOUND);
+};
 
 const converting =
   (to: (value: number) => number, ...indexes: readonly number[]): HostFunction =>

@@ -5,8 +5,7 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
-import { hasLegacyRules } from '../rules.js';
-import { parseScan } from '../scan-options.js';
+import { parseMemberScan } from '../scan-options.js';
 import { Members } from './members.js';
 
 type Words = readonly string[];
@@ -38,9 +37,7 @@ export const smembers = (keys: Keyspace, [key]: Words): Reply => {
 
 /** `SSCAN key cursor [MATCH pattern] [COUNT n]`. A small set comes whole. */
 export const sscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
-  // Redis ignores the options if the key is missing.
-  const isMissing = !hasLegacyRules() && keys.get(key!) === undefined;
-  const options = parseScan(cursor!, isMissing ? [] : words, /^(MATCH|COUNT)$/);
+  const options = parseMemberScan(keys, key!, cursor!, words);
   if (options instanceof Failure) return options;
   const set = keys.held(Members, key!);
   const { from, count, pattern } = options;

@@ -5,8 +5,7 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
-import { hasLegacyRules } from '../rules.js';
-import { parseScan } from '../scan-options.js';
+import { parseMemberScan } from '../scan-options.js';
 import { scoreText, told } from './scores.js';
 import { SortedSet } from './sorted-set.js';
 
@@ -48,9 +47,7 @@ export const zrevrank = ranking('highest');
 
 /** `ZSCAN key cursor [MATCH pattern] [COUNT n]`: the cursor is a place in the order of members, which no score changes. */
 export const zscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
-  // Redis ignores the options if the key is missing.
-  const isMissing = !hasLegacyRules() && keys.get(key!) === undefined;
-  const options = parseScan(cursor!, isMissing ? [] : words, /^(MATCH|COUNT)$/);
+  const options = parseMemberScan(keys, key!, cursor!, words);
   if (options instanceof Failure) return options;
   const set = keys.held(SortedSet, key!);
   const { from, count, pattern } = options;
