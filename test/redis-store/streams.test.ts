@@ -29,7 +29,7 @@ test('a stream is cut to the length that is wanted, and stays when it is empty',
 
 test('an entry for a moment whose numbers are used up is refused, and one for any moment gets the next', () => {
   transcript(`
-    XADD x 1-18446744073709551615 a 1 -> 1-9007199254740991
+    XADD x 1-18446744073709551615 a 1 -> 1-18446744073709551615
     XADD x 1-* a 2 -> (error) ERR The ID specified in XADD is equal or smaller than the target stream top item
     XADD x 2-* a 2 -> 2-0
   `);
