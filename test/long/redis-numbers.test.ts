@@ -76,7 +76,8 @@ const READ_ALL: readonly Words[] = `MGET s b t; STRLEN n; PEXPIRETIME s; DBSIZE;
 
 /** A key that expires within seconds may be gone on one side and not yet on the other. */
 const expiresSoon = ([name, ...args]: Words): boolean =>
-  /EX/.test(name! + args[1] + args[2]) && args.some((word) => Number(word) > 0 && Number(word) < 60_000);
+  (/^(P?EXPIRE|P?SETEX|GETEX)$/.test(name!) || (name === 'SET' && args.length > 2)) &&
+  args.some((word) => Number(word) > 0 && Number(word) < 60_000);
 
 const compare = async (commands: readonly Words[]): Promise<void> => {
   const replica = new Replica();

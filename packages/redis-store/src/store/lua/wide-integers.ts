@@ -136,7 +136,7 @@ const parseUnsigned = (text: string, base: number): number | undefined => {
 
 const tonumber: HostFunction = (lua, state) => {
   const { api } = lua;
-  if (api.lua_type(state, 1) === STRING) lua.spend(api.lua_objlen(state, 1) >> 3);
+  if (api.lua_type(state, 1) === STRING) lua.spend(api.lua_objlen(state, 1) >> 1);
   const base = convert(lua, state, 2, toInt) ?? 10;
   const results = callOriginal(lua, state);
   if (base === 10 || api.lua_type(state, -1) !== NUMBER) return results;
