@@ -96,12 +96,12 @@ test('a replica that was restored from a snapshot picks the same members, and is
 test('a script pays for the elements that its commands touch, except in old entries', () => {
   const replica = new Replica();
   replica.run('RPUSH', 'list', ...members(20_000));
-  const searching = (count: number): string =>
-    `redis.call('SET', 'before', 1) for i = 1, ${count} do redis.call('LPOS', 'list', 'none') end return 1`;
-  expect(replica.run('EVAL', searching(550), 0)).toMatch(/took more than 50000000 steps.*nothing happened/);
+  const sorting = (count: number): string =>
+    `redis.call('SET', 'before', 1) for i = 1, ${count} do redis.call('SORT_RO', 'list', 'BY', 'nosort', 'LIMIT', 0, 1) end return 1`;
+  expect(replica.run('EVAL', sorting(40), 0)).toMatch(/took more than 50000000 steps.*nothing happened/);
   expect(replica.ask('EXISTS', 'before')).toBe(0);
-  expect(replica.run('EVAL', searching(50), 0)).toBe(1);
-  expect(runAt(replica, TYPES_FORMAT, 'EVAL', searching(550), 0)).toBe(1);
+  expect(replica.run('EVAL', sorting(5), 0)).toBe(1);
+  expect(runAt(replica, TYPES_FORMAT, 'EVAL', sorting(40), 0)).toBe(1);
 });
 
 test.each([
