@@ -3,8 +3,8 @@ import { keysAt } from '../store/command.js';
 import { STORE_COMMANDS } from '../store/commands.js';
 import { Failure, type Reply, WRONG_TYPE } from '../store/reply.js';
 import type { Call } from '../store/request.js';
-import { parseScore } from '../store/sorted-sets/scores.js';
 import { parseReading } from '../store/streams/reading.js';
+import { parseTimeout } from '../store/timeouts.js';
 import type { Door } from './door.js';
 import { shaped } from './reply-shape.js';
 import { type DoorReply, NO_ARRAY } from './resp.js';
@@ -24,14 +24,6 @@ interface Wait {
   /** Whether the store must be asked though none of the keys is there: at first, to say what is wrong with the words, or each time. */
   readonly asks: 'never' | 'at first' | 'always';
 }
-
-/** `seconds`, with a fraction if need be. */
-const parseTimeout = (seconds: string): number | Failure => {
-  const given = /^0x[0-9a-f]+$/i.test(seconds) ? Number(seconds) : parseScore(seconds);
-  if (given === undefined || !Number.isFinite(given)) return new Failure('ERR timeout is not a float or out of range');
-  if (given < 0) return new Failure('ERR timeout is negative');
-  return given * 1000 >= 2 ** 63 ? new Failure('ERR timeout is out of range') : Math.ceil(given * 1000);
-};
 
 const waitOf = ({ command, args }: Call): Wait | Failure | undefined => {
   if (command.name === 'XREAD' || command.name === 'XREADGROUP') {
@@ -151,7 +143,7 @@ class BlockedCall {
     const { keys } = this.wait;
     const first = call.args.length - keys.length;
     if (!call.args.slice(first).includes('$')) return call;
-    const command = STORE_COMMANDS.get('XREVRANGE')!;
+    const command = this.door.asKnown(STORE_COMMANDS.get('XREVRANGE')!)!;
     const requests = keys.map((key) => ({ ...call, command, args: [key, '+', '-', 'COUNT', '1'] }));
     const last = await this.door.backend.client.query(requests);
     const idOf = (place: number): string => {

@@ -1,8 +1,8 @@
 import { createHash, randomInt, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { StoreCommand } from '../store/command.js';
-import { FIRST_SCRIPTS, needsNewFormat, SECOND_SCRIPTS, STORE_COMMANDS } from '../store/commands.js';
-import { NEW, SCRIPTS_FORMAT, TYPES_FORMAT } from '../store/format.js';
+import { STORE_COMMANDS } from '../store/commands.js';
+import { NEW } from '../store/format.js';
 import { DATABASES, MAX_VALUE_BYTES } from '../store/limits.js';
 import { Failure, type Reply, replyWeight } from '../store/reply.js';
 import { Availability } from './availability.js';
@@ -11,6 +11,7 @@ import { listLocalClients } from './client-commands.js';
 import { Crowd } from './crowd.js';
 import { infoText } from './info.js';
 import { LIMITS } from './limits.js';
+import { LogFormat } from './log-format.js';
 import { LogTime } from './log-time.js';
 import { ClusterView } from './peers/cluster-view.js';
 import { DEFAULT_USER, type Line, Session } from './session.js';
@@ -41,13 +42,13 @@ export class Door {
   #hadReplica = false;
   #lastId = 0;
   readonly #passwords: ReadonlyMap<string, Buffer>;
-  /** The format of the log, as far as it was looked at. It never becomes lower. */
-  #format = 1;
+  readonly logFormat: LogFormat;
 
   constructor(
     readonly backend: Backend,
     readonly settings: DoorSettings,
   ) {
+    this.logFormat = new LogFormat(backend);
     this.logTime = new LogTime(backend, () => this.takesNewCommands);
     this.availability = new Availability(backend);
     this.cluster =
@@ -70,8 +71,7 @@ export class Door {
 
   /** Whether every replica knows the commands that came after the first format of the log; then they do for good. */
   get takesNewCommands(): boolean {
-    // Without a log there was never an older format.
-    return this.backend.protocol === 'epaxos' || this.#hasFormat(NEW);
+    return this.logFormat.current >= NEW;
   }
 
   /**
@@ -79,16 +79,7 @@ export class Door {
    * is gone, so there all stays as it was.
    */
   asKnown(command: StoreCommand): StoreCommand | undefined {
-    if (!needsNewFormat(command)) return command;
-    const hasLog = this.backend.protocol !== 'epaxos';
-    if (hasLog && this.#hasFormat(TYPES_FORMAT)) return command;
-    return (hasLog && this.#hasFormat(SCRIPTS_FORMAT) ? SECOND_SCRIPTS : FIRST_SCRIPTS).get(command.name);
-  }
-
-  #hasFormat(format: number): boolean {
-    const { backend } = this;
-    if (this.#format < format) this.#format = Number(backend.status().groups[backend.group]?.format ?? 1);
-    return this.#format >= format;
+    return this.logFormat.versionOf(command);
   }
 
   /** Whether a password is required. */

@@ -55,17 +55,17 @@ export const interpret = (words: readonly string[], session: Session, door: Door
   if (name === 'EXEC' && transaction.open) return transaction.take();
   if ('op' in command) {
     const known = door.asKnown(command);
+    if (known !== command && door.logFormat.isInDoubt) return withFormat(words, session, door);
     if (known === undefined) return fail(session, door.backend.protocol === 'epaxos' ? NOT_WITHOUT_LEADER : NOT_YET);
     const call: Call = { command: known, args, database: transaction.database ?? session.database };
-    if (!isOldRequest(call) && !door.takesNewCommands) return fail(session, NOT_YET);
+    if (!isOldRequest(call) && !door.takesNewCommands) return notYet(words, session, door);
     if (placeOfDate(call) > 0 || answersDate(call)) return dated(call, session, door);
     if (name === 'PUBLISH') return publishing(call, session, door);
     if (transaction.open) return queue(session, call);
     return blocking(call, session, door) ?? taskOf(call);
   }
   if (name === 'WATCH' && !transaction.open) {
-    const watching = transaction.watch(args, session.database);
-    return door.takesNewCommands ? watching : fail(session, NOT_YET);
+    return door.takesNewCommands ? transaction.watch(args, session.database) : notYet(words, session, door);
   }
   return atDoor(command, args, session, door);
 };
@@ -81,6 +81,19 @@ const cut = ({ line }: Session): DoorTask => ({
 });
 
 const fail = ({ transaction }: Session, failure: Failure): DoorTask => ({ access: 'door', run: () => transaction.fail(failure) });
+
+/** Interprets the command again once the format of the log is confirmed. */
+const withFormat = (words: readonly string[], session: Session, door: Door): DoorTask => ({
+  access: 'door',
+  run: async () => {
+    const failure = await door.logFormat.confirm();
+    return failure === undefined ? new Instead(interpret(words, session, door)) : session.transaction.fail(failure);
+  },
+  forStore: !session.transaction.open,
+});
+
+const notYet = (words: readonly string[], session: Session, door: Door): DoorTask =>
+  door.logFormat.isInDoubt ? withFormat(words, session, door) : fail(session, NOT_YET);
 
 const queue = ({ transaction }: Session, call: QueuedCall): DoorTask => ({ access: 'door', run: () => transaction.queue(call) });
 
