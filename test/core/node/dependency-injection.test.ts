@@ -327,3 +327,23 @@ describe('one machine instance with two purposes', () => {
     expect(await client.submit(1, PATIENT)).toBe(3);
   });
 });
+
+test('a factory with an optional parameter of its own is called without arguments', async () => {
+  const create = (amount?: number): Ledger => new Ledger(amount ?? 1);
+  const ledger = group('ledger', quickPaxos(), stateMachine(create as () => Ledger));
+  const node = await startAlone(memoryStorage(), ledger);
+  expect(await node.of(ledger).submit(3, PATIENT)).toBe(2);
+});
+
+test.each(['Transient', 'Singleton'] as const)(
+  'a parent with autobind and the scope %s does not own the machines',
+  async (defaultScope) => {
+    const app = new Container({ autobind: true, defaultScope });
+    app.bind('fee').toConstantValue(1);
+    const ledger = group('ledger', quickPaxos(), stateMachine(Ledger));
+    const node = await startAlone(memoryStorage(), parentContainer(app), ledger);
+    expect(await node.of(ledger).submit(3, PATIENT)).toBe(2);
+    await node.stop();
+    expect([destroyed.length, app.isCurrentBound(Ledger)]).toEqual([ledgers, false]);
+  },
+);

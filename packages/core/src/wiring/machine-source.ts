@@ -8,7 +8,7 @@ import { STATE_DIRECTORY } from './tokens.js';
 export interface MachinePlace {
   /**
    * An existing directory that belongs to this instance alone. For a node's replica it is inside the data directory, and the same after a restart;
-   * for a copy it is temporary. Read it before the factory returns.
+   * for a copy it is temporary. Read it before the factory returns: a factory that does not is called again, without arguments.
    */
   readonly directory: string;
 }
@@ -34,13 +34,37 @@ export const mayReuseInstance = (source: MachineSource): boolean => {
   return isClass(source) || !/\bnew\b/.test(code) || /\?|\|\||\bif\b/.test(code);
 };
 
+/** Factories that did not read `directory` when they were offered a place. */
+const ignoresPlace = new WeakSet<object>();
+
+/**
+ * Earlier releases called factories without arguments, so a parameter may be an optional one with another meaning. A factory that does not read
+ * `directory` is therefore called again without arguments, and from then on always.
+ */
+const callFactory = (factory: (place: MachinePlace) => object, directory: () => string): object => {
+  if (factory.length > 0 && !ignoresPlace.has(factory)) {
+    let isRead = false;
+    const get = (): string => {
+      isRead = true;
+      return directory();
+    };
+    try {
+      const machine = factory(Object.defineProperty({}, 'directory', { get }) as MachinePlace);
+      if (isRead) return machine;
+      (machine as Partial<StateMachine> | undefined)?.onDisk?.close();
+    } catch (error) {
+      if (isRead) throw error;
+    }
+    const machine = (factory as () => object)();
+    ignoresPlace.add(factory);
+    return machine;
+  }
+  return (factory as () => object)();
+};
+
 /** Creates one machine. `group`: the scope of its group. Throws `ConfigurationError`, or the error of the source. */
 export const instantiate = (source: MachineSource, group: Scope | undefined, directory: () => string): Instance => {
-  if (!isClass(source)) {
-    const place = Object.defineProperty({}, 'directory', { get: directory }) as MachinePlace;
-    // A factory whose only parameters have default values keeps them.
-    return { machine: checked(source.length === 0 ? (source as () => object)() : source(place)) };
-  }
+  if (!isClass(source)) return { machine: checked(callFactory(source, directory)) };
   const scope = scopeOf(source, group, directory);
   try {
     return { machine: checked(scope.container.get(source)), destroy: () => scope.close() };
@@ -69,9 +93,9 @@ export const resolveDependencies = async (source: Newable<object>, group: Scope 
 /** Each instance has a container of its own, in which it is a singleton: Inversify runs `@preDestroy` for singletons only. */
 const scopeOf = (source: Newable<object>, group: Scope | undefined, directory: () => string): Scope => {
   const scope = new Scope(group);
-  const module = new ContainerModule(({ bind, isBound }) => {
+  const module = new ContainerModule(({ bind }) => {
     bind(STATE_DIRECTORY).toDynamicValue(directory);
-    if (!isBound(source)) bind(source).toSelf().inSingletonScope();
+    if (!scope.hasBinding(source)) bind(source).toSelf().inSingletonScope();
   });
   scope.load(module);
   return scope;

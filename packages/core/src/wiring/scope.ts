@@ -28,6 +28,8 @@ type BindingSyntax = Partial<BoundServiceSyntax> & { inSingletonScope?(): unknow
 export class Scope {
   readonly container: Container;
   readonly #parent: Scope | undefined;
+  /** The application's container, if it is the direct parent. */
+  readonly #application: Container | undefined;
   readonly #singletons: readonly ServiceIdentifier[];
   readonly #bindings = new Map<ServiceIdentifier, Set<BindingIdentifier>>();
   /** Dependencies come before their dependents. */
@@ -42,6 +44,7 @@ export class Scope {
     const outer = parent instanceof Scope ? parent.container : parent;
     this.container = new Container(outer && { parent: outer });
     this.#parent = parent instanceof Scope ? parent : undefined;
+    this.#application = parent instanceof Scope ? undefined : parent;
     this.#singletons = singletons;
     // Deactivation handlers of a container also apply to the bindings of its children.
     if (parent instanceof Scope ? parent.#hasLifecycle : parent !== undefined) this.#trackLifecycle();
@@ -50,6 +53,19 @@ export class Scope {
   /** Whether `close` has anything to do. */
   get needsClose(): boolean {
     return this.#hasLifecycle || this.#cleanups.size > 0;
+  }
+
+  /** Like `Container.isBound`, which would create a binding in a parent that has `autobind`. */
+  hasBinding(id: ServiceIdentifier): boolean {
+    if (this.container.isCurrentBound(id)) return true;
+    if (this.#parent !== undefined) return this.#parent.hasBinding(id);
+    const application = this.#application;
+    if (application === undefined) return false;
+    if (application.isCurrentBound(id)) return true;
+    const isBound = application.isBound(id);
+    if (!application.isCurrentBound(id)) return isBound;
+    application.unbind(id);
+    return false;
   }
 
   /** Loads a module, and records its bindings. Returns a promise only if the module is async. */
