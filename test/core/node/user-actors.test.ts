@@ -6,6 +6,7 @@ import {
   createNode,
   decorate,
   group,
+  logger,
   MemoryNetwork,
   MemoryStorage,
   type Message,
@@ -17,13 +18,14 @@ import {
   type Part,
   react,
   replicated,
+  silentLogger,
   startNode,
   state,
   topology,
 } from '@synod/core';
-import { simulated, World } from '@synod/core/simulation';
+import { oldCopies, simulated, World } from '@synod/core/simulation';
 import { logStorage } from '@synod/storage-file/log';
-import { finalize, from, interval, map, merge, mergeMap, type Observable, takeWhile, tap } from 'rxjs';
+import { filter, finalize, firstValueFrom, from, interval, map, merge, mergeMap, type Observable, takeWhile, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
 
 type Request =
@@ -178,6 +180,12 @@ describe('persistence', () => {
   });
 });
 
+test('the simulator does not swap in an old disk where no acceptor could detect it', () => {
+  const list = listActor();
+  const { world } = new Cluster(() => [list]);
+  expect(oldCopies.begin(world, world.random)).toBeUndefined();
+});
+
 describe('supervision', () => {
   const ENDINGS: [string, Request, string][] = [
     ['throws', { kind: 'throw' }, 'ACTOR_FAILED'],
@@ -278,6 +286,19 @@ describe('on a real node', () => {
     await node.stop();
     expect(await pending).toMatchObject({ code: 'ASK_INTERRUPTED' });
     await expect(client.ask({ kind: 'list' })).rejects.toMatchObject({ code: 'NOT_RUNNING' });
+  });
+
+  test('an async method that rejects restarts the actor', async () => {
+    const failing = actor<{ kind: 'fail' }>({
+      name: 'failing',
+      supervision: 'restart',
+      behavior: react(() => ({ fail: () => Promise.reject(new Error('rejected')) })),
+    });
+    const node = await start(failing, logger(silentLogger));
+    const event = firstValueFrom(node.events$.pipe(filter(({ event }) => event === 'actor failed')));
+    node.of(failing).send({ kind: 'fail' });
+    expect(await event).toMatchObject({ reason: expect.stringContaining('rejected') });
+    await node.stop();
   });
 
   test('misplaced parts are refused', async () => {

@@ -72,8 +72,9 @@ export class Effects<Out extends Message = Message> {
     else this.emit(withPieces({ effect: 'persist', ...(then && { then }) }, 'record', record));
   }
 
-  checkpoint(state: Iterable<Uint8Array>, then: Out, after?: () => ObservableInput<unknown>): void {
-    this.emit({ effect: 'checkpoint', state, then, ...(after && { after }) });
+  /** A role of a protocol must wait for `then` before its next checkpoint. A user actor may omit it. */
+  checkpoint(state: Iterable<Uint8Array>, then?: Out, after?: () => ObservableInput<unknown>): void {
+    this.emit({ effect: 'checkpoint', state, then, ...(after && { after }) } as Effect);
   }
 
   /** For what can be had again, but not soon. */

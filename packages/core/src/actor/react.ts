@@ -98,12 +98,16 @@ export const react =
   (mailbox$, context) =>
     new Observable((subscriber) => {
       const role = create(context, new Effects<Out>((effect) => subscriber.next(effect as Effect<Out>)));
-      role.start?.();
-      const handlers = role as Record<string, (message: Message, from: Address) => void>;
+      /** The rejection of an async method must fail the actor, not the process. */
+      const watch = (result: unknown): void => {
+        if (result instanceof Promise) result.catch((error) => subscriber.error(error));
+      };
+      watch(role.start?.());
+      const handlers = role as Record<string, Handler>;
       return mailbox$.subscribe({
         next({ message, from }) {
           try {
-            (handlers[message.kind] as (message: Message, from: Address) => void)(message, from);
+            watch((handlers[message.kind] as Handler)(message, from));
           } catch (error) {
             const isHandled = typeof handlers[message.kind] === 'function';
             subscriber.error(

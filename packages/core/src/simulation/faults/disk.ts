@@ -92,9 +92,11 @@ export const misdirectedWrites: Fault = damage('misdirected write');
  */
 export const isOnRecord = (world: World, id: string): boolean => {
   const status = world.host(id).node?.status();
+  const groups = Object.values(status?.groups ?? {});
   return (
     status?.state === 'running' &&
-    Object.values(status.groups).every(({ onRecord, members }) => onRecord === true && (members?.includes(id) ?? true))
+    groups.length > 0 &&
+    groups.every(({ onRecord, members }) => onRecord === true && (members?.includes(id) ?? true))
   );
 };
 
