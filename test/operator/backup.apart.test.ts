@@ -129,6 +129,13 @@ test('a backup that cannot be made leaves nothing behind, and says why', async (
   expect(told.out).toContain('--restore shop.backup');
 });
 
+test('synod recover prints its steps and succeeds, unless it is given something to restore', async () => {
+  expect(await called('recover')).toMatchObject({ exit: 0, errors: '', out: expect.stringContaining('--restore shop.backup old/c') });
+  const json = await called('recover', '--json');
+  expect([json.exit, JSON.parse(json.out)]).toEqual([0, { steps: expect.stringContaining('restoreNode') }]);
+  expect(await called('recover', 'old/c')).toMatchObject({ exit: 2, errors: expect.stringMatching(/^synod: nothing was restored/) });
+});
+
 test('a backup that is interrupted leaves nothing behind, and says so', async () => {
   const where = await folder();
   const half = expect.poll(() => readdir(where), { timeout: 60_000 }).toEqual([expect.stringMatching(/^last\..+\.part$/)]);

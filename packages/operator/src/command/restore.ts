@@ -1,5 +1,5 @@
 import type { Command } from './command.js';
-import { calledWrongly } from './problem.js';
+import { calledWrongly, EXIT } from './problem.js';
 
 const BACKUP = `A backup holds the state of the groups, and only the program of the nodes knows those: so it is the program that restores.
 In a program of your own, once, with the nodes stopped and under a new name of the cluster:
@@ -45,4 +45,13 @@ const told = (name: string, summary: string, how: string): Command => ({
 });
 
 export const restore = told('restore', 'says how a backup becomes a cluster again', BACKUP);
-export const recover = told('recover', 'says what to do when a majority of the nodes is lost', MAJORITY);
+
+/** Printing the steps is all that it promises. Arguments ask for more, so they end as `restore` does. */
+export const recover: Command = {
+  ...told('recover', 'says what to do when a majority of the nodes is lost', MAJORITY),
+  run: async ({ values, words, say }) => {
+    if (words.length > 0 || values.to !== undefined) throw calledWrongly(`nothing was restored.\n${MAJORITY}`);
+    say(values.json ? JSON.stringify({ steps: MAJORITY }) : MAJORITY);
+    return EXIT.well;
+  },
+};
