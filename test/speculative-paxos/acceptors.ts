@@ -29,7 +29,14 @@ export const hashOf = (log: string): number => hashesFrom(NO_COMMANDS, commandsO
 
 /** Of an acceptor that has executed these commands. */
 export const logOf = (names: string, settings: SpeculativePaxosSettings = {}, perform: (effect: Effect) => void = () => {}): Log => {
-  const log = new Log({ recovered: { records: [] }, tracing: false }, new Effects(perform), withDefaults(settings), machine, codecs, true);
+  const log = new Log(
+    { recovered: { records: [] }, tracing: false, gauges: {} },
+    new Effects(perform),
+    withDefaults(settings),
+    machine,
+    codecs,
+    true,
+  );
   for (const command of commandsOf(names)) log.append(command);
   return log;
 };

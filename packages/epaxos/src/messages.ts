@@ -300,5 +300,14 @@ export type LeaderMessage =
   | NotCarried
   | FlushCalls
   | Only<'resend'>;
-export type LearnerMessage = Learn | Read | Look | Recalled | Help | StatePart | NextStatePart | Checkpointed;
+export type LearnerMessage =
+  | Learn
+  | Read
+  | Look
+  | Recalled
+  | Help
+  | StatePart
+  | NextStatePart
+  | Checkpointed
+  | { readonly kind: 'saveState' };
 export type EPaxosMessage = AcceptorMessage | LeaderMessage | LearnerMessage | Settled;

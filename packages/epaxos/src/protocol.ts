@@ -49,7 +49,7 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
         roles: [
           { name: 'leader', messages: leaderWire, later: laterLeaderWire, onClients: true, actor: actors.leader },
           { name: 'acceptor', messages: acceptorWire, onClients: false, actor: actors.acceptor },
-          { name: 'learner', messages: learnerWire, onClients: false, actor: actors.learner },
+          { name: 'learner', messages: learnerWire, onClients: false, savesState: true, actor: actors.learner },
         ],
         validate: checkRoles,
         fingerprint: () => `epaxos ${quorum.fingerprint}`,
@@ -70,7 +70,11 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
             'a group of EPaxos cannot begin with copies of data; they can be read, one at a time (readData)',
           );
         },
-        status: ({ leader, acceptor, learner }) => ({ ...leader, ...acceptor, ...learner }),
+        status: ({ leader, acceptor, learner: { saving: _, saveProgress: __, ...learner } = {} }) => ({
+          ...leader,
+          ...acceptor,
+          ...learner,
+        }),
       };
     },
   });

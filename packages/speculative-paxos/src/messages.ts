@@ -164,6 +164,8 @@ export type AcceptorMessage =
   | StatePart
   | NextStatePart
   | Only<'checkpointed'>
+  | Only<'saveState'>
+  | Only<'saveNow'>
   | Only<'watch'>
   | Only<'tell'>;
 export type SpeculativeMessage = ProposerMessage | AcceptorMessage | CallSettled;

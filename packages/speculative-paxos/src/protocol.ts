@@ -48,6 +48,7 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
             later: laterWire.acceptor,
             onClients: false,
             hearsBroadcasts: true,
+            savesState: true,
             actor: actors.acceptor,
           },
         ],
@@ -67,7 +68,7 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
           });
           return client;
         },
-        status: ({ proposer, acceptor: { silence, ...acceptor } = {} }) => {
+        status: ({ proposer, acceptor: { silence, saving: _, saveProgress: __, ...acceptor } = {} }) => {
           // Each view has its leader, also one that can choose nothing.
           const obstacle = acceptor.obstacle ?? silence;
           return { ...proposer, ...acceptor, ...(obstacle !== undefined && { obstacle, leader: undefined }) };

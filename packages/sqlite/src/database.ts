@@ -273,6 +273,11 @@ export class Database {
     this.closed();
   }
 
+  /** Rolls back the calls that are not committed yet, and refuses further ones. */
+  discard(): void {
+    this.#giveUp(new Error('the last writes were discarded, because the node stops'));
+  }
+
   #giveUp(trouble: unknown): void {
     this.trouble ??= trouble;
     this.#hasBegun = false;

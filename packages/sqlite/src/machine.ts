@@ -56,6 +56,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
       sync: () => onDisk.sync(),
       saved: () => onDisk.saved(this.#open),
       isBusy: () => this.#db?.isLent === true,
+      discard: () => this.#db?.discard(),
       bytes: () => this.#open.bytes,
       close: () => {
         onDisk.close();

@@ -44,8 +44,8 @@ const ELECTED_WITHIN = 1000;
 const FOUND_WITHIN = 200;
 /** The most reasons that are told why it goes on leading. */
 const MOST_REASONS = 3;
-/** The most ms that a node which stops waits for its states to be durable. */
-const SAVED_WITHIN = 1000;
+/** A stopping node gives up on its final snapshots after this long without progress, as on a disk that hangs. */
+const SAVE_STALL_TIMEOUT_MS = 30_000;
 
 /** Leaves the lead to other nodes, and completes once they have it. Emits the groups, each with the node that leads it now. */
 export const handOver$ = (node: LeadingNode, options: HandOverOptions): Observable<ReadonlyMap<string, string>> =>
@@ -95,8 +95,8 @@ export const handOver$ = (node: LeadingNode, options: HandOverOptions): Observab
   });
 
 /**
- * Leaves the lead to others, without waiting for them, and then has small states made durable: this node is about to stop. Completes when that
- * is done, or would take too long.
+ * Leaves the lead to others, without waiting for them, and then writes a snapshot of every group: this node is about to stop. Completes when
+ * the snapshots are durable, or make no progress.
  */
 export const leave$ = (node: LeadingNode): Observable<never> => concat(sayFarewell$(node), save$(node));
 
@@ -119,9 +119,17 @@ const save$ = (node: LeadingNode): Observable<never> =>
     const { system, scheduler } = node;
     const saving = node.groups.flatMap((group) => rolesThat(node, group, ({ savesState }) => savesState));
     const message: SaveState = { kind: 'saveState' };
-    for (const role of saving) system.deliver({ from: role, to: role, message });
+    // Not `deliver`, which drops the message if the queue is full.
+    for (const role of saving) system.take({ from: role, to: role, message });
+    let last = { progress: 0, poll: 0 };
     return timer(0, LOOK_EVERY, scheduler).pipe(
-      takeWhile((looks) => looks < SAVED_WITHIN / LOOK_EVERY && saving.some((role) => system.gauges(role).saving === true)),
+      takeWhile((poll) => {
+        const gauges = saving.map((role) => system.gauges(role));
+        const progress = gauges.reduce((sum, { saving, saveProgress = 0 }) => sum + Number(saveProgress) + (saving ? 0 : 1), 0);
+        if (progress !== last.progress) last = { progress, poll };
+        // Counted in polls, so that time in which the process did not run is no stall.
+        return gauges.some(({ saving }) => saving === true) && poll - last.poll < SAVE_STALL_TIMEOUT_MS / LOOK_EVERY;
+      }),
       ignoreElements(),
     );
   });

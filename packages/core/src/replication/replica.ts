@@ -98,6 +98,17 @@ export class Replica extends LogState {
     return this.#recent.take(this.next, digestOf(this.machine) ?? '');
   }
 
+  /** Of the state changes since the last call. Undefined if they are not tracked, or the state is on disk, where a replay may repeat no write. */
+  takeWriteDigest(): number | undefined {
+    const digest = this.machine.onDisk === undefined ? this.machine.takeWriteDigest?.() : undefined;
+    return digest === undefined ? undefined : digest >>> 0;
+  }
+
+  /** The node stops, and the last slot must not stay in a state on disk. */
+  discardUncommitted(): void {
+    this.machine.onDisk?.discard?.();
+  }
+
   /** The commands of a batch in words, or one of them, shortened. */
   describe(payload: Uint8Array, command?: number): string {
     return this.#commands.describe(payload, command);

@@ -76,7 +76,10 @@ export interface RoleDefinition {
   readonly handsOver?: boolean;
   /** Whether it keeps the log time while it leads, and takes the local message `BelieveClocks`. */
   readonly keepsLogTime?: boolean;
-  /** Whether it takes the local message `SaveState`, and shows by its gauge `saving` that it is not done. */
+  /**
+   * Whether it takes the local message `SaveState`. The node stops once its gauge `saving` is not true, so that should be true from the start
+   * until the state is durable. Its gauge `saveProgress` is a number that changes while the work advances: the node gives up after 30 s without.
+   */
   readonly savesState?: boolean;
   /** Whether messages come to it that were sent to all nodes at once (`ActorContext.everywhere`). */
   readonly hearsBroadcasts?: boolean;
@@ -134,8 +137,8 @@ export interface ClocksBelieved extends Notice {
 }
 
 /**
- * Local, before a proper stop: make the state durable, if that takes next to no time. Then the next start, which may be that of another program, has
- * nothing to execute again.
+ * Local, before an orderly stop: make the state durable, and execute nothing more. Then the next start, which may be that of another program, has
+ * nothing to replay.
  */
 export interface SaveState {
   readonly kind: 'saveState';

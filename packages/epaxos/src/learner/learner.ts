@@ -33,6 +33,8 @@ export class Learner implements Role<LearnerMessage> {
   #saving: readonly number[] | undefined;
   /** Another is to be written as soon as that is done. */
   #saveAgain = false;
+  /** The node is stopping: the state stays as its final snapshot has it. */
+  #isFrozen = false;
 
   constructor(
     private readonly context: ActorContext,
@@ -51,11 +53,13 @@ export class Learner implements Role<LearnerMessage> {
   }
 
   start(): void {
+    this.context.gauges.saving = true;
     this.#tellSaved(this.#graph.executed.slice());
     this.#show();
   }
 
   learn({ instance, command, dependencies }: Learn): void {
+    if (this.#isFrozen) return;
     this.#graph.decided(instance, { command, dependencies }, this.#execute);
     this.#answer();
     if (this.#since >= this.options.snapshot || this.#bytes >= this.options.logBytes) this.#save();
@@ -95,6 +99,7 @@ export class Learner implements Role<LearnerMessage> {
    * only the other has executed, since one of two that interfere waits for the other. So a node catches up however busy it is.
    */
   recalled({ state, decisions }: Recalled): void {
+    if (this.#isFrozen) return;
     const { executed, beyond } = headOf(state[0] as Uint8Array);
     // It has caught up meanwhile.
     if (covers(this.#graph.executed, executed)) return;
@@ -115,6 +120,14 @@ export class Learner implements Role<LearnerMessage> {
     this.#tellSaved(this.#saving ?? []);
     this.#saving = undefined;
     if (this.#saveAgain) this.#save();
+    else if (this.#isFrozen) this.context.gauges.saving = false;
+  }
+
+  /** An orderly stop ends with a snapshot, so the next start, perhaps of another program, replays nothing. */
+  saveState(): void {
+    this.#isFrozen = true;
+    if (this.#since > 0) this.#save();
+    this.context.gauges.saving = this.#saving !== undefined;
   }
 
   readonly #execute: Execute = (instance, command, circle) => {
@@ -145,8 +158,16 @@ export class Learner implements Role<LearnerMessage> {
     this.#bytes = 0;
     this.#saving = this.#graph.executed.slice();
     // As it is when the storage has room for it, and begins.
-    const state = { [Symbol.iterator]: () => snapshotOf(this.#graph, this.#called)[Symbol.iterator]() };
+    const state = { [Symbol.iterator]: () => this.#metered(snapshotOf(this.#graph, this.#called)) };
     this.effects.checkpoint(state, { kind: 'checkpointed' });
+  }
+
+  *#metered(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
+    const { gauges } = this.context;
+    for (const piece of pieces) {
+      gauges.saveProgress = Number(gauges.saveProgress ?? 0) + piece.length;
+      yield piece;
+    }
   }
 
   #tellSaved(executed: readonly number[]): void {

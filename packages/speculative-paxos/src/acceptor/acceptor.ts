@@ -122,8 +122,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   get #mayExecute(): boolean {
-    const { place, isInstalling } = this.#log;
-    return this.admission.mayVote && place.promised === place.view && !isInstalling;
+    const { place, isInstalling, isStopping } = this.#log;
+    return this.admission.mayVote && place.promised === place.view && !isInstalling && !isStopping;
   }
 
   #execute(command: Command): void {
@@ -194,6 +194,18 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#log.checkpointed();
   }
 
+  /** An orderly stop: it executes nothing more, and writes a snapshot once what it has executed is known to be chosen. */
+  saveState(): void {
+    this.#log.stop();
+    this.effects.startTimer('stop', this.options.patience + 2 * this.options.sync, { kind: 'saveNow' });
+    if (this.#leadership !== undefined) this.tell();
+  }
+
+  /** By timer: the rest of the log is not confirmed, and the next start replays it. */
+  saveNow(): void {
+    this.#log.stopWaiting();
+  }
+
   #learn(length: number): void {
     this.#log.learn(length);
     this.#show();
@@ -204,6 +216,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (leadership === undefined || leadership.chosen <= this.#log.chosen) return;
     leadership.progressed(this.context.now());
     this.#learn(leadership.chosen);
+    // The others may be stopping too, and this node may be gone before its next round.
+    if (this.#log.isStopping) this.tell();
   }
 
   // ── views ──────────────────────────────────────────────────────────────────────────────────────────────────────────

@@ -26,9 +26,13 @@ export class Log {
   #saving = false;
   /** A state that came from another acceptor is not durable yet: until then nothing else may be persisted. */
   #installing = false;
+  /** The length of the log whose state is in the newest checkpoint, durable or not. */
+  #savedLength: number;
+  /** In an orderly stop, the final snapshot is due once this many commands are chosen. */
+  #finalLength: number | undefined;
 
   constructor(
-    private readonly context: Pick<ActorContext, 'recovered' | 'tracing'>,
+    private readonly context: Pick<ActorContext, 'recovered' | 'tracing' | 'gauges'>,
     private readonly effects: Effects<SpeculativeMessage>,
     private readonly options: SpeculativePaxosOptions,
     machine: StateMachine,
@@ -38,6 +42,7 @@ export class Log {
     this.#execution = new Execution(machine, codecs, options.resultBytes);
     this.#memory = recovered(context.recovered, this.#execution);
     this.#chosen = this.history.first;
+    this.#savedLength = this.#chosen;
   }
 
   get history(): History {
@@ -61,7 +66,23 @@ export class Log {
     return this.#installing;
   }
 
+  get isStopping(): boolean {
+    return this.#finalLength !== undefined;
+  }
+
+  stop(): void {
+    this.#finalLength ??= this.history.length;
+    this.#saveSoon();
+  }
+
+  /** The final snapshot has only what is chosen by now. */
+  stopWaiting(): void {
+    this.#finalLength = Math.min(this.#finalLength ?? 0, this.#chosen);
+    this.#saveSoon();
+  }
+
   start(): void {
+    this.context.gauges.saving = true;
     this.#execution.goOn(this.history);
   }
 
@@ -183,15 +204,33 @@ export class Log {
 
   #saveSoon(): void {
     if (this.#saving) return;
+    if (this.#finalLength !== undefined) return this.#saveFinal(this.#finalLength);
     if (this.#toSave === undefined && this.#written >= this.options.logBytes) this.#toSave = this.#execution.freeze(this.history.hash);
     if (this.#toSave !== undefined && this.#toSave.length <= this.#chosen) this.#save(this.#toSave);
   }
 
+  #saveFinal(length: number): void {
+    if (this.#chosen < length) return;
+    // Once only: the chosen state that a machine without `undo` can give may be an older one.
+    this.#finalLength = 0;
+    if (this.#savedLength < length) this.#save(this.freeze());
+    else this.context.gauges.saving = false;
+  }
+
+  *#metered(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
+    const { gauges } = this.context;
+    for (const piece of pieces) {
+      gauges.saveProgress = Number(gauges.saveProgress ?? 0) + piece.length;
+      yield piece;
+    }
+  }
+
   #save(frozen: FrozenLog): void {
+    this.#savedLength = frozen.length;
     this.#toSave = undefined;
     this.#saving = true;
     this.#written = this.history.from(frozen.length).reduce((bytes, command) => bytes + sizeOf(command), 0);
-    this.effects.checkpoint(checkpointOf(this.#memory, frozen), { kind: 'checkpointed' });
+    this.effects.checkpoint(this.#metered(checkpointOf(this.#memory, frozen)), { kind: 'checkpointed' });
   }
 
   #forget(): void {

@@ -249,6 +249,7 @@ const wired = (
       (electorate) => picks?.(electorate) ?? picksOf(placement.quorum, electorate),
       replicaOf(machine, options),
       (query) => machine.query(query),
+      options.changedReplay,
     ),
 });
 

@@ -3,7 +3,7 @@ import type { LeaderWays } from './leader/ways.js';
 
 /** The whole status of a group with a log, by what its roles on a node show. `leaderless`: what to say where nobody leads. */
 export const logStatus = (gauges: Gauges, leaderless: string): Readonly<Record<string, unknown>> => {
-  const { learner: { saving: __, ...learner } = {}, acceptor = {}, proposer = {} } = gauges;
+  const { learner: { saving: __, saveProgress: ____, ...learner } = {}, acceptor = {}, proposer = {} } = gauges;
   const { whyStays: ___, ...leader } = gauges.leader ?? {};
   const { underWay: _, ...rest } = proposer;
   const digests = (learner.digests as (() => unknown) | undefined)?.();

@@ -57,6 +57,11 @@ export interface MultiPaxosOptions {
   readonly reads: 'index' | 'lease' | 'quorum';
   /** With leases: by which part the clock of a machine may run faster or slower than true time. */
   readonly clockDrift: number;
+  /**
+   * What happens when replaying the log gives other results or writes than the first execution did. `refuse`: the node stops with
+   * `REPLAY_DIFFERS`. `accept`: it logs a warning and keeps the new outcome. (`docs/upgrade-your-application.md`)
+   */
+  readonly changedReplay?: 'refuse' | 'accept';
 }
 
 export const DEFAULTS: MultiPaxosOptions = {
@@ -77,6 +82,7 @@ export const DEFAULTS: MultiPaxosOptions = {
   format: NEWEST_FORMAT,
   reads: 'index',
   clockDrift: 0.05,
+  changedReplay: 'refuse',
 };
 
 /** Some of the options, at any depth. The others keep their defaults. */
@@ -89,7 +95,10 @@ export type MultiPaxosSettings = {
 /** The options that may have fractions: times, and a part of time. All others are whole numbers. */
 const FRACTIONS: readonly string[] = ['heartbeat', 'election.least', 'election.most', 'commitDelay', 'retry', 'clockDrift'];
 
-const check = new SettingsCheck('multiPaxos', FRACTIONS, [], ['keep'], { reads: ['index', 'lease', 'quorum'] });
+const check = new SettingsCheck('multiPaxos', FRACTIONS, [], ['keep'], {
+  reads: ['index', 'lease', 'quorum'],
+  changedReplay: ['refuse', 'accept'],
+});
 const refuse = (what: string): never => check.refuse(what);
 
 const MOST_KEPT = 256 * 1024 * 1024;

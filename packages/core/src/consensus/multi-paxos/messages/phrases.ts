@@ -122,6 +122,7 @@ export const multiPaxosPhrases: Phrasebook = {
     throwsAt: 'my state machine throws at slot {slot}',
     hasExecuted: 'I have executed slot {slot}',
     passOver: 'say in the log what has no effect in slot {slot}',
+    extendLog: 'extend the log to slot {slot}',
     slower: 'no more than {bytes} bytes a second, while another learner gets my state',
     goesOn: 'I hold what most hold, or nobody does',
     saveBelow: 'save all below slot {below} soon',

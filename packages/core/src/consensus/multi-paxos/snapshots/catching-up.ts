@@ -38,8 +38,10 @@ export class CatchingUp {
     /** The first slot whose entry is not here: one that is may wait for what the log says later. */
     private readonly missing: () => number = () => replica.next,
     snapshotBytes = 0,
+    /** The records that must survive when fetched fragments are released. */
+    retained?: Iterable<Uint8Array>,
   ) {
-    this.#fetching = new Fetching(context, effects, replica, retry, snapshotBytes, (ms) => this.#wait(ms));
+    this.#fetching = new Fetching(context, effects, replica, retry, snapshotBytes, (ms) => this.#wait(ms), retained);
     this.#commit = replica.next;
     this.#before = replica.next;
   }
@@ -67,6 +69,10 @@ export class CatchingUp {
 
   get behind(): number {
     return Math.max(0, this.#commit - this.replica.next);
+  }
+
+  get hasFragmentsOnDisk(): boolean {
+    return this.#fetching.hasFragmentsOnDisk;
   }
 
   /** Fragments received, of all states. */

@@ -48,7 +48,7 @@ export class Fetching {
   /** Fragments received, of all states. */
   fetched = 0;
 
-  /** `retry` in ms. `snapshotBytes`: of the log, between two snapshots. `wait`: makes `askAgain` be called after so many ms. */
+  /** `retry` in ms. `snapshotBytes`: of the log, between two snapshots. `wait`: makes `askAgain` be called after so many ms. `retained`: as for `KeptFragments`. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -56,8 +56,13 @@ export class Fetching {
     private readonly retry: number,
     snapshotBytes: number,
     private readonly wait: (ms: number) => void,
+    retained?: Iterable<Uint8Array>,
   ) {
-    this.#kept = new KeptFragments(context, effects, snapshotBytes);
+    this.#kept = new KeptFragments(context, effects, snapshotBytes, retained);
+  }
+
+  get hasFragmentsOnDisk(): boolean {
+    return !this.#kept.isEmpty;
   }
 
   get isUnderWay(): boolean {

@@ -32,20 +32,26 @@ export class KeptFragments {
   /** Whether the disk has any. */
   #isEmpty = true;
 
-  /** `snapshotBytes`: of the log, between two snapshots. */
+  /** `snapshotBytes`: of the log, between two snapshots. `retained`: other records that the learner has set aside. */
   constructor(
     private readonly context: Pick<ActorContext, 'recovered' | 'freeBytes'>,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly snapshotBytes: number,
+    private readonly retained?: Iterable<Uint8Array>,
   ) {}
 
   /** What an earlier life has kept, in the order in which it came. It may end anywhere, and some may be of earlier states. */
   *recovered(): Generator<Kept> {
     for (const record of this.context.recovered.aside ?? []) {
-      this.#isEmpty = false;
       const reader = new ByteReader(record);
-      if (reader.u8() === FRAGMENT) yield keptField.read(reader);
+      if (reader.u8() !== FRAGMENT) continue;
+      this.#isEmpty = false;
+      yield keptField.read(reader);
     }
+  }
+
+  get isEmpty(): boolean {
+    return this.#isEmpty;
   }
 
   /** More of the state comes that was recovered. */
@@ -77,7 +83,7 @@ export class KeptFragments {
   /** They are not needed any more: the state is in a durable snapshot, or will be another one. */
   clear(): void {
     this.#isKeeping = false;
-    if (!this.#isEmpty) this.effects.clearAside();
+    if (!this.#isEmpty) this.effects.clearAside(this.retained);
     this.#isEmpty = true;
   }
 

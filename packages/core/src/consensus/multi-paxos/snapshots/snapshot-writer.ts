@@ -54,6 +54,7 @@ export class SnapshotWriter {
   #wanted = 0;
   /** Until then a gap is no reason for a snapshot. */
   #restsUntil = Number.NEGATIVE_INFINITY;
+  #bytesWritten = 0;
 
   /**
    * `every`: a snapshot is due after this much of the log, in slots or bytes, whichever comes first; a large one after as much log as it has bytes itself,
@@ -91,6 +92,15 @@ export class SnapshotWriter {
   /** Whether somebody waits for a snapshot of what is executed. */
   get isWanted(): boolean {
     return this.#next < this.#wanted;
+  }
+
+  /** Bytes of all snapshots that the storage has read since the start. */
+  get bytesWritten(): number {
+    return this.#bytesWritten;
+  }
+
+  get isRoomShort(): boolean {
+    return this.#room.isShort;
   }
 
   /** A slot was executed. */
@@ -137,7 +147,14 @@ export class SnapshotWriter {
 
   /** The state as it is when the storage has room for it, and begins: later than it was asked, perhaps, and more than once. */
   #pieces(): Generator<Uint8Array> {
-    return counted(this.replica.checkpoint(), (bytes) => this.#state.measure(bytes));
+    return this.#metered(counted(this.replica.checkpoint(), (bytes) => this.#state.measure(bytes)));
+  }
+
+  *#metered(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
+    for (const piece of pieces) {
+      this.#bytesWritten += piece.length;
+      yield piece;
+    }
   }
 
   /** How many times as much log as for a small one. */

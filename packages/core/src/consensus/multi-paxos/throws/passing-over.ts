@@ -1,14 +1,17 @@
 import type { Address } from '../../../actor/address.js';
+import { EntryType, emptyEntry } from '../../../replication/entry.js';
 import { passedOverEntry } from '../../../replication/passed-over.js';
-import type { PassOver } from '../messages.js';
+import type { ExtendLog, PassOver } from '../messages.js';
 import type { Term } from '../parts.js';
 
 /** The leader's side of `Throws`: writes to the log which commands have no effect, since the state machine throws at them. */
 export class PassingOver {
   /** The slot in which the log last says so. Learners ask for that until they know it. */
   #mark = -1;
+  /** The slot of the last no-op that `extendLog` wrote. */
+  #filler = -1;
 
-  constructor(private readonly leader: Pick<Term, 'context' | 'roster' | 'commit' | 'write'>) {}
+  constructor(private readonly leader: Pick<Term, 'context' | 'roster' | 'options' | 'commit' | 'write'>) {}
 
   /** The log may say it twice, but not before the first is chosen. */
   passOver({ slot, commands }: PassOver, { node }: Address): void {
@@ -17,5 +20,17 @@ export class PassingOver {
     const own = context.self.node;
     if ((node !== own && roster.runs(own, 'learner')) || this.#mark >= commit) return;
     this.#mark = this.leader.write((time, firstBallot) => passedOverEntry(time, firstBallot, { slot, commands })) ?? this.#mark;
+  }
+
+  /** Writes no-ops up to that slot, at most one window at a time. The learner repeats its request. */
+  extendLog({ slot }: ExtendLog): void {
+    const { commit, options } = this.leader;
+    if (slot < commit || this.#filler >= commit) return;
+    const last = Math.min(slot, commit + options.window.slots - 1);
+    while (this.#filler < last) {
+      const written = this.leader.write((time) => emptyEntry(EntryType.Noop, time));
+      if (written === undefined) return;
+      this.#filler = written;
+    }
   }
 }

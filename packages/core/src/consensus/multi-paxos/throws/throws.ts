@@ -106,6 +106,7 @@ export class Throws {
       if (upTo === undefined) return this.#astray.get(slot);
       this.#marked.delete(slot);
       this.#hold({ slot, upTo });
+      this.effects.startTimer('throws', this.retry, { kind: 'throwsTimer' });
     }
     const { ahead, upTo = Number.POSITIVE_INFINITY, threw = [] } = this.#held as Held;
     const commands = ahead.look(entryAt);
@@ -134,6 +135,15 @@ export class Throws {
     const { said = new Map<string, boolean>() } = this.#held ?? {};
     for (const [node, agrees] of said) if (agrees && node !== this.context.self.node) said.delete(node);
     this.#tell();
+    this.#askToExtend();
+  }
+
+  /** The mark that this node voted for may have been given up, and an idle log would never reach its slot. */
+  #askToExtend(): void {
+    const slot = this.#held?.upTo;
+    if (slot === undefined) return;
+    for (const node of this.roster.mayLead) this.effects.send(this.context.address('leader', node), { kind: 'extendLog', slot });
+    this.effects.startTimer('throws', this.retry, { kind: 'throwsTimer' });
   }
 
   #tell(): void {

@@ -1,0 +1,30 @@
+import { type Entry, EntryType } from '../../../replication/entry.js';
+import type { Replica } from '../../../replication/replica.js';
+import { ApplyError } from '../../../replication/thrown.js';
+import type { Mismatch } from './slot-digests.js';
+
+/** Names the slot that `replica` has just replayed, its commands, and what differs. */
+export const describeMismatch = (replica: Replica, entry: Entry, mismatch: Mismatch): string => {
+  const what = entry.type === EntryType.Batch ? replica.describe(entry.payload) : 'a migration, or work that was due at that time';
+  const how = mismatch === 'results' ? 'returns other results' : 'changes the state differently';
+  return `replaying slot ${replica.next - 1} (${what}) ${how} than when it was first executed`;
+};
+
+const CAUSES =
+  'Either a command was changed without a new version, or it depends on a clock, on randomness or on something else outside the state';
+const ACCEPT = "to accept the difference, set the protocol option changedReplay: 'accept'";
+const DOCS = '(docs/upgrade-your-application.md)';
+
+/** Stops a node that replays its own log. */
+export const replayDiffers = (mismatch: string): ApplyError =>
+  new ApplyError(
+    'REPLAY_DIFFERS',
+    `${mismatch}. ${CAUSES}. This node stops, and its log is unchanged. To keep what callers were told, run the previous program once and stop it with node.stop(), which writes a snapshot; ${ACCEPT} for one start ${DOCS}`,
+  );
+
+/** Rejects `readData` and `restoreNode`. */
+export const copyReplayDiffers = (mismatch: string): ApplyError =>
+  new ApplyError(
+    'REPLAY_DIFFERS',
+    `${mismatch}. ${CAUSES}. Nothing was written. To keep what callers were told, read or restore these data with the previous program; ${ACCEPT} ${DOCS}`,
+  );

@@ -1,0 +1,113 @@
+import { ByteReader } from '../../../encoding/bytes.js';
+import { digestBytes } from '../../../encoding/digest.js';
+import { flag, index, list, orNone, structure, u32 } from '../../../encoding/fields.js';
+import type { Entry } from '../../../replication/entry.js';
+import type { Replica, SlotOutcome, Thrown } from '../../../replication/replica.js';
+import { recordOf } from '../../record.js';
+
+/** What executing one slot produced. */
+export interface SlotDigest {
+  readonly slot: number;
+  /** Of the encoded results; 0 if no command ran. */
+  readonly results: number;
+  /** Of the state changes; undefined if the state machine does not track them. */
+  readonly writes: number | undefined;
+  /** Whether the log had cancelled commands of the batch. */
+  readonly isPartial: boolean;
+}
+
+/** Executes the next slot as `Replica.execute` does, and digests what that produced. */
+export const executeAndDigest = (
+  replica: Replica,
+  entry: Entry,
+  passedOver: ReadonlySet<number> | undefined,
+): { readonly outcome: SlotOutcome | Thrown | undefined; readonly digest: SlotDigest } => {
+  const slot = replica.next;
+  // Writes of a restore or of an attempt that was rolled back belong to no slot.
+  replica.takeWriteDigest();
+  const outcome = replica.execute(entry, passedOver);
+  const results = outcome?.outcome === 'executed' && !outcome.repeated ? digestBytes(outcome.results) || 1 : 0;
+  return { outcome, digest: { slot, results, writes: replica.takeWriteDigest(), isPartial: passedOver !== undefined } };
+};
+
+/** Replaces all digests of slots at or above `from`. */
+interface DigestRecord {
+  readonly from: number;
+  readonly digests: readonly SlotDigest[];
+}
+
+/** The record kind among the records that a learner sets aside. Kind 1 is a snapshot fragment. */
+const DIGESTS = 2;
+const MIN_DIGEST_BYTES = 14;
+
+const recordField = structure<DigestRecord>({
+  from: index,
+  digests: list(structure<SlotDigest>({ slot: index, results: u32, writes: orNone(u32), isPartial: flag }), MIN_DIGEST_BYTES),
+});
+
+export const digestRecord = (from: number, digests: readonly SlotDigest[]): Uint8Array => recordOf(DIGESTS, recordField, { from, digests });
+
+/** The digests of the slots that one node has executed, in slot order. */
+export class SlotDigests {
+  #digests: SlotDigest[] = [];
+
+  /** `records`: everything that the learner has set aside. Throws `MalformedError`. */
+  constructor(records: Iterable<Uint8Array> = []) {
+    for (const record of records) {
+      const reader = new ByteReader(record);
+      if (reader.u8() !== DIGESTS) continue;
+      const { from, digests } = recordField.read(reader);
+      this.dropFrom(from);
+      for (const digest of digests) this.add(digest);
+    }
+  }
+
+  get all(): readonly SlotDigest[] {
+    return this.#digests;
+  }
+
+  /** The slot after the last digest; 0 if there is none. */
+  get end(): number {
+    return (this.#digests.at(-1)?.slot ?? -1) + 1;
+  }
+
+  /** Its slot must be at or above `end`. */
+  add(digest: SlotDigest): void {
+    this.#digests.push(digest);
+  }
+
+  dropFrom(slot: number): void {
+    if (slot < this.end) this.#digests.length = this.#indexOf(slot);
+  }
+
+  dropBelow(slot: number): void {
+    this.#digests = this.#digests.slice(this.#indexOf(slot));
+  }
+
+  /**
+   * Compares a replayed slot with its first execution. `superseded`: the log cancelled commands after this node had run them, so the
+   * recorded digests from this slot on describe a history that no longer exists.
+   */
+  compare(replayed: SlotDigest): 'unknown' | 'superseded' | 'same' | Mismatch {
+    const recorded = this.#digests[this.#indexOf(replayed.slot)];
+    if (recorded?.slot !== replayed.slot) return 'unknown';
+    if (recorded.isPartial !== replayed.isPartial) return 'superseded';
+    if (recorded.results !== replayed.results) return 'results';
+    const areTracked = recorded.writes !== undefined && replayed.writes !== undefined;
+    return areTracked && recorded.writes !== replayed.writes ? 'writes' : 'same';
+  }
+
+  /** The index of the first digest at or above `slot`. */
+  #indexOf(slot: number): number {
+    let [low, high] = [0, this.#digests.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#digests[middle] as SlotDigest).slot < slot) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}
+
+/** Which part of a replayed slot differs. */
+export type Mismatch = 'results' | 'writes';

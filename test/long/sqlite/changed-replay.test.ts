@@ -1,0 +1,53 @@
+import { cpSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { colocated, createNode, MemoryNetwork, memoryTransport, startNode } from '@synod/core';
+import { sqlite } from '@synod/sqlite';
+import { fileStorage } from '@synod/storage-file';
+import { firstValueFrom, lastValueFrom } from 'rxjs';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { directory } from '../../support/machine.js';
+import { buildDriver } from './driver.js';
+
+beforeAll(buildDriver, 600_000);
+
+const paymentsWith = (fee: number) =>
+  sqlite({
+    schema: 'CREATE TABLE payments (amount INTEGER)',
+    write: {
+      pay: (db, amount: number) =>
+        db
+          .prepare('INSERT INTO payments VALUES (?) RETURNING amount')
+          .pluck()
+          .get(amount + fee),
+    },
+    read: { total: (db) => db.prepare<[], number>('SELECT sum(amount) FROM payments').pluck().get() },
+  });
+
+test('a changed write that is replayed after a power cut stops the node, and leaves no trace in the database', async () => {
+  const place = await directory();
+  const [data, older] = [join(place, 'data'), join(place, 'older')];
+  const [previous, changed] = [paymentsWith(0), paymentsWith(5)];
+  const partsOf = (payments: typeof previous) =>
+    [{ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), fileStorage({ directory: data }), payments] as const;
+
+  const first = await startNode(...partsOf(previous));
+  await first.of(previous).pay(1);
+  await first.stop();
+  cpSync(join(data, 'state'), older, { recursive: true });
+  const second = await startNode(...partsOf(previous));
+  for (let i = 0; i < 3; i++) await second.of(previous).pay(10);
+  await lastValueFrom(second.stop$(), { defaultValue: undefined });
+  // The database had not synced these writes.
+  rmSync(join(data, 'state'), { recursive: true });
+  cpSync(older, join(data, 'state'), { recursive: true });
+
+  const third = createNode(...partsOf(changed));
+  const failure = firstValueFrom(third.failure$);
+  await lastValueFrom(third.start$(), { defaultValue: undefined });
+  expect(await failure).toMatchObject({ code: 'REPLAY_DIFFERS', message: expect.stringContaining('pay') });
+  await lastValueFrom(third.stop$(), { defaultValue: undefined });
+
+  const fourth = await startNode(...partsOf(previous));
+  onTestFinished(() => fourth.stop());
+  expect(await fourth.of(previous).total()).toBe(31);
+});
