@@ -199,6 +199,15 @@ describe('a replay under a changed program', () => {
     expect([await balanceBy(bank()), await balanceBy(bank({ fee: 5 }, multiPaxos({ changedReplay: 'accept' })))]).toEqual([990, 985]);
   });
 
+  test('is not mistaken for one under another limit for results, which a restore has', async () => {
+    const deployment = new Deployment();
+    const { nodes, client } = await deployment.start(bank({}, multiPaxos({ resultBytes: 2 })));
+    for (let i = 0; i < 3; i++) await expect(client.submit({ pay: 10 })).rejects.toMatchObject({ name: 'ResultWithheldError' });
+    await crash(nodes);
+    const unlimited = bank();
+    expect((await readData(deployment.copy, unlimited)).queryOf(unlimited)('balance')).toBe(970);
+  });
+
   test('that gives the same outcome goes on, also if it begins or ceases to track writes', async () => {
     const deployment = new Deployment();
     await (await deployment.start(bank())).stop();

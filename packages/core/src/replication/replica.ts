@@ -69,7 +69,7 @@ export class Replica extends LogState {
     private readonly machine: StateMachine,
     private readonly codecs: StateMachineCodecs,
     limits: SessionLimits = DEFAULT_SESSION_LIMITS,
-    resultBytes = Number.POSITIVE_INFINITY,
+    readonly resultBytes = Number.POSITIVE_INFINITY,
     batches: CommandBatches = { commands: lengthPrefixed(codecs.command), results: lengthPrefixed(codecs.result) },
     /** What was executed last. */
     readonly changes = new ChangeLog(),

@@ -8,7 +8,7 @@ import { describeMismatch, replayDiffers } from './replay-errors.js';
 import { digestRecord, type SlotDigest, SlotDigests } from './slot-digests.js';
 
 /** Keeps a record near 64 KiB. */
-const MAX_DIGESTS_PER_RECORD = 4096;
+const MAX_DIGESTS_PER_RECORD = 2048;
 
 /**
  * Detects a restart that rewrites history. It persists a digest of every slot executed since the last snapshot, and compares the
@@ -22,8 +22,8 @@ export class ReplayCheck {
   #isUnsynced = false;
   /** Whether the storage has digest records that `compact` has not replaced. */
   #hasRecords: boolean;
-  /** The slot after the last one that remains to be verified. */
-  #replayEnd: number;
+  /** Records that discard digests and are not durable yet. */
+  #pendingDiscards = 0;
 
   /** `onAccepted`: a different replay was accepted, and a snapshot should cover everything below `end`. Throws `MalformedError`. */
   constructor(
@@ -36,7 +36,6 @@ export class ReplayCheck {
     this.#digests = new SlotDigests(context.recovered.aside);
     this.#hasRecords = this.#digests.end > 0;
     this.#digests.dropBelow(replica.next);
-    this.#replayEnd = this.#digests.end;
   }
 
   /** The slot after the last one that has a digest. */
@@ -46,7 +45,12 @@ export class ReplayCheck {
 
   /** Whether recorded slots remain to be verified. A change that no digest has shown yet must not get into a snapshot. */
   get isVerifying(): boolean {
-    return this.replica.next < this.#replayEnd;
+    return this.replica.next < this.#digests.end;
+  }
+
+  /** Whether the disk may still have discarded digests. After a crash, they would not match a replay from a newer snapshot. */
+  get isDiscarding(): boolean {
+    return this.#pendingDiscards > 0;
   }
 
   /** The replica has just executed `entry`. Throws `ApplyError` (`REPLAY_DIFFERS`). */
@@ -74,22 +78,23 @@ export class ReplayCheck {
   /** Writes the digests now, for a node that may have no further log write. */
   sync(): void {
     this.flush();
-    if (this.#isUnsynced) this.discardFrom(Math.max(this.#digests.end, this.replica.next));
+    if (this.#isUnsynced) this.effects.setAside(digestRecord(this.#digests.end, []), { kind: 'proceed' });
+    this.#isUnsynced = false;
   }
 
   /** This node's execution from `slot` on is not the cluster's history, so no replay has to match it. */
   discardFrom(slot: number): void {
+    if (slot >= this.#digests.end) return;
     this.flush();
     this.#digests.dropFrom(slot);
-    this.#replayEnd = Math.min(this.#replayEnd, slot);
-    this.effects.setAside(digestRecord(slot, []), { kind: 'proceed' });
+    this.effects.setAside(digestRecord(slot, []), { kind: 'digestsDiscarded' });
     this.#hasRecords = true;
-    this.#isUnsynced = false;
+    this.#pendingDiscards++;
   }
 
-  /** The state came from another node, and needs a snapshot at once. */
-  installed(): void {
-    this.#replayEnd = 0;
+  /** The record of one `discardFrom` is durable. */
+  discarded(): void {
+    this.#pendingDiscards--;
   }
 
   /** A durable snapshot covers everything below `next`. Returns whether the storage has records to release. */

@@ -10,11 +10,16 @@ export interface SlotDigest {
   readonly slot: number;
   /** Of the encoded results; 0 if no command ran. */
   readonly results: number;
+  /** The size of these results, and the limit beyond which results were withheld. */
+  readonly resultBytes: number;
+  readonly maxResultBytes: number;
   /** Of the state changes; undefined if the state machine does not track them. */
   readonly writes: number | undefined;
   /** Whether the log had cancelled commands of the batch. */
   readonly isPartial: boolean;
 }
+
+const MAX_U32 = 2 ** 32 - 1;
 
 /** Executes the next slot as `Replica.execute` does, and digests what that produced. */
 export const executeAndDigest = (
@@ -26,8 +31,16 @@ export const executeAndDigest = (
   // Writes of a restore or of an attempt that was rolled back belong to no slot.
   replica.takeWriteDigest();
   const outcome = replica.execute(entry, passedOver);
-  const results = outcome?.outcome === 'executed' && !outcome.repeated ? digestBytes(outcome.results) || 1 : 0;
-  return { outcome, digest: { slot, results, writes: replica.takeWriteDigest(), isPartial: passedOver !== undefined } };
+  const results = outcome?.outcome === 'executed' && !outcome.repeated ? outcome.results : undefined;
+  const digest = {
+    slot,
+    results: results === undefined ? 0 : digestBytes(results) || 1,
+    resultBytes: results?.length ?? 0,
+    maxResultBytes: Math.min(replica.resultBytes, MAX_U32),
+    writes: replica.takeWriteDigest(),
+    isPartial: passedOver !== undefined,
+  };
+  return { outcome, digest };
 };
 
 /** Replaces all digests of slots at or above `from`. */
@@ -38,11 +51,14 @@ interface DigestRecord {
 
 /** The record kind among the records that a learner sets aside. Kind 1 is a snapshot fragment. */
 const DIGESTS = 2;
-const MIN_DIGEST_BYTES = 14;
+const MIN_DIGEST_BYTES = 22;
 
 const recordField = structure<DigestRecord>({
   from: index,
-  digests: list(structure<SlotDigest>({ slot: index, results: u32, writes: orNone(u32), isPartial: flag }), MIN_DIGEST_BYTES),
+  digests: list(
+    structure<SlotDigest>({ slot: index, results: u32, resultBytes: u32, maxResultBytes: u32, writes: orNone(u32), isPartial: flag }),
+    MIN_DIGEST_BYTES,
+  ),
 });
 
 export const digestRecord = (from: number, digests: readonly SlotDigest[]): Uint8Array => recordOf(DIGESTS, recordField, { from, digests });
@@ -92,7 +108,7 @@ export class SlotDigests {
     const recorded = this.#digests[this.#indexOf(replayed.slot)];
     if (recorded?.slot !== replayed.slot) return 'unknown';
     if (recorded.isPartial !== replayed.isPartial) return 'superseded';
-    if (recorded.results !== replayed.results) return 'results';
+    if (recorded.results !== replayed.results && withholdAlike(recorded, replayed)) return 'results';
     const areTracked = recorded.writes !== undefined && replayed.writes !== undefined;
     return areTracked && recorded.writes !== replayed.writes ? 'writes' : 'same';
   }
@@ -108,6 +124,10 @@ export class SlotDigests {
     return low;
   }
 }
+
+/** The limit depends on the transport, and a restore has none. Under different limits, only results that fit both can be compared. */
+const withholdAlike = (a: SlotDigest, b: SlotDigest): boolean =>
+  a.maxResultBytes === b.maxResultBytes || Math.max(a.resultBytes, b.resultBytes) <= Math.min(a.maxResultBytes, b.maxResultBytes);
 
 /** Which part of a replayed slot differs. */
 export type Mismatch = 'results' | 'writes';
