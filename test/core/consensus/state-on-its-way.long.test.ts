@@ -9,6 +9,11 @@ const COMMANDS = 30;
 const COMMAND_BYTES = 200_000;
 /** Where the storage has what a learner sets aside. */
 const ASIDE = 'log/learner:aside';
+const FRAGMENT_RECORD = 1;
+
+/** Of the fragments on the disk of C. Replay digests are set aside too. */
+const fragmentBytes = (t: Transcript): number =>
+  [...t.disk('C').recovered(ASIDE).records].reduce((sum, record) => sum + (record[0] === FRAGMENT_RECORD ? record.length : 0), 0);
 
 const grow = (t: Transcript, commands: number, ...nodes: string[]): Transcript => {
   const [at] = nodes as [string];
@@ -61,7 +66,7 @@ describe('a state that a node fetches', () => {
   test('goes on where it stopped after a restart in the middle', () => {
     const t = behind();
     const { donor } = fetching(t, 16);
-    expect(t.disk('C').bytesOf(ASIDE)).toBeGreaterThan(15 * 250_000);
+    expect(fragmentBytes(t)).toBeGreaterThan(15 * 250_000);
     // For a while it is not connected.
     t.restart('C').live(8000, 'A', 'B').heal();
     const again = t.holdAll('*→C', 'snapshotFragment');
@@ -84,7 +89,7 @@ describe('a state that a node fetches', () => {
     expect(donors(t)).toEqual([donor, donor]);
     expect(t.applied('C')).toHaveLength(COMMANDS + 1);
     // By now its own snapshot has all of it.
-    expect(t.disk('C').bytesOf(ASIDE)).toBe(0);
+    expect(fragmentBytes(t)).toBe(0);
     expectAgreement(t);
   });
 
@@ -108,7 +113,7 @@ describe('a state that a node fetches', () => {
     t.heal().release(requests.filter(({ message }) => (message as SnapshotRequest).fragment === 0));
     expectAgreement(t);
     expect(transfers(t)).toBeGreaterThan(1);
-    expect(t.disk('C').bytesOf(ASIDE)).toBe(0);
+    expect(fragmentBytes(t)).toBe(0);
   });
 
   test('stays as it was when its transfer began, though the donor saves another one meanwhile', () => {
@@ -124,17 +129,17 @@ describe('a state that a node fetches', () => {
     const t = behind();
     t.disk('C').free = 4_000_000;
     fetching(t, 16);
-    expect(t.disk('C').bytesOf(ASIDE)).toBe(0);
+    expect(fragmentBytes(t)).toBe(0);
     expectAgreement(t);
   });
 
   test('gives its room back as soon as that is short', () => {
     const t = behind();
     const { held } = fetching(t, 12);
-    expect(t.disk('C').bytesOf(ASIDE)).toBeGreaterThan(0);
+    expect(fragmentBytes(t)).toBeGreaterThan(0);
     t.disk('C').free = 4_000_000;
     t.release(held.filter(({ message }) => (message as SnapshotFragment).fragment === 12));
-    expect(t.disk('C').bytesOf(ASIDE)).toBe(0);
+    expect(fragmentBytes(t)).toBe(0);
     t.restart('C');
     expectAgreement(t);
   });
