@@ -11,6 +11,7 @@ import {
   snapshotSpecification,
 } from '@synod/core/specification';
 import { expect, test } from 'vitest';
+import { skipSpecification } from '../../../packages/core/src/consensus/multi-paxos/specification/skip-specification.js';
 
 const PACKAGES = fileURLToPath(new URL('../../../packages/', import.meta.url));
 
@@ -57,6 +58,7 @@ const HOMES: Readonly<Record<string, Home>> = {
       ...['fail', 'goOn', 'pass: a leader that is up gets done what it has proposed', 'pass: a silent leader is replaced in time'],
     ],
   },
+  'skipping a batch': { rules: rulesOf(skipSpecification([])), in: [`${MULTI_PAXOS}/quarantine`] },
   'work that registers do for other nodes': {
     rules: rulesOf(lateWorkSpecification(0)),
     in: [`${CALLS}/last-moment.ts`, 'core/src/consensus/register/proposer'],

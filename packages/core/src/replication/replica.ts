@@ -70,7 +70,7 @@ export class Replica extends LogState {
     private readonly codecs: StateMachineCodecs,
     limits: SessionLimits = DEFAULT_SESSION_LIMITS,
     readonly resultBytes = Number.POSITIVE_INFINITY,
-    batches: CommandBatches = { commands: lengthPrefixed(codecs.command), results: lengthPrefixed(codecs.result) },
+    private readonly batches: CommandBatches = { commands: lengthPrefixed(codecs.command), results: lengthPrefixed(codecs.result) },
     /** What was executed last. */
     readonly changes = new ChangeLog(),
     /** Makes another one like it, which has executed nothing: to try things on. Absent if no further state machine can be made. */
@@ -112,6 +112,15 @@ export class Replica extends LogState {
   /** The commands of a batch in words, or one of them, shortened. */
   describe(payload: Uint8Array, command?: number): string {
     return this.#commands.describe(payload, command);
+  }
+
+  /** How many commands a batch has. One that cannot be decoded counts as one. */
+  countCommands(payload: Uint8Array): number {
+    try {
+      return this.batches.commands.decodeAll(payload).length;
+    } catch {
+      return 1;
+    }
   }
 
   /** How its state compares with that of one that has executed the same slots. */

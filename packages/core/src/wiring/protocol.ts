@@ -7,6 +7,7 @@ import type { Meter } from '../actor/meter.js';
 import type { MessageCodec } from '../encoding/message-codec.js';
 import type { Refuses } from './following.js';
 import type { Purpose, Salvage } from './salvage.js';
+import type { QuarantinedBatch } from './skip.js';
 import type { Topology } from './topology.js';
 
 /** The present state of one group on one node, made from the gauges of its roles. The fields depend on the protocol. */
@@ -22,6 +23,8 @@ export interface GroupStatus {
   readonly chosen?: number;
   /** All slots below it are executed here. */
   readonly applied?: number;
+  /** The batch at which this node has stopped executing, because it repeatedly died or hung there. */
+  readonly quarantined?: QuarantinedBatch;
   /** What this node still lacks of the state or the log, in words; absent if it keeps up with the others, or the protocol does not tell. */
   readonly catchingUp?: string | undefined;
   /** The members, as far as this node knows; absent if they never change. */
@@ -81,6 +84,8 @@ export interface RoleDefinition {
    * until the state is durable. Its gauge `saveProgress` is a number that changes while the work advances: the node gives up after 30 s without.
    */
   readonly savesState?: boolean;
+  /** Whether it quarantines batches that kill or hang the node, and takes the local message `SkipBatch`. */
+  readonly quarantines?: boolean;
   /** Whether messages come to it that were sent to all nodes at once (`ActorContext.everywhere`). */
   readonly hearsBroadcasts?: boolean;
   /**

@@ -15,7 +15,10 @@ export const OPTIONS = {
   to: { type: 'string', value: 'NODE', help: 'the node that is to lead' },
   group: { type: 'string', multiple: true, value: 'NAME', help: 'only this group; may be given again' },
   roles: { type: 'string', value: 'ROLE,…', help: 'proposer, leader, acceptor and learner in any combination, or * for all' },
-  force: { type: 'boolean', help: 'even if too few members stay to decide alone among the new ones' },
+  force: {
+    type: 'boolean',
+    help: 'members: even if too few stay to decide alone among the new ones; skip: even if a node does not answer',
+  },
   keep: { type: 'string', value: 'N', help: 'so many backups stay in the folder, the newest' },
   last: { type: 'string', value: 'N', help: 'so many records, the newest; 20 unless said' },
   yes: { type: 'boolean', help: 'do not ask' },

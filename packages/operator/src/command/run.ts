@@ -11,13 +11,14 @@ import { placesFrom } from './place.js';
 import { calledWrongly, EXIT, type Exit, Problem } from './problem.js';
 import { record } from './record.js';
 import { recover, restore } from './restore.js';
+import { skip } from './skip.js';
 import { status } from './status.js';
 import { tokenFrom } from './token.js';
 import { transfer } from './transfer.js';
 import { why } from './why.js';
 import { withCommands } from './words.js';
 
-const COMMANDS: Readonly<Record<string, Command>> = { status, why, transfer, members, clocks, backup, restore, recover, record, log };
+const COMMANDS: Readonly<Record<string, Command>> = { status, why, transfer, members, clocks, skip, backup, restore, recover, record, log };
 
 export interface Streams {
   /** Both write a line. */

@@ -12,6 +12,7 @@ import { refusalOf } from './guard.js';
 import { Guests } from './guests.js';
 import type { LastHour } from './last-hour.js';
 import { BadRequest, json, problemOf, text } from './replies.js';
+import { skip } from './skip.js';
 import type { OperatorStatus } from './status.js';
 import { traces } from './traces.js';
 
@@ -71,6 +72,7 @@ export class HttpDoor {
       '/traces': { method: 'GET', guarded: true, answer: (_, response) => traces(node, response) },
       '/transfer': { method: 'POST', guarded: true, answer: (request, response) => transfer(node, request, response) },
       '/clocks': { method: 'POST', guarded: true, answer: (request, response) => believeClocks(node, request, response) },
+      '/skip': { method: 'POST', guarded: true, answer: (request, response) => skip(node, request, response) },
       '/members': { method: 'POST', guarded: true, answer: (request, response) => changeMembers(node, request, response) },
     };
   }

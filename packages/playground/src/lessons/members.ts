@@ -12,7 +12,7 @@ export const members: Lesson = {
       { at: 1000, do: 'replace', node: 'b' },
     ],
   },
-  from: 1614.1,
+  from: 1314.1,
   captions: [
     {
       text: 'Machine b has failed for good. Another one takes its name. It begins with an empty disk, so it has no vote yet.',

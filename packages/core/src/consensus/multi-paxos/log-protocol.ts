@@ -230,7 +230,15 @@ const wired = (
       actor: LEADER,
     },
     { name: 'acceptor', messages: wire.acceptor, later: laterWire.acceptor, onClients: false, actor: ACCEPTOR },
-    { name: 'learner', messages: wire.learner, later: laterWire.learner, onClients: false, savesState: true, actor: LEARNER },
+    {
+      name: 'learner',
+      messages: wire.learner,
+      later: laterWire.learner,
+      onClients: false,
+      savesState: true,
+      quarantines: true,
+      actor: LEARNER,
+    },
   ],
   validate: (topology) => needRoles(topology, ['leader', 'acceptor', 'learner'], name),
   fingerprint: () => {

@@ -6,6 +6,7 @@ import { engines } from './engines.js';
 import { type Check, type Finding, WEIGHTS } from './finding.js';
 import { busy, clocks, elections, programs, slowDisks } from './machines.js';
 import { away, behind, cutOff, notRunning, silentPlaces, withoutVote } from './presence.js';
+import { quarantined } from './quarantined.js';
 import { standingStill } from './still.js';
 import { certificates, changes, longLogs, pastCertificates, refusals, warnings } from './told.js';
 import { transports } from './transports.js';
@@ -13,6 +14,7 @@ import { versions } from './versions.js';
 
 /** Those of the same weight are told in this order. */
 const CHECKS: readonly Check[] = [
+  quarantined,
   withoutLeader,
   fullDisks,
   differing,

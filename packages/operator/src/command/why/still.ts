@@ -15,7 +15,7 @@ export const standingStill: Check = ({ nodes, silent }) => {
       weight: 'may soon',
       text: `${who} ${isOne ? 'stands' : 'stand'} still: ${names.length > 0 ? listed(places) : 'somebody there'} ${isOne || names.length === 0 ? 'takes connections, and does' : 'take connections, and do'} not answer.`,
       advice:
-        'The process is suspended ("kill -CONT PID" wakes it), or has too much to do, as for a while when it starts with many data. Do not start it a second time while it runs.',
+        'The process is suspended ("kill -CONT PID" wakes it), or has too much to do, as for a while when it starts with many data. Do not start it a second time while it runs. If it stays busy, a command may never finish: kill it and start it again, up to three times, and it quarantines that command.',
       short: 'stands still',
       nodes: names,
     },

@@ -10,13 +10,16 @@ export class EarlyEntries {
   constructor(
     private readonly mostSlots: number,
     private readonly mostBytes: number,
+    /** Whether the limits are lifted: the learner looks for a mark, which may stand anywhere in the log. */
+    private readonly isUnbounded: () => boolean = () => false,
   ) {}
 
   /** False if there is no room for it. */
   add(slot: number, entry: Entry): boolean {
     if (this.#entries.has(slot)) return true;
     const bytes = sizeOfEntry(entry);
-    if (this.#entries.size >= this.mostSlots || this.#bytes + bytes > this.mostBytes) return false;
+    const isFull = this.#entries.size >= this.mostSlots || this.#bytes + bytes > this.mostBytes;
+    if (isFull && !this.isUnbounded()) return false;
     this.#entries.set(slot, entry);
     this.#bytes += bytes;
     return true;

@@ -53,6 +53,11 @@ export class ReplayCheck {
     return this.#pendingDiscards > 0;
   }
 
+  /** Whether this node has seen the log cancel commands of that slot. */
+  wasCancelled(slot: number): boolean {
+    return this.#digests.at(slot)?.isPartial === true;
+  }
+
   /** The replica has just executed `entry`. Throws `ApplyError` (`REPLAY_DIFFERS`). */
   executed(entry: Entry, digest: SlotDigest): void {
     if (digest.slot < this.#digests.end) {

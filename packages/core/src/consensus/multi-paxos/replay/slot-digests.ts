@@ -92,6 +92,11 @@ export class SlotDigests {
     this.#digests.push(digest);
   }
 
+  at(slot: number): SlotDigest | undefined {
+    const digest = slot < this.end ? this.#digests[this.#indexOf(slot)] : undefined;
+    return digest?.slot === slot ? digest : undefined;
+  }
+
   dropFrom(slot: number): void {
     if (slot < this.end) this.#digests.length = this.#indexOf(slot);
   }
@@ -105,8 +110,8 @@ export class SlotDigests {
    * recorded digests from this slot on describe a history that no longer exists.
    */
   compare(replayed: SlotDigest): 'unknown' | 'superseded' | 'same' | Mismatch {
-    const recorded = this.#digests[this.#indexOf(replayed.slot)];
-    if (recorded?.slot !== replayed.slot) return 'unknown';
+    const recorded = this.at(replayed.slot);
+    if (recorded === undefined) return 'unknown';
     if (recorded.isPartial !== replayed.isPartial) return 'superseded';
     if (recorded.results !== replayed.results && withholdAlike(recorded, replayed)) return 'results';
     const areTracked = recorded.writes !== undefined && replayed.writes !== undefined;

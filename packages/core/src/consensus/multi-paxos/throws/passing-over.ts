@@ -1,7 +1,7 @@
 import type { Address } from '../../../actor/address.js';
 import { EntryType, emptyEntry } from '../../../replication/entry.js';
 import { passedOverEntry } from '../../../replication/passed-over.js';
-import type { ExtendLog, PassOver } from '../messages.js';
+import type { CancelBatch, ExtendLog, PassOver } from '../messages.js';
 import type { Term } from '../parts.js';
 
 /** The leader's side of `Throws`: writes to the log which commands have no effect, since the state machine throws at them. */
@@ -15,10 +15,15 @@ export class PassingOver {
 
   /** The log may say it twice, but not before the first is chosen. */
   passOver({ slot, commands }: PassOver, { node }: Address): void {
-    const { context, roster, commit } = this.leader;
+    const { context, roster } = this.leader;
     // The learner of this node answers callers: only if it throws too, it has told nobody that they have an effect.
     const own = context.self.node;
-    if ((node !== own && roster.runs(own, 'learner')) || this.#mark >= commit) return;
+    if (node === own || !roster.runs(own, 'learner')) this.cancelBatch({ slot, commands });
+  }
+
+  /** Writes the mark, unless the last one is not chosen yet. */
+  cancelBatch({ slot, commands }: Omit<CancelBatch, 'kind'>): void {
+    if (this.#mark >= this.leader.commit) return;
     this.#mark = this.leader.write((time, firstBallot) => passedOverEntry(time, firstBallot, { slot, commands })) ?? this.#mark;
   }
 

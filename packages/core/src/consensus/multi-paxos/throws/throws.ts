@@ -174,6 +174,11 @@ export class Throws {
     if (slot === this.#held?.slot) this.#refute(node, answered);
   }
 
+  /** Whether it waits for a mark that is known to stand further on. */
+  get awaitsMark(): boolean {
+    return this.#held?.upTo !== undefined;
+  }
+
   /** This learner has executed what has no effect, and is about to stop. A snapshot now would replace the record that says so. */
   get isAstray(): boolean {
     return this.#isAstray;

@@ -1,0 +1,174 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Replica } from '../../../replication/replica.js';
+import type { QuarantinedBatch, SkipBatch, SkipOutcome } from '../../../wiring/skip.js';
+import type { Roster } from '../members/roster.js';
+import type { AskStance, MultiPaxosMessage, Stance, StanceIs } from '../messages.js';
+import type { RecentLog } from '../parts.js';
+import type { ReplayCheck } from '../replay/replay-check.js';
+import type { CrashGuard } from './crash-guard.js';
+
+/** A replica that has not answered a skip for this long counts as unreachable. */
+const ANSWER_TIMEOUT_MS = 2000;
+
+/** An operator's request, in progress. It polls first, so that a request that is refused leaves no promises behind. */
+interface Skip extends SkipBatch {
+  readonly since: number;
+  phase: 'polling' | 'promising' | 'marking';
+  /** The replicas that answered the poll. */
+  answered: readonly string[];
+}
+
+/** Reports a quarantined batch, asks the other replicas about it, and skips it for an operator. (`RULES.md` §4.9) */
+export class Quarantine {
+  #batch: QuarantinedBatch | undefined;
+  #commandCount = 0;
+  /** The last answer of each other replica. */
+  readonly #stances = new Map<string, Stance>();
+  #skip: Skip | undefined;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly roster: Pick<Roster, 'learners' | 'mayLead'>,
+    private readonly retryMs: number,
+    private readonly replica: Replica,
+    private readonly log: Pick<RecentLog, 'entryAt'>,
+    private readonly replay: Pick<ReplayCheck, 'end' | 'wasCancelled'>,
+    private readonly guard: CrashGuard,
+  ) {}
+
+  /** For the status. */
+  get status(): QuarantinedBatch | undefined {
+    return this.#batch && { ...this.#batch, executedBy: this.#with('executed') };
+  }
+
+  /** Call it after executing: notices that a quarantine has begun or ended. */
+  update(): void {
+    const slot = this.guard.quarantined;
+    if (this.#batch !== undefined && this.#batch.slot !== slot) this.#end(this.#batch.slot);
+    const entry = slot === undefined || this.#batch !== undefined ? undefined : this.log.entryAt(slot);
+    if (slot === undefined || entry === undefined) return;
+    const commands = this.replica.describe(entry.payload);
+    this.#batch = { slot, commands, executedBy: [] };
+    this.#commandCount = this.replica.countCommands(entry.payload);
+    const { group } = this.context.self;
+    const reason = `this node repeatedly died or hung at slot ${slot} of group ${group} (${commands}), so it executes nothing from there on. It still votes. Run "synod why"`;
+    this.effects.notify({ event: 'command quarantined', slot, reason });
+    this.context.logger.error(reason);
+    this.poll();
+  }
+
+  /** By timer, and when a phase of a skip begins. */
+  poll(): void {
+    if (this.#batch === undefined) return;
+    const { slot } = this.#batch;
+    this.#advance();
+    const { phase } = this.#skip ?? {};
+    if (phase === 'marking') {
+      const commands = Array.from({ length: this.#commandCount }, (_, command) => command);
+      for (const node of this.roster.mayLead)
+        this.effects.send(this.context.address('leader', node), { kind: 'cancelBatch', slot, commands });
+    } else
+      for (const node of this.#others)
+        this.effects.send(this.context.address('learner', node), { kind: 'askStance', slot, promise: phase === 'promising' });
+    this.effects.startTimer('quarantine', this.retryMs, { kind: 'quarantineTimer' });
+  }
+
+  askStance({ slot, promise }: AskStance, asker: Address): void {
+    if (promise && slot === this.guard.quarantined) this.guard.promise();
+    this.effects.send(asker, { kind: 'stanceIs', slot, stance: this.#ownStance(slot) });
+  }
+
+  stanceIs({ slot, stance }: StanceIs, node: string): void {
+    if (slot !== this.#batch?.slot || this.#skip?.phase === 'marking') return;
+    this.#stances.set(node, stance);
+    if (this.#advance()) this.poll();
+    if (stance === 'executed') this.guard.executedElsewhere();
+  }
+
+  skipBatch(request: SkipBatch): void {
+    if (request.slot !== this.#batch?.slot) {
+      const instead = this.#batch === undefined ? '' : `, but slot ${this.#batch.slot}`;
+      return this.#answer(
+        request.slot,
+        'not quarantined',
+        `node ${this.context.self.node} has not quarantined slot ${request.slot}${instead}`,
+      );
+    }
+    // The mark may be on its way: it is too late to refuse.
+    if (this.#skip?.phase === 'marking') return;
+    this.#stances.clear();
+    this.#skip = { ...request, since: this.context.now(), phase: 'polling', answered: [] };
+    this.poll();
+  }
+
+  #ownStance(slot: number): Stance {
+    if (slot === this.guard.quarantined) return this.guard.hasPromised ? 'promised' : 'quarantined';
+    const { next, passed } = this.replica;
+    // A digest at or above the slot shows that an earlier start came past it.
+    return (slot < next ? !passed.has(slot) : slot < this.replay.end && !this.replay.wasCancelled(slot)) ? 'executed' : 'running';
+  }
+
+  /** Takes the skip as far as the answers allow. True if it has entered another phase. */
+  #advance(): boolean {
+    const skip = this.#skip;
+    if (skip === undefined || skip.phase === 'marking') return false;
+    const [executed, running] = [this.#with('executed'), this.#with('running')];
+    if (executed.length > 0)
+      return this.#refuse(skip, 'executed', `${executed.join(', ')} executed slot ${skip.slot}, so callers may have its results`);
+    if (running.length > 0)
+      return this.#refuse(
+        skip,
+        'not quarantined',
+        `${running.join(', ')} did not quarantine slot ${skip.slot}, and may still execute it. Restart a node each time it hangs or dies there, until it quarantines the slot`,
+      );
+    if (skip.phase === 'promising') {
+      // skip: every replica that answers has promised
+      const havePromised = this.guard.hasPromised && skip.answered.every((node) => this.#stances.get(node) === 'promised');
+      if (havePromised) skip.phase = 'marking';
+      return havePromised;
+    }
+    const silent = this.#others.filter((node) => !this.#stances.has(node));
+    if (silent.length > 0 && this.context.now() - skip.since < ANSWER_TIMEOUT_MS) return false;
+    // skip: all replicas answer, or the operator forces it
+    if (silent.length > 0 && !skip.force)
+      return this.#refuse(
+        skip,
+        'unreachable',
+        `${silent.join(', ')} did not answer, and may have executed slot ${skip.slot}. Start these nodes, or force the skip: then results that they gave for that slot are void`,
+      );
+    skip.answered = [...this.#stances.keys()];
+    skip.phase = 'promising';
+    this.guard.promise();
+    return true;
+  }
+
+  #end(slot: number): void {
+    const isSkipped = slot < this.replica.next && this.replica.passed.has(slot);
+    if (isSkipped) this.context.logger.warn(`slot ${slot} was skipped: its commands (${this.#batch?.commands}) have no effect`);
+    if (this.#skip !== undefined) this.#answer(slot, isSkipped ? 'skipped' : 'executed', `another replica has executed slot ${slot}`);
+    this.#batch = this.#skip = undefined;
+    this.#stances.clear();
+    this.effects.stopTimer('quarantine');
+  }
+
+  #refuse({ slot }: Skip, outcome: SkipOutcome['outcome'], reason: string): false {
+    this.#skip = undefined;
+    this.#answer(slot, outcome, reason);
+    return false;
+  }
+
+  #answer(slot: number, outcome: SkipOutcome['outcome'], reason: string): void {
+    this.effects.notify({ event: 'skip ended', slot, outcome, ...(outcome !== 'skipped' && { reason }) } satisfies SkipOutcome);
+  }
+
+  #with(stance: Stance): readonly string[] {
+    return [...this.#stances].flatMap(([node, its]) => (its === stance ? [node] : [])).sort();
+  }
+
+  get #others(): readonly string[] {
+    return this.roster.learners.filter((node) => node !== this.context.self.node);
+  }
+}

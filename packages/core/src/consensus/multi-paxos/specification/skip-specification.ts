@@ -1,0 +1,101 @@
+import type { World } from '../../../specification/explore.js';
+import type { Specification } from '../../../specification/specification.js';
+import { subsetsOf } from '../../../specification/subsets.js';
+
+/** The durable stance of a replica towards one chosen batch. `promised`: it will not try the batch, so that it can be skipped. */
+export type Stance = 'running' | 'quarantined' | 'promised' | 'executed';
+
+export interface State {
+  readonly stances: Record<string, Stance>;
+  /** The replicas that have ever announced a promise. An announcement may arrive at any later time. */
+  announced: readonly string[];
+  /** Whether a leader was asked for the mark. It may be chosen at any later time. */
+  isRequested: boolean;
+  /** The replicas whose silence the operator has overridden. */
+  ignored: readonly string[];
+}
+
+type At = { readonly at: string };
+
+export interface Steps {
+  /** The batch finishes at a replica: its program was repaired, it has more memory, or it had died for another reason. */
+  readonly finish: At;
+  /** A replica starts after it has died in the batch repeatedly. */
+  readonly quarantine: At;
+  /** A quarantined replica tries the batch again. */
+  readonly retry: At;
+  readonly pledge: At;
+  /** The mark is requested on the answers of `answered`. */
+  readonly skip: { readonly answered: readonly string[]; readonly force: boolean };
+}
+
+const union = (a: readonly string[], b: readonly string[]): readonly string[] => Object.freeze([...new Set([...a, ...b])].sort());
+
+/** When an operator may cancel a chosen batch that never finishes. The mark itself is an ordinary log entry. (`RULES.md` §4.9) */
+export const skipSpecification = (replicas: readonly string[]): Specification<State, Steps> => {
+  const becomes =
+    (stance: Stance) =>
+    (state: State, { at }: At): void => {
+      state.stances[at] = stance;
+    };
+  const executed = ({ stances }: State): readonly string[] => replicas.filter((at) => stances[at] === 'executed');
+
+  return {
+    name: 'skipping a batch',
+    begin: () => ({
+      stances: Object.fromEntries(replicas.map((at) => [at, 'running'])),
+      announced: Object.freeze([]),
+      isRequested: false,
+      ignored: Object.freeze([]),
+    }),
+    actions: {
+      finish: {
+        when: { 'the batch is not quarantined here': ({ stances }, { at }) => stances[at] === 'running' },
+        does: becomes('executed'),
+      },
+      quarantine: {
+        when: { 'it has no promise, and has not executed the batch': ({ stances }, { at }) => stances[at] === 'running' },
+        does: becomes('quarantined'),
+      },
+      retry: {
+        when: {
+          'it has not promised, or another replica has executed the batch': (state, { at }) =>
+            state.stances[at] === 'quarantined' || (state.stances[at] === 'promised' && executed(state).length > 0),
+        },
+        does: becomes('running'),
+      },
+      pledge: {
+        when: { 'it has quarantined the batch': ({ stances }, { at }) => stances[at] === 'quarantined' },
+        does: (state, { at }) => {
+          state.stances[at] = 'promised';
+          state.announced = union(state.announced, [at]);
+        },
+      },
+      skip: {
+        when: {
+          'every replica that answers has promised': ({ announced }, { answered }) => answered.every((at) => announced.includes(at)),
+          'all replicas answer, or the operator forces it': (_, { answered, force }) => force || answered.length === replicas.length,
+        },
+        does: (state, { answered, force }) => {
+          state.isRequested = true;
+          const silent = replicas.filter((at) => !answered.includes(at));
+          if (force) state.ignored = union(state.ignored, silent);
+        },
+      },
+    },
+    invariants: {
+      'nobody executes a skipped batch, unless a replica did whose silence was overridden': (state) =>
+        !state.isRequested || executed(state).length === 0 || executed(state).some((at) => state.ignored.includes(at)),
+      'a promise holds as long as nobody has executed the batch': (state) =>
+        executed(state).length > 0 || state.announced.every((at) => state.stances[at] === 'promised'),
+    },
+    dangers: { 'the batch is skipped without force': ({ isRequested, ignored }) => isRequested && ignored.length === 0 },
+  };
+};
+
+/** Every step of every replica, and every set of answers. */
+export const skipWorld = (replicas: readonly string[]): World<State, Steps> => {
+  const each = () => replicas.map((at) => ({ at }));
+  const skip = () => [...subsetsOf(replicas)].flatMap((answered) => [false, true].map((force) => ({ answered, force })));
+  return { tries: { finish: each, quarantine: each, retry: each, pledge: each, skip } };
+};

@@ -1,0 +1,73 @@
+import { defer, first, map, Observable, throwError, timeout } from 'rxjs';
+import type { Address } from '../actor/address.js';
+import type { Notice } from '../actor/effect.js';
+import { endOfCall } from '../consensus/call-options.js';
+import { ConfigurationError, RefusedError, SynodError } from '../errors.js';
+import type { SkipBatch, SkipOutcome } from '../wiring/skip.js';
+import { checkOptions, groupsNamed, type LeadingNode, rolesThat } from './leading-node.js';
+import { askEverywhere$ } from './threads/ask-everywhere.js';
+import type { GroupThreads } from './threads/group-threads.js';
+
+/** What `skip` of a node takes. */
+export interface SkipOptions {
+  readonly group: string;
+  /** As the group's status shows it in `quarantined`. */
+  readonly slot: number;
+  /** Skip it even if a replica that does not answer may have executed it. */
+  readonly force?: boolean;
+  /** ms within which the log must have recorded the skip; by default 10,000. */
+  readonly deadline?: number;
+}
+
+/** The same in the form in which threads are asked. */
+interface Question extends Omit<SkipOptions, 'group'> {
+  readonly groups?: readonly string[];
+}
+
+const NAMES: readonly string[] = ['group', 'slot', 'force', 'deadline'] satisfies readonly (keyof SkipOptions)[];
+const DEFAULT_DEADLINE_MS = 10_000;
+
+/** Skips a quarantined batch, in whichever thread its group runs. */
+export const skip$ = (node: LeadingNode, threads: GroupThreads | undefined, options: SkipOptions): Observable<void> =>
+  defer(() => {
+    checkOptions(options ?? {}, NAMES);
+    const { group, ...rest } = options ?? {};
+    const { slot, force = false } = rest;
+    if (typeof group !== 'string' || !Number.isSafeInteger(slot) || slot < 0 || typeof force !== 'boolean')
+      throw new ConfigurationError('BAD_OPTION', 'skip takes { group, slot, force? }: a name, a whole number, and true or false');
+    return askEverywhere$(node, threads, 'skip', skipInThread$, { ...rest, groups: [group] });
+  }).pipe(map(() => undefined));
+
+/** Emits the group, with the slot that was skipped. */
+export const skipInThread$ = (node: LeadingNode, question: object): Observable<ReadonlyMap<string, number>> =>
+  defer(() => {
+    const { groups, slot, force = false, deadline = DEFAULT_DEADLINE_MS } = question as Question;
+    const within = endOfCall(0, deadline);
+    const [role] = groupsNamed(node, groups).flatMap((group) => rolesThat(node, group, ({ quarantines }) => quarantines));
+    if (role === undefined)
+      throw new RefusedError('NOT_QUARANTINED', `node ${node.identity.self} has quarantined nothing in that group; ask a node that has`);
+    const late = `the log has not recorded the skip of slot ${slot} within ${within} ms. The node keeps trying, and needs a majority of the voting nodes; its status shows when the quarantine has ended`;
+    return outcomeOf$(node, role, { kind: 'skipBatch', slot, force }).pipe(
+      first(),
+      timeout({ first: within, scheduler: node.scheduler, with: () => throwError(() => new SynodError('SKIP_PENDING', late)) }),
+      map(({ outcome, reason }) => {
+        const message = `${reason}. Nothing was skipped`;
+        if (outcome === 'executed') throw new RefusedError('ALREADY_EXECUTED', message);
+        if (outcome === 'not quarantined') throw new RefusedError('NOT_QUARANTINED', message);
+        if (outcome === 'unreachable') throw new RefusedError('REPLICAS_UNREACHABLE', message);
+        return new Map([[role.group, slot]]);
+      }),
+    );
+  });
+
+const outcomeOf$ = ({ system }: LeadingNode, role: Address, message: SkipBatch): Observable<SkipOutcome> =>
+  new Observable((subscriber) => {
+    subscriber.add(
+      system.notices$.subscribe(({ from, notice }) => {
+        if (from === role && isOutcome(notice) && notice.slot === message.slot) subscriber.next(notice);
+      }),
+    );
+    system.take({ from: role, to: role, message });
+  });
+
+const isOutcome = (notice: Notice): notice is SkipOutcome => notice.event === ('skip ended' satisfies SkipOutcome['event']);

@@ -1,0 +1,44 @@
+import { look } from './cluster/look.js';
+import { quarantinesOf } from './cluster/quarantines.js';
+import { viewOf } from './cluster/view.js';
+import type { Command } from './command.js';
+import { groupsIn } from './known-groups.js';
+import type { Place } from './place.js';
+import { calledWrongly, EXIT, Problem } from './problem.js';
+import { ask, jsonFrom } from './request.js';
+
+/** The node itself gives up after 10 s. */
+const TIMEOUT_MS = 15_000;
+
+export const skip: Command = {
+  usage: 'skip SLOT [--group NAME]',
+  summary: 'cancels a command that never finishes, once the nodes have quarantined it',
+  help: `A node that repeatedly dies or hangs at one slot of the log starts without executing it, and "synod why" names the slot. This records in the log
+that the commands of that slot have no effect; their callers get a refusal. It is refused if any node has executed them, or may still do so.
+If a node does not answer, it needs --force: results that this node may have given for the slot are void then.
+
+  synod skip 1207 --group orders`,
+  options: ['at', 'token', 'group', 'force', 'yes', 'json', 'help'],
+  words: 1,
+  run: async ({ places, words: [word = ''], values, token, say, confirm }) => {
+    if (!/^\d+$/.test(word)) throw calledWrongly('skip: name the slot that "synod why" shows, such as "synod skip 1207"');
+    const slot = Number(word);
+    const view = viewOf(await look(places));
+    const [found, another] = quarantinesOf(groupsIn(view, values.group)).filter((each) => each.slot === slot);
+    if (found === undefined)
+      throw new Problem(
+        EXIT.wrong,
+        `no node that was asked has quarantined slot ${slot}; "synod why" shows what is wrong`,
+        'NOT_QUARANTINED',
+      );
+    if (another !== undefined) throw calledWrongly(`slot ${slot} is quarantined in several groups; name one with --group`);
+    const { group, commands, nodes } = found;
+    if (!values.yes) await confirm(`The commands in slot ${slot} of group ${group} will have no effect: ${commands}.`);
+    // A node that has reported its status has a place.
+    const place = view.nodes.find(({ name }) => name === nodes[0])?.place as Place;
+    const body = { group, slot, force: values.force === true };
+    await jsonFrom(place, await ask(place, '/skip', { method: 'POST', body, token, within: TIMEOUT_MS }));
+    say(values.json ? JSON.stringify({ group, slot }) : `slot ${slot} of group ${group} was skipped`);
+    return EXIT.well;
+  },
+};

@@ -1,0 +1,12 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Node } from '@synod/core';
+import { fieldsOf, json, numberIn, textIn } from './replies.js';
+
+/** `POST /skip`: the log records that a batch which this node has quarantined has no effect. */
+export const skip = async (node: Node, request: IncomingMessage, response: ServerResponse): Promise<void> => {
+  const fields = await fieldsOf(request, ['group', 'slot', 'force']);
+  // The node refuses what is missing.
+  const [group, slot] = [textIn(fields, 'group') as string, numberIn(fields, 'slot') as number];
+  await node.skip({ group, slot, force: fields.force === true });
+  json(response, 200, { group, slot });
+};
