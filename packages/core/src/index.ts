@@ -22,6 +22,7 @@ export type { NamedGroups, Node, NodeEvent, NodeStatus, OffersClient, RunningNod
 export { type QueryOf, type ReadData, readData } from './node/read-data.js';
 export { type Restored, type RestoreOptions, restoreNode } from './node/restore-node.js';
 export { type Service, service } from './node/service.js';
+export type { SkipOptions } from './node/skip.js';
 export { startNode } from './node/start-node.js';
 export { THREADS, type ThreadPort, type Threads } from './node/threads/port.js';
 export { groupsAmong, runGroups } from './node/threads/run-groups.js';
@@ -35,6 +36,7 @@ export type { MachinePlace } from './wiring/machine-source.js';
 export { parentContainer } from './wiring/parent-container.js';
 export type { Part } from './wiring/part.js';
 export type { GroupStatus } from './wiring/protocol.js';
+export type { QuarantinedBatch } from './wiring/skip.js';
 export { clock, logger, meter, random, tracing } from './wiring/surroundings.js';
 export {
   CERTIFICATES,

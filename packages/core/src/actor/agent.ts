@@ -50,7 +50,7 @@ export const agent = <In extends Message>(
       // What a role tells itself is never lost.
       if (effect.effect === 'send' && isSelf(effect.to)) soon(() => tell(effect.message));
       else if (effect.effect === 'send') subscriber.next({ from: self, to: effect.to, message: effect.message });
-      else if (effect.effect === 'checkpoint' && effect.then !== undefined) soon(() => tell(effect.then));
+      else if ((effect.effect === 'checkpoint' || effect.effect === 'setAside') && effect.then !== undefined) soon(() => tell(effect.then));
       else if (effect.effect === 'stopTimer') timers.get(effect.name)?.unsubscribe();
       else if (effect.effect === 'startTimer') {
         timers.get(effect.name)?.unsubscribe();

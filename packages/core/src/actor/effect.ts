@@ -43,8 +43,10 @@ export type Effect<Out extends Message = Message> =
    * is durable, the actor receives `then`.
    */
   | { readonly effect: 'setAside'; readonly record: Uint8Array; readonly then: Out }
-  /** Nothing that was set aside is needed any more: its room is given back. */
-  | { readonly effect: 'clearAside' }
+  /** As `setAside`, but causes no write of its own: the record joins the node's next append, and is lost if there is none. */
+  | { readonly effect: 'setAsideLazily'; readonly record: Uint8Array }
+  /** Releases everything that was set aside. The records in `retain` replace it atomically; they are read as a checkpoint's state is. */
+  | { readonly effect: 'clearAside'; readonly retain?: Iterable<Uint8Array> }
   /** After `delay` ms the actor receives `message`. A timer of the same name is replaced. */
   | { readonly effect: 'startTimer'; readonly name: string; readonly delay: number; readonly message: Out }
   | { readonly effect: 'stopTimer'; readonly name: string }
@@ -82,8 +84,12 @@ export class Effects<Out extends Message = Message> {
     this.emit({ effect: 'setAside', record, then });
   }
 
-  clearAside(): void {
-    this.emit({ effect: 'clearAside' });
+  setAsideLazily(record: Uint8Array): void {
+    this.emit({ effect: 'setAsideLazily', record });
+  }
+
+  clearAside(retain?: Iterable<Uint8Array>): void {
+    this.emit({ effect: 'clearAside', ...(retain && { retain }) });
   }
 
   /** `delay` in ms. */

@@ -30,8 +30,8 @@ export class Persistence {
   /** The position after that record: a checkpoint covers what is below it, and no gathering record of another actor. */
   end = 0;
   checkpointing = false;
-  /** What it persisted until now is to be forgotten as soon as no checkpoint is under way. */
-  clears = false;
+  /** Replaces what it persisted until now, as soon as no checkpoint is in progress. */
+  replacement: Iterable<Uint8Array> | undefined;
 
   constructor(readonly role: string) {}
 }
@@ -66,6 +66,8 @@ class Batch {
 export class Gate {
   #gathering = new Batch();
   #inFlight: Batch | undefined;
+  /** Records that wait for an append which something else causes. */
+  readonly #lazy: { readonly owner: Persistence; readonly record: Uint8Array }[] = [];
   readonly #start: number;
   #position: number;
 
@@ -103,6 +105,19 @@ export class Gate {
   }
 
   persist(owner: Persistence, record: MaybeInPieces): void {
+    this.#gatherLazy();
+    this.#gather(owner, record);
+  }
+
+  persistLazily(owner: Persistence, record: Uint8Array): void {
+    this.#lazy.push({ owner, record });
+  }
+
+  #gatherLazy(): void {
+    if (this.#lazy.length > 0) for (const { owner, record } of this.#lazy.splice(0)) this.#gather(owner, record);
+  }
+
+  #gather(owner: Persistence, record: MaybeInPieces): void {
     const { role } = owner;
     this.#gathering.records.push(record instanceof Uint8Array ? { role, bytes: record } : withPieces({ role }, 'bytes', record));
     this.#gathering.bytes += lengthOf(record);
@@ -124,15 +139,16 @@ export class Gate {
     else this.#write(checkpoint);
   }
 
-  /** Nothing that `owner` has persisted is needed any more. It may be called at any time. */
-  clear(owner: Persistence, self: Address): void {
-    if (owner.checkpointing) owner.clears = true;
-    else this.checkpoint(owner, self, []);
+  /** Nothing that `owner` has persisted is needed any more, except `retain`. It may be called at any time. */
+  clear(owner: Persistence, self: Address, retain: Iterable<Uint8Array> = []): void {
+    owner.replacement = owner.checkpointing ? retain : undefined;
+    if (!owner.checkpointing) this.checkpoint(owner, self, retain);
   }
 
   /** Starts an append of what gathered, if none is in flight. Releases before it returns if that completes synchronously. */
   flush(): void {
     while (this.#inFlight === undefined && this.#gathering.records.length > 0) {
+      this.#gatherLazy();
       const batch = this.#gathering;
       this.#inFlight = batch;
       this.#gathering = new Batch();
@@ -165,10 +181,7 @@ export class Gate {
       complete: () => {
         owner.checkpointing = false;
         if (then !== undefined) this.release({ from: self, to: self, message: then });
-        if (owner.clears) {
-          owner.clears = false;
-          this.clear(owner, self);
-        }
+        if (owner.replacement !== undefined) this.clear(owner, self, owner.replacement);
         this.wake();
       },
     });

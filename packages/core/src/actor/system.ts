@@ -72,12 +72,18 @@ const NO_RECORDS: RecoveredRole = { records: [] };
 /** Under which key the storage has what the role with this key set aside. Who looks for data of roles does not take it for any. */
 const asideOf = (role: string): string => `${role}:aside`;
 
+/** The records that the last `clearAside` retained, then the later ones. */
+function* recordsOf({ checkpoint = [], records }: RecoveredRole): Generator<Uint8Array> {
+  yield* checkpoint;
+  yield* records;
+}
+
 /** What the storage has of the role with this key. */
 export const recoveredOf = (roles: ReadonlyMap<string, RecoveredRole>, role: string): RecoveredRole | undefined => {
   const [recovered, aside] = [roles.get(role), roles.get(asideOf(role))];
   if (aside === undefined) return recovered;
   const { checkpoint, records } = recovered ?? NO_RECORDS;
-  return { ...(checkpoint && { checkpoint }), records, aside: aside.records };
+  return { ...(checkpoint && { checkpoint }), records, aside: { [Symbol.iterator]: () => recordsOf(aside) } };
 };
 
 /**
@@ -311,8 +317,11 @@ export class ActorSystem {
         this.#gate.persist(cell.aside, effect.record);
         this.#gate.send(cell.aside, { from: cell.address, to: cell.address, message: effect.then });
         break;
+      case 'setAsideLazily':
+        this.#gate.persistLazily(cell.aside, effect.record);
+        break;
       case 'clearAside':
-        this.#gate.clear(cell.aside, cell.address);
+        this.#gate.clear(cell.aside, cell.address, effect.retain);
         break;
       case 'startTimer':
         cell.timers.start(effect.name, effect.delay, effect.message);

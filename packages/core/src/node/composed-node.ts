@@ -57,6 +57,7 @@ import { type Deployment, get, nameOf, type ResolvedGroup, takesPart, type Wired
 import { REMARKS } from './remarks/messages.js';
 import { askRemarks } from './remarks/remarks.js';
 import { refuseHalfRestored } from './restore-mark.js';
+import { type SkipOptions, skip$ } from './skip.js';
 import { askEverywhere$, withoutThreads } from './threads/ask-everywhere.js';
 import { GroupThreads } from './threads/group-threads.js';
 import { isActorPart } from './user-actors/actor-part.js';
@@ -216,6 +217,10 @@ export class ComposedNode implements Node {
     return firstValueFrom(
       defer(() => askEverywhere$(this.#leading(this.#running()), this.#threads, 'believeClocks', believeClocks$, options)),
     );
+  }
+
+  skip(options: SkipOptions): Promise<void> {
+    return firstValueFrom(defer(() => skip$(this.#leading(this.#running()), this.#threads, options)));
   }
 
   stop$(): Observable<never> {

@@ -10,6 +10,7 @@ import type { KnownCertificate } from './certificates.js';
 import type { Measures, NodeDurations } from './counters.js';
 import type { HandOverOptions } from './hand-over.js';
 import type { Members } from './members.js';
+import type { SkipOptions } from './skip.js';
 
 /** What a node tells of itself and of its groups. */
 export interface NodeStatus {
@@ -124,6 +125,11 @@ export interface Node {
    * Rejects with `RefusedError`: `NOT_LEADING`, and the message names the node that leads; or `UNAVAILABLE` if no majority answers in time.
    */
   believeClocks(options?: BelieveClocksOptions): Promise<ReadonlyMap<string, number>>;
+  /**
+   * Records in the log that the commands of a batch which this node has quarantined have no effect (`docs/operate.md`). Rejects with `RefusedError`
+   * (`ALREADY_EXECUTED`, `NOT_QUARANTINED`, `REPLICAS_UNREACHABLE`), or with `SKIP_PENDING` if no majority records it in time.
+   */
+  skip(options: SkipOptions): Promise<void>;
   /** Ends at once, and completes when nothing is left open. What was acknowledged stays. */
   stop$(): Observable<never>;
 }

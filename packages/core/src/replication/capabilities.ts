@@ -69,6 +69,7 @@ export const wrapOnDisk = (target: () => StateMachine, overrides: Partial<StateO
     sync: () => disk().sync?.() ?? [],
     saved: () => disk().saved(),
     isBusy: () => disk().isBusy?.() ?? false,
+    discard: () => disk().discard?.(),
     bytes: () => disk().bytes(),
     close: () => disk().close(),
     ...overrides,

@@ -42,6 +42,8 @@ export interface StateOnDisk {
    * same.
    */
   isBusy?(): boolean;
+  /** Rolls back what was applied and is not committed yet: the node stops because the last slot must not reach the disk. `close` follows. */
+  discard?(): void;
   /** Of the whole state. */
   bytes(): number;
   /** The node has ended. For its status it may still ask the machine for `versions`, `engine` and `digest`, and for nothing else. */

@@ -56,7 +56,7 @@ export interface Surroundings {
 /** What an operator asks of the groups of a thread. */
 export interface Question {
   readonly id: number;
-  readonly what: 'handOver' | 'believeClocks' | 'leave';
+  readonly what: 'handOver' | 'believeClocks' | 'skip' | 'leave';
   readonly options: object;
 }
 

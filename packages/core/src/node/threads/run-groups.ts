@@ -17,6 +17,7 @@ import { claimReplicas } from '../final-groups.js';
 import { handOver$, leave$ } from '../hand-over.js';
 import { deploymentOf, get, groupsOf, nodeScopeOf, rolesApart } from '../parts.js';
 import { preload } from '../resolve.js';
+import { skipInThread$ } from '../skip.js';
 import type { Beginning, FromThread, Question, ToThread } from './messages.js';
 import { OtherNodes } from './other-nodes.js';
 import { pack, unpack } from './packed.js';
@@ -207,7 +208,10 @@ class GroupThread {
   }
 
   async #answer({ id, what, options }: Question, { leading }: ThreadActors): Promise<void> {
-    const answer$: Observable<unknown> = { handOver: handOver$, believeClocks: believeClocks$, leave: leave$ }[what](leading, options);
+    const answer$: Observable<unknown> = { handOver: handOver$, believeClocks: believeClocks$, skip: skipInThread$, leave: leave$ }[what](
+      leading,
+      options,
+    );
     try {
       this.#parcel.add('answers', { id, value: await lastValueFrom(answer$, { defaultValue: undefined }) });
     } catch (error) {
