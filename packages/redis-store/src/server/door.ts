@@ -2,7 +2,7 @@ import { createHash, randomInt, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { StoreCommand } from '../store/command.js';
 import { STORE_COMMANDS } from '../store/commands.js';
-import { NEW } from '../store/format.js';
+import { NEW, TYPES_FORMAT } from '../store/format.js';
 import { DATABASES, MAX_VALUE_BYTES } from '../store/limits.js';
 import { Failure, type Reply, replyWeight } from '../store/reply.js';
 import { Availability } from './availability.js';
@@ -54,7 +54,7 @@ export class Door {
     this.cluster =
       backend.peers &&
       new ClusterView(backend, backend.peers, {
-        isEnabled: () => this.#hasFormat(TYPES_FORMAT) && this.availability.hasReplica && !this.availability.isCutOff,
+        isEnabled: () => this.logFormat.current >= TYPES_FORMAT && this.availability.hasReplica && !this.availability.isCutOff,
         address: () => settings.address && { host: settings.address.host, port: settings.address.port ?? this.port },
         listClients: (args) => listLocalClients(args, this),
         onGap: () => this.pubsub.disconnectAll(),
