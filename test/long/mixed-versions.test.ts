@@ -45,7 +45,7 @@ const upgrade = async (release: (typeof RELEASES)[number], setting: Setting): Pr
     ['new commands refused', notYet],
     ['scripts run as before', drawnAsBefore],
     [`${leader}, which led, upgraded`, () => cluster.run(MAIN, leader)],
-    ['log switched', async () => expect(await cluster.ask(first, 'SYNOD', 'UPGRADE')).toBe('format 7')],
+    ['log switched', async () => expect(await cluster.ask(first, 'SYNOD', 'UPGRADE')).toBe('format 8')],
     ['scripts draw chance', async () => expect(await draw()).toMatch(/^0\.\d+$/)],
     ['new commands taken', async () => expect(await cluster.ask(first, 'HSET', 'hash', 'field', 'value')).toBe('(integer) 1')],
   ] as const;

@@ -105,6 +105,9 @@ export const VERSIONS_FORMAT = 6;
 /** The first in which the state becomes after each command what a snapshot would make of it, and what none keeps is refused. */
 export const EXACT_FORMAT = 7;
 
+/** The first format in which each slot is a transaction on the replicated value, with tracked writes and an undo log. */
+export const TRACKED_FORMAT = 8;
+
 /** The oldest format that has all that it says. */
 export const formatOfMembers = ({ quorums }: Pick<Configuration, 'quorums'>): number =>
   quorums === undefined ? MEMBERS_FORMAT : QUORUMS_FORMAT;
@@ -129,6 +132,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 5 | 4678282 | the same, executed otherwise: an entry that was given up has no effect, whatever its kind. Learners say which data they have |
  * | 6 | db7e722e | barriers that put a version of the state machine in force, and states that say which version they have |
  * | 7 | 209a3f0 | the same, executed otherwise: after a command the state is what a snapshot makes of it, and what none keeps is refused |
+ * | 8 | after d4863737 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands |
  *
  * Every version opens the data of all earlier ones. The last barrier says which format the log has, so all replicas switch at one slot. A new log
  * begins with the newest format that its acceptors know. An old one keeps its own until somebody calls `upgrade()`, which asks every listed node
@@ -136,7 +140,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  *
  * To change the format, give entries and snapshots a form that only the new one has, raise this number, and add a row.
  */
-export const NEWEST_FORMAT = EXACT_FORMAT;
+export const NEWEST_FORMAT = TRACKED_FORMAT;
 
 /** Whether a ballot is below another, both as text (`Entry.firstBallot`): by their rounds, then by their nodes. */
 export const isLowerBallot = (a: string, b: string): boolean => {
