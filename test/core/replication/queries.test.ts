@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Queries } from '../../../packages/core/src/replication/queries.js';
+import { Queries } from '../../../packages/core/src/replication/legacy/queries.js';
 
 /** Asks once, and tells how often the whole state was copied for that. */
 const asked = <Answer>(query: (state: { users: Record<string, { name: string }>; seen: Map<string, number> }) => Answer) => {

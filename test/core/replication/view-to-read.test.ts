@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ViewToRead } from '../../../packages/core/src/replication/view-to-read.js';
+import { ViewToRead } from '../../../packages/core/src/replication/legacy/view-to-read.js';
 
 const data = () => ({
   scores: [

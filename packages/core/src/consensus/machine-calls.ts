@@ -1,14 +1,16 @@
 import { ByteReader, MalformedError } from '../encoding/bytes.js';
 import { OverloadedError, SynodError } from '../errors.js';
 import { msgpack } from '../replication/codec.js';
+import { isNotPlain } from '../replication/copied-data.js';
 import { shortText } from '../replication/first-difference.js';
 import { plainData } from '../replication/plain-data.js';
 import type { At, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
-import { threwAt } from '../replication/thrown.js';
-import { heldBy } from '../replication/versions.js';
+import { noEffect, threwAt } from '../replication/thrown.js';
+import { wasRolledBack } from '../replication/value-state.js';
 import type { ClientPort } from '../wiring/protocol.js';
 import { because, type CallOutcome, withinBytes } from './calls/call.js';
 import type { LoggedCalls } from './calls/call-sessions.js';
+import { outcomeOfResult } from './calls/result-outcome.js';
 
 /** Those of the state machine, and for the rest msgpack, which refuses what cannot be sent. */
 export const codecsOf = ({ codecs }: StateMachine): StateMachineCodecs => {
@@ -39,7 +41,7 @@ export class CalledMachine {
     private readonly unit: 'slot' | 'instance' = 'slot',
   ) {}
 
-  /** Throws `ExecutionError` if the state machine throws. */
+  /** A replicated value rolls back a command that throws. Throws `ExecutionError` if any other state machine throws. */
   apply(payload: Uint8Array, at: At): CallOutcome {
     let command: unknown;
     try {
@@ -48,8 +50,10 @@ export class CalledMachine {
       return because('invalid', 'the command cannot be decoded');
     }
     try {
-      return { outcome: 'done', value: this.codecs.result.encode(this.machine.apply(command, at)).slice() };
+      return outcomeOfResult(this.codecs.result, this.machine.apply(command, at), 'command', command);
     } catch (cause) {
+      if (wasRolledBack(cause))
+        return isNotPlain(cause) ? because('unkept', cause.message) : because('threw', noEffect(`its ${this.unit}`));
       throw new ExecutionError('APPLY_FAILED', threwAt(`${this.unit} ${at.index} (${shortText(command)})`, cause), { cause });
     }
   }
@@ -61,11 +65,7 @@ export class CalledMachine {
         payloads.map((payload) => this.query(payload)),
         resultBytes,
       );
-    const held = heldBy(this.machine);
-    held?.track();
     const outcomes = payloads.map((payload) => this.apply(payload, at));
-    const lost = held?.settle(at.index);
-    if (lost !== undefined) held?.tell(lost);
     return withinBytes(outcomes, resultBytes);
   }
 
@@ -91,7 +91,8 @@ export class CalledMachine {
 
   query(payload: Uint8Array): CallOutcome {
     try {
-      return { outcome: 'done', value: this.codecs.answer.encode(this.machine.query(this.codecs.query.decode(payload))).slice() };
+      const query = this.codecs.query.decode(payload);
+      return outcomeOfResult(this.codecs.answer, this.machine.query(query), 'query', query);
     } catch (error) {
       return because('failed', error instanceof Error ? error.message : String(error));
     }

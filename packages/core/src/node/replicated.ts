@@ -2,7 +2,7 @@ import { ContainerModule } from 'inversify';
 import { multiPaxos } from '../consensus/multi-paxos/protocol.js';
 import { ConfigurationError } from '../errors.js';
 import type { LogClient, QueryOptions, SubmitOptions } from '../replication/client.js';
-import { type CommandContext, contextOf } from '../replication/command-context.js';
+import { type CommandContext, nextContext } from '../replication/command-context.js';
 import type { DeepReadonly, OwnCopy } from '../replication/read-only.js';
 import type { At } from '../replication/state-machine.js';
 import { checkFirst } from '../replication/versions.js';
@@ -184,7 +184,6 @@ export function replicated(given: object = {}, ...parts: ContainerModule[]): Rep
       'BAD_STATE_MACHINE',
       'replicated({ … }) has "reads" and "queries", which are the same; put all of them into "reads"',
     );
-  const contexts = new Contexts();
   const run = <Kind>(functions: Readonly<Record<string, unknown>>, what: string, [called]: NamedCall): Kind => {
     if (Object.hasOwn(functions, called)) return functions[called] as Kind;
     throw new TypeError(`there is no ${what} ${JSON.stringify(called)}; there are ${Object.keys(functions).join(', ')}`);
@@ -194,7 +193,7 @@ export function replicated(given: object = {}, ...parts: ContainerModule[]): Rep
       run<(value: unknown, argument: unknown, context: CommandContext) => unknown>(commands, 'command', call)(
         value,
         call[1],
-        contexts.next(value as object, at),
+        nextContext(value as object, at),
       ),
     query: (value: unknown, call: NamedCall) =>
       noPromise(
@@ -211,19 +210,6 @@ export function replicated(given: object = {}, ...parts: ContainerModule[]): Rep
     reads === undefined ? 'as released' : 'now',
   ) as StatePart<unknown, NamedCall, unknown, NamedCall, unknown>;
   return new Replicated(group(name, protocol, machine, ...parts), Object.keys(commands), Object.keys(readers), protocol, machine);
-}
-
-/** Tells commands of one slot apart, so that each has numbers of its own. */
-class Contexts {
-  /** By the value of each replica, since some may run in one process. */
-  readonly #last = new WeakMap<object, { readonly index: number; readonly nth: number }>();
-
-  next(value: object, { index, time }: At): CommandContext {
-    const last = this.#last.get(value);
-    const nth = last?.index === index ? last.nth + 1 : 0;
-    this.#last.set(value, { index, nth });
-    return contextOf({ index, time }, nth);
-  }
 }
 
 /** Throws `ConfigurationError` (`BAD_VERSION`). */

@@ -11,6 +11,16 @@ export interface Codec<T> {
   decode(bytes: Uint8Array): T;
   /** Encodes many values as one, if the codec can do that faster than one by one. */
   readonly batch?: BatchCodec<T>;
+  /** Present if some encodings may only be used from log format 8 on. */
+  readonly olderLogs?: OlderLogs;
+}
+
+/** How a codec of commands or queries behaves while the log has a format below 8. */
+export interface OlderLogs {
+  /** Whether replicas must refuse this value or batch as undecodable, as earlier releases do. */
+  cannotHold(bytes: Uint8Array): boolean;
+  /** Encodes such a value again, as earlier releases did. Throws `RefusedError` (`NOT_PLAIN_DATA`) if they refused it. */
+  downgrade(bytes: Uint8Array): Uint8Array;
 }
 
 /** Encodes many values as one: in a batch of small values, a view and a call for each would be most of the cost. */
@@ -93,8 +103,5 @@ export const msgpack = <T>(): Codec<T> => ({
   batch: arrays as BatchCodec<T>,
 });
 
-/** Whether it is the default, or `EXACT`: these encode alike. */
+/** Whether it is the default, or a codec that encodes like it. */
 export const isMsgpack = ({ encode }: Codec<unknown>): boolean => encode === pack;
-
-/** For results and answers whose callers want them as they were, and not as they always came: a `Map`, and not an object. (`exact-answers.ts`) */
-export const EXACT: Codec<never> = msgpack();

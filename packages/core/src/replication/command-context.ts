@@ -7,6 +7,21 @@ export interface CommandContext extends At {
   random(): number;
 }
 
+/** The last command that ran on each value. Several replicas may run in one process. */
+const LAST = new WeakMap<object, { index: number; nth: number }>();
+
+/** The context of the next command on this value. Commands of one slot get different random numbers. */
+export const nextContext = (value: object, at: At): CommandContext => {
+  let last = LAST.get(value);
+  if (last === undefined) LAST.set(value, (last = { index: at.index, nth: -1 }));
+  last.nth = last.index === at.index ? last.nth + 1 : 0;
+  last.index = at.index;
+  return contextOf(at, last.nth);
+};
+
+/** The slot was rolled back, so its commands are counted from 0 again. */
+export const resetContexts = (value: unknown): void => void LAST.delete(Object(value));
+
 /** For the `nth` command of its slot, counted from 0: each has numbers of its own. */
 export const contextOf = ({ index, time }: At, nth: number): CommandContext => {
   let chance: Sfc32 | undefined;

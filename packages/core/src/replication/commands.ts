@@ -1,5 +1,7 @@
 import { type Outcome, oneByOneResults, togetherResults } from './batch.js';
-import type { BatchCodec } from './codec.js';
+import type { BatchCodec, Codec } from './codec.js';
+import { isNotPlain } from './copied-data.js';
+import { TRACKED_FORMAT } from './entry.js';
 import { outcomeWithin, sizeOfOutcome } from './exact-answers.js';
 import { shortText } from './first-difference.js';
 import { fitting } from './fitting.js';
@@ -7,6 +9,7 @@ import { MachineHistory } from './machine-history.js';
 import type { At, StateMachine, StateMachineCodecs } from './state-machine.js';
 import { TakenResults } from './taken-results.js';
 import { goBack, noEffect, placeOf, stateNotKept } from './thrown.js';
+import { UNDECODABLE_COMMAND } from './undecodable.js';
 import { heldBy } from './versions.js';
 
 /** Encodes the commands of a batch as one, and their results. */
@@ -44,7 +47,7 @@ const MOST_TOLD = 300;
 const utf8 = new TextEncoder();
 
 /** Always the same words: those of a decoder may differ between versions, and results are part of the replicated state. */
-const UNDECODABLE = oneByOneResults([{ ok: false, bytes: utf8.encode('the command cannot be decoded') }]);
+const UNDECODABLE = oneByOneResults([{ ok: false, bytes: utf8.encode(UNDECODABLE_COMMAND) }]);
 
 /** Instead of a result that no message can carry: its caller would ask for it again and again. */
 const WITHHELD: Outcome = { ok: false, bytes: utf8.encode('executed, but the result is too large to be told'), withheld: true };
@@ -70,11 +73,12 @@ export class Commands {
   ) {
     this.history = new MachineHistory(machine, (payload, { at, passedOver, rules }) => {
       const commands = this.batches.commands.decodeAll(payload);
-      const held = rules === 'exact' ? heldBy(machine) : undefined;
+      const held = rules === 'exact' ? heldBy(machine)?.legacy : undefined;
       held?.track();
       for (let i = 0; i < commands.length; i++) if (!passedOver?.has(i)) machine.apply(commands[i], at);
       held?.settle(at.index);
     });
+    this.history.follow(this.history.format);
   }
 
   /**
@@ -82,6 +86,7 @@ export class Commands {
    * passed over. Throws `ApplyError` if there is no way back.
    */
   execute(payload: Uint8Array, at: At, known: ReadonlySet<number> | undefined, rules: Rules): Executed | readonly Threw[] {
+    if (this.isTooNew(this.codecs.command, payload)) return { results: UNDECODABLE, compared: UNDECODABLE };
     const threw: Threw[] = [];
     const without = new Map<number, Outcome>();
     for (const command of known ?? []) without.set(command, threwOutcome(at, command));
@@ -93,27 +98,35 @@ export class Commands {
       } catch {
         return { results: UNDECODABLE, compared: UNDECODABLE };
       }
+      const held = heldBy(this.machine);
+      const slot = held?.beginSlot();
+      const rollBack = (threw: Threw): void => {
+        slot?.rollback();
+        // A wrapper may have restored the machine meanwhile, which replaces its value.
+        if (slot === undefined || heldBy(this.machine) !== held) this.#goBack(at, threw);
+      };
       const done = this.#attempt(commands, at, without, rules, isSought);
       if ('results' in done) {
         if (threw.length === 0) {
+          slot?.commit();
           this.history.add({ payload, at, passedOver: without.size === 0 ? undefined : new Set(without.keys()), rules });
           return done;
         }
         this.history.leaveSlot();
-        this.#goBack(at, threw.at(-1) as Threw);
+        rollBack(threw.at(-1) as Threw);
         return threw;
       }
       if ('threw' in done) {
         const { command, cause } = done.threw;
         if (this.machine.onDisk !== undefined) throw stateNotKept(at.index, cause);
         const found = { ...done.threw, what: shortText(commands[command], MOST_TOLD) };
-        this.#goBack(at, found);
+        rollBack(found);
         threw.push(found);
         without.set(command, threwOutcome(at, command));
         continue;
       }
       // The same at every replica, so nobody need ask the others.
-      this.#goBack(at, { command: done.by ?? 0, cause: done.lost, what: this.describe(payload, done.by) });
+      rollBack({ command: done.by ?? 0, cause: done.lost, what: this.describe(payload, done.by) });
       if (done.by !== undefined) without.set(done.by, { ok: false, bytes: utf8.encode(done.lost.message), unkept: true });
       isSought = done.by === undefined;
     }
@@ -121,6 +134,18 @@ export class Commands {
 
   #goBack({ index }: At, { command, cause, what }: Threw): void {
     goBack(this.history, placeOf(index, command, what), cause);
+    // The repeated commands belong to earlier slots.
+    heldBy(this.machine)?.takeWriteDigest();
+  }
+
+  /** Whether these commands, or this query, need a newer format than the log has. */
+  isTooNew({ olderLogs }: Codec<unknown>, bytes: Uint8Array): boolean {
+    return this.history.format < TRACKED_FORMAT && olderLogs?.cannotHold(bytes) === true;
+  }
+
+  /** Whether all callers get results exactly, and none gets what MessagePack would make of them. */
+  get onlyExactResults(): boolean {
+    return this.history.format >= TRACKED_FORMAT && heldBy(this.machine) !== undefined;
   }
 
   /** The commands of a batch in words, or one of them, shortened. */
@@ -136,11 +161,18 @@ export class Commands {
 
   /** `isSought`: whether the command is sought that puts something into the state that no snapshot keeps. */
   #attempt(commands: readonly unknown[], at: At, without: Without, rules: Rules, isSought: boolean): Executed | Obstacle {
-    const held = rules === 'exact' ? heldBy(this.machine) : undefined;
+    const held = rules === 'exact' ? heldBy(this.machine)?.legacy : undefined;
+    const isTracked = heldBy(this.machine)?.isTracked === true;
     held?.track();
     const nameOf = (command: number): string => `the command ${shortText(commands[command], MOST_TOLD)}`;
     const values = new Array<unknown>(commands.length);
-    const taken = new TakenResults(this.codecs.result, this.batches.results, values, rules === 'exact' ? nameOf : undefined);
+    const taken = new TakenResults(
+      this.codecs.result,
+      this.batches.results,
+      values,
+      rules === 'exact' ? nameOf : undefined,
+      this.onlyExactResults,
+    );
     const mayChange = this.machine.resultsAreOwn !== true;
     for (let command = 0; command < commands.length; command++) {
       if (without.has(command)) continue;
@@ -149,7 +181,7 @@ export class Commands {
         if (rules === 'exact' && result instanceof Promise) refusePromise(result);
         taken.take(command, result, mayChange && command < commands.length - 1);
       } catch (cause) {
-        return { threw: { command, cause } };
+        return isTracked && isNotPlain(cause) ? { lost: cause, by: command } : { threw: { command, cause } };
       }
       const lost = isSought ? held?.lost : undefined;
       if (lost !== undefined) return { lost, by: command };

@@ -32,6 +32,10 @@ export class NotPlainError extends RefusedError {
   }
 }
 
+/** Also recognizes the error of another copy of this package. */
+export const isNotPlain = (error: unknown): error is NotPlainError =>
+  error instanceof RefusedError && error.code === 'NOT_PLAIN_DATA' && 'found' in error;
+
 /** What an operator is told if nobody can refuse the command. */
 export const goneNow = ({ message }: NotPlainError): string =>
   `${message}. A command has put it there lately, and it is gone now, as it would be after a restart`;

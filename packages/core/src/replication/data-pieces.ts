@@ -1,6 +1,6 @@
 import { msgpack } from './codec.js';
 import { copied } from './copied-data.js';
-import { dataOf, isOrdinary, treeOf, withPlainBytes } from './exact-data.js';
+import { dataOf, isOrdinary, type Tree, treeOf, withPlainBytes } from './exact-data.js';
 
 const codec = msgpack<unknown>();
 
@@ -23,13 +23,17 @@ export type Written = readonly [every: Uint8Array] | readonly [every: Uint8Array
  */
 export const writtenData = (data: unknown): Written => (isOrdinary(data) ? [codec.encode(data)] : writtenCopy(copied(data).copy));
 
-/** The same for what `copied` has made. */
-export const writtenCopy = (data: unknown): Written => {
-  const { root, isPlain, size, expanded } = treeOf(data);
+/** The same for what `copied` has made. `onlyExact`: leaves out the inexact bytes. */
+export const writtenCopy = (data: unknown, onlyExact = false): Written => {
+  const tree = treeOf(data);
+  const { root, isPlain } = tree;
   if (isPlain === true) return [codec.encode(root)];
   if (isPlain === 'but for bytes') return [codec.encode(data), PLAIN_BYTES];
-  return [expanded <= MOST_EXPANDED * size + 10_000 ? forEvery(data) : NOTHING, codec.encode([Form.Tree, root])];
+  return [!onlyExact && isExpandable(tree) ? forEvery(data) : NOTHING, codec.encode([Form.Tree, root])];
 };
+
+/** Whether the data stay reasonably small if each object is written as often as it occurs. */
+export const isExpandable = ({ size, expanded }: Tree): boolean => expanded <= MOST_EXPANDED * size + 10_000;
 
 /** What every version reads. Nothing if the data have a part that older ones do not know at all, such as a `bigint` of more than 64 bits. */
 export const forEvery = (data: unknown): Uint8Array => {

@@ -1,8 +1,9 @@
 import type { Outcome } from './batch.js';
-import { type Codec, EXACT, isMsgpack } from './codec.js';
-import { copied } from './copied-data.js';
+import { type Codec, isMsgpack } from './codec.js';
+import { copied, type NotPlainError } from './copied-data.js';
 import { forEvery, PLAIN_BYTES, readData, writtenCopy } from './data-pieces.js';
 import { isOrdinary, treeOf } from './exact-data.js';
+import { EXACT } from './value-codecs.js';
 
 const utf8 = new TextEncoder();
 const NOTHING = new Uint8Array(0);
@@ -13,6 +14,9 @@ const MOST_EXPANDED = 10_000;
 /** What callers may be answered. */
 const ALLOWED =
   'Allowed are all data: numbers, texts, dates, bigints, Map, Set, typed arrays, and arrays and objects of these. Answer what says the same, such as the message of an error';
+
+export const notDataMessage = (whose: string, { found }: NotPlainError, then: string): string =>
+  `${whose} has an answer that is no data: answer${found}. ${ALLOWED}. ${then}`;
 
 /** For versions that know no such data at all. */
 const NEWER_ONLY: Outcome = {
@@ -26,17 +30,18 @@ export const isToldByCodec = (codec: Codec<unknown>, result: unknown): boolean =
 
 /**
  * The outcome with a result that msgpack would change: other versions, and programs that may rely on it, read what msgpack makes of it. Functions beside
- * data are left out, as methods are. `whose`: what answered it, and `then` what became of that, if it is no data.
+ * data are left out, as methods are. `whose`: what answered it, and `then` what became of that, if it is no data. With `onlyExact`, as
+ * for values in format 8, no caller gets the changed result.
  */
-export const exactOutcome = (result: unknown, whose: () => string, then: string): Outcome => {
+export const exactOutcome = (result: unknown, whose: () => string, then: string, onlyExact = false): Outcome => {
   const { copy, lost } = copied(result, 'as it is', 'left out');
   if (lost !== undefined) {
-    const noData = utf8.encode(`${whose()} has an answer that is no data: answer${lost.found}. ${ALLOWED}. ${then}`);
+    const noData = utf8.encode(notDataMessage(whose(), lost, then));
     // What contains the same part again and again would take for ever.
-    const bytes = treeOf(copy).expanded <= MOST_EXPANDED ? forEvery(result) : NOTHING;
+    const bytes = !onlyExact && treeOf(copy).expanded <= MOST_EXPANDED ? forEvery(result) : NOTHING;
     return bytes.length === 0 ? withheld(noData) : { ok: true, bytes, noData };
   }
-  const [bytes, exact] = writtenCopy(copy);
+  const [bytes, exact] = writtenCopy(copy, onlyExact);
   if (exact === undefined) return { ok: true, bytes };
   return bytes.length === 0 ? { ...NEWER_ONLY, exact } : { ok: true, bytes, exact };
 };

@@ -1,67 +1,54 @@
 import type { Codec } from './codec.js';
-import type { NotPlainError, Sharing } from './copied-data.js';
-import { DataState } from './data-state.js';
-import { Entries } from './entries.js';
-import { EntriesState } from './entries-state.js';
+import type { LegacyState } from './legacy/legacy-state.js';
+import type { Restoring } from './state-machine.js';
 
-/**
- * The state of a machine that is made of a value. Commands may put anything into it: objects that the program keeps too, instances of classes, frozen
- * constants. After a snapshot these would be others. So the state becomes what a snapshot would make of it, at the same slots everywhere. Then it does
- * not matter when a replica has started.
- */
-export interface HeldState<State> {
-  /** What commands change. */
-  readonly value: State;
-  /** From now on `settle` is called after each slot. */
-  track(): void;
-  /** Whether it is so small that it is settled after each slot. */
-  readonly isSmall: boolean;
-  /** Settles a larger one here. From now on nobody else does, as long as that is called at the same slots everywhere. */
-  settleHere(): void;
-  /** From now on `settle` sees to a larger one, too. */
-  settleElsewhere(): void;
-  /**
-   * The commands of a slot have run: the state becomes what a snapshot would make of it. Returns what was lost of it, where that can only have come with
-   * this slot: whoever refuses the command must bring the state back.
-   */
-  settle(slot: number): NotPlainError | undefined;
-  /** Tells the operator of what `settle` returned, if the command is not refused. */
-  tell(lost: NotPlainError): void;
-  /** What `settle` would return. */
-  readonly lost: NotPlainError | undefined;
-  /** Has a query read the state. It cannot change it, or that is found sooner or later; `name` names it then. */
-  ask<Answer>(query: (state: State) => Answer, name: () => string): Answer;
-  pieces(): Iterable<Uint8Array>;
-  restore(pieces: Iterable<Uint8Array>): void;
-  /** A copy of the state. */
-  copy(): State;
-  /** The same wherever the same commands were executed by the same rules; undefined if the state is large. */
-  digest(): string | undefined;
+/** All commands of one slot: their writes are kept or reverted together. */
+export interface SlotTransaction {
+  commit(): void;
+  rollback(): void;
 }
 
-/** The most that one state tells. */
-const MOST_TOLD = 100;
+/** The state of a machine that `state` or `replicated` made. */
+export interface HeldState<State> {
+  /** The state, to be read and not changed. It may be a copy. */
+  readonly value: State;
+  /** The format of the log whose commands are executed. Undefined under a protocol whose log has no formats. */
+  readonly format: number | undefined;
+  /** Defined while the log has a format below 8. */
+  readonly legacy: LegacyState<State> | undefined;
+  /** Whether a command's writes are tracked, and reverted if it throws. */
+  readonly isTracked: boolean;
+  /** Switches to the rules of this format. Call it whenever the format changes, and after a restore. */
+  follow(format: number): void;
+  /** Call it before the first command of a log. Returns whether it replaced the state, because that format copies `initial` differently. */
+  prepareInitial(): boolean;
+  /** Undefined unless `isTracked`. Outside a slot transaction, each command is a transaction of its own. */
+  beginSlot(): SlotTransaction | undefined;
+  /** Runs a command. */
+  change<Result>(command: (state: State) => Result): Result;
+  /** Runs a read, which leaves the state unchanged. `name` names it if it tries to write. */
+  ask<Answer>(query: (state: State) => Answer, name: () => string): Answer;
+  /** Whether any command is known to have written to the state. */
+  readonly hasChanged: boolean;
+  pieces(): Iterable<Uint8Array>;
+  restoring(): Restoring;
+  /** A deep copy of the state. */
+  copy(): State;
+  /** Equal wherever the same commands were executed by the same rules; undefined if the state is large. */
+  digest(): string | undefined;
+  /** A 32-bit digest of the writes committed since the previous call; 0 if writes are not tracked. */
+  takeWriteDigest(): number;
+}
 
-/** Tells the operator, once for each kind of message. */
+/** Warns the operator, once for each kind of message. */
 export type Tell = (kind: string, message: string) => void;
 
-/** `sharing`: of an object that stands in two places of `initial`. */
-export const heldState = <State>(initial: State, codec: Codec<State> | undefined, sharing: Sharing, warn: Tell): HeldState<State> => {
-  if (codec !== undefined) return new CodedState(initial, codec);
-  const told = new Set<string>();
-  const tell: Tell = (kind, message) => {
-    if (!told.has(kind) && told.size < MOST_TOLD) warn(kind, message);
-    told.add(kind);
-  };
-  return initial instanceof Entries
-    ? (new EntriesState(initial, tell) as unknown as HeldState<State>)
-    : new DataState(initial, sharing, tell);
-};
-
-/** One that only a codec of the user's knows. */
-class CodedState<State> implements HeldState<State> {
-  readonly lost = undefined;
-  readonly isSmall = true;
+/** A state that only the user's `stateCodec` understands. Its writes cannot be tracked, so it is rolled back like any custom state machine. */
+export class CodedState<State> implements HeldState<State> {
+  readonly legacy = undefined;
+  readonly isTracked = false;
+  readonly hasChanged = false;
+  format: number | undefined;
   #value: State;
 
   constructor(
@@ -75,15 +62,19 @@ class CodedState<State> implements HeldState<State> {
     return this.#value;
   }
 
-  track(): void {}
+  follow(format: number): void {
+    this.format = format;
+  }
 
-  settleHere(): void {}
+  prepareInitial(): boolean {
+    return false;
+  }
 
-  settleElsewhere(): void {}
+  beginSlot(): undefined {}
 
-  settle(): undefined {}
-
-  tell(): void {}
+  change<Result>(command: (state: State) => Result): Result {
+    return command(this.#value);
+  }
 
   ask<Answer>(query: (state: State) => Answer): Answer {
     return query(this.#value);
@@ -93,8 +84,16 @@ class CodedState<State> implements HeldState<State> {
     return [this.codec.encode(this.#value)];
   }
 
-  restore([piece]: Iterable<Uint8Array>): void {
-    this.#value = this.codec.decode(piece as Uint8Array);
+  restoring(): Restoring {
+    let first: Uint8Array | undefined;
+    return {
+      add: (piece) => {
+        first ??= piece;
+      },
+      finish: () => {
+        this.#value = this.codec.decode(first as Uint8Array);
+      },
+    };
   }
 
   copy(): State {
@@ -102,4 +101,8 @@ class CodedState<State> implements HeldState<State> {
   }
 
   digest(): undefined {}
+
+  takeWriteDigest(): number {
+    return 0;
+  }
 }

@@ -1,16 +1,16 @@
 import { ConfigurationError } from '../errors.js';
-import { copied } from './copied-data.js';
+import { copied, isNotPlain } from './copied-data.js';
 import { Entries } from './entries.js';
 import { pathTo } from './parts.js';
+import { Adopter } from './values/adopter.js';
+import { locate } from './values/locate.js';
+import { lostMethodsOf } from './values/warnings.js';
 
 /**
- * How a program was written. Since there is `reads`, what a program cannot have meant is refused: data in its value that are none, a `Map` as an argument,
- * and answers that are no data; and a `Map` is answered as one. Earlier programs got something else instead, and may have come to rely on it.
+ * Whether a program has `reads` or `read`, or the older `queries` or `query`, or neither. It matters only for compatibility: how logs below
+ * format 8 are executed, and whether an `initial` that is not data stops the program or is only warned about.
  */
 export type Written = 'now' | 'as released';
-
-/** Methods that are named. */
-const MOST_NAMED = 3;
 
 const INSTEAD = 'Keep data in the value, and functions in the program';
 
@@ -20,21 +20,31 @@ const INSTEAD = 'Keep data in the value, and functions in the program';
  * (`BAD_STATE_MACHINE`) for what is refused.
  */
 export const remarkOn = (place: string, initial: unknown, written: Written): string => {
-  if (initial instanceof Entries) return '';
+  if (initial instanceof Entries) return remarkOnRefused(place, new Map(initial));
   const { lost, instance } = copied(initial);
   if (lost !== undefined) {
     const found = `${place}${lost.found}, which no command would find there. ${INSTEAD}`;
     if (written === 'now') throw new ConfigurationError('BAD_STATE_MACHINE', found);
     return found;
   }
-  return instance === undefined ? '' : remarkOnInstance(`${place}${pathTo(initial, instance) ?? ''}`, instance);
+  return (instance && remarkOnInstance(`${place}${pathTo(initial, instance) ?? ''}`, instance)) || remarkOnRefused(place, initial);
 };
 
 const remarkOnInstance = (place: string, instance: object): string => {
   const { name } = instance.constructor;
   if ('toJSON' in instance) return `${place} is an instance of ${name}; commands find there what its toJSON returns`;
-  const methods = Object.getOwnPropertyNames(Object.getPrototypeOf(instance)).filter((method) => method !== 'constructor');
-  if (methods.length === 0) return '';
-  const without = methods.slice(0, MOST_NAMED).join(', ');
+  const without = lostMethodsOf(instance);
+  if (without === '') return '';
   return `${place} is an instance of ${name}; commands find its data there, without ${without}. Make functions of its methods, which take the data`;
+};
+
+/** Finds what a command could not store, such as a getter. Earlier releases accepted it in `initial`, so it is not refused. */
+const remarkOnRefused = (place: string, initial: unknown): string => {
+  try {
+    new Adopter({ locate: (part) => locate(initial, part) }).adopt(initial);
+    return '';
+  } catch (error) {
+    if (!isNotPlain(error)) throw error;
+    return `${place}${error.found}, so commands find only a fixed copy of its data there. ${INSTEAD}`;
+  }
 };

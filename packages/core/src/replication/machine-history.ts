@@ -1,7 +1,8 @@
 import type { Rules } from './commands.js';
+import { TRACKED_FORMAT } from './entry.js';
+import { readCalls, writtenCalls } from './legacy/written-calls.js';
 import type { At, Restoring, StateMachine } from './state-machine.js';
 import { checkState, heldBy } from './versions.js';
-import { readCalls, writtenCalls } from './written-calls.js';
 
 /** Up to this many bytes the state is copied whenever a new copy is due; if it is larger, only where it is written to a snapshot anyway. */
 export const COPIED = 1024 * 1024;
@@ -31,13 +32,17 @@ export interface MachineCall {
   readonly passedOver: ReadonlySet<number> | undefined;
   /** By which the commands were executed. */
   readonly rules?: Rules;
+  /** The format of the log at that time. Absent in calls that a snapshot contained. */
+  readonly format?: number;
 }
 
 /**
  * A copy of a state machine's state as it was, and what the machine was told since. From them it gets back the state that it had before a
  * command that threw. Its state is to be read and replaced through this object alone.
  *
- * A value that is too large to be settled after each slot is settled where it is copied. That is done at the same slots everywhere, also where a replica
+ * A value in format 8 rolls back with its undo log. A copy of it is kept only while it is small, to diagnose a replica that differs.
+ *
+ * In format 7, a value that is too large to be settled after each slot is settled where it is copied. That is done at the same slots everywhere, also where a replica
  * has started again: its snapshot is the last copy, and what was done since.
  *
  * Of a state that lies on disk there is no copy.
@@ -57,6 +62,8 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
   /** Whether the state was settled where it was copied last, and nowhere since. */
   #isSettledThere = false;
 
+  #format = 1;
+
   /** `repeat` makes the machine execute the commands of a call again. */
   constructor(
     private readonly machine: StateMachine,
@@ -68,11 +75,35 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     return this.#due < Number.POSITIVE_INFINITY;
   }
 
+  get format(): number {
+    return this.#format;
+  }
+
+  /** The log has this format from here on. */
+  follow(format: number): void {
+    const isNowTracked = this.#format < TRACKED_FORMAT && format >= TRACKED_FORMAT;
+    this.#format = format;
+    this.#applyFormat();
+    if (heldBy(this.machine)?.isTracked !== true || (!isNowTracked && this.isSmall)) return;
+    // The copy is large, or belongs to the earlier rules.
+    this.#replaced(new Copy(0));
+    if (isNowTracked) this.#due = 0;
+  }
+
+  /** Call it before the first command of the log. */
+  prepareInitial(): void {
+    if (heldBy(this.machine)?.prepareInitial() !== true) return;
+    this.#replaced(new Copy(0));
+    this.#slot = this.#first;
+    this.#take();
+  }
+
   /** Call it before each slot. `rules`: those by which its commands will be executed. */
   prepare(rules: Rules): void {
     if (this.machine.onDisk !== undefined) return;
     this.#slot = this.#first + this.#calls.length;
-    const held = rules === 'exact' ? heldBy(this.machine) : undefined;
+    this.#applyFormat();
+    const held = rules === 'exact' ? heldBy(this.machine)?.legacy : undefined;
     const isLarger = held?.isSmall === false;
     const isDue = isLarger === this.#isSettledThere ? this.#bytes >= this.#due : this.isSmall;
     if (!isDue) return;
@@ -91,7 +122,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
       this.#first++;
       return;
     }
-    this.#calls.push(call);
+    this.#calls.push(call.version === undefined ? call : { ...call, format: this.#format });
     this.#bytes += weightOf(call);
     if (this.#bytes > MOST) this.#forget();
   }
@@ -106,6 +137,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     if (this.#copy === undefined) return false;
     // The machine may keep views of what it is given, and change them.
     this.machine.restore(this.#copy.map((piece) => piece.slice()));
+    this.#applyFormat();
     const before = this.#calls.slice(0, this.#slot - this.#first);
     const since = this.#calls.slice(before.length);
     for (const call of before) this.#repeat(call);
@@ -122,8 +154,10 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     if (this.#copy === undefined || this.#bytes > REPEATED) return undefined;
     const copy = this.#copy;
     const calls = [...this.#calls];
+    const format = this.#format;
     return (other) => {
       other.machine.restore(copy.map((piece) => piece.slice()));
+      other.follow(format);
       for (const call of calls) other.#repeat(call);
     };
   }
@@ -131,7 +165,20 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
   #repeat(call: MachineCall): void {
     if (call.payload !== undefined) this.repeat(call.payload, call);
     else if (call.version === undefined) this.machine.advance?.(call.at.time);
-    else this.machine.versions?.switchTo(call.version, call.at);
+    else {
+      this.#applyFormat(call.format);
+      this.machine.versions?.switchTo(call.version, call.at);
+      this.#applyFormat();
+    }
+  }
+
+  /** A machine with versions replaces its value whenever it is restored. */
+  #applyFormat(format = this.#format): void {
+    heldBy(this.machine)?.follow(format);
+  }
+
+  get #maxCopyBytes(): number {
+    return heldBy(this.machine)?.isTracked === true ? COPIED : LARGEST;
   }
 
   /** What was done since the machine had the state that `snapshot` gives; undefined if it has it now. */
@@ -144,7 +191,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     if (this.#isSettledThere && this.#copy !== undefined) return this.#copy;
     if (this.machine.onDisk !== undefined) return this.machine.snapshot();
     this.#isKept = true;
-    const copy = new Copy();
+    const copy = new Copy(this.#maxCopyBytes);
     const end = this.#first + this.#calls.length;
     const pieces = copy.whileRead(this.machine.snapshot());
     const keep = (): void => this.#keep(copy, end);
@@ -160,7 +207,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
   /** `goOn` is to follow where a snapshot came with `since`. */
   restore(pieces: Iterable<Uint8Array>): void {
     if (this.machine.onDisk !== undefined) return this.machine.restore(pieces);
-    const copy = new Copy((first) => checkState(this.machine, first));
+    const copy = new Copy(LARGEST, (first) => checkState(this.machine, first));
     const all = copy.whileRead(pieces);
     // The machine may leave off before the end.
     this.machine.restore({ [Symbol.iterator]: () => ({ next: () => all.next() }) });
@@ -177,7 +224,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
       finish: () => machine.restore(pieces),
     };
     if (machine.onDisk !== undefined) return state;
-    const copy = new Copy((first) => checkState(machine, first));
+    const copy = new Copy(LARGEST, (first) => checkState(machine, first));
     return {
       add: (piece) => {
         copy.add(piece);
@@ -193,7 +240,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
 
   /** Does what was done since the state that was just restored. Throws `MalformedError`. */
   goOn(since: Uint8Array): void {
-    heldBy(this.machine)?.settleHere();
+    heldBy(this.machine)?.legacy?.settleHere();
     this.#isSettledThere = true;
     this.#due = this.#dueAfter(this.#copy);
     for (const call of readCalls(since)) {
@@ -203,7 +250,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
   }
 
   #take(): void {
-    const copy = new Copy();
+    const copy = new Copy(this.#maxCopyBytes);
     for (const _ of copy.whileRead(this.machine.snapshot())) if (copy.isTooLarge) break;
     if (!copy.isWhole) this.#forget();
     this.#keep(copy, this.#slot);
@@ -261,10 +308,13 @@ class Copy {
   isWhole = false;
 
   /** `check` is given the first piece. */
-  constructor(private readonly check: (first: Uint8Array) => void = () => {}) {}
+  constructor(
+    private readonly maxBytes: number,
+    private readonly check: (first: Uint8Array) => void = () => {},
+  ) {}
 
   get isTooLarge(): boolean {
-    return this.bytes > LARGEST;
+    return this.bytes > this.maxBytes;
   }
 
   add(piece: Uint8Array): void {

@@ -1,45 +1,56 @@
 import { RefusedError } from '../errors.js';
 import { type Codec, msgpack } from './codec.js';
-import { stepTo } from './parts.js';
+import { stepTo, stepToKey } from './parts.js';
+import { hiddenContents } from './values/adopter.js';
 
 const ALLOWED =
   'Allowed are numbers, strings, booleans, null, bigints of 64 bits, Date, typed arrays such as Uint8Array, and arrays and objects of these. Nothing happened';
 
-/** What becomes of a `Map`: it arrives as a plain object, on which programs have come to rely, or it is refused like a `Set`. */
-export type Maps = 'as objects' | 'refused';
+/** How a `Map` or `Set` is sent: as it is; a `Map` as a plain object and a `Set` not at all; never; or not until the log is upgraded. */
+export type Collections = 'exact' | 'maps as objects' | 'refused' | 'after upgrade';
 
 /**
  * As `msgpack`, for values from callers: one with a part that would be lost is refused with `RefusedError` (`NOT_PLAIN_DATA`), which names
  * that part. So is one that is certainly too large (`TOO_LARGE`), before it is encoded: a list with one entry far behind, or with the same
- * part again and again, would hold up the process. `what`: the value's name in messages, such as "the command".
+ * part again and again, would hold up the process. `what`: the value's name in messages, such as "the command". A `Map` arrives as a plain
+ * object, unless `maps` refuses it.
  */
-export const plainData = <T>(what: string, maps: Maps = 'as objects'): Codec<T> => {
+export const plainData = <T>(what: string, maps: 'as objects' | 'refused' = 'as objects'): Codec<T> => {
   const codec = msgpack<T>();
   return {
     ...codec,
-    encode(value, most = Number.POSITIVE_INFINITY) {
-      try {
-        const lost = lostIn(value, new Room(most, what, maps));
-        if (lost === undefined) return codec.encode(value);
-        throw new RefusedError('NOT_PLAIN_DATA', `${what}${lost}, which cannot be sent. ${ALLOWED}`);
-      } catch (cause) {
-        // A stack overflow.
-        if (cause instanceof RangeError)
-          throw new RefusedError('NOT_PLAIN_DATA', `${what} contains itself, or is nested too deep. ${ALLOWED}`, { cause });
-        throw cause;
-      }
+    encode(value, most) {
+      checkSendable(value, what, most, maps === 'refused' ? 'refused' : 'maps as objects');
+      return codec.encode(value);
     },
   };
 };
 
+/** Throws as `plainData` does. Returns whether the value contains a `Map` or `Set`. */
+export const checkSendable = (value: unknown, what: string, most: number | undefined, collections: Collections): boolean => {
+  const room = new Room(most ?? Number.POSITIVE_INFINITY, what, collections);
+  try {
+    const lost = lostIn(value, room);
+    if (lost === undefined) return room.hasCollection;
+    const allowed = collections === 'exact' ? ALLOWED.replace('Date,', 'Date, Map, Set,') : ALLOWED;
+    throw new RefusedError('NOT_PLAIN_DATA', `${what}${lost}, which cannot be sent. ${allowed}`);
+  } catch (cause) {
+    // A stack overflow.
+    if (cause instanceof RangeError)
+      throw new RefusedError('NOT_PLAIN_DATA', `${what} contains itself, or is nested too deep. ${ALLOWED}`, { cause });
+    throw cause;
+  }
+};
+
 /** Bytes that are left for the parts of a value, each of which takes one at least, and a text one for each character. */
 class Room {
+  hasCollection = false;
   #left: number;
 
   constructor(
     private readonly most: number,
     private readonly what: string,
-    readonly maps: Maps,
+    readonly collections: Collections,
   ) {
     this.#left = most;
   }
@@ -91,14 +102,32 @@ const lostInObject = (value: object, room: Room): string | undefined => {
     return undefined;
   }
   if (value instanceof Date) return undefined;
-  if (value instanceof Map) return lostInMap(value, room);
+  if (value instanceof Map || value instanceof Set) {
+    if (room.collections === 'exact') return lostInCollection(value, room);
+    if (room.collections === 'after upgrade')
+      return ` is a ${value instanceof Map ? 'Map' : 'Set'} (the log of this group has an older format: call upgrade() first)`;
+    if (value instanceof Map) return lostInMap(value, room);
+  }
   // An `apply` that takes it for what it was would stop every replica.
   for (const [type, name, instead] of OTHERWISE) if (value instanceof type) return ` is ${name} (send ${instead} instead)`;
   return value instanceof ArrayBuffer || hasOwnForm(value) ? undefined : lostInInstance(value, room);
 };
 
+const lostInCollection = (collection: ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>, room: Room): string | undefined => {
+  room.hasCollection = true;
+  room.take(collection.size);
+  const isMap = collection instanceof Map;
+  for (const [key, part] of collection.entries()) {
+    const inKey = lostIn(key, room);
+    if (inKey !== undefined) return `${isMap ? '.keys()' : ''}[…]${inKey}`;
+    const inPart = isMap ? lostIn(part, room) : undefined;
+    if (inPart !== undefined) return `${typeof key === 'object' ? '.get(…)' : stepToKey(key)}${inPart}`;
+  }
+  return undefined;
+};
+
 const lostInMap = (map: ReadonlyMap<unknown, unknown>, room: Room): string | undefined => {
-  if (room.maps === 'refused') return ' is a Map (send an object, or an array of keys and values, instead)';
+  if (room.collections === 'refused') return ' is a Map (send an object, or an array of keys and values, instead)';
   for (const key of map.keys())
     if (typeof key === 'object') return ' is a Map with keys that are no texts (send an array of keys and values instead)';
   return lostInEntries(Object.fromEntries(map), room);
@@ -134,12 +163,12 @@ const lostInEntries = (value: object, room: Room): string | undefined => {
 };
 
 /** An instance of a class is sent as its data, without its methods. It need not have any data. */
-const lostInInstance = (value: object, room: Room): string | undefined =>
-  value instanceof Promise
-    ? ' is a Promise that was not awaited'
-    : lostInEntries(Object.fromEntries(Object.entries(value).filter(([, part]) => typeof part !== 'function')), room);
+const lostInInstance = (value: object, room: Room): string | undefined => {
+  if (value instanceof Promise) return ' is a Promise that was not awaited';
+  const data = Object.entries(value).filter(([, part]) => typeof part !== 'function');
+  // A class of the program may have a `Symbol.toStringTag` and ordinary data. Those of the platform are iterable, or have no properties.
+  const hidden = data.length === 0 || Symbol.iterator in value ? hiddenContents(value) : undefined;
+  return hidden === undefined ? lostInEntries(Object.fromEntries(data), room) : ` is ${hidden} (send its contents instead)`;
+};
 
 const hasOwnForm = (value: object): boolean => typeof (value as { readonly toJSON?: unknown }).toJSON === 'function';
-
-/** For programs that are written since a `Map` in the value stays one: a function that takes a `Map` would get another thing. */
-export const WITHOUT_MAPS = { command: plainData<never>('command', 'refused'), query: plainData<never>('query', 'refused') };

@@ -68,6 +68,12 @@ export class SessionTable {
     return this.#sessions.size;
   }
 
+  /** Whether no session has had a batch executed. */
+  get isUnused(): boolean {
+    for (const { floor, results } of this.#sessions.values()) if (floor > 1 || results.size > 0) return false;
+    return true;
+  }
+
   get remembered(): readonly RememberedSession[] {
     return Array.from(this.#sessions, ([id, { floor, results }]) => ({ id, floor, results: [...results.keys()] }));
   }

@@ -19,6 +19,7 @@ export class TakenResults {
     private readonly values: unknown[],
     /** Names a command whose result is no data. Without it, results are what the codec makes of them. */
     private readonly nameOf?: (command: number) => string,
+    private readonly onlyExact = false,
   ) {}
 
   /** `mayChange`: whether a later command may change what the result contains. */
@@ -31,7 +32,7 @@ export class TakenResults {
       this.#exact ??= new Map();
       this.#exact.set(
         command,
-        exactOutcome(result, () => nameOf(command), 'The command was executed'),
+        exactOutcome(result, () => nameOf(command), 'The command was executed', this.onlyExact),
       );
       return;
     }

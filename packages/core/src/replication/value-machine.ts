@@ -1,15 +1,15 @@
 import { sharedByCopies } from '../copies.js';
 import { oneLine } from '../text/one-line.js';
 import type { Codec } from './codec.js';
-import type { Sharing } from './copied-data.js';
 import { Entries } from './entries.js';
 import { shortText } from './first-difference.js';
-import { type HeldState, heldState } from './held-state.js';
+import { CodedState, type HeldState, type Tell } from './held-state.js';
 import { ReturnedState } from './returned-state.js';
-import type { At, StateMachine, StateMachineCodecs } from './state-machine.js';
+import type { At, Restoring, StateMachine, StateMachineCodecs } from './state-machine.js';
 import { thrownText } from './thrown.js';
+import { type Origin, ValueState, wasRolledBack } from './value-state.js';
 
-/** A state machine whose whole state is one small value of plain data. */
+/** A state machine whose whole state is one value of plain data. */
 export interface ValueMachine<State, Command, Result, Query, Answer> {
   /** An object or an array, since `apply` changes it in place; or `entries()`, where there are many. */
   readonly initial: State;
@@ -30,6 +30,9 @@ export interface ValueMachine<State, Command, Result, Query, Answer> {
 /** Characters of a query that are told. */
 const MOST_TOLD = 200;
 
+/** Limits the warnings of one machine. */
+const MAX_WARNINGS = 100;
+
 const HELD = sharedByCopies<HeldState<unknown>>('held');
 
 /** The state of a machine that is made of a value; undefined for any other. */
@@ -43,12 +46,12 @@ const REJECTED = 'the Promise that "apply" returned was rejected, and what it di
 
 /**
  * A fresh state machine on its own copy of `initial`. `warn` is called for a state that no command can change, for an `apply` that seems to return the
- * next state, and for one that is async. `sharing`: of an object that stands in two places of `initial`.
+ * next state, and for one that is async.
  */
 export const valueMachine = <State, Command, Result, Query, Answer>(
   { initial, apply, query, undo, validate, codecs, stateCodec, nameOf = described }: ValueMachine<State, Command, Result, Query, Answer>,
   warn: (message: string) => void,
-  sharing: Sharing = 'own',
+  origin: Origin = {},
 ): StateMachine<Command, Result, Query, Answer> => {
   // A query that reads it would always answer the same. A machine without state may begin with anything.
   if (!isChangeable(initial) && query?.length > 0)
@@ -56,25 +59,74 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
       `initial is ${kindOf(initial)}, which no command can change: "apply" changes what is inside of the state, and what it returns is only the answer to the caller. Begin with an object, such as { value: … }, and let "apply" set its value`,
     );
   let latest: Command | undefined;
-  const held = heldState(initial, stateCodec, sharing, (kind, message) =>
-    // All others are of what a command has left in the state.
-    warn(kind.startsWith('query ') ? message : `${message}. The last command was ${shortText(latest, MOST_TOLD)}`),
-  );
+  const warned = new Set<string>();
+  const tell: Tell = (kind, message) => {
+    if (warned.has(kind) || warned.size >= MAX_WARNINGS) return;
+    warned.add(kind);
+    // All other warnings are about a command.
+    warn(kind.startsWith('query ') ? message : `${message}. The last command was ${shortText(latest, MOST_TOLD)}`);
+  };
+  const held: HeldState<State> = stateCodec === undefined ? new ValueState(initial, origin, tell) : new CodedState(initial, stateCodec);
   const returned = new ReturnedState(held.value, warn);
   // It has methods, so nobody takes it for a reducer's.
   if (initial instanceof Entries) returned.end();
   let hasPromised = false;
-  const machine: StateMachine<Command, Result, Query, Answer> = {
+  /** The `undo` that was requested for the next command. */
+  let nextUndo: { isNeeded: boolean } | undefined;
+  const execute = (command: Command, at: At): Result => {
+    const requested = nextUndo;
+    nextUndo = undefined;
+    try {
+      return held.change((state) => {
+        const result = apply(state, command, at);
+        if (!held.hasChanged) returned.check(state, command, result);
+        return result;
+      });
+    } catch (error) {
+      if (!wasRolledBack(error)) throw error;
+      if (requested !== undefined) requested.isNeeded = false;
+      tell(`threw ${thrownText(error)}`, `a command threw and had no effect: ${thrownText(error).slice(0, -1)}`);
+      throw error;
+    }
+  };
+  const undoOf = (create: NonNullable<typeof undo>, command: Command): (() => void) => {
+    const request = { isNeeded: true };
+    nextUndo = request;
+    // A rollback here must not look like that of a command: other replicas may not call `undo` at all.
+    const outsideCommand = <Value>(run: (state: State) => Value): Value => {
+      const slot = held.beginSlot();
+      try {
+        return held.change(run);
+      } finally {
+        slot?.commit();
+      }
+    };
+    const revert = outsideCommand((state) => create(state, command));
+    if (typeof revert !== 'function') return revert;
+    return () => {
+      if (request.isNeeded) outsideCommand(() => void revert());
+    };
+  };
+  const restoring = (): Restoring => {
+    const { add, finish } = held.restoring();
+    return {
+      add,
+      finish() {
+        returned.end();
+        finish();
+      },
+    };
+  };
+  const machine: StateMachine<Command, Result, Query, Answer> & { takeWriteDigest(): number } = {
     apply(command, at) {
       latest = command;
-      const result = apply(held.value, command, at);
+      const result = execute(command, at);
       if (result instanceof Promise) {
         // Otherwise it would end the process, at every replica.
         result.catch((error) => warn(`${REJECTED}: ${thrownText(error)}`));
         if (!hasPromised) warn(PROMISED);
         hasPromised = true;
       }
-      returned.check(held.value, command, result);
       return result;
     },
     query: (asked) =>
@@ -84,10 +136,13 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
       ),
     snapshot: () => held.pieces(),
     restore(pieces) {
-      returned.end();
-      held.restore(pieces);
+      const state = restoring();
+      for (const piece of pieces) state.add(piece);
+      state.finish();
     },
-    ...(undo && { undo: (command: Command) => undo(held.value, command) }),
+    restoring,
+    takeWriteDigest: () => held.takeWriteDigest(),
+    ...(undo && { undo: (command: Command) => undoOf(undo, command) }),
     ...(validate && { validate }),
     ...(codecs && { codecs }),
   };

@@ -1,8 +1,6 @@
-import type { Tell } from './held-state.js';
+import type { Tell } from '../held-state.js';
+import { isDevelopment } from '../values/warnings.js';
 import { ViewToRead } from './view-to-read.js';
-
-/** By what `NODE_ENV` says while a program is written. Test runners set it. */
-const WHILE_WRITTEN = ['development', 'test'];
 
 /** So often a query of a large state is watched before it is believed to change nothing. */
 const WATCHED = 20;
@@ -27,7 +25,7 @@ export class Queries {
    * a query that reads much of it.
    */
   ask<State, Answer>(query: (state: State) => Answer, name: () => string, state: Shown<State>): Answer {
-    const isWritten = isWhileWritten();
+    const isWritten = isDevelopment();
     const called = state.isLarge ? name() : '';
     const good = this.#good.get(called) ?? 0;
     if (state.isLarge && !isWritten && good >= WATCHED && good % SOMETIMES !== 0) {
@@ -76,8 +74,3 @@ export interface Shown<State> {
   shown(view: ViewToRead): State;
   copy(): State;
 }
-
-const isWhileWritten = (): boolean => {
-  const { process } = globalThis as { readonly process?: { readonly env?: Readonly<Record<string, string | undefined>> } };
-  return WHILE_WRITTEN.includes(process?.env?.NODE_ENV ?? '');
-};

@@ -1,4 +1,4 @@
-import { Entries } from './entries.js';
+import { Entries } from '../entries.js';
 
 /** Entries for a query, which sees each value as `show` gives it. */
 export class ShownEntries<Value> extends Entries<Value> {

@@ -1,22 +1,21 @@
-import { copied, goneNow, type NotPlainError } from './copied-data.js';
-import { Entries } from './entries.js';
-import type { HeldState, Tell } from './held-state.js';
+import { copied, type NotPlainError } from '../copied-data.js';
+import type { Entries } from '../entries.js';
+import type { Tell } from '../held-state.js';
+import type { LegacyState } from './legacy-state.js';
 import { Queries } from './queries.js';
+import { SettledEntries } from './settled-entries.js';
 import { ShownEntries } from './shown-entries.js';
 
 /** Of so many, a query may read all. */
 const MANY = 100;
 
 /** Many values by their keys. Only those that commands have had in hand are settled, so it is done after each slot. */
-export class EntriesState<Value> implements HeldState<Entries<Value>> {
+export class EntriesState<Value> implements LegacyState<Entries<Value>> {
   #value: Entries<Value>;
   #isTracked = false;
   readonly #queries: Queries;
 
-  constructor(
-    initial: Entries<Value>,
-    private readonly toOperator: Tell,
-  ) {
+  constructor(initial: Entries<Value>, toOperator: Tell) {
     this.#value = read(initial.pieces());
     this.#queries = new Queries(toOperator);
   }
@@ -43,10 +42,6 @@ export class EntriesState<Value> implements HeldState<Entries<Value>> {
 
   settle(): NotPlainError | undefined {
     return this.#value.settle();
-  }
-
-  tell(lost: NotPlainError): void {
-    this.toOperator('lost', goneNow(lost));
   }
 
   ask<Answer>(query: (state: Entries<Value>) => Answer, name: () => string): Answer {
@@ -78,7 +73,7 @@ export class EntriesState<Value> implements HeldState<Entries<Value>> {
 }
 
 const read = <Value>(pieces: Iterable<Uint8Array>): Entries<Value> => {
-  const entries = new Entries<Value>();
+  const entries = new SettledEntries<Value>();
   for (const piece of pieces) entries.add(piece);
   return entries;
 };

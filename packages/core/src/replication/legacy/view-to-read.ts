@@ -1,5 +1,5 @@
-import { sameBytes } from '../encoding/bytes.js';
-import { copied, kindOf } from './copied-data.js';
+import { sameBytes } from '../../encoding/bytes.js';
+import { copied, kindOf } from '../copied-data.js';
 
 /** The methods by which these change. */
 const CHANGING: Readonly<Record<string, readonly string[]>> = { Map: ['set', 'delete', 'clear'], Set: ['add', 'delete', 'clear'] };

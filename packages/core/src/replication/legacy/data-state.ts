@@ -1,10 +1,11 @@
-import { digestBytes, extendDigest } from '../encoding/digest.js';
-import { msgpack } from './codec.js';
-import { type Copied, copied, goneNow, NotPlainError, type Sharing } from './copied-data.js';
-import { readData, writtenData } from './data-pieces.js';
-import { isOrdinary, treeOf } from './exact-data.js';
-import type { HeldState, Tell } from './held-state.js';
-import { pathTo } from './parts.js';
+import { digestBytes, extendDigest } from '../../encoding/digest.js';
+import { msgpack } from '../codec.js';
+import { type Copied, copied, goneNow, NotPlainError, type Sharing } from '../copied-data.js';
+import { readData, writtenData } from '../data-pieces.js';
+import { isOrdinary, treeOf } from '../exact-data.js';
+import type { Tell } from '../held-state.js';
+import { pathTo } from '../parts.js';
+import type { LegacyState } from './legacy-state.js';
 import { Queries } from './queries.js';
 import type { ViewToRead } from './view-to-read.js';
 
@@ -21,7 +22,7 @@ const MANY = 1_000_000;
 const codec = msgpack<unknown>();
 
 /** A state that is one value of data. */
-export class DataState<State> implements HeldState<State> {
+export class DataState<State> implements LegacyState<State> {
   #value: State;
   /** Whether it was settled after the last slot. What cannot be kept can only have come since. */
   #isSmall: boolean;
@@ -65,7 +66,7 @@ export class DataState<State> implements HeldState<State> {
     const { size, lost } = this.#settle();
     this.#due = slot + 1 + Math.floor(size / SMALL);
     if (wasSmall) return lost;
-    if (lost !== undefined) this.tell(lost);
+    if (lost !== undefined) this.#tell(lost);
     return undefined;
   }
 
@@ -73,7 +74,7 @@ export class DataState<State> implements HeldState<State> {
     this.#isTracked = true;
     this.#isSettledElsewhere = true;
     const { lost } = this.#settle();
-    if (lost !== undefined) this.tell(lost);
+    if (lost !== undefined) this.#tell(lost);
   }
 
   settleElsewhere(): void {
@@ -90,7 +91,7 @@ export class DataState<State> implements HeldState<State> {
     return { size, lost };
   }
 
-  tell(lost: NotPlainError): void {
+  #tell(lost: NotPlainError): void {
     this.toOperator('lost', goneNow(lost));
   }
 

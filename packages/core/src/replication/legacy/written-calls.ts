@@ -1,6 +1,6 @@
-import { ByteReader, ByteWriter } from '../encoding/bytes.js';
-import { blob, flag, index, list, orNone, structure, u32 } from '../encoding/fields.js';
-import type { MachineCall } from './machine-history.js';
+import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
+import { blob, flag, index, list, orNone, structure, u32 } from '../../encoding/fields.js';
+import type { MachineCall } from '../machine-history.js';
 
 interface Written {
   readonly payload: Uint8Array | undefined;

@@ -1,0 +1,30 @@
+import { msgpack } from './codec.js';
+import { readData, type Written, writtenData } from './data-pieces.js';
+
+const PAGE_BYTES = 65_536;
+
+const codec = msgpack<readonly (readonly [key: string, ...value: Written])[]>();
+
+/** Cuts encoded entries into the pieces that every release reads. There is at least one. */
+export function* pagesOf(entries: Iterable<readonly [key: string, value: Written]>): Generator<Uint8Array, void, undefined> {
+  let page: (readonly [key: string, ...value: Written])[] = [];
+  let bytes = 0;
+  for (const [key, value] of entries) {
+    page.push([key, ...value]);
+    bytes += key.length;
+    for (const { length } of value) bytes += length;
+    if (bytes < PAGE_BYTES) continue;
+    yield codec.encode(page);
+    page = [];
+    bytes = 0;
+  }
+  yield codec.encode(page);
+}
+
+/** Each value is encoded by itself, so an object under two keys comes back as two. */
+export const writePages = (entries: Iterable<readonly [string, unknown]>): Uint8Array[] => [
+  ...pagesOf(Array.from(entries, ([key, value]) => [key, writtenData(value)] as const)),
+];
+
+export const readPage = (piece: Uint8Array): (readonly [string, unknown])[] =>
+  codec.decode(piece).map(([key, ...value]) => [key, readData(value)]);

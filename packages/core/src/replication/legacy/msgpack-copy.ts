@@ -1,0 +1,48 @@
+import { native } from '../../encoding/native-bytes.js';
+import { msgpack } from '../codec.js';
+import { kindOf } from '../copied-data.js';
+import { Entries } from '../entries.js';
+import { partsOf } from '../parts.js';
+
+const codec = msgpack<unknown>();
+
+/**
+ * Copies a value as the releases with formats 1 to 6 copied `initial` and migrated values: through MessagePack. Holes become `undefined`, a
+ * `Map` becomes an object, a `Set` an array, and binary data a `Buffer`. Throws if those releases could not copy the value either.
+ */
+export const msgpackCopy = <Value>(value: Value): Value => {
+  if (value instanceof Entries)
+    return new Entries(new Map(Array.from(value, ([key, part]) => [msgpackCopy(key), msgpackCopy(part)]))) as Value;
+  return codec.decode(codec.encode(withoutViews(value))) as Value;
+};
+
+/** Those releases wrote a typed array as `byteLength` bytes, beginning with the low byte of each element. */
+const withoutViews = (value: unknown): unknown => {
+  if (!contains(value, isWideView)) return value;
+  if (isWideView(value as object)) {
+    const bytes = new Uint8Array((value as ArrayBufferView).byteLength);
+    bytes.set(value as ArrayLike<number>);
+    return native(bytes);
+  }
+  if (Array.isArray(value) || value instanceof Set) return Array.from(value, withoutViews);
+  if (value instanceof Map) return new Map(Array.from(value, ([key, part]) => [key, withoutViews(part)]));
+  const { toJSON } = value as { readonly toJSON?: unknown };
+  if (typeof toJSON === 'function') return withoutViews(toJSON.call(value));
+  return Object.fromEntries(Object.entries(value as object).map(([key, part]) => [key, withoutViews(part)]));
+};
+
+const isWideView = (value: object): boolean => ArrayBuffer.isView(value) && kindOf(value) !== 'Uint8Array';
+
+/** Whether `msgpackCopy` would replace a part with an object that lacks its methods. */
+export const losesMethods = (value: unknown): boolean =>
+  contains(value, (part) => part instanceof Map || part instanceof Set || isWideView(part));
+
+const contains = (root: unknown, test: (part: object) => boolean): boolean => {
+  const parts = new Set([root]);
+  for (const part of parts) {
+    if (typeof part !== 'object' || part === null) continue;
+    if (test(part)) return true;
+    for (const [, inner] of partsOf(part)) if (typeof inner === 'object') parts.add(inner);
+  }
+  return false;
+};

@@ -1,0 +1,78 @@
+import { decodeCommands, encodeCommands } from './batch.js';
+import { type BatchCodec, type Codec, msgpack } from './codec.js';
+import { copied } from './copied-data.js';
+import { dataOf, treeOf } from './exact-data.js';
+import type { Written } from './initial-value.js';
+import { checkSendable } from './plain-data.js';
+import type { StateMachineCodecs } from './state-machine.js';
+
+/*
+ * The default codecs of `replicated` and `state`. Data without a `Map` or `Set` is plain MessagePack, which every release reads. Other data
+ * is `TREE_MARK` and a tree (`exact-data.ts`). A batch that contains such a command is `TREE_MARK` and the length-prefixed commands. No
+ * MessagePack value begins with that byte, so earlier releases refuse both.
+ */
+
+const TREE_MARK = 0xc1;
+
+const plain = msgpack<unknown>();
+const plainBatch = plain.batch as BatchCodec<unknown>;
+
+const isMarked = (bytes: Uint8Array): boolean => bytes[0] === TREE_MARK;
+
+const marked = (bytes: Uint8Array): Uint8Array => {
+  const result = new Uint8Array(1 + bytes.length);
+  result[0] = TREE_MARK;
+  result.set(bytes, 1);
+  return result;
+};
+
+/** Encodes data exactly. The codecs of this file decode it. */
+export const encodeTree = (data: unknown): Uint8Array => marked(plain.encode(treeOf(copied(data, 'as it is', 'left out').copy).root));
+
+const decode = (bytes: Uint8Array): unknown => (isMarked(bytes) ? dataOf(plain.decode(bytes.subarray(1))) : plain.decode(bytes));
+
+const join = (encoded: readonly Uint8Array[]): Uint8Array =>
+  encoded.some(isMarked) ? marked(encodeCommands(encoded)) : plainBatch.join(encoded);
+
+const argumentCodec = (what: string, written: Written): Codec<unknown> => {
+  const encode = (value: unknown, most?: number): Uint8Array =>
+    checkSendable(value, what, most, 'exact') ? encodeTree(value) : plain.encode(value);
+  return {
+    encode,
+    decode,
+    batch: {
+      join,
+      encodeAll: (values) => join(values.map((value) => encode(value))),
+      decodeAll: (bytes) => (isMarked(bytes) ? decodeCommands(bytes.subarray(1)).map(decode) : plainBatch.decodeAll(bytes)),
+    },
+    olderLogs: {
+      cannotHold: isMarked,
+      downgrade(bytes) {
+        const value = decode(bytes);
+        // Programs without `reads` could always send a `Map`, which arrived as an object.
+        checkSendable(value, what, undefined, written === 'now' ? 'after upgrade' : 'maps as objects');
+        return plain.encode(value);
+      },
+    },
+  };
+};
+
+/** For programs with `reads`: their callers get exact results under format 7, too. (`exact-answers.ts`) */
+export const EXACT: Codec<unknown> = { ...plain, decode };
+
+const RESULTS: Codec<unknown> = { ...plain, decode };
+
+/** Whether the codec decodes `encodeTree`. */
+export const decodesTrees = (codec: Codec<unknown>): boolean => codec === EXACT || codec === RESULTS;
+
+const codecsFor = (written: Written, results: Codec<unknown>): StateMachineCodecs => ({
+  command: argumentCodec('command', written),
+  query: argumentCodec('query', written),
+  result: results,
+  answer: results,
+});
+
+export const VALUE_CODECS: Readonly<Record<Written, StateMachineCodecs>> = {
+  now: codecsFor('now', EXACT),
+  'as released': codecsFor('as released', RESULTS),
+};

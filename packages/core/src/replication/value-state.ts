@@ -1,0 +1,283 @@
+import { sharedByCopies } from '../copies.js';
+import { sameBytes } from '../encoding/bytes.js';
+import { digestBytes, extendDigest } from '../encoding/digest.js';
+import { resetContexts } from './command-context.js';
+import { Entries } from './entries.js';
+import { EXACT_FORMAT, TRACKED_FORMAT } from './entry.js';
+import type { HeldState, SlotTransaction, Tell } from './held-state.js';
+import type { Written } from './initial-value.js';
+import { DataState } from './legacy/data-state.js';
+import { EntriesState } from './legacy/entries-state.js';
+import type { LegacyState } from './legacy/legacy-state.js';
+import { losesMethods, msgpackCopy } from './legacy/msgpack-copy.js';
+import type { Restoring } from './state-machine.js';
+import { thrownText } from './thrown.js';
+import { Adopter } from './values/adopter.js';
+import { compatibleSnapshot } from './values/compatible-snapshot.js';
+import { detach } from './values/detach.js';
+import { locate } from './values/locate.js';
+import { expose } from './values/ownership.js';
+import { isSnapshotHeader, SnapshotReader, SnapshotWriter } from './values/snapshot.js';
+import { TrackedValue } from './values/tracked-value.js';
+import { instanceWarner, isDevelopment, writingReadMessage } from './values/warnings.js';
+
+/** Where a state comes from. */
+export interface Origin {
+  /** The state of the previous version, if `initial` was migrated from it. */
+  readonly before?: HeldState<unknown> | undefined;
+  readonly written?: Written;
+}
+
+/** Operators compare digests only of states up to this size. */
+const MAX_DIGESTED_BYTES = 65_536;
+
+const ROLLED_BACK = sharedByCopies<true>('rolled back');
+
+/** Whether a command threw this outside a slot transaction, and was rolled back. */
+export const wasRolledBack = (error: unknown): boolean => ROLLED_BACK.has(Object(error));
+
+/**
+ * A value that follows the rules of its log's format: tracked writes (`values/`) from format 8 on and under protocols without formats, and
+ * the rules of earlier releases (`legacy/`) below. Every replica converts its value at the slot where format 8 begins.
+ */
+export class ValueState<State> implements HeldState<State> {
+  format: number | undefined;
+  /** A new or restored value stays in the legacy form until it is used, because the format is not known before. */
+  #state: LegacyState<State> | TrackedValue;
+  /** Of the first version, while `prepareInitial` may need it. */
+  readonly #initial: { readonly value: State } | undefined;
+  /** Whether `#state` is an exact copy of `#initial`. */
+  #isPristine = true;
+  #hasDigest: boolean;
+  readonly #isEntries: boolean;
+  readonly #written: Written;
+  /** The facade of the current root, if the value is `entries()`. */
+  #facade: { readonly map: unknown; readonly entries: Entries<unknown> } | undefined;
+
+  constructor(
+    initial: State,
+    { before, written = 'now' }: Origin,
+    private readonly tell: Tell,
+  ) {
+    this.format = before?.format;
+    this.#written = written;
+    this.#isEntries = initial instanceof Entries;
+    this.#hasDigest = !this.#isEntries;
+    this.#initial = before === undefined ? { value: initial } : undefined;
+    if (before === undefined) this.#state = this.#legacyOf(initial, 'own');
+    else if (before.format !== undefined && this.isTracked) this.#state = this.#trackedOf(this.#owned(initial));
+    else this.#state = this.#legacyOf(this.#copiedByFormat(initial), 'as it is');
+  }
+
+  get isTracked(): boolean {
+    return (this.format ?? TRACKED_FORMAT) >= TRACKED_FORMAT;
+  }
+
+  get legacy(): LegacyState<State> | undefined {
+    const state = this.#current();
+    return state instanceof TrackedValue ? undefined : state;
+  }
+
+  get value(): State {
+    const state = this.#state;
+    return state instanceof TrackedValue ? this.#detached(state) : state.value;
+  }
+
+  get hasChanged(): boolean {
+    return this.#state instanceof TrackedValue && this.#state.hasChanged;
+  }
+
+  follow(format: number): void {
+    this.format = format;
+    const state = this.#current();
+    if (format === EXACT_FORMAT && !(state instanceof TrackedValue)) state.track();
+  }
+
+  prepareInitial(): boolean {
+    if (this.#initial === undefined || (this.#isPristine && (this.format ?? EXACT_FORMAT) >= EXACT_FORMAT)) return false;
+    const { value } = this.#initial;
+    const wanted = this.#legacyOf(this.#copiedByFormat(value), 'own');
+    if (!this.#isPristine) {
+      // Restored from the snapshot of an unused log, which any release may have written. Any other state is left alone.
+      const current = this.#bytesOf(this.value);
+      const equals = (other: State): boolean => samePieces(current, this.#bytesOf(other));
+      if (equals(wanted.value) || !(equals(this.#legacyOf(value, 'own').value) || equals(msgpackCopyIfPossible(value)))) return false;
+    }
+    this.#state = wanted;
+    this.#isPristine = false;
+    return true;
+  }
+
+  beginSlot(): SlotTransaction | undefined {
+    const state = this.#current();
+    if (!(state instanceof TrackedValue)) return undefined;
+    state.begin();
+    return {
+      commit: () => state.commit(),
+      rollback: () => {
+        state.rollback();
+        resetContexts(this.#exposed(expose(state.root)));
+      },
+    };
+  }
+
+  change<Result>(command: (state: State) => Result): Result {
+    const state = this.#current();
+    this.#isPristine = false;
+    if (!(state instanceof TrackedValue)) return command(state.value);
+    const run = this.#isEntries ? (root: unknown) => command(this.#exposed(root)) : (command as (root: unknown) => Result);
+    if (state.isInSlot) return state.run(run) as Result;
+    state.begin();
+    try {
+      const result = state.run(run);
+      state.commit();
+      return result as Result;
+    } catch (thrown) {
+      state.rollback();
+      const error = Object(thrown) === thrown ? (thrown as object) : new Error(thrownText(thrown), { cause: thrown });
+      ROLLED_BACK.set(error, true);
+      throw error;
+    }
+  }
+
+  ask<Answer>(query: (state: State) => Answer, name: () => string): Answer {
+    const state = this.#current();
+    if (!(state instanceof TrackedValue)) return state.ask(query, name);
+    const onWrite = (): void => {
+      if (isDevelopment()) throw new TypeError(writingReadMessage(name()));
+      this.tell(`query ${name()}`, writingReadMessage(name()));
+    };
+    return state.read((root) => query(this.#exposed(root)), onWrite) as Answer;
+  }
+
+  pieces(): Iterable<Uint8Array> {
+    const state = this.#current();
+    if (!(state instanceof TrackedValue) || this.format !== undefined) return state.pieces();
+    return compatibleSnapshot(state.root, this.#isEntries) ?? state.pieces();
+  }
+
+  restoring(): Restoring {
+    let reader: SnapshotReader | undefined;
+    const legacyPieces: Uint8Array[] = [];
+    return {
+      add: (piece) => {
+        if (reader !== undefined) reader.add(piece);
+        else if (legacyPieces.length === 0 && isSnapshotHeader(piece)) reader = new SnapshotReader();
+        else legacyPieces.push(piece);
+      },
+      finish: () => {
+        if (reader === undefined) this.#restoreLegacy(legacyPieces);
+        else this.#install(reader.finish());
+        this.#isPristine = false;
+      },
+    };
+  }
+
+  copy(): State {
+    const state = this.#current();
+    if (state instanceof TrackedValue) return this.#detached(state);
+    const source = this.#isPristine && this.#initial !== undefined ? this.#initial.value : state.value;
+    const copy = this.#copiedByFormat(source);
+    return copy === source ? state.copy() : copy;
+  }
+
+  digest(): string | undefined {
+    const state = this.#current();
+    if (!(state instanceof TrackedValue)) return state.digest();
+    if (!this.#hasDigest) return undefined;
+    let [digest, bytes] = [0, 0];
+    for (const piece of new SnapshotWriter(state.root).pieces()) {
+      bytes += piece.length;
+      this.#hasDigest = bytes <= MAX_DIGESTED_BYTES;
+      if (!this.#hasDigest) return undefined;
+      digest = extendDigest(digest, digestBytes(piece));
+    }
+    return digest.toString(16);
+  }
+
+  takeWriteDigest(): number {
+    return this.#state instanceof TrackedValue ? this.#state.takeWriteDigest() : 0;
+  }
+
+  /** The state in the form that the format requires. */
+  #current(): LegacyState<State> | TrackedValue {
+    const state = this.#state;
+    if (state instanceof TrackedValue) {
+      if (!this.isTracked) this.#state = this.#legacyOf(this.#detached(state), 'as it is');
+    } else if (this.isTracked) this.#install(this.#adopted(state));
+    return this.#state;
+  }
+
+  /** Entries are adopted as their snapshot has them, so replicas agree whether or not they were restored. */
+  #adopted(state: LegacyState<State>): unknown {
+    return this.#owned(this.#isEntries ? state.copy() : state.value);
+  }
+
+  #owned(value: State): unknown {
+    return new Adopter().adopt(value instanceof Entries ? new Map(value) : value);
+  }
+
+  #install(root: unknown): void {
+    if (this.#state instanceof TrackedValue) this.#state.replace(root);
+    else this.#state = this.#trackedOf(root);
+  }
+
+  #trackedOf(root: unknown): TrackedValue {
+    const pathTo = (part: unknown): string => locate(tracked.root, part);
+    const tracked: TrackedValue = new TrackedValue(root, { locate: pathTo, onInstance: instanceWarner(this.tell, pathTo) });
+    return tracked;
+  }
+
+  #restoreLegacy(pieces: readonly Uint8Array[]): void {
+    const state = this.#state;
+    if (!(state instanceof TrackedValue)) return state.restore(pieces);
+    const legacy = this.#legacyOf((this.#isEntries ? new Entries() : undefined) as State, 'own');
+    legacy.restore(pieces);
+    if (state.isInSlot) state.replace(this.#adopted(legacy));
+    else this.#state = legacy;
+  }
+
+  #legacyOf(value: State, sharing: 'own' | 'as it is'): LegacyState<State> {
+    return value instanceof Entries
+      ? (new EntriesState(value, this.tell) as unknown as LegacyState<State>)
+      : new DataState(value, sharing, this.tell);
+  }
+
+  /**
+   * Below format 7, a value passes through MessagePack when it becomes the state; otherwise it is returned as it is. A program with `reads`
+   * is newer than those formats, so it is exempt where it evidently began its log itself (format 1), or could not run without the exact value.
+   */
+  #copiedByFormat(value: State): State {
+    if ((this.format ?? EXACT_FORMAT) >= EXACT_FORMAT) return value;
+    if (this.#written === 'now' && (this.format === 1 || losesMethods(value))) return value;
+    return msgpackCopyIfPossible(value);
+  }
+
+  /** What commands get for the exposed root. */
+  #exposed(root: unknown): State {
+    if (!this.#isEntries) return root as State;
+    if (this.#facade?.map !== root) this.#facade = { map: root, entries: new Entries(root as Map<string, unknown>) };
+    return this.#facade?.entries as State;
+  }
+
+  #detached({ root }: TrackedValue): State {
+    const copy = detach(root);
+    return (this.#isEntries ? new Entries(copy as Map<string, unknown>) : copy) as State;
+  }
+
+  #bytesOf(value: State): Uint8Array[] {
+    return [...new SnapshotWriter(this.#owned(value)).pieces()];
+  }
+}
+
+const samePieces = (one: readonly Uint8Array[], other: readonly Uint8Array[]): boolean =>
+  one.length === other.length && one.every((piece, i) => sameBytes(piece, other[i] as Uint8Array));
+
+/** A value that MessagePack cannot encode never ran on a release that used it. */
+const msgpackCopyIfPossible = <Value>(value: Value): Value => {
+  try {
+    return msgpackCopy(value);
+  } catch {
+    return value;
+  }
+};

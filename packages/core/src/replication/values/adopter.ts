@@ -1,0 +1,110 @@
+import { kindOf, NotPlainError } from '../copied-data.js';
+import { stepTo } from '../parts.js';
+import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './contents.js';
+import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaves.js';
+import { isForeign, isObject, Owned, rawOf } from './ownership.js';
+import { ABSENT, digestOfWrite } from './write-digest.js';
+
+/** Limits the nesting of what one command stores. It also ends a chain of `toJSON` methods that never returns data. */
+const MAX_DEPTH = 1000;
+
+/** What an `Adopter` does besides copying. */
+export interface AdoptionPolicy {
+  /** Returns the path from the root of the value to a part, for messages. Without it nothing is refused: what is not data becomes `undefined`. */
+  readonly locate?: (part: unknown) => string;
+  /** Called for an instance of a class, which loses its methods. */
+  readonly onInstance?: (instance: object) => void;
+}
+
+interface Unfilled {
+  readonly copy: object;
+  readonly contents: Contents;
+  readonly depth: number;
+}
+
+/** Validates foreign data and copies it into owned objects. An object that one adopter meets twice is copied once. */
+export class Adopter {
+  /** The sum of the write digests of all that was copied. */
+  digest = 0;
+  readonly #copies = new Map<object, unknown>();
+  readonly #unfilled: Unfilled[] = [];
+
+  constructor(private readonly policy: AdoptionPolicy = {}) {}
+
+  /** Throws `NotPlainError`, if the policy refuses. */
+  adopt(value: unknown): unknown {
+    const root = this.#visit(value, 0);
+    for (let next = this.#unfilled.pop(); next !== undefined; next = this.#unfilled.pop()) {
+      const { shape, keys, values } = next.contents;
+      for (let i = 0; i < values.length; i++) {
+        const key = keys === undefined ? i : this.#visit(keys[i], next.depth);
+        const part = this.#visit(values[i], next.depth);
+        this.#record(key, part);
+        append(next.copy, shape, key, part);
+      }
+    }
+    return root;
+  }
+
+  #record(key: unknown, value: unknown): void {
+    this.digest = (this.digest + digestOfWrite(key, ABSENT, value)) | 0;
+  }
+
+  #visit(given: unknown, depth: number): unknown {
+    if (!isObject(given)) return isForeign(given) ? this.#refuse(given, ` is a ${typeof given}`) : given;
+    const value = rawOf(given) as object;
+    const known = Owned.has(value) ? value : this.#copies.get(value);
+    if (known !== undefined) {
+      if (isObject(known)) Owned.share(known);
+      return known;
+    }
+    if (depth >= MAX_DEPTH && this.policy.locate !== undefined) throw new NotPlainError(` is nested more than ${MAX_DEPTH} levels deep`);
+    const copy = this.#copy(value, depth + 1);
+    this.#copies.set(value, copy);
+    return copy;
+  }
+
+  #copy(value: object, depth: number): unknown {
+    const kind = classify(value);
+    if (kind === 'leaf') {
+      const image = imageOf(value as Leaf);
+      this.#record(undefined, digestOfImage(image));
+      return ownedLeaf(leafOf(typeOfLeaf(value as Leaf), image));
+    }
+    if (kind === 'instance' || kind === 'opaque') {
+      const toJSON: unknown = Reflect.get(value, 'toJSON');
+      const hidden = typeof toJSON === 'function' ? undefined : hiddenContents(value);
+      if (hidden !== undefined) return this.#refuse(value, ` is ${hidden}`);
+      this.policy.onInstance?.(value);
+      if (typeof toJSON === 'function') return this.#visit(toJSON.call(value), depth);
+    }
+    const shape = typeof kind === 'string' ? Shape.Record : kind;
+    const contents = shape <= Shape.Dictionary ? this.#fieldsOf(value, shape) : contentsOf(value, shape);
+    const copy = ownedEmptyOf(shape);
+    this.#unfilled.push({ copy, contents, depth });
+    return copy;
+  }
+
+  /** A getter would become a constant, so it is refused. */
+  #fieldsOf(record: object, shape: Shape): Contents {
+    const keys = Object.keys(record);
+    const values = keys.map((key) => {
+      const field = Object.getOwnPropertyDescriptor(record, key) as PropertyDescriptor;
+      if ('value' in field) return field.value;
+      this.#refuse(record, `${stepTo(key)} is a getter`);
+      return Reflect.get(record, key);
+    });
+    return { shape, keys, values };
+  }
+
+  #refuse(part: unknown, problem: string): undefined {
+    if (this.policy.locate !== undefined) throw new NotPlainError(`${this.policy.locate(part)}${problem}`);
+  }
+}
+
+/** Describes an object whose contents are not its enumerable properties, such as a `Blob` or an iterator. Undefined for other objects. */
+export const hiddenContents = (value: object): string | undefined => {
+  const kind = kindOf(value);
+  if (kind !== 'Object') return `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`;
+  return Symbol.iterator in value && Object.keys(value).length === 0 ? 'an iterable object without data properties' : undefined;
+};

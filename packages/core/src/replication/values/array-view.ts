@@ -1,0 +1,193 @@
+import { NotPlainError } from '../copied-data.js';
+import { ValueIterator } from './iterator.js';
+import { expose, isForeign, Owned, rawOf } from './ownership.js';
+import { INSPECT, ProxyView } from './proxy-view.js';
+import { type Adopt, beginWrite, type Container } from './transaction.js';
+import { ABSENT } from './write-digest.js';
+
+class Placeholder extends Array<unknown> {
+  [INSPECT](): object {
+    return Array.prototype.slice.call(this);
+  }
+}
+
+/** As a key of stored values: their positions have moved, so the whole array is searched. */
+const ANYWHERE = -1;
+/** Spreading more arguments could overflow the stack. */
+const MAX_SPREAD_ITEMS = 1000;
+
+const indexOf = (key: string): number => {
+  const index = Number(key) >>> 0;
+  if (String(index) === key && index !== 0xffff_ffff) return index;
+  throw new NotPlainError(` would have an array with the property ${JSON.stringify(key)}`);
+};
+
+/** Tracks an array. */
+export class ArrayView extends ProxyView<unknown[]> implements Container {
+  protected createPlaceholder(): object {
+    return new Placeholder();
+  }
+
+  protected read(key: string | symbol): unknown {
+    const value = this.raw[key as never] as unknown;
+    return typeof value === 'function' ? (FAST_METHODS.get(value) ?? value) : expose(value);
+  }
+
+  protected write(key: string, value: unknown): void {
+    if (key !== 'length') return this.setItem(indexOf(key), value);
+    const { raw } = this;
+    const [old, length] = [raw.length, Number(value)];
+    if (length >>> 0 !== length) throw new RangeError('Invalid array length');
+    if (length < old) return void this.splice(length, old - length, []);
+    if (length === old) return;
+    const transaction = beginWrite(raw);
+    transaction.record(key, old, length);
+    transaction.onRollback(() => {
+      raw.length = old;
+    });
+    raw.length = length;
+  }
+
+  protected remove(key: string): void {
+    if (Object.hasOwn(this.raw, key)) this.setItem(indexOf(key), ABSENT);
+  }
+
+  protected hasOwn(key: string | symbol): boolean {
+    return Object.hasOwn(this.raw, key);
+  }
+
+  protected keys(): string[] {
+    return Object.getOwnPropertyNames(this.raw);
+  }
+
+  setItem(index: number, value: unknown): void {
+    const { raw } = this;
+    const { length } = raw;
+    const transaction = beginWrite(raw);
+    const old = index in raw ? raw[index] : ABSENT;
+    if (Object.is(old, value)) return;
+    transaction.record(index, old, value);
+    transaction.onRollback(() => {
+      if (index >= length) raw.length = length;
+      else if (old === ABSENT) delete raw[index];
+      else raw[index] = old;
+    });
+    if (value === ABSENT) return void delete raw[index];
+    transaction.store(this, index, value);
+    raw[index] = value;
+  }
+
+  /** Moves the items natively, not one by one through the proxy. `start` is within the array. Returns the raw removed items. */
+  splice(start: number, count: number, items: readonly unknown[]): unknown[] {
+    const { raw } = this;
+    const transaction = beginWrite(raw);
+    if (transaction.hasStored(this) && start + count < raw.length) transaction.store(this, ANYWHERE, ABSENT);
+    const isShift = start === 0 && count === 1 && items.length === 0 && 0 in raw;
+    const removed = isShift ? [raw.shift()] : raw.splice(start, count, ...items);
+    transaction.onRollback(() => replaceRange(raw, start, items.length, removed));
+    if (removed.length > 0) transaction.record(start, removed.length, ABSENT);
+    for (const [i, item] of items.entries()) {
+      transaction.record(start + i, ABSENT, item);
+      transaction.store(this, start + i, item);
+    }
+    return removed;
+  }
+
+  adopt(keys: readonly unknown[], adopt: Adopt): void {
+    const { raw } = this;
+    const adoptAt = (item: unknown, index: number): void => {
+      if (isForeign(item)) raw[index] = adopt(item);
+    };
+    if (keys.includes(ANYWHERE)) raw.forEach(adoptAt);
+    else for (const index of keys as number[]) adoptAt(raw[index], index);
+  }
+}
+
+/** As `splice`, for any number of items, which may have holes. */
+const replaceRange = (raw: unknown[], start: number, count: number, items: readonly unknown[]): void => {
+  if (items.length <= MAX_SPREAD_ITEMS && !items.includes(undefined)) return void raw.splice(start, count, ...items);
+  const tail = items.concat(raw.slice(start + count));
+  raw.length = start;
+  tail.forEach((item, i) => {
+    raw[start + i] = item;
+  });
+  raw.length = start + tail.length;
+};
+
+class ItemIterator extends ValueIterator {
+  #index = 0;
+
+  constructor(private readonly raw: readonly unknown[]) {
+    super();
+  }
+
+  next(): IteratorResult<unknown> {
+    if (this.#index < this.raw.length) return { done: false, value: expose(this.raw[this.#index++]) };
+    this.#index = Number.POSITIVE_INFINITY;
+    return { done: true, value: undefined };
+  }
+}
+
+type Method = (this: unknown, ...args: unknown[]) => unknown;
+const NATIVE = Array.prototype as unknown as Readonly<Record<string, Method>>;
+
+/** Replacements for native methods, which behave the same and save two proxy traps per item. */
+const FAST_METHODS = new Map<unknown, Method>();
+
+const accelerate = (name: string, fast: (view: ArrayView, args: unknown[], native: Method) => unknown): void => {
+  const native = NATIVE[name] as Method;
+  FAST_METHODS.set(native, function (...args) {
+    const view = Owned.tracker(Object(rawOf(this)));
+    return view instanceof ArrayView ? fast(view, args, native) : native.apply(this, args);
+  });
+};
+
+const exposeAll = (items: unknown): unknown[] => (items as unknown[]).map(expose);
+const identity = (result: unknown): unknown => result;
+
+const WITH_CALLBACK = {
+  forEach: identity,
+  map: identity,
+  some: identity,
+  every: identity,
+  findIndex: identity,
+  findLastIndex: identity,
+  find: expose,
+  findLast: expose,
+  filter: exposeAll,
+};
+for (const [name, finish] of Object.entries(WITH_CALLBACK))
+  accelerate(name, (view, [callback, self], native) => {
+    if (typeof callback !== 'function') return native.call(view.raw, callback);
+    const proxy = view.expose();
+    return finish(native.call(view.raw, (item: unknown, i: number) => callback.call(self, expose(item), i, proxy)));
+  });
+for (const name of ['indexOf', 'lastIndexOf', 'includes']) accelerate(name, ({ raw }, args, native) => native.apply(raw, args.map(rawOf)));
+accelerate('values', ({ raw }) => new ItemIterator(raw));
+accelerate('slice', ({ raw }, args, native) => exposeAll(native.apply(raw, args)));
+accelerate('reduce', (view, args, native) => {
+  const [callback, first] = args;
+  const proxy = view.expose();
+  if (typeof callback !== 'function' || args.length < 2) return native.apply(proxy, args);
+  return view.raw.reduce((sum, item, i) => callback(sum, expose(item), i, proxy), first);
+});
+accelerate('push', (view, items) => {
+  for (const item of items) view.setItem(view.raw.length, rawOf(item));
+  return view.raw.length;
+});
+accelerate('shift', (view) => expose(view.splice(0, 1, [])[0]));
+accelerate('unshift', (view, items) => {
+  view.splice(0, 0, items.map(rawOf));
+  return view.raw.length;
+});
+accelerate('splice', (view, args) => {
+  const { length } = view.raw;
+  const [from = 0, count = args.length === 1 ? length : 0] = args.slice(0, 2).map((number) => Math.trunc(Number(number)) || 0);
+  const start = from < 0 ? Math.max(length + from, 0) : Math.min(from, length);
+  return exposeAll(view.splice(start, Math.max(count, 0), args.slice(2).map(rawOf)));
+});
+accelerate('sort', (view, args, native) => {
+  const sorted = native.apply(exposeAll(view.raw), args) as unknown[];
+  for (let i = 0; i < sorted.length; i++) view.setItem(i, i in sorted ? rawOf(sorted[i]) : ABSENT);
+  return view.expose();
+});

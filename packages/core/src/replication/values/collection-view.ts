@@ -1,0 +1,145 @@
+import { ValueIterator } from './iterator.js';
+import { expose, Owned, rawOf, type Tracker } from './ownership.js';
+import { INSPECT } from './proxy-view.js';
+import { MAP, SET } from './storage.js';
+import { CollectionTable } from './table.js';
+
+type Pair = [key: unknown, value: unknown];
+type Callback = (value: unknown, key: unknown, collection: object) => void;
+
+/** Iterates over the raw collection and then over the uncommitted additions. It sees changes made meanwhile, as a native iterator does. */
+class TableIterator extends ValueIterator {
+  #pairs: Iterator<Pair>;
+  #isPastRaw = false;
+
+  constructor(
+    private readonly table: CollectionTable,
+    private readonly pick: (pair: Pair) => unknown,
+  ) {
+    super();
+    this.#pairs = table.storage.entries(table.raw);
+  }
+
+  next(): IteratorResult<unknown> {
+    for (;;) {
+      const step = this.#pairs.next();
+      if (step.done !== true) {
+        if (this.#isPastRaw || !this.table.skips(step.value[0])) return { done: false, value: this.pick(step.value) };
+        continue;
+      }
+      const appended = this.#isPastRaw ? undefined : this.table.overlay?.appended;
+      this.#isPastRaw = true;
+      if (appended === undefined) return step;
+      this.#pairs = appended.entries();
+    }
+  }
+}
+
+const tableOf = (collection: object): CollectionTable => Owned.table(collection) as CollectionTable;
+const pickKey = (pair: Pair): unknown => expose(pair[0]);
+const pickValue = (pair: Pair): unknown => expose(pair[1]);
+const pickBoth = (pair: Pair): Pair => [expose(pair[0]), expose(pair[1])];
+/** `Map` and `Set` store -0 as 0. */
+const keyOf = (key: unknown): unknown => (key === 0 ? 0 : rawOf(key));
+
+const COMMON = {
+  has(this: object, key: unknown): boolean {
+    return tableOf(this).has(rawOf(key));
+  },
+  delete(this: object, key: unknown): boolean {
+    return tableOf(this).delete(rawOf(key));
+  },
+  clear(this: object): void {
+    tableOf(this).clear();
+  },
+  keys(this: object): ValueIterator {
+    return new TableIterator(tableOf(this), pickKey);
+  },
+  values(this: object): ValueIterator {
+    return new TableIterator(tableOf(this), pickValue);
+  },
+  entries(this: object): ValueIterator {
+    return new TableIterator(tableOf(this), pickBoth);
+  },
+  forEach(this: object, callback: Callback, self?: unknown): void {
+    for (const _ of new TableIterator(tableOf(this), (pair) => callback.call(self, pickValue(pair), pickKey(pair), this)));
+  },
+};
+
+type AnyMap = Map<unknown, unknown>;
+
+const MAP_METHODS = {
+  ...COMMON,
+  [Symbol.iterator]: COMMON.entries,
+  [INSPECT](this: AnyMap): object {
+    return new Map(this);
+  },
+  get(this: object, key: unknown): unknown {
+    return expose(tableOf(this).get(rawOf(key)));
+  },
+  set(this: object, key: unknown, value: unknown): object {
+    tableOf(this).set(keyOf(key), rawOf(value));
+    return this;
+  },
+};
+
+/** Methods of newer engines that write to a `Map`. */
+const NEWER_MAP_METHODS: Readonly<Record<string, unknown>> = {
+  getOrInsert(this: AnyMap, key: unknown, value: unknown): unknown {
+    return (this.has(key) ? this : this.set(key, value)).get(key);
+  },
+  getOrInsertComputed(this: AnyMap, key: unknown, compute: (key: unknown) => unknown): unknown {
+    return (this.has(key) ? this : this.set(key, compute(key))).get(key);
+  },
+};
+
+const SET_METHODS = {
+  ...COMMON,
+  [Symbol.iterator]: COMMON.values,
+  [INSPECT](this: Set<unknown>): object {
+    return new Set(this);
+  },
+  add(this: object, member: unknown): object {
+    const key = keyOf(member);
+    tableOf(this).set(key, key);
+    return this;
+  },
+};
+
+/** Other native methods, such as `union`, read internal slots and would miss uncommitted changes, so they run on a copy. */
+const onCopy = (native: object, name: string) =>
+  function (this: Iterable<never>, ...args: unknown[]): unknown {
+    return Reflect.apply(Reflect.get(native, name), native === Map.prototype ? new Map(this) : new Set(this), args);
+  };
+
+const descriptorsOf = (native: object, methods: object): PropertyDescriptorMap => {
+  const descriptors: PropertyDescriptorMap = {
+    size: {
+      get(this: object): number {
+        return tableOf(this).size;
+      },
+    },
+  };
+  for (const name of Reflect.ownKeys(methods)) descriptors[name] = { value: Reflect.get(methods, name) };
+  for (const name of Object.getOwnPropertyNames(native))
+    if (!(name in descriptors)) descriptors[name] = { value: NEWER_MAP_METHODS[name] ?? onCopy(native, name) };
+  return descriptors;
+};
+
+const MAP_DESCRIPTORS = descriptorsOf(Map.prototype, MAP_METHODS);
+const SET_DESCRIPTORS = descriptorsOf(Set.prototype, SET_METHODS);
+
+/** Tracks a `Map` or `Set`. It stays a real one, because native code rejects proxies, and gets own methods that shadow the native ones. */
+export class CollectionView implements Tracker {
+  readonly table: CollectionTable;
+
+  constructor(raw: AnyMap | Set<unknown>) {
+    const isMap = raw instanceof Map;
+    this.table = new CollectionTable(raw, isMap ? MAP : SET);
+    Object.preventExtensions(Object.defineProperties(raw, isMap ? MAP_DESCRIPTORS : SET_DESCRIPTORS));
+  }
+
+  expose(): object {
+    return this.table.raw;
+  }
+}

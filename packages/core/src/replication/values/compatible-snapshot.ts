@@ -1,0 +1,46 @@
+import { NotPlainError } from '../copied-data.js';
+import { writtenData } from '../data-pieces.js';
+import { writePages } from '../entry-pages.js';
+import { classify, contentsOf } from './contents.js';
+import { detach } from './detach.js';
+import { isObject, Owned } from './ownership.js';
+
+/**
+ * A snapshot in the encoding of earlier releases, for protocols whose logs have no formats: nothing tells a node there that all of its peers
+ * read the streamed encoding. It is written at once. Undefined if that encoding cannot represent the value exactly.
+ */
+export const compatibleSnapshot = (root: unknown, isEntries: boolean): Iterable<Uint8Array> | undefined => {
+  try {
+    if (!isEntries) return writtenData(detach(root));
+    return areIndependent(root as object) ? writePages(detach(root) as Map<string, unknown>) : undefined;
+  } catch (error) {
+    // Nested too deep.
+    if (error instanceof NotPlainError) return undefined;
+    throw error;
+  }
+};
+
+/** Whether all keys are well-formed strings, and no object is reachable from two entries. */
+const areIndependent = (entries: object): boolean => {
+  const { keys = [], values } = contentsOf(entries, classify(entries) as never);
+  if (!keys.every((key) => typeof key === 'string' && key.isWellFormed())) return false;
+  const entryOf = new Map<object, number>();
+  return values.every((value, entry) => {
+    const unvisited = [value];
+    while (unvisited.length > 0) {
+      const part = unvisited.pop();
+      if (!isObject(part)) continue;
+      if (Owned.mayBeShared(part)) {
+        const first = entryOf.get(part);
+        if (first === entry) continue;
+        if (first !== undefined) return false;
+        entryOf.set(part, entry);
+      }
+      const kind = classify(part);
+      if (typeof kind === 'string') continue;
+      const contents = contentsOf(part, kind);
+      for (const inner of contents.values.concat(contents.keys)) if (isObject(inner)) unvisited.push(inner);
+    }
+    return true;
+  });
+};

@@ -1,0 +1,114 @@
+import { kindOf } from '../copied-data.js';
+import { ArrayView } from './array-view.js';
+import { CollectionView } from './collection-view.js';
+import { type Leaf, LeafView } from './leaves.js';
+import { Owned, type TrackerFactory } from './ownership.js';
+import { RecordView, recordKeys } from './record-view.js';
+import { MAP, RECORD, SET } from './storage.js';
+
+/** The kinds of containers in a value. Snapshots contain these numbers. */
+export const Shape = {
+  Record: 0,
+  /** A record without a prototype. */
+  Dictionary: 1,
+  Array: 2,
+  /** An array with holes, or with named properties, as `match` returns it. Its contents have keys, the first of which is `length`. */
+  SparseArray: 3,
+  Map: 4,
+  Set: 5,
+} as const;
+export type Shape = (typeof Shape)[keyof typeof Shape];
+
+/** A shallow copy of a container. Arrays and sets have no keys. */
+export interface Contents {
+  readonly shape: Shape;
+  readonly keys: readonly unknown[] | undefined;
+  readonly values: readonly unknown[];
+}
+
+/** The list of allowed object types. An `instance` is an object of a class; an `opaque` object keeps its contents out of reach. */
+export const classify = (value: object): Shape | 'leaf' | 'instance' | 'opaque' => {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype) return Shape.Record;
+  if (Array.isArray(value)) return Shape.Array;
+  if (ArrayBuffer.isView(value)) return 'leaf';
+  switch (kindOf(value)) {
+    case 'Object':
+      if (prototype === null) return Shape.Dictionary;
+      // A plain object of another realm, such as the `vm` context of a test runner.
+      return Object.getPrototypeOf(prototype) === null ? Shape.Record : 'instance';
+    case 'Map':
+      return Shape.Map;
+    case 'Set':
+      return Shape.Set;
+    case 'Date':
+    case 'ArrayBuffer':
+      return 'leaf';
+    default:
+      return 'opaque';
+  }
+};
+
+const isDense = (items: readonly unknown[]): boolean => {
+  for (let i = 0; i < items.length; i++) if (items[i] === undefined && !(i in items)) return false;
+  return !Object.hasOwn(items, 'index');
+};
+
+/** The contents of an owned or foreign container, with uncommitted changes. */
+export const contentsOf = (raw: object, shape: Shape): Contents => {
+  const table = Owned.table(raw);
+  switch (shape) {
+    case Shape.Array:
+    case Shape.SparseArray: {
+      const items = raw as unknown[];
+      if (isDense(items)) return { shape: Shape.Array, keys: undefined, values: Array.from(items) };
+      const keys = ['length', ...Object.keys(items)];
+      return { shape: Shape.SparseArray, keys, values: keys.map((key) => RECORD.get(raw, key)) };
+    }
+    case Shape.Set:
+      return { shape, keys: undefined, values: table?.keys() ?? [...(raw as Set<unknown>)] };
+    case Shape.Map: {
+      const map = raw as Map<unknown, unknown>;
+      if (table === undefined) return { shape, keys: [...map.keys()], values: [...map.values()] };
+      const keys = table.keys();
+      return { shape, keys, values: table.overlay === undefined ? [...Map.prototype.values.call(map)] : keys.map((key) => table.get(key)) };
+    }
+    default: {
+      const keys = recordKeys(raw, table);
+      return { shape, keys, values: keys.map((key) => (table === undefined ? RECORD.get(raw, key) : table.get(key))) };
+    }
+  }
+};
+
+export const emptyOf = (shape: Shape): object => {
+  switch (shape) {
+    case Shape.Record:
+      return {};
+    case Shape.Dictionary:
+      return Object.create(null);
+    case Shape.Map:
+      return new Map();
+    case Shape.Set:
+      return new Set();
+    default:
+      return [];
+  }
+};
+
+/** Adds the next entry to a container that is being built. */
+export const append = (raw: object, shape: Shape, key: unknown, value: unknown): void => {
+  if (shape === Shape.Array) (raw as unknown[]).push(value);
+  else if (shape === Shape.Set) SET.set(raw, value, value);
+  else (shape === Shape.Map ? MAP : RECORD).set(raw, key, value);
+};
+
+const trackRecord: TrackerFactory = (raw) => new RecordView(raw);
+const trackArray: TrackerFactory = (raw) => new ArrayView(raw);
+const trackCollection: TrackerFactory = (raw) => new CollectionView(raw);
+const trackLeaf: TrackerFactory = (raw) => new LeafView(raw);
+
+/** A new, empty container that belongs to a value. */
+export const ownedEmptyOf = (shape: Shape): object =>
+  new Owned(emptyOf(shape), shape <= Shape.Dictionary ? trackRecord : shape <= Shape.SparseArray ? trackArray : trackCollection);
+
+export const ownedLeaf = (leaf: Leaf): object => new Owned(leaf, trackLeaf);

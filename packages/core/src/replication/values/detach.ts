@@ -1,0 +1,42 @@
+import { Entries } from '../entries.js';
+import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './contents.js';
+import { imageOf, type Leaf, leafOf, typeOfLeaf } from './leaves.js';
+import { isObject, Owned, rawOf } from './ownership.js';
+
+const PLAIN_PROTOTYPES = new Set<unknown>([Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]);
+
+/**
+ * Deep-copies data so that it contains no views and shares nothing with the state. It validates nothing. Instances of classes are kept as
+ * they are, for a codec to encode, unless `instances` says otherwise. `entries()` becomes a `Map`.
+ */
+export const detach = (root: unknown, instances: 'keep' | 'copy' = 'keep'): unknown => {
+  if (!isObject(root)) return root;
+  const copies = new Map<object, object>();
+  const unfilled: (readonly [copy: object, contents: Contents])[] = [];
+  const visit = (given: unknown): unknown => {
+    if (!isObject(given)) return given;
+    const value = rawOf(given) as object;
+    const isOwned = Owned.has(value);
+    const known = copies.get(value);
+    if (known !== undefined) return known;
+    if (!isOwned && value instanceof Entries) return visit(new Map(value));
+    if (!isOwned && instances === 'keep' && !PLAIN_PROTOTYPES.has(Object.getPrototypeOf(value))) return value;
+    const kind = classify(value);
+    if (kind === 'opaque') return value;
+    let copy: object;
+    if (kind === 'leaf') copy = isOwned ? leafOf(typeOfLeaf(value as Leaf), imageOf(value as Leaf)) : value;
+    else {
+      const contents = contentsOf(value, kind === 'instance' ? Shape.Record : kind);
+      copy = emptyOf(contents.shape);
+      unfilled.push([copy, contents]);
+    }
+    copies.set(value, copy);
+    return copy;
+  };
+  const result = visit(root);
+  for (let next = unfilled.pop(); next !== undefined; next = unfilled.pop()) {
+    const [copy, { shape, keys, values }] = next;
+    for (let i = 0; i < values.length; i++) append(copy, shape, visit(keys?.[i]), visit(values[i]));
+  }
+  return result;
+};

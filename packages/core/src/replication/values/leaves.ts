@@ -1,0 +1,87 @@
+import { sameBytes } from '../../encoding/bytes.js';
+import { digestBytes } from '../../encoding/digest.js';
+import { areNative, native } from '../../encoding/native-bytes.js';
+import { kindOf } from '../copied-data.js';
+import type { Tracker } from './ownership.js';
+import { activeTransaction, type BeforeImage, type Transaction } from './transaction.js';
+import { digestOfWrite } from './write-digest.js';
+
+/** A mutable object that contains no other objects. */
+export type Leaf = Date | ArrayBuffer | ArrayBufferView;
+
+/** The time of a `Date`, or the bytes of any other leaf. */
+export type Image = number | Uint8Array;
+
+/** `Date`, `ArrayBuffer`, `Buffer`, or the name of a global view class. Snapshots contain these names. */
+export const typeOfLeaf = (leaf: Leaf): string => (ArrayBuffer.isView(leaf) && areNative(leaf) ? 'Buffer' : kindOf(leaf));
+
+const liveImageOf = (leaf: Leaf): Image => {
+  if (ArrayBuffer.isView(leaf)) return new Uint8Array(leaf.buffer, leaf.byteOffset, leaf.byteLength);
+  return 'getTime' in leaf ? leaf.getTime() : new Uint8Array(leaf);
+};
+
+export const imageOf = (leaf: Leaf): Image => {
+  const image = liveImageOf(leaf);
+  return typeof image === 'number' ? image : image.slice();
+};
+
+export const digestOfImage = (image: Image): number => (typeof image === 'number' ? image : digestBytes(image));
+
+/** The leaf takes over the buffer of `image`, which must hold nothing else. */
+export const leafOf = (type: string, image: Image): Leaf => {
+  if (typeof image === 'number') return new Date(image);
+  if (type === 'ArrayBuffer') return image.buffer as ArrayBuffer;
+  if (type === 'Buffer') return native(image);
+  const View = Reflect.get(globalThis, type) as new (buffer: ArrayBufferLike) => ArrayBufferView;
+  return new View(image.buffer);
+};
+
+/** Tracks a leaf. Native code writes to it directly, so its contents are saved when a transaction first accesses it. */
+export class LeafView implements Tracker {
+  /** The transaction that has a before-image. */
+  #savedIn: Transaction | undefined;
+
+  constructor(private readonly leaf: Leaf) {
+    Object.preventExtensions(leaf);
+  }
+
+  expose(): object {
+    const transaction = activeTransaction();
+    if (transaction !== undefined && transaction !== this.#savedIn) this.#save(transaction);
+    return this.leaf;
+  }
+
+  #save(transaction: Transaction): void {
+    const outer = this.#savedIn;
+    const before = new LeafImage(this.leaf);
+    this.#savedIn = transaction;
+    transaction.preserve(this.leaf);
+    transaction.watch(before);
+    transaction.onCommit(() => {
+      this.#savedIn = undefined;
+    });
+    transaction.onRollback(() => {
+      this.#savedIn = outer;
+      before.restore();
+    });
+  }
+}
+
+class LeafImage implements BeforeImage {
+  readonly #image: Image;
+
+  constructor(private readonly leaf: Leaf) {
+    this.#image = imageOf(leaf);
+  }
+
+  changeDigest(): number | undefined {
+    const [before, now] = [this.#image, liveImageOf(this.leaf)];
+    const isSame = typeof before === 'number' ? Object.is(before, now) : sameBytes(before, now as Uint8Array);
+    return isSame ? undefined : digestOfWrite(undefined, undefined, digestOfImage(now));
+  }
+
+  restore(): void {
+    if (typeof this.#image === 'number') (this.leaf as Date).setTime(this.#image);
+    else (liveImageOf(this.leaf) as Uint8Array).set(this.#image);
+  }
+}

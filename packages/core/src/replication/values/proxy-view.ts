@@ -1,0 +1,119 @@
+import { NotPlainError } from '../copied-data.js';
+import { RAW, rawOf, type Tracker } from './ownership.js';
+import { activeTransaction } from './transaction.js';
+
+/** Node's `console.log` inspects the target of a proxy, and calls this method of it with the proxy as `this`. */
+export const INSPECT = Symbol.for('nodejs.util.inspect.custom');
+
+/**
+ * The proxy through which commands see a record or an array.
+ *
+ * Its target is an empty placeholder, not the raw object, because `Object.freeze` irreversibly freezes the target. Freezing, sealing or
+ * `defineProperty` turns the placeholder into a *mirror*: a real copy that answers reads and enforces attributes, while writes also go to the
+ * raw object. When the command ends, the object gets a new proxy, so it is mutable again, as it would be after a restart.
+ */
+export abstract class ProxyView<Raw extends object> implements ProxyHandler<object>, Tracker {
+  /** Any other target is a mirror. */
+  #placeholder: object | undefined;
+  #proxy: object;
+
+  constructor(readonly raw: Raw) {
+    this.#placeholder = this.createPlaceholder();
+    this.#proxy = new Proxy(this.#placeholder, this);
+  }
+
+  protected abstract createPlaceholder(): object;
+  /** Returns a view, also of an inherited property. */
+  protected abstract read(key: string | symbol): unknown;
+  protected abstract write(key: string, raw: unknown): void;
+  protected abstract remove(key: string): void;
+  protected abstract hasOwn(key: string | symbol): boolean;
+  protected abstract keys(): string[];
+
+  expose(): object {
+    return this.#proxy;
+  }
+
+  get(target: object, key: string | symbol, receiver: unknown): unknown {
+    if (key === RAW) return receiver === this.#proxy ? this.raw : undefined;
+    return target === this.#placeholder ? this.read(key) : Reflect.get(target, key);
+  }
+
+  set(target: object, key: string | symbol, value: unknown, receiver: object): boolean {
+    if (typeof key === 'symbol') throw new NotPlainError(' would have a symbol as a key');
+    if (target !== this.#placeholder) {
+      if (!Reflect.set(target, key, value)) return false;
+    } else if (receiver !== this.#proxy)
+      // The assignment is to an object that inherits from this one.
+      return Reflect.defineProperty(receiver, key, { value, writable: true, enumerable: true, configurable: true });
+    this.write(key, rawOf(value));
+    return true;
+  }
+
+  deleteProperty(target: object, key: string | symbol): boolean {
+    if (target !== this.#placeholder && !Reflect.deleteProperty(target, key)) return false;
+    if (typeof key === 'string') this.remove(key);
+    return true;
+  }
+
+  has(target: object, key: string | symbol): boolean {
+    if (target !== this.#placeholder) return key in target;
+    const prototype = this.getPrototypeOf();
+    return this.hasOwn(key) || (prototype !== null && key in prototype);
+  }
+
+  ownKeys(target: object): (string | symbol)[] {
+    return target === this.#placeholder ? this.keys() : Reflect.ownKeys(target);
+  }
+
+  getOwnPropertyDescriptor(target: object, key: string | symbol): PropertyDescriptor | undefined {
+    if (target !== this.#placeholder) return Reflect.getOwnPropertyDescriptor(target, key);
+    if (!this.hasOwn(key)) return undefined;
+    const isOrdinary = !this.#isLength(key);
+    return { value: this.read(key), writable: true, enumerable: isOrdinary, configurable: isOrdinary };
+  }
+
+  getPrototypeOf(): object | null {
+    return Object.getPrototypeOf(this.raw);
+  }
+
+  setPrototypeOf(_target: object, prototype: object | null): boolean {
+    if (prototype === this.getPrototypeOf()) return true;
+    throw new NotPlainError(' would have an object with a changed prototype');
+  }
+
+  preventExtensions(target: object): boolean {
+    return Reflect.preventExtensions(this.#mirror(target));
+  }
+
+  defineProperty(target: object, key: string | symbol, descriptor: PropertyDescriptor): boolean {
+    if (descriptor.get !== undefined || descriptor.set !== undefined)
+      throw new NotPlainError(` would have a getter or setter, ${String(key)}`);
+    if (!Reflect.defineProperty(this.#mirror(target), key, descriptor)) return false;
+    if (typeof key === 'symbol' || !('value' in descriptor || 'enumerable' in descriptor)) return true;
+    const { value, enumerable } = Reflect.getOwnPropertyDescriptor(target, key) as PropertyDescriptor;
+    // The state holds only enumerable properties.
+    if (enumerable || this.#isLength(key)) this.write(key, rawOf(value));
+    else this.remove(key);
+    return true;
+  }
+
+  #isLength(key: string | symbol): boolean {
+    return key === 'length' && Array.isArray(this.raw);
+  }
+
+  #mirror(target: object): object {
+    if (target !== this.#placeholder) return target;
+    for (const key of this.keys()) Reflect.defineProperty(target, key, this.getOwnPropertyDescriptor(target, key) as PropertyDescriptor);
+    Object.setPrototypeOf(target, this.getPrototypeOf());
+    this.#placeholder = undefined;
+    const renew = (): void => {
+      this.#placeholder = this.createPlaceholder();
+      this.#proxy = new Proxy(this.#placeholder, this);
+    };
+    const transaction = activeTransaction();
+    if (transaction === undefined) renew();
+    else transaction.afterCommand(renew);
+    return target;
+  }
+}

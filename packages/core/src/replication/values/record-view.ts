@@ -1,0 +1,51 @@
+import { expose } from './ownership.js';
+import { INSPECT, ProxyView } from './proxy-view.js';
+import { RECORD } from './storage.js';
+import { Table } from './table.js';
+
+class Placeholder {
+  [INSPECT](): object {
+    return { ...this };
+  }
+}
+
+/** Tracks a plain object. */
+export class RecordView extends ProxyView<Record<string | symbol, unknown>> {
+  /** Created by the first write. */
+  table: Table | undefined;
+
+  protected createPlaceholder(): object {
+    return new Placeholder();
+  }
+
+  protected read(key: string | symbol): unknown {
+    const { table } = this;
+    if (table?.overlay === undefined) return expose(this.raw[key]);
+    return table.has(key) ? expose(table.get(key)) : Object.getPrototypeOf(this.raw)?.[key];
+  }
+
+  protected write(key: string, raw: unknown): void {
+    (this.table ??= new Table(this.raw, RECORD)).set(key, raw);
+  }
+
+  protected remove(key: string): void {
+    (this.table ??= new Table(this.raw, RECORD)).delete(key);
+  }
+
+  protected hasOwn(key: string | symbol): boolean {
+    return this.table?.has(key) ?? Object.hasOwn(this.raw, key);
+  }
+
+  protected keys(): string[] {
+    return recordKeys(this.raw, this.table);
+  }
+}
+
+/** The keys of a record in the order of `Object.keys`, with uncommitted changes. */
+export const recordKeys = (raw: object, table: Table | undefined): string[] => {
+  if (table?.overlay === undefined) return Object.keys(raw);
+  // The engine puts integer keys first.
+  const ordered: Record<string, null> = Object.create(null);
+  for (const key of table.keys()) ordered[key as string] = null;
+  return Object.keys(ordered);
+};

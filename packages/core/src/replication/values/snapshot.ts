@@ -1,0 +1,206 @@
+import { MalformedError, sameBytes } from '../../encoding/bytes.js';
+import { msgpack } from '../codec.js';
+import { textOf, unitsOf } from '../exact-data.js';
+import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './contents.js';
+import { type Image, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaves.js';
+import { isObject, Owned } from './ownership.js';
+import type { OpenSnapshot } from './transaction.js';
+
+/*
+ * The snapshot of a value in format 8: the header, then a depth-first stream of tokens, cut into pieces anywhere. A piece is the MessagePack
+ * array [tags, operands]. A container is `Open`, its keys and values in turn, and `Close`. Objects are numbered in order of appearance.
+ */
+
+/** 0xc1 never begins MessagePack, so no earlier format begins like this. */
+const HEADER = Uint8Array.of(0xc1, ...new TextEncoder().encode('value 8'));
+
+const Tag = {
+  /** Operand: a primitive that MessagePack preserves. */
+  Primitive: 0,
+  Close: 1,
+  /** Operand: the number of an earlier object. */
+  Reference: 2,
+  /** Operands: its type and its image. */
+  Leaf: 3,
+  NegativeZero: 4,
+  /** Operand: decimal digits. */
+  BigInt: 5,
+  /** Operand: the UTF-16 code units of a string with a lone surrogate. */
+  IllFormedString: 6,
+  /** Plus the `Shape`. */
+  Open: 16,
+} as const;
+
+const PIECE_BYTES = 65_536;
+/** The estimated size of a token, without its string or bytes. */
+const TOKEN_BYTES = 6;
+
+const codec = msgpack<readonly [tags: Uint8Array, operands: readonly unknown[]]>();
+
+export const isSnapshotHeader = (piece: Uint8Array): boolean => sameBytes(piece, HEADER);
+
+interface Frame {
+  readonly contents: Contents;
+  /** Counts keys and values. */
+  position: number;
+}
+
+/** Writes the value as it was at construction, while commands continue: the first write to an object makes a shallow copy of it. */
+export class SnapshotWriter implements OpenSnapshot {
+  isOpen = true;
+  readonly #preserved = new Map<object, Contents | Image>();
+  /** Only objects that may appear twice are remembered. */
+  readonly #numbers = new Map<object, number>();
+  #objects = 0;
+  readonly #stack: Frame[] = [];
+  #tags: number[] = [];
+  #operands: unknown[] = [];
+  #bytes = 0;
+
+  constructor(
+    private readonly root: unknown,
+    private readonly pieceBytes = PIECE_BYTES,
+  ) {}
+
+  preserve(raw: object): void {
+    if (this.isOpen && !this.#preserved.has(raw)) this.#preserved.set(raw, shallowCopyOf(raw));
+  }
+
+  /** Can be read once. */
+  *pieces(): Generator<Uint8Array, void, undefined> {
+    try {
+      yield HEADER.slice();
+      this.#write(this.root);
+      do yield this.#nextPiece();
+      while (this.#stack.length > 0);
+    } finally {
+      this.isOpen = false;
+      this.#preserved.clear();
+      this.#numbers.clear();
+    }
+  }
+
+  #nextPiece(): Uint8Array {
+    for (let frame = this.#stack.at(-1); frame !== undefined && this.#bytes < this.pieceBytes; frame = this.#stack.at(-1)) {
+      const { keys, values } = frame.contents;
+      const position = frame.position++;
+      const index = keys === undefined ? position : position >>> 1;
+      if (index < values.length) this.#write(keys !== undefined && position % 2 === 0 ? keys[index] : values[index]);
+      else {
+        this.#stack.pop();
+        this.#tags.push(Tag.Close);
+      }
+    }
+    const piece = codec.encode([Uint8Array.from(this.#tags), this.#operands]);
+    [this.#tags, this.#operands, this.#bytes] = [[], [], 0];
+    return piece;
+  }
+
+  #token(tag: number, operand: unknown): void {
+    this.#tags.push(tag);
+    this.#operands.push(operand);
+  }
+
+  #write(value: unknown): void {
+    this.#bytes += TOKEN_BYTES;
+    if (isObject(value)) this.#writeObject(value);
+    else if (typeof value === 'string') {
+      this.#bytes += value.length;
+      if (value.isWellFormed()) this.#token(Tag.Primitive, value);
+      else this.#token(Tag.IllFormedString, unitsOf(value));
+    } else if (typeof value === 'bigint') this.#token(Tag.BigInt, String(value));
+    else if (Object.is(value, -0)) this.#tags.push(Tag.NegativeZero);
+    // NaN has many bit patterns, and equal states must have equal snapshots.
+    else this.#token(Tag.Primitive, Number.isNaN(value) ? Number.NaN : value);
+  }
+
+  #writeObject(raw: object): void {
+    if (Owned.mayBeShared(raw)) {
+      const number = this.#numbers.get(raw);
+      if (number !== undefined) return this.#token(Tag.Reference, number);
+      this.#numbers.set(raw, this.#objects);
+    }
+    this.#objects++;
+    const contents = this.#preserved.get(raw) ?? shallowCopyOf(raw);
+    if (typeof contents === 'number' || contents instanceof Uint8Array) {
+      this.#token(Tag.Leaf, typeOfLeaf(raw as Leaf));
+      this.#operands.push(contents);
+      if (typeof contents !== 'number') this.#bytes += contents.length;
+    } else {
+      this.#tags.push(Tag.Open + contents.shape);
+      this.#stack.push({ contents, position: 0 });
+    }
+  }
+}
+
+const shallowCopyOf = (raw: object): Contents | Image => {
+  const kind = classify(raw);
+  return typeof kind === 'string' ? imageOf(raw as Leaf) : contentsOf(raw, kind);
+};
+
+interface Unfinished {
+  readonly raw: object;
+  readonly shape: Shape;
+  hasKey: boolean;
+  key: unknown;
+}
+
+/** Rebuilds a value from the pieces that follow the header. Throws `MalformedError`. */
+export class SnapshotReader {
+  readonly #objects: object[] = [];
+  readonly #stack: Unfinished[] = [];
+  #root: { readonly value: unknown } | undefined;
+
+  add(piece: Uint8Array): void {
+    const [tags, operands] = codec.decode(piece);
+    let next = 0;
+    for (const tag of tags) {
+      if (tag === Tag.Primitive) this.#place(operands[next++]);
+      else if (tag === Tag.Close) this.#stack.pop();
+      else if (tag >= Tag.Open && tag <= Tag.Open + Shape.Set) this.#open((tag - Tag.Open) as Shape);
+      else if (tag === Tag.Reference) this.#place(this.#earlier(operands[next++] as number));
+      else if (tag === Tag.Leaf) this.#place(this.#leaf(operands[next++] as string, operands[next++] as Image));
+      else if (tag === Tag.NegativeZero) this.#place(-0);
+      else if (tag === Tag.BigInt) this.#place(BigInt(operands[next++] as string));
+      else if (tag === Tag.IllFormedString) this.#place(textOf(operands[next++] as Uint8Array));
+      else throw new MalformedError(`the snapshot of a value has the unknown tag ${tag}`);
+    }
+  }
+
+  finish(): unknown {
+    if (this.#root === undefined || this.#stack.length > 0) throw new MalformedError('the snapshot of a value is incomplete');
+    return this.#root.value;
+  }
+
+  #open(shape: Shape): void {
+    const raw = ownedEmptyOf(shape);
+    this.#objects.push(raw);
+    this.#place(raw);
+    this.#stack.push({ raw, shape, hasKey: false, key: undefined });
+  }
+
+  #leaf(type: string, image: Image): object {
+    const leaf = ownedLeaf(leafOf(type, typeof image === 'number' ? image : new Uint8Array(image)));
+    this.#objects.push(leaf);
+    return leaf;
+  }
+
+  #earlier(number: number): object {
+    const object = this.#objects[number];
+    if (object === undefined) throw new MalformedError(`the snapshot of a value refers to the unknown object ${number}`);
+    Owned.share(object);
+    return object;
+  }
+
+  #place(value: unknown): void {
+    const parent = this.#stack.at(-1);
+    if (parent === undefined) this.#root = { value };
+    else if (parent.hasKey || parent.shape === Shape.Array || parent.shape === Shape.Set) {
+      append(parent.raw, parent.shape, parent.key, value);
+      parent.hasKey = false;
+    } else {
+      parent.key = value;
+      parent.hasKey = true;
+    }
+  }
+}

@@ -1,0 +1,155 @@
+import { isForeign } from './ownership.js';
+import type { CollectionStorage, Storage } from './storage.js';
+import { type Adopt, activeTransaction, beginWrite, type Container, type Transaction } from './transaction.js';
+import { ABSENT } from './write-digest.js';
+
+/** Changes that wait for the commit, because reinserting a deleted key on rollback would change the order of the keys. */
+interface Overlay {
+  readonly owner: Transaction;
+  /** Keys that are still in the raw container, and count as deleted. */
+  readonly deleted: Set<unknown>;
+  /** Entries that follow the entries of the raw container. */
+  appended: Map<unknown, unknown>;
+  /** Whether the undo log has a full copy of the container. Deletions then need not wait. */
+  isSaved: boolean;
+  /** How often iterators have stepped over a deleted key. */
+  skipped: number;
+}
+
+/** Transactional access to a record, `Map` or `Set`. Keys and values are raw, never views. */
+export class Table<Native extends Storage = Storage> implements Container {
+  overlay: Overlay | undefined;
+
+  constructor(
+    readonly raw: object,
+    readonly storage: Native,
+  ) {}
+
+  has(key: unknown): boolean {
+    const { overlay } = this;
+    if (overlay === undefined) return this.storage.has(this.raw, key);
+    return overlay.appended.has(key) || (!overlay.deleted.has(key) && this.storage.has(this.raw, key));
+  }
+
+  get(key: unknown): unknown {
+    const { overlay } = this;
+    if (overlay === undefined) return this.storage.get(this.raw, key);
+    if (overlay.appended.has(key)) return overlay.appended.get(key);
+    return overlay.deleted.has(key) ? undefined : this.storage.get(this.raw, key);
+  }
+
+  /** In insertion order. */
+  keys(): unknown[] {
+    const { overlay } = this;
+    const keys = this.storage.keys(this.raw);
+    return overlay === undefined ? keys : [...keys.filter((key) => !overlay.deleted.has(key)), ...overlay.appended.keys()];
+  }
+
+  set(key: unknown, value: unknown): void {
+    const { raw, storage } = this;
+    const transaction = beginWrite(raw);
+    // A foreign key waits in the overlay, where its copy can take its position.
+    const overlay = this.overlay !== undefined || isForeign(key) ? this.overlayOf(transaction) : undefined;
+    if (storage.has(raw, key) && !overlay?.deleted.has(key)) {
+      const old = storage.get(raw, key);
+      if (Object.is(old, value)) return;
+      transaction.record(key, old, value);
+      transaction.onRollback(() => storage.set(raw, key, old));
+      storage.set(raw, key, value);
+    } else {
+      const old = overlay?.appended.has(key) ? overlay.appended.get(key) : ABSENT;
+      if (Object.is(old, value)) return;
+      transaction.record(key, old, value);
+      transaction.store(this, key, key);
+      if (overlay !== undefined) overlay.appended.set(key, value);
+      else {
+        transaction.onRollback(() => storage.delete(raw, key));
+        storage.set(raw, key, value);
+      }
+    }
+    transaction.store(this, key, value);
+  }
+
+  delete(key: unknown): boolean {
+    if (!this.has(key)) return false;
+    const transaction = beginWrite(this.raw);
+    transaction.record(key, this.get(key), ABSENT);
+    const overlay = this.overlayOf(transaction);
+    if (overlay.appended.delete(key)) return true;
+    if (overlay.isSaved) this.storage.delete(this.raw, key);
+    else overlay.deleted.add(key);
+    return true;
+  }
+
+  adopt(keys: readonly unknown[], adopt: Adopt): void {
+    const { raw, storage, overlay } = this;
+    for (const key of keys) {
+      if (!this.has(key)) continue;
+      const value = this.get(key);
+      if (!isForeign(value)) continue;
+      if (overlay?.appended.has(key)) overlay.appended.set(key, adopt(value));
+      else storage.set(raw, key, adopt(value));
+    }
+    if (overlay !== undefined && keys.some(isForeign))
+      overlay.appended = new Map(Array.from(overlay.appended, ([key, value]) => [isForeign(key) ? adopt(key) : key, value]));
+  }
+
+  /** A read that runs inside a slot works on its own copy of the slot's overlay. */
+  protected overlayOf(owner: Transaction): Overlay {
+    const outer = this.overlay;
+    if (outer?.owner === owner) return outer;
+    const overlay = { owner, deleted: new Set(outer?.deleted), appended: new Map(outer?.appended), isSaved: false, skipped: 0 };
+    this.overlay = overlay;
+    owner.onRollback(() => {
+      this.overlay = outer;
+    });
+    owner.onCommit(() => {
+      for (const key of overlay.deleted) this.storage.delete(this.raw, key);
+      for (const [key, value] of overlay.appended) this.storage.set(this.raw, key, value);
+      this.overlay = undefined;
+    });
+    return overlay;
+  }
+}
+
+/** The table of a `Map` or `Set`. */
+export class CollectionTable extends Table<CollectionStorage> {
+  get size(): number {
+    const { overlay } = this;
+    return this.storage.size(this.raw) + (overlay === undefined ? 0 : overlay.appended.size - overlay.deleted.size);
+  }
+
+  clear(): void {
+    if (this.size === 0) return;
+    const transaction = beginWrite(this.raw);
+    transaction.record(ABSENT, this.size, ABSENT);
+    const overlay = this.overlayOf(transaction);
+    this.#save(overlay);
+    this.storage.clear(this.raw);
+    overlay.appended.clear();
+  }
+
+  /** Whether an iterator must step over this key of the raw container. */
+  skips(key: unknown): boolean {
+    const { overlay } = this;
+    if (overlay === undefined || !overlay.deleted.has(key)) return false;
+    // Draining a queue from its head would otherwise take quadratic time.
+    if (++overlay.skipped > this.storage.size(this.raw) && overlay.owner === activeTransaction()) this.#save(overlay);
+    return true;
+  }
+
+  /** Copies the container to the undo log, and applies the deletions. */
+  #save(overlay: Overlay): void {
+    if (overlay.isSaved) return;
+    const { raw, storage } = this;
+    const keys = storage.keys(raw);
+    const values = keys.map((key) => storage.get(raw, key));
+    overlay.owner.onRollback(() => {
+      storage.clear(raw);
+      for (const [i, key] of keys.entries()) storage.set(raw, key, values[i]);
+    });
+    overlay.isSaved = true;
+    for (const key of overlay.deleted) storage.delete(raw, key);
+    overlay.deleted.clear();
+  }
+}

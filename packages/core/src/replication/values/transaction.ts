@@ -1,0 +1,130 @@
+import { isForeign, isObject, Owned } from './ownership.js';
+import { digestOfWrite } from './write-digest.js';
+
+/** Validates a stored value and returns its owned copy. */
+export type Adopt = (value: unknown) => unknown;
+
+/** A record, array, `Map` or `Set` in which a command can store foreign values. */
+export interface Container {
+  /** Replaces the foreign values under these keys with owned copies. */
+  adopt(keys: readonly unknown[], adopt: Adopt): void;
+}
+
+/** A snapshot that is still being read. */
+export interface OpenSnapshot {
+  /** Called before every write to an object. */
+  preserve(raw: object): void;
+}
+
+/** A `Date` or binary data that was handed out, with its contents at that time. */
+export interface BeforeImage {
+  /** The digest of the change, or undefined if there is none. */
+  changeDigest(): number | undefined;
+}
+
+let active: Transaction | undefined;
+
+/** The transaction of the command or read that is running. Both are synchronous. */
+export const activeTransaction = (): Transaction | undefined => active;
+
+/** Call before changing an owned object. Throws if no command or read is running. */
+export const beginWrite = (raw: object): Transaction => {
+  if (active === undefined)
+    throw new TypeError(
+      'a part of a replicated value was changed outside a command. Do not keep parts of the value after a command returns',
+    );
+  active.hasWritten = true;
+  active.preserve(raw);
+  return active;
+};
+
+/** The undo log of one slot or one read. Writes happen in place, and `rollback` reverts them. */
+export class Transaction {
+  hasWritten = false;
+  /** The sum of the digests of all writes. */
+  digest = 0;
+  readonly #undoLog: (() => void)[] = [];
+  #onCommit: (() => void)[] | undefined;
+  #images: BeforeImage[] | undefined;
+  #afterCommand: (() => void)[] | undefined;
+  /** Where the running command has stored foreign values. */
+  #stored: Map<Container, unknown[]> | undefined;
+
+  constructor(public snapshots: readonly OpenSnapshot[]) {}
+
+  /** Makes this the active transaction. Returns the previous one, for `leave`. */
+  enter(): Transaction | undefined {
+    const outer = active;
+    active = this;
+    return outer;
+  }
+
+  /** Ends the running command or read. */
+  leave(outer: Transaction | undefined): void {
+    active = outer;
+    this.#stored = undefined;
+    if (this.#afterCommand === undefined) return;
+    for (const action of this.#afterCommand) action();
+    this.#afterCommand = undefined;
+  }
+
+  preserve(raw: object): void {
+    for (const snapshot of this.snapshots) snapshot.preserve(raw);
+  }
+
+  onRollback(undo: () => void): void {
+    this.#undoLog.push(undo);
+  }
+
+  onCommit(action: () => void): void {
+    (this.#onCommit ??= []).push(action);
+  }
+
+  afterCommand(action: () => void): void {
+    (this.#afterCommand ??= []).push(action);
+  }
+
+  watch(image: BeforeImage): void {
+    (this.#images ??= []).push(image);
+  }
+
+  /** Adds a write to the digest. */
+  record(key: unknown, old: unknown, value: unknown): void {
+    this.digest = (this.digest + digestOfWrite(key, old, value)) | 0;
+  }
+
+  /** Notes that `value` was stored in `container`, as `key` or under it. */
+  store(container: Container, key: unknown, value: unknown): void {
+    if (!isForeign(value)) {
+      if (isObject(value)) Owned.share(value);
+      return;
+    }
+    const keys = (this.#stored ??= new Map()).get(container);
+    if (keys === undefined) this.#stored.set(container, [key]);
+    else keys.push(key);
+  }
+
+  /** Whether the running command has stored foreign values: anywhere, or in this container. */
+  hasStored(container?: Container): boolean {
+    return this.#stored !== undefined && (container === undefined || this.#stored.has(container));
+  }
+
+  adoptStored(adopt: Adopt): void {
+    for (const [container, keys] of this.#stored ?? []) container.adopt(keys, adopt);
+  }
+
+  /** Whether anything was written, including dates and binary data. */
+  get hasChanges(): boolean {
+    return this.hasWritten || this.#images?.some((image) => image.changeDigest() !== undefined) === true;
+  }
+
+  commit(): void {
+    if (this.#onCommit !== undefined) for (const action of this.#onCommit) action();
+    if (this.#images !== undefined) for (const image of this.#images) this.digest = (this.digest + (image.changeDigest() ?? 0)) | 0;
+    this.#undoLog.length = 0;
+  }
+
+  rollback(): void {
+    for (let undo = this.#undoLog.pop(); undo !== undefined; undo = this.#undoLog.pop()) undo();
+  }
+}

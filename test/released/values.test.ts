@@ -1,0 +1,42 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { entries, state } from '@synod/core';
+import { describe, expect, test } from 'vitest';
+import { NEWEST_FORMAT } from '../../packages/core/src/replication/entry.js';
+import { CURRENT } from '../support/current-release.js';
+import { type Build, base64, driverOf, logOf, observe, type Recording, restored } from './value-histories.js';
+
+// Random programs ran on each release. The current code must make the same of their logs and snapshots.
+
+const build: Build = { ...CURRENT, state, entries };
+
+describe.each(['524464f', '8803312', '3ac3ade5', 'd4863737'])('replicated values of %s', (release) => {
+  const recordings: readonly Recording[] = JSON.parse(
+    gunzipSync(readFileSync(new URL(`${release}/values.json.gz`, import.meta.url))).toString(),
+  );
+
+  test('a log replays with the same results and the same value', () => {
+    for (const [i, { history, format, fromStart }] of recordings.entries())
+      expect(observe(driverOf(build, history), logOf(build, history, format)), `history ${i}`).toEqual(fromStart);
+  });
+
+  test('so does the rest of the log after a snapshot', () => {
+    for (const [i, { history, format, snapshot, fromSnapshot }] of recordings.entries())
+      expect(observe(restored(build, history, snapshot), logOf(build, history, format)), `history ${i}`).toEqual(fromSnapshot);
+  });
+
+  test('an upgrade keeps the contents, and replicas agree afterwards, whether or not they restarted just before it', () => {
+    for (const [i, { history, format }] of recordings.entries()) {
+      const log = logOf(build, history, format);
+      const running = driverOf(build, history);
+      observe(running, log);
+      const restarted = restored(build, history, running.snapshot().map(base64));
+      const contents = restarted.query('contents');
+      log.barrier(NEWEST_FORMAT);
+      expect(observe(running, log), `history ${i}`).toEqual(observe(restarted, log));
+      expect(running.query('contents'), `history ${i}`).toBe(contents);
+      for (const commands of history.slots) log.batch(commands);
+      expect(observe(running, log), `history ${i}`).toEqual(observe(restarted, log));
+    }
+  });
+});
