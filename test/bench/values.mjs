@@ -29,16 +29,17 @@ const replicaOf = (initial, apply, read = () => 0) => {
   const codec = core.msgpack();
   const codecs = { command: codec, result: codec, query: codec, answer: codec };
   const batches = { commands: codec.batch, results: codec.batch };
-  const replica = new Replica(container.get(Symbol.for('@synod/core/state-machine')), codecs, undefined, undefined, batches);
+  const machine = container.get(Symbol.for('@synod/core/state-machine'));
+  const replica = new Replica(machine, codecs, undefined, undefined, batches);
   const blank = { ...emptyEntry(EntryType.Noop, 0), firstBallot: '1.a' };
   replica.execute(barrierEntry(0, '1.a', NEWEST_FORMAT));
   replica.execute({ ...blank, type: EntryType.Open, payload: new Uint8Array(16) });
   let seq = 0;
   const submit = (command) =>
     replica.execute({ ...blank, type: EntryType.Batch, session: 1, seq: ++seq, floor: seq, payload: codec.encode([command]) });
-  return { replica, submit, query: () => replica.query(codec.encode(0)) };
+  return { machine, replica, submit, query: () => replica.query(codec.encode(0)) };
 };
-const item = (i) => ({ name: `item ${i}`, count: (Math.abs(i) * 7919) % 10_007 });
+const item = (i) => ({ name: `item ${i}`, count: ((Math.abs(i) * 7919) % 10_007) | 0 });
 const items = (length) => Array.from({ length }, (_, i) => item(i));
 const mapOf = (size) => new Map(items(size).map((one) => [one.name, one]));
 
@@ -61,8 +62,12 @@ const counter = async () => {
 };
 
 const insert = () => {
-  const { submit } = replicaOf({ all: mapOf(1_000_000) }, ({ all }, i) => all.set(`new ${i}`, item(i)).size);
-  report('insert into a Map of 1,000,000, one per slot', measure(200_000, submit), 'µs');
+  const { machine, submit } = replicaOf({ all: mapOf(1_000_000) }, ({ all }, i) => all.set(`new ${i}`, item(i)).size);
+  const empty = replicaOf({}, () => 0);
+  report('a slot whose command does nothing', measure(200_000, empty.submit), 'µs');
+  report('a slot with one insert into a Map of 1,000,000', measure(200_000, submit), 'µs');
+  const apply = (i) => machine.apply(i + 1_000_000, { index: i, time: 0 });
+  report('that insert alone, as a transaction', measure(200_000, apply), 'µs');
 };
 
 const snapshot = () => {

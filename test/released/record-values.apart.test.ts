@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -50,5 +50,6 @@ test.runIf(release !== undefined)('records what a release makes of random progra
     }
   }
   expect(new Set(recordings.map(({ fromStart }) => fromStart.value)).size).toBe(HISTORIES);
+  mkdirSync(new URL(`${release}`, import.meta.url), { recursive: true });
   writeFileSync(new URL(`${release}/values.json.gz`, import.meta.url), gzipSync(JSON.stringify(recordings)));
 });

@@ -135,9 +135,9 @@ const actionsOn = (at: object, { key: keyIndex, n }: Step, made: () => unknown, 
     ];
   if (isKeyed(at)) {
     const common = [
-      () => (at.set(key, made()), at.size),
+      () => [at.set(key, made()), at.size][1],
       () => at.delete(key),
-      () => (at.delete(key), at.set(key, n), at.size),
+      () => [at.delete(key), at.set(key, n), at.size][2],
       () => typeof at.get(key),
     ];
     if (!(at instanceof Map)) return common;
@@ -155,7 +155,7 @@ const actionsOn = (at: object, { key: keyIndex, n }: Step, made: () => unknown, 
   return [
     () => typeof (fields[key] = made()),
     () => delete fields[key],
-    () => (delete fields[key], (fields[key] = n)),
+    () => [delete fields[key], (fields[key] = n)][1],
     () => ((fields[key] ??= []) as Partial<unknown[]>).push?.(made()),
     () => [Object.keys(fields).slice(-8), key in fields],
     () => fields[key] === CONSTANT,

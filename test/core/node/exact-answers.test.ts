@@ -156,9 +156,9 @@ test('those who follow the group are told exact answers', async () => {
   expect(await changes()).toStrictEqual([DATA.map, undefined, 3, DATA.large]);
 });
 
-test('programs from before there was "reads" get the answers on which they may rely', async () => {
+test('until the log is upgraded, programs without "reads" get the answers of earlier releases', async () => {
   const { reads: queries, ...rest } = OPTIONS;
-  const { submit, query, changes } = deployed(replicated({ ...rest, queries }));
+  const { submit, query, changes } = deployed(replicated({ ...rest, queries, protocol: multiPaxos({ format: 7 }) }));
   expect(submit(['tell', 'set'], ['tell', 'zero'], ['tellNoData', 'error'], ['tellNoData', 'function'], ['tell', 'large'])).toEqual([
     ['ada'],
     0,
@@ -203,19 +203,22 @@ test('an exact answer may be as large as any other', () => {
   expect(query(['read', 10_000])).toEqual([expect.objectContaining({ code: 'QUERY_FAILED' })]);
 });
 
-test('a Map as an argument is refused, but in programs with "queries", which may rely on the object that arrives', () => {
+test('until the log is upgraded, a Map as an argument is refused, or arrives as an object in programs without "reads"', () => {
+  const protocol = multiPaxos({ format: 7 });
   const names = new Map([['ada', 1]]);
-  const { submit, query } = deployed();
+  const { submit, query } = deployed(replicated({ ...OPTIONS, protocol }));
   const refused = (what: string) =>
-    expect.objectContaining({ code: 'NOT_PLAIN_DATA', message: expect.stringContaining(`${what}[1] is a Map (send an object`) });
-  expect(submit(['join', names])).toEqual([refused('command')]);
+    expect.objectContaining({ code: 'NOT_PLAIN_DATA', message: expect.stringMatching(`^${what}\\[1\\] is a Map .*call upgrade\\(\\)`) });
+  expect(submit(['count'], ['join', names], ['count'])).toEqual([1, refused('command'), 2]);
   expect(query(['kept', names])).toEqual([refused('query')]);
   const older = deployed(
     replicated({
+      protocol,
       initial: { names: {} },
       commands: { join: (value, all: Map<string, number>) => Object.keys(Object.assign(value.names, all)) },
-      queries: {},
-    }),
+      queries: { keys: (_, all: Map<string, number>) => Object.keys(all) },
+    }) as never,
   );
   expect(older.submit(['join', names])).toEqual([['ada']]);
+  expect(older.query(['keys', names])).toEqual([['ada']]);
 });

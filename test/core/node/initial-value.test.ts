@@ -38,6 +38,18 @@ test('the operator is told of methods that no command finds in the initial value
   ]);
 });
 
+test('the operator is warned of a getter in the initial value', () => {
+  const cluster = new Cluster();
+  const cart = {
+    prices: [1],
+    get count() {
+      return this.prices.length;
+    },
+  };
+  cluster.add('a', replicated({ initial: { cart }, commands: {}, reads: {} }));
+  expect(cluster.log).toEqual([expect.stringContaining('initial.cart.count is a getter')]);
+});
+
 test('data of all kinds are begun with in silence', () => {
   const cluster = new Cluster();
   const initial = { at: new Date(5), all: new Map([[{ a: 1 }, new Set([2n ** 70n])]]), bytes: new Uint8Array(1), none: undefined };

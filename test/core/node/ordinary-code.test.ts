@@ -93,12 +93,12 @@ test('a command that puts a function into the value is refused, and others of it
 
 test('an instance of a class is data after its command, as after a restart, and the operator is told once', () => {
   const { cluster, submit } = deployed();
-  expect(submit(['shop', 'ada'], ['count'])).toEqual([1, 1]);
+  expect(submit(['shop', 'ada'], ['count'])).toEqual([1, expect.objectContaining({ code: 'COMMAND_THREW' })]);
   expect(submit(['count'])).toEqual([expect.objectContaining({ code: 'COMMAND_THREW' })]);
   submit(['shop', 'bob']);
   expect(
     cluster.log.filter((line) =>
-      /^group replicated: replicated.*an instance of Cart .* at value\.all\[0\]\.cart.* without count.* last command was \["count"\]/.test(
+      /^group replicated: replicated.*an instance of Cart .* at value\.all\[0\]\.cart.* without count.* last command was \["shop", "ada"\]/.test(
         line,
       ),
     ),
@@ -128,7 +128,7 @@ test('a query that changes the value changes nothing, and is named', () => {
   for (const self of ['a', 'b', 'c']) expect(query(self, 'names')).toEqual(['eve']);
 });
 
-test('of many entries each has a value of its own, and no query changes any', () => {
+test('entries may refer to each other, and no query changes any', () => {
   const part = replicated({
     initial: entries<{ friends: unknown[] }>(),
     commands: {

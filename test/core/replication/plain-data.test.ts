@@ -48,6 +48,13 @@ test.each([
   [{ deposit: new Deposit((2n ** 64n) as never) }, 'command.deposit.amount is a bigint of more than 64 bits'],
   [{ words: JSON.parse('{"__proto__": 1}') }, 'command.words has the key "__proto__" (send an array of keys and values instead)'],
   [{ count: Object(5) }, 'command.count is a Number that was made with "new" (send the number itself instead)'],
+  [{ file: new Blob(['x']) }, 'command.file is a Blob (send its contents instead)'],
+  [[new URLSearchParams('page=2')], 'command[0] is a URLSearchParams'],
+  [[new Headers({ accept: 'text/plain' })], 'command[0] is a Headers'],
+  [[new Map([['a', 1]]).keys()], 'command[0] is a Map Iterator'],
+  [[(function* () {})()], 'command[0] is a Generator'],
+  [[new WeakMap()], 'command[0] is a WeakMap'],
+  [[new Response('x')], 'command[0] is a Response'],
   [itself, 'command contains itself'],
 ])('what would arrive as nothing is refused, and its place named: %s', (command, message) => {
   expect(() => encode(command)).toThrow(expect.objectContaining({ code: 'NOT_PLAIN_DATA', message: expect.stringContaining(message) }));

@@ -35,7 +35,7 @@ interface ReplicatedFunctions<State, Changes, Asked, Reads> {
   readonly commands: Changes & Commands<State> & IfAny<Reads, NoPromises<Changes, NoAsyncCommand>>;
   /** By name, what answers from the value, which it cannot change. */
   readonly reads?: Reads & Readers<State> & NoPromises<Reads, NoAsyncRead>;
-  /** @deprecated Use `reads`: what a function gets here, it can change by mistake, at one replica alone. */
+  /** @deprecated Use `reads`: its type makes the value read-only. */
   readonly queries?: Asked & Queries<State> & IfAny<Reads, 'give "reads" instead of "queries"'>;
 }
 

@@ -105,7 +105,13 @@ export class Commands {
         // A wrapper may have restored the machine meanwhile, which replaces its value.
         if (slot === undefined || heldBy(this.machine) !== held) this.#goBack(at, threw);
       };
-      const done = this.#attempt(commands, at, without, rules, isSought);
+      let done: Executed | Obstacle;
+      try {
+        done = this.#attempt(commands, at, without, rules, isSought);
+      } catch (error) {
+        slot?.rollback();
+        throw error;
+      }
       if ('results' in done) {
         if (threw.length === 0) {
           slot?.commit();

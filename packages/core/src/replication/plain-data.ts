@@ -96,7 +96,8 @@ const lostIn = (value: unknown, room: Room): string | undefined => {
 const lostInObject = (value: object, room: Room): string | undefined => {
   if (Array.isArray(value)) return lostInItems(value, room);
   const kind: unknown = value.constructor;
-  if (kind === Object || kind === undefined) return lostInEntries(value, room);
+  // The `constructor` of an iterator is `Object`, too.
+  if ((kind === Object || kind === undefined) && !(Symbol.iterator in value)) return lostInEntries(value, room);
   if (ArrayBuffer.isView(value)) {
     room.take(value.byteLength);
     return undefined;

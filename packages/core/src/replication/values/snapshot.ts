@@ -35,6 +35,9 @@ const PIECE_BYTES = 65_536;
 /** The estimated size of a token, without its string or bytes. */
 const TOKEN_BYTES = 6;
 
+/** Copying a smaller container again costs less than remembering it. */
+const MIN_REMEMBERED_ITEMS = 256;
+
 const codec = msgpack<readonly [tags: Uint8Array, operands: readonly unknown[]]>();
 
 export const isSnapshotHeader = (piece: Uint8Array): boolean => sameBytes(piece, HEADER);
@@ -51,6 +54,8 @@ export class SnapshotWriter implements OpenSnapshot {
   readonly #preserved = new Map<object, Contents | Image>();
   /** Only objects that may appear twice are remembered. */
   readonly #numbers = new Map<object, number>();
+  /** Large containers that were reached, so that a later write need not copy them. */
+  readonly #reached = new Set<object>();
   #objects = 0;
   readonly #stack: Frame[] = [];
   #tags: number[] = [];
@@ -63,7 +68,7 @@ export class SnapshotWriter implements OpenSnapshot {
   ) {}
 
   preserve(raw: object): void {
-    if (this.isOpen && !this.#preserved.has(raw)) this.#preserved.set(raw, shallowCopyOf(raw));
+    if (this.isOpen && !this.#preserved.has(raw) && !this.#reached.has(raw)) this.#preserved.set(raw, shallowCopyOf(raw));
   }
 
   /** Can be read once. */
@@ -77,6 +82,7 @@ export class SnapshotWriter implements OpenSnapshot {
       this.isOpen = false;
       this.#preserved.clear();
       this.#numbers.clear();
+      this.#reached.clear();
     }
   }
 
@@ -129,6 +135,7 @@ export class SnapshotWriter implements OpenSnapshot {
     } else {
       this.#tags.push(Tag.Open + contents.shape);
       this.#stack.push({ contents, position: 0 });
+      if (contents.values.length >= MIN_REMEMBERED_ITEMS) this.#reached.add(raw);
     }
   }
 }

@@ -50,11 +50,12 @@ export class Table<Native extends Storage = Storage> implements Container {
     const transaction = beginWrite(raw);
     // A foreign key waits in the overlay, where its copy can take its position.
     const overlay = this.overlay !== undefined || isForeign(key) ? this.overlayOf(transaction) : undefined;
-    if (storage.has(raw, key) && !overlay?.deleted.has(key)) {
+    const isLogged = transaction.isLastLogged(raw, key) && overlay === undefined;
+    if (isLogged || (storage.has(raw, key) && !overlay?.deleted.has(key))) {
       const old = storage.get(raw, key);
       if (Object.is(old, value)) return;
       transaction.record(key, old, value);
-      transaction.onRollback(() => storage.set(raw, key, old));
+      if (!isLogged) this.#logOverwrite(transaction, key, old);
       storage.set(raw, key, value);
     } else {
       const old = overlay?.appended.has(key) ? overlay.appended.get(key) : ABSENT;
@@ -63,11 +64,20 @@ export class Table<Native extends Storage = Storage> implements Container {
       transaction.store(this, key, key);
       if (overlay !== undefined) overlay.appended.set(key, value);
       else {
-        transaction.onRollback(() => storage.delete(raw, key));
+        this.#logInsert(transaction, key);
         storage.set(raw, key, value);
       }
     }
     transaction.store(this, key, value);
+  }
+
+  #logOverwrite(transaction: Transaction, key: unknown, old: unknown): void {
+    transaction.onRollback(() => this.storage.set(this.raw, key, old));
+    transaction.setLastLogged(this.raw, key);
+  }
+
+  #logInsert(transaction: Transaction, key: unknown): void {
+    transaction.onRollback(() => this.storage.delete(this.raw, key));
   }
 
   delete(key: unknown): boolean {

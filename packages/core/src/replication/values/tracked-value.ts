@@ -6,20 +6,18 @@ import { Transaction } from './transaction.js';
 
 const NO_SNAPSHOTS: readonly SnapshotWriter[] = [];
 
-const globals = globalThis as unknown as { structuredClone: (value: unknown, options?: unknown) => unknown };
+type Clone = (value: unknown, options?: unknown) => unknown;
+
+const globals = globalThis as unknown as { structuredClone: Clone };
 let nativeClone = globals.structuredClone;
 const cloneOfViews = (value: unknown, options?: unknown): unknown => nativeClone(detach(value, 'copy'), options);
 
-/** The native `structuredClone` rejects proxies, so it is wrapped for the duration of this synchronous call. */
-const callWithClone = <Result>(call: (value: unknown) => Result, value: unknown): Result => {
+/** The native `structuredClone` rejects proxies, so it is wrapped while a slot or read runs, which is synchronous. Returns the previous function. */
+const wrapClone = (): Clone => {
   const before = globals.structuredClone;
   if (before !== cloneOfViews) nativeClone = before;
   globals.structuredClone = cloneOfViews;
-  try {
-    return call(value);
-  } finally {
-    globals.structuredClone = before;
-  }
+  return before;
 };
 
 /** A value whose writes are tracked, with an undo log: the mechanism of log format 8. */
@@ -30,6 +28,7 @@ export class TrackedValue {
   /** Weak, because a snapshot that is abandoned before it is read never reports its end. */
   #snapshots: WeakRef<SnapshotWriter>[] = [];
   #writeDigest = 0;
+  #outerClone = nativeClone;
 
   /** `root` consists of owned objects. `policy` applies to what commands store. */
   constructor(
@@ -66,19 +65,25 @@ export class TrackedValue {
   /** A slot is `begin`, any number of `run`, and `commit` or `rollback`. */
   begin(): void {
     this.#slot = new Transaction(this.#openSnapshots());
+    this.#outerClone = wrapClone();
   }
 
   commit(): void {
-    const slot = this.#slot as Transaction;
-    this.#slot = undefined;
+    const slot = this.#end();
     slot.commit();
     this.#hasChanged ||= slot.hasWritten;
     this.#writeDigest = (this.#writeDigest + slot.digest) | 0;
   }
 
   rollback(): void {
-    this.#slot?.rollback();
+    if (this.#slot !== undefined) this.#end().rollback();
+  }
+
+  #end(): Transaction {
+    const slot = this.#slot as Transaction;
     this.#slot = undefined;
+    globals.structuredClone = this.#outerClone;
+    return slot;
   }
 
   /** Runs a command of the open slot. Its result shares nothing with the state. Throws `NotPlainError` if it stored something that is not data. */
@@ -86,7 +91,7 @@ export class TrackedValue {
     const slot = this.#slot as Transaction;
     const outer = slot.enter();
     try {
-      const result = callWithClone(command, expose(this.#root));
+      const result = command(expose(this.#root));
       if (slot.hasStored()) this.#adopt(slot, this.policy);
       return detach(result);
     } catch (error) {
@@ -108,11 +113,13 @@ export class TrackedValue {
   read(query: (value: unknown) => unknown, onWrite: () => void): unknown {
     const transaction = new Transaction(NO_SNAPSHOTS);
     const outer = transaction.enter();
+    const outerClone = wrapClone();
     try {
-      const answer = detach(callWithClone(query, expose(this.#root)));
+      const answer = detach(query(expose(this.#root)));
       if (transaction.hasChanges) onWrite();
       return answer;
     } finally {
+      globals.structuredClone = outerClone;
       transaction.leave(outer);
       transaction.rollback();
     }

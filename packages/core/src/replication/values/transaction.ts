@@ -34,7 +34,7 @@ export const beginWrite = (raw: object): Transaction => {
       'a part of a replicated value was changed outside a command. Do not keep parts of the value after a command returns',
     );
   active.hasWritten = true;
-  active.preserve(raw);
+  if (active.snapshots.length > 0) active.preserve(raw);
   return active;
 };
 
@@ -49,6 +49,8 @@ export class Transaction {
   #afterCommand: (() => void)[] | undefined;
   /** Where the running command has stored foreign values. */
   #stored: Map<Container, unknown[]> | undefined;
+  #lastLoggedIn: object | undefined;
+  #lastLoggedKey: unknown;
 
   constructor(public snapshots: readonly OpenSnapshot[]) {}
 
@@ -74,6 +76,16 @@ export class Transaction {
 
   onRollback(undo: () => void): void {
     this.#undoLog.push(undo);
+  }
+
+  /** Whether the undo log already restores this key, which was the last to be overwritten. A counter then costs one record per slot. */
+  isLastLogged(raw: object, key: unknown): boolean {
+    return raw === this.#lastLoggedIn && key === this.#lastLoggedKey;
+  }
+
+  setLastLogged(raw: object, key: unknown): void {
+    this.#lastLoggedIn = raw;
+    this.#lastLoggedKey = key;
   }
 
   onCommit(action: () => void): void {
