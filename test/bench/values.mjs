@@ -1,5 +1,6 @@
 // The cost of replicated values, in CPU time: node --expose-gc test/bench/values.mjs [CHECKOUT]
-// One node in memory. CHECKOUT is a built checkout, by default this one.
+// Linux only. One node in memory. CHECKOUT is a built checkout, by default this one.
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Container } from 'inversify';
@@ -9,10 +10,8 @@ const core = await load('index.js');
 const { Replica } = await load('replication/replica.js');
 const { barrierEntry, emptyEntry, EntryType, NEWEST_FORMAT } = await load('replication/entry.js');
 
-const cpuMicroseconds = () => {
-  const { user, system } = process.cpuUsage();
-  return user + system;
-};
+/** Of the main thread: the garbage collector's own threads do not hold up a node. */
+const cpuMicroseconds = () => Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'utf8'), 10) / 1000;
 const report = (what, amount, unit) => console.log(`${what.padEnd(52)} ${amount.toFixed(2).padStart(10)} ${unit}`);
 const measure = (times, run) => {
   for (let i = 0; i < times / 5; i++) run(-i - 1);

@@ -104,10 +104,10 @@ test('replicas of which none agree with most go on, and an operator is told why 
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
 });
 
-/** `size`: how many scores there are from the beginning. */
-const scoreboard = (size: number, stamp: () => unknown = () => 'added', format?: number) =>
+/** `size`: how many scores there are from the beginning. From format 8 on, no query can change the state. */
+const scoreboard = (size: number, stamp: () => unknown = () => 'added', format = 7) =>
   replicated({
-    protocol: multiPaxos(format === undefined ? {} : { format }),
+    protocol: multiPaxos({ format }),
     initial: { scores: Array.from({ length: size }, (_, i) => ({ who: `player ${i}`, points: i })), added: 0 },
     commands: {
       add: (value, points: number) => {
@@ -218,7 +218,7 @@ test('of a state machine that is no value, the usual causes are told', async () 
 });
 
 test('a clock in the answers alone stops nobody, and each node tells its operator once', async () => {
-  const program = scoreboard(5000, Math.random);
+  const program = scoreboard(5000, Math.random, 8);
   const { nodes, said } = await deployed(program, program, program);
   for (let i = 0; i < 3; i++) await nodes[i]?.of(program).add(1);
   await expect.poll(() => said.length, { timeout: 60_000 }).toBe(3);
