@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { anyCommand, anyKinds } from '../support/random-programs.js';
 import { type Build, base64, driverOf, type History, logOf, observe, type Recording, restored } from './value-histories.js';
 
-// Writes RELEASE/values.json.gz for values.test.ts; see README.md. It loads no current code, which would configure MessagePack globally.
+// Writes values-RELEASE.json.gz for values.test.ts; see README.md. It loads no current code, which would configure MessagePack globally.
 
 const { RECORD_VALUES_OF: release, RELEASE_CHECKOUT: checkout = '.' } = process.env;
 
@@ -50,6 +50,5 @@ test.runIf(release !== undefined)('records what a release makes of random progra
     }
   }
   expect(new Set(recordings.map(({ fromStart }) => fromStart.value)).size).toBe(HISTORIES);
-  mkdirSync(new URL(`${release}`, import.meta.url), { recursive: true });
-  writeFileSync(new URL(`${release}/values.json.gz`, import.meta.url), gzipSync(JSON.stringify(recordings)));
+  writeFileSync(new URL(`values-${release}.json.gz`, import.meta.url), gzipSync(JSON.stringify(recordings)));
 });

@@ -12,7 +12,7 @@ const build: Build = { ...CURRENT, state, entries };
 
 describe.each(['524464f', '8803312', '3ac3ade5', 'd4863737'])('replicated values of %s', (release) => {
   const recordings: readonly Recording[] = JSON.parse(
-    gunzipSync(readFileSync(new URL(`${release}/values.json.gz`, import.meta.url))).toString(),
+    gunzipSync(readFileSync(new URL(`values-${release}.json.gz`, import.meta.url))).toString(),
   );
 
   test('a log replays with the same results and the same value', () => {

@@ -53,7 +53,13 @@ const ORDINARY: Record<string, (value: Value) => unknown> = {
   'Object.defineProperty': (v) => Object.defineProperty(v.all, 'c', { value: [1], enumerable: true, writable: true, configurable: true }).c,
   'an object that inherits from a part': (v) => Object.keys(Object.assign(Object.create(v.all), { b: 3 })),
   'changing an object after storing it': (v) => ((v.all.c ??= []) as number[]).push(1),
-  'type checks': (v) => [Array.isArray(v.list), v.map instanceof Map, Object.getPrototypeOf(v.list) === Array.prototype, v.all.constructor === Object, String(v.all)],
+  'type checks': (v) => [
+    Array.isArray(v.list),
+    v.map instanceof Map,
+    Object.getPrototypeOf(v.list) === Array.prototype,
+    v.all.constructor === Object,
+    String(v.all),
+  ],
   'parts as members of a Set': (v) => [v.set.add(v.list[0]).has(v.list[0]), new Set(v.set).size],
   isDeepStrictEqual: (v) => [
     isDeepStrictEqual(v.set, new Set(['x'])),
