@@ -19,6 +19,7 @@ import { DEFAULT_SESSION_LIMITS, type RememberedSession, type SessionLimits, Ses
 import { readHead, writtenHead } from './snapshot-head.js';
 import type { Restoring, StateMachine, StateMachineCodecs } from './state-machine.js';
 import { ApplyError, thrownText } from './thrown.js';
+import { UNDECODABLE_QUERY } from './undecodable.js';
 import { answerOf, checkKnown, digestOf } from './versions.js';
 
 /** The outcome of a slot, for the proposer that waits for it. */
@@ -204,6 +205,7 @@ export class Replica extends LogState {
         return { outcome: 'opened', session: this.#sessions.open(nonceOf(entry.payload), index) };
       case EntryType.Batch: {
         if (passedOver !== undefined) this.passed.add(index);
+        if (this.#sessions.isUnused) this.#commands.history.prepareInitial();
         const found = this.#sessions.admit(entry.session, entry.seq, entry.floor);
         // end: it has not happened
         if (found.status === 'executed') return { outcome: 'executed', results: found.result, repeated: true };
@@ -228,6 +230,7 @@ export class Replica extends LogState {
       case EntryType.Settled:
         if (this.#isLate(entry)) return LATE;
         this.follow(entry, index);
+        this.#commands.history.follow(this.format);
         this.#putInForce(versionOf(entry) ?? 1, index);
         return undefined;
       default:
@@ -239,12 +242,13 @@ export class Replica extends LogState {
     const version = answerOf(bytes, this.machine);
     if (version !== undefined) return { ok: true, bytes: version };
     try {
+      if (this.#commands.isTooNew(this.codecs.query, bytes)) return refusal(UNDECODABLE_QUERY);
       const query = this.codecs.query.decode(bytes);
       this.#queries.asked(query);
       const answer = this.machine.query(query);
       if (this.format < EXACT_FORMAT || isToldByCodec(this.codecs.answer, answer))
         return { ok: true, bytes: this.codecs.answer.encode(answer) };
-      return exactOutcome(answer, () => `the query ${shortText(query)}`, 'Nothing happened');
+      return exactOutcome(answer, () => `the query ${shortText(query)}`, 'Nothing happened', this.#commands.onlyExactResults);
     } catch (error) {
       return refusal(error);
     }
@@ -345,6 +349,7 @@ export class Replica extends LogState {
   #readHead(piece: Uint8Array): () => void {
     const head = readHead(piece);
     return () => {
+      this.#commands.history.follow(head.format);
       if (head.since !== undefined) this.#commands.history.goOn(head.since);
       this.#sessions.restore(head.sessions);
       this.changes.restore(head.next, head.changes);

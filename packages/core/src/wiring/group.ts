@@ -2,11 +2,10 @@ import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import { sharedByCopies } from '../copies.js';
 import { ConfigurationError } from '../errors.js';
 import type { LogClient } from '../replication/client.js';
-import { EXACT } from '../replication/codec.js';
 import { remarkOn, type Written } from '../replication/initial-value.js';
-import { WITHOUT_MAPS } from '../replication/plain-data.js';
 import type { OwnCopy } from '../replication/read-only.js';
 import type { StateMachine } from '../replication/state-machine.js';
+import { VALUE_CODECS } from '../replication/value-codecs.js';
 import { heldIn, type ValueMachine, valueMachine } from '../replication/value-machine.js';
 import { checkFirst, checkVersion } from '../replication/versions.js';
 import { bindMachines, type MachineChain, type MachineDefinition } from './machine-bindings.js';
@@ -166,13 +165,11 @@ export const valuePart = (
   refuseAsync(`state({ … }): ${named}`, query, 'read');
   const remark =
     next === undefined && machine.stateCodec === undefined ? remarkOn(`${maker}({ … }): initial`, machine.initial, written) : '';
-  const codecs = written === 'now' ? { ...WITHOUT_MAPS, result: EXACT, answer: EXACT, ...machine.codecs } : machine.codecs;
+  const codecs = { ...VALUE_CODECS[written], ...machine.codecs };
   const create = (tell: Tell | undefined) => (before: StateMachine | undefined) => {
     const initial = before === undefined || next === undefined ? machine.initial : migrated(next, heldIn(before)?.copy());
-    // What was one object before the migration still is.
-    const sharing = before === undefined ? 'own' : 'as it is';
     const warn = (message: string): void => tell?.(`${maker}({ … }): ${message}`);
-    const made = valueMachine({ ...machine, query, initial, ...(codecs && { codecs }) }, warn, sharing) as StateMachine;
+    const made = valueMachine({ ...machine, query, initial, codecs }, warn, { before: before && heldIn(before), written }) as StateMachine;
     const answer = made.query.bind(made);
     made.query = (asked) => noPromise(`state({ … }): ${named}`, answer(asked));
     return made;

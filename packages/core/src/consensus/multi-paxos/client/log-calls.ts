@@ -4,6 +4,7 @@ import type { QueryOptions, SubmitOptions } from '../../../replication/client.js
 import type { BatchCodec, Codec } from '../../../replication/codec.js';
 import { hasResult, outcomeFor, resultIn } from '../../../replication/exact-answers.js';
 import type { StateMachineCodecs } from '../../../replication/state-machine.js';
+import { isUndecodable } from '../../../replication/undecodable.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { type CallEnd, countCalls } from '../../call-meter.js';
 import { consistencyOf, endOfCall, positionOf } from '../../call-options.js';
@@ -173,8 +174,29 @@ export class LogCalls {
       const codec = isQuery ? (call.codec ?? this.codecs.answer) : this.codecs.result;
       const outcome = outcomeFor(codec, told);
       if (hasResult(outcome)) resolveAs(call.settle, () => resultIn(outcome, codec));
-      else call.settle.reject(failure(outcome, isQuery, this.door));
+      else if (!this.#resendForOlderLog(call, outcome)) call.settle.reject(failure(outcome, isQuery, this.door));
     });
+  }
+
+  /** Returns true if the call was refused only because the log has an older format, and was sent again in the encoding of that format. */
+  #resendForOlderLog(call: Call, outcome: Outcome): boolean {
+    const { olderLogs } = call instanceof QueryCall ? this.codecs.query : this.codecs.command;
+    if (!olderLogs?.cannotHold(call.bytes) || !isUndecodable(outcome)) return false;
+    try {
+      const bytes = olderLogs.downgrade(call.bytes);
+      if (call instanceof QueryCall)
+        this.#ask(new QueryCall(bytes, call.deadline, call.settle, call.consistency, call.atLeast), call.begun);
+      else this.#sendAlone([this.#waitFor(new CommandCall(bytes, call.deadline, call.settle), call.begun)]);
+    } catch (error) {
+      call.settle.reject(errorFrom(error));
+    }
+    return true;
+  }
+
+  #waitFor(call: Call, begun: number): Call {
+    call.begun = begun;
+    this.#waiting.add(call);
+    return call;
   }
 
   #sendAlone(calls: Settled['calls']): void {
