@@ -34,7 +34,8 @@ const decode = (bytes: Uint8Array): unknown => (isMarked(bytes) ? dataOf(plain.d
 const join = (encoded: readonly Uint8Array[]): Uint8Array =>
   encoded.some(isMarked) ? marked(encodeCommands(encoded)) : plainBatch.join(encoded);
 
-const argumentCodec = (what: string, written: Written): Codec<unknown> => {
+/** A codec that refuses data it would change. `what`: the name of the value in error messages. */
+export const argumentCodec = (what: string, written: Written): Codec<unknown> => {
   const encode = (value: unknown, most?: number): Uint8Array =>
     checkSendable(value, what, most, 'exact') ? encodeTree(value) : plain.encode(value);
   return {

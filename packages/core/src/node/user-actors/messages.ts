@@ -2,7 +2,7 @@ import type { Address } from '../../actor/address.js';
 import type { Message } from '../../actor/envelope.js';
 import { blob, message, oneOf, text } from '../../encoding/fields.js';
 import { RefusedError } from '../../errors.js';
-import { plainData } from '../../replication/plain-data.js';
+import { argumentCodec } from '../../replication/value-codecs.js';
 import type { GroupWire } from '../../transport/frame.js';
 
 /** The group in the address of every user actor. No group of a program can have this name. */
@@ -59,7 +59,7 @@ export const ACTORS_WIRE: GroupWire = {
 const FRAME_OVERHEAD_BYTES = 2048;
 const MAX_DETAIL_CHARACTERS = 256;
 
-const codec = plainData<Message>('message', 'refused');
+const codec = argumentCodec('message', 'now');
 
 /**
  * Encodes a message, also for an actor on the same node, so that local and remote actors receive the same copy. Throws `RefusedError`
@@ -75,7 +75,7 @@ export const deliveryOf = (from: Pick<Address, 'node' | 'role'>, toRole: string,
   return { kind: 'delivery', fromNode: from.node, fromRole: from.role, toRole, body };
 };
 
-export const contentOf = ({ body }: Delivery): Message => codec.decode(body);
+export const contentOf = ({ body }: Delivery): Message => codec.decode(body) as Message;
 
 /** Returns the rejection for a delivery that came from `ask`, and undefined for any other delivery. */
 export const rejectionOf = ({ fromRole }: Delivery, reason: Rejection['reason'], detail = ''): Rejection | undefined =>
