@@ -132,7 +132,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 5 | 4678282 | the same, executed otherwise: an entry that was given up has no effect, whatever its kind. Learners say which data they have |
  * | 6 | db7e722e | barriers that put a version of the state machine in force, and states that say which version they have |
  * | 7 | 209a3f0 | the same, executed otherwise: after a command the state is what a snapshot makes of it, and what none keeps is refused |
- * | 8 | after d4863737 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands |
+ * | 8 | 055e6179 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands |
  *
  * Every version opens the data of all earlier ones. The last barrier says which format the log has, so all replicas switch at one slot. A new log
  * begins with the newest format that its acceptors know. An old one keeps its own until somebody calls `upgrade()`, which asks every listed node

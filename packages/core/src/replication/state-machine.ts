@@ -71,7 +71,7 @@ export interface MachineVersions {
  *
  * If `apply` throws at all replicas alike, the command has no effect, and its caller gets a `RefusedError` (`COMMAND_THREW`); that is slow, since the state is
  * brought back from a copy. To refuse a command, return a result that says so. Protocols without a log of batches, and states of more than
- * 32 MiB, stop instead, as does a replica that throws alone.
+ * 32 MiB, stop instead, as does a replica that throws alone. Values of `replicated` and `state` have an undo log, and no such size limit.
  */
 export interface StateMachine<Command = unknown, Result = unknown, Query = unknown, Answer = unknown> {
   apply(command: Command, at: At): Result;
