@@ -206,3 +206,18 @@ test('the write digest tells different writes apart, and ignores reads and rollb
   expect(new Set(writes.map((write) => digestOf(write))).size).toBe(writes.length);
   for (const write of writes) expect(digestOf((v) => [write(v), expect.unreachable()], write)).toBe(digestOf(write));
 });
+
+test('a getter that creates objects without end is refused in the value, in a result and in an answer', () => {
+  const money = (amount: number): object => ({
+    amount,
+    get negated() {
+      return money(-amount);
+    },
+  });
+  const { machine, run, value } = machineOf<{ price: unknown }>({ price: 0 });
+  const refused = expect.objectContaining({ code: 'NOT_PLAIN_DATA' });
+  expect(() => run((v) => void (v.price = money(5)))).toThrow(refused);
+  expect(() => run((v) => money((v.price = 5)))).toThrow(refused);
+  expect(() => machine.query(() => money(5))).toThrow(refused);
+  expect(value()).toEqual({ price: 0 });
+});

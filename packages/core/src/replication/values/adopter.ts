@@ -5,8 +5,12 @@ import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaves.
 import { isForeign, isObject, Owned, rawOf } from './ownership.js';
 import { ABSENT, digestOfWrite } from './write-digest.js';
 
-/** Limits the nesting of what one command stores. It also ends a chain of `toJSON` methods that never returns data. */
+/** Limits the nesting of what one command stores. Under any policy, it also ends an endless chain of getters or `toJSON` methods. */
 const MAX_DEPTH = 1000;
+
+const checkDepth = (depth: number): void => {
+  if (depth > MAX_DEPTH) throw new NotPlainError(` is nested more than ${MAX_DEPTH} levels deep`);
+};
 
 /** What an `Adopter` does besides copying. */
 export interface AdoptionPolicy {
@@ -31,7 +35,7 @@ export class Adopter {
 
   constructor(private readonly policy: AdoptionPolicy = {}) {}
 
-  /** Throws `NotPlainError`, if the policy refuses. */
+  /** Throws `NotPlainError` if the policy refuses, or the data never end. */
   adopt(value: unknown): unknown {
     const root = this.#visit(value, 0);
     for (let next = this.#unfilled.pop(); next !== undefined; next = this.#unfilled.pop()) {
@@ -58,7 +62,7 @@ export class Adopter {
       if (isObject(known)) Owned.share(known);
       return known;
     }
-    if (depth >= MAX_DEPTH && this.policy.locate !== undefined) throw new NotPlainError(` is nested more than ${MAX_DEPTH} levels deep`);
+    if (this.policy.locate !== undefined) checkDepth(depth + 1);
     const copy = this.#copy(value, depth + 1);
     this.#copies.set(value, copy);
     return copy;
@@ -76,22 +80,26 @@ export class Adopter {
       const hidden = typeof toJSON === 'function' ? undefined : hiddenContents(value);
       if (hidden !== undefined) return this.#refuse(value, ` is ${hidden}`);
       this.policy.onInstance?.(value);
-      if (typeof toJSON === 'function') return this.#visit(toJSON.call(value), depth);
+      if (typeof toJSON === 'function') {
+        checkDepth(depth);
+        return this.#visit(toJSON.call(value), depth);
+      }
     }
     const shape = typeof kind === 'string' ? Shape.Record : kind;
-    const contents = shape <= Shape.Dictionary ? this.#fieldsOf(value, shape) : contentsOf(value, shape);
+    const contents = shape <= Shape.Dictionary ? this.#fieldsOf(value, shape, depth) : contentsOf(value, shape);
     const copy = ownedEmptyOf(shape);
     this.#unfilled.push({ copy, contents, depth });
     return copy;
   }
 
   /** A getter would become a constant, so it is refused. */
-  #fieldsOf(record: object, shape: Shape): Contents {
+  #fieldsOf(record: object, shape: Shape, depth: number): Contents {
     const keys = Object.keys(record);
     const values = keys.map((key) => {
       const field = Object.getOwnPropertyDescriptor(record, key) as PropertyDescriptor;
       if ('value' in field) return field.value;
       this.#refuse(record, `${stepTo(key)} is a getter`);
+      checkDepth(depth);
       return Reflect.get(record, key);
     });
     return { shape, keys, values };

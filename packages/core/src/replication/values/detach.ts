@@ -1,3 +1,4 @@
+import { NotPlainError } from '../copied-data.js';
 import { Entries } from '../entries.js';
 import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './contents.js';
 import { imageOf, type Leaf, leafOf, typeOfLeaf } from './leaves.js';
@@ -5,14 +6,18 @@ import { isObject, Owned, rawOf } from './ownership.js';
 
 const PLAIN_PROTOTYPES = new Set<unknown>([Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]);
 
+/** Limits the nesting of objects outside the state, whose getters may create objects without end. */
+const MAX_FOREIGN_DEPTH = 10_000;
+
 /**
- * Deep-copies data so that it contains no views and shares nothing with the state. It validates nothing. Instances of classes are kept as
+ * Deep-copies data so that it contains no views and shares nothing with the state. It refuses only endless data. Instances of classes are kept as
  * they are, for a codec to encode, unless `instances` says otherwise. `entries()` becomes a `Map`.
  */
 export const detach = (root: unknown, instances: 'keep' | 'copy' = 'keep'): unknown => {
   if (!isObject(root)) return root;
   const copies = new Map<object, object>();
-  const unfilled: (readonly [copy: object, contents: Contents])[] = [];
+  const unfilled: (readonly [copy: object, contents: Contents, foreignDepth: number])[] = [];
+  let foreignDepth = 0;
   const visit = (given: unknown): unknown => {
     if (!isObject(given)) return given;
     const value = rawOf(given) as object;
@@ -26,16 +31,18 @@ export const detach = (root: unknown, instances: 'keep' | 'copy' = 'keep'): unkn
     let copy: object;
     if (kind === 'leaf') copy = isOwned ? leafOf(typeOfLeaf(value as Leaf), imageOf(value as Leaf)) : value;
     else {
+      if (foreignDepth > MAX_FOREIGN_DEPTH) throw new NotPlainError(` is nested more than ${MAX_FOREIGN_DEPTH} levels deep`);
       const contents = contentsOf(value, kind === 'instance' ? Shape.Record : kind);
       copy = emptyOf(contents.shape);
-      unfilled.push([copy, contents]);
+      unfilled.push([copy, contents, isOwned ? 0 : foreignDepth + 1]);
     }
     copies.set(value, copy);
     return copy;
   };
   const result = visit(root);
   for (let next = unfilled.pop(); next !== undefined; next = unfilled.pop()) {
-    const [copy, { shape, keys, values }] = next;
+    const [copy, { shape, keys, values }, depth] = next;
+    foreignDepth = depth;
     for (let i = 0; i < values.length; i++) append(copy, shape, visit(keys?.[i]), visit(values[i]));
   }
   return result;
