@@ -7,7 +7,6 @@ import {
   MemoryStorage,
   memoryStorage,
   memoryTransport,
-  msgpack,
   multiPaxos,
   silentLogger,
   startNode,
@@ -127,21 +126,10 @@ test('a program that throws at what another has executed stops, and nothing of t
   expect(await fourth.of(bad).query('total')).toBe(9);
 });
 
-/** With a `stateCodec`, its writes are not tracked. */
-const untracked = state({
-  initial: { total: 0 },
-  stateCodec: msgpack<{ total: number }>(),
-  apply(value, add: number) {
-    if (add > 5) throw new Error('too much');
-    return (value.total += add);
-  },
-  query: ({ total }, _query: 'total') => total,
-});
-
 test.each([
-  ['epaxos', group('counters', epaxos(untracked))],
-  ['speculativePaxos', group('counters', speculativePaxos(untracked))],
-])('by %s a throw that cannot be rolled back stops the node, and the caller is told where, why, and what to do', async (_, counters) => {
+  ['epaxos', group('counters', epaxos(counter))],
+  ['speculativePaxos', group('counters', speculativePaxos(counter))],
+])('by %s a throw stops the node, and the caller is told where, why, and what to do', async (_, counters) => {
   const node = await startNode({ self: 'a', cluster: alone }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters, silence);
   onTestFinished(() => node.stop());
   const client = node.of(counters);

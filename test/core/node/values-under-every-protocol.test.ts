@@ -1,4 +1,4 @@
-import { entries, type Group, group, type LogClient, multiPaxos, replicated, state } from '@synod/core';
+import { type Entries, entries, type Group, group, type LogClient, multiPaxos, replicated, state } from '@synod/core';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
@@ -37,13 +37,6 @@ const byName =
 const withReplicated = (protocol: () => unknown) => (isOlder: boolean) =>
   replicated({ protocol: protocol() as never, initial, commands, [isOlder ? 'queries' : 'reads']: readers }).group as Calls;
 
-/** This protocol takes its state machine as an argument, so `replicated` cannot use it. */
-const withSpeculativePaxos = (isOlder: boolean) =>
-  group(
-    'value',
-    speculativePaxos(state({ initial, apply: byName(commands), [isOlder ? 'query' : 'read']: byName(readers) } as never)),
-  ) as unknown as Calls;
-
 const deployed = (part: Calls) => {
   const cluster = new Cluster();
   for (const self of ['a', 'b', 'c']) cluster.add(self, part);
@@ -53,6 +46,7 @@ const deployed = (part: Calls) => {
     return call.error ?? call.value;
   };
   return {
+    cluster,
     submit: (...call: Call) => outcome(follow(cluster.node('a').of(part).submit$(call))),
     query: (...call: Call) => outcome(follow(cluster.node('b').of(part).query$(call))),
   };
@@ -61,8 +55,6 @@ const deployed = (part: Calls) => {
 describe.each([
   ['multiPaxos', withReplicated(multiPaxos)],
   ['fastPaxos', withReplicated(fastPaxos)],
-  ['epaxos', withReplicated(epaxos)],
-  ['speculativePaxos', withSpeculativePaxos],
 ])('under %s', (_, groupOf) => {
   test.each(['reads', 'queries'])('a value with "%s" follows the same rules', (kind) => {
     const { submit, query } = deployed(groupOf(kind === 'queries'));
@@ -78,6 +70,67 @@ describe.each([
     expect(submit('answerError')).toMatchObject({ code: 'RESULT_TOO_LARGE', message: expect.stringContaining('answer is an Error') });
     expect(query('sorted')).toMatchObject({ code: 'QUERY_FAILED', message: expect.stringContaining('changes the value') });
     expect(query('all')).toStrictEqual({ list: [2, 1], kept: data });
+  });
+});
+
+describe.each([
+  ['epaxos', epaxos],
+  ['speculativePaxos', speculativePaxos],
+] as const)('under %s, whose log has no formats', (_, protocol) => {
+  const started = (options: object) => deployed(group('value', protocol(state(options as never))) as unknown as Calls);
+
+  test.each([
+    ['without', {}],
+    ['with', { undo: () => () => {} }],
+  ])('a command that stores a function and a getter takes effect, as in earlier releases, %s undo', (_, undo) => {
+    const { submit, query } = started({
+      initial,
+      apply: (value: Value) => {
+        value.kept = {
+          run: () => 0,
+          get price() {
+            return 5;
+          },
+        };
+        return value.list.push(3);
+      },
+      read: ({ list, kept }: Value) => [list, (kept as { price: number }).price],
+      ...undo,
+    });
+    expect(submit('any')).toBe(3);
+    expect(query('any')).toEqual([[2, 1, 3], 5]);
+  });
+
+  test('each of the entries gets its own copy of an object', () => {
+    const { submit, query } = started({
+      initial: entries(),
+      apply: (all: Entries<number[]>, [name]: Call) => (name === 'share' ? all.set('b', all.set('a', [])) : all.get('a')?.push(1)),
+      read: (all: Entries<number[]>) => [all.get('a'), all.get('b')],
+    });
+    submit('share');
+    submit('push');
+    expect(query('any')).toEqual([[1], []]);
+  });
+
+  test('callers send nothing that an earlier release cannot decode', () => {
+    const names = new Map([['ada', 1]]);
+    const refused = { code: 'NOT_PLAIN_DATA', message: expect.stringContaining('is a Map (send an object') };
+    const current = started({ initial, apply: byName(commands), read: byName(readers) });
+    expect(current.submit('keep', names)).toMatchObject(refused);
+    expect(current.query('echo', names)).toMatchObject(refused);
+    const older = started({ initial, apply: byName(commands), query: byName(readers) });
+    expect(older.submit('keep', names)).toStrictEqual({ ada: 1 });
+    expect(older.submit('keep', new Set())).toMatchObject({ code: 'NOT_PLAIN_DATA' });
+  });
+
+  test.each([
+    ['query', new Array(2), 3],
+    ['query', [undefined, undefined], 0],
+    ['read', new Array(2), 0],
+  ])('a program with "%s" and the seats %o gets %i warnings that releases copied "initial" differently', (kind, seats, count) => {
+    const { cluster, submit } = started({ initial: { seats }, apply: () => 1, [kind]: () => 0 });
+    expect([submit('any'), submit('any')]).toEqual([1, 1]);
+    expect(cluster.log.filter((line) => line.includes('copied this "initial" differently'))).toHaveLength(count);
   });
 });
 

@@ -2,6 +2,7 @@ import { ByteReader, ByteWriter } from '../encoding/bytes.js';
 import * as fields from '../encoding/fields.js';
 import { wrapMachine } from '../replication/capabilities.js';
 import type { StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
+import { heldBy } from '../replication/versions.js';
 import { CallSessions, type LoggedCalls } from './calls/call-sessions.js';
 import { CalledMachine } from './machine-calls.js';
 
@@ -100,7 +101,13 @@ export class LogExecutor {
   /** The machine, which tells how to take back each command before it executes it. */
   #noting(machine: StateMachine): StateMachine {
     if (machine.undo === undefined) return machine;
+    // The wrapper hides a replicated value from `CalledMachine`, which must not settle it: undo functions refer to its objects.
+    heldBy(machine)?.useLegacyRules();
     return wrapMachine(() => machine, {
+      restore: (pieces) => {
+        machine.restore(pieces);
+        heldBy(machine)?.useLegacyRules();
+      },
       apply: (command, at) => {
         const undo = this.#undos && machine.undo?.(command);
         if (this.#undos && typeof undo !== 'function')

@@ -1,22 +1,27 @@
 import { ByteReader, MalformedError } from '../encoding/bytes.js';
 import { OverloadedError, SynodError } from '../errors.js';
 import { msgpack } from '../replication/codec.js';
-import { isNotPlain } from '../replication/copied-data.js';
 import { shortText } from '../replication/first-difference.js';
 import { plainData } from '../replication/plain-data.js';
 import type { At, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
-import { noEffect, threwAt } from '../replication/thrown.js';
-import { wasRolledBack } from '../replication/value-state.js';
+import { threwAt } from '../replication/thrown.js';
+import { heldBy } from '../replication/versions.js';
 import type { ClientPort } from '../wiring/protocol.js';
 import { because, type CallOutcome, withinBytes } from './calls/call.js';
 import type { LoggedCalls } from './calls/call-sessions.js';
-import { outcomeOfResult } from './calls/result-outcome.js';
 
 /** Those of the state machine, and for the rest msgpack, which refuses what cannot be sent. */
 export const codecsOf = ({ codecs }: StateMachine): StateMachineCodecs => {
   const { command = plainData('command'), result = msgpack(), query = plainData('query'), answer = msgpack() } = codecs ?? {};
   return { command, result, query, answer };
 };
+
+/** The codecs for a log without formats. Nothing there shows that all nodes can decode a newer encoding, so none is sent or accepted. */
+export const releasedCodecs = (codecs: StateMachineCodecs): StateMachineCodecs => ({
+  ...codecs,
+  command: codecs.command.olderLogs?.codec ?? codecs.command,
+  query: codecs.query.olderLogs?.codec ?? codecs.query,
+});
 
 /** Throws on a command that must not be sent: it is not valid, or may add to the state while memory is short. `now`: as the port tells it. */
 export const checkOf =
@@ -32,16 +37,25 @@ export class ExecutionError extends SynodError {
   override readonly name = 'ExecutionError';
 }
 
-/** Executes commands and queries as they were sent, and keeps what a protocol knows of the state in front of it. */
+/**
+ * Executes commands and queries as they were sent, and keeps what a protocol knows of the state in front of it.
+ *
+ * The log has no formats, so there is no slot at which all replicas could change their rules. A replicated value keeps those of format 7.
+ */
 export class CalledMachine {
+  private readonly codecs: StateMachineCodecs;
+
   constructor(
     private readonly machine: StateMachine,
-    private readonly codecs: StateMachineCodecs,
+    codecs: StateMachineCodecs,
     /** What `At.index` counts. */
     private readonly unit: 'slot' | 'instance' = 'slot',
-  ) {}
+  ) {
+    this.codecs = releasedCodecs(codecs);
+    heldBy(machine)?.useLegacyRules();
+  }
 
-  /** A replicated value rolls back a command that throws. Throws `ExecutionError` if any other state machine throws. */
+  /** Throws `ExecutionError` if the state machine throws. */
   apply(payload: Uint8Array, at: At): CallOutcome {
     let command: unknown;
     try {
@@ -50,10 +64,8 @@ export class CalledMachine {
       return because('invalid', 'the command cannot be decoded');
     }
     try {
-      return outcomeOfResult(this.codecs.result, this.machine.apply(command, at), 'command', command);
+      return { outcome: 'done', value: this.codecs.result.encode(this.machine.apply(command, at)).slice() };
     } catch (cause) {
-      if (wasRolledBack(cause))
-        return isNotPlain(cause) ? because('unkept', cause.message) : because('threw', noEffect(`its ${this.unit}`));
       throw new ExecutionError('APPLY_FAILED', threwAt(`${this.unit} ${at.index} (${shortText(command)})`, cause), { cause });
     }
   }
@@ -65,7 +77,11 @@ export class CalledMachine {
         payloads.map((payload) => this.query(payload)),
         resultBytes,
       );
+    const held = heldBy(this.machine)?.legacy;
+    held?.track();
     const outcomes = payloads.map((payload) => this.apply(payload, at));
+    const lost = held?.settle(at.index);
+    if (lost !== undefined) held?.tell(lost);
     return withinBytes(outcomes, resultBytes);
   }
 
@@ -87,12 +103,13 @@ export class CalledMachine {
       read(new ByteReader(head.value));
     }
     this.machine.restore({ [Symbol.iterator]: () => pieces });
+    // A machine with versions has a new value now.
+    heldBy(this.machine)?.useLegacyRules();
   }
 
   query(payload: Uint8Array): CallOutcome {
     try {
-      const query = this.codecs.query.decode(payload);
-      return outcomeOfResult(this.codecs.answer, this.machine.query(query), 'query', query);
+      return { outcome: 'done', value: this.codecs.answer.encode(this.machine.query(this.codecs.query.decode(payload))).slice() };
     } catch (error) {
       return because('failed', error instanceof Error ? error.message : String(error));
     }

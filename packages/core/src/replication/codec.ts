@@ -17,6 +17,8 @@ export interface Codec<T> {
 
 /** How a codec of commands or queries behaves while the log has a format below 8. */
 export interface OlderLogs {
+  /** The codec of earlier releases, for protocols whose logs have no formats. */
+  readonly codec: Codec<unknown>;
   /** Whether replicas must refuse this value or batch as undecodable, as earlier releases do. */
   cannotHold(bytes: Uint8Array): boolean;
   /** Encodes such a value again, as earlier releases did. Throws `RefusedError` (`NOT_PLAIN_DATA`) if they refused it. */

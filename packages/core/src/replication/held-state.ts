@@ -12,7 +12,7 @@ export interface SlotTransaction {
 export interface HeldState<State> {
   /** The state, to be read and not changed. It may be a copy. */
   readonly value: State;
-  /** The format of the log whose commands are executed. Undefined under a protocol whose log has no formats. */
+  /** The format of the log whose commands are executed. Undefined if no protocol has set it, as in a copy. */
   readonly format: number | undefined;
   /** Defined while the log has a format below 8. */
   readonly legacy: LegacyState<State> | undefined;
@@ -20,6 +20,8 @@ export interface HeldState<State> {
   readonly isTracked: boolean;
   /** Switches to the rules of this format. Call it whenever the format changes, and after a restore. */
   follow(format: number): void;
+  /** Keeps the rules of format 7 permanently, for a protocol whose log has no formats. */
+  useLegacyRules(): void;
   /** Call it before the first command of a log. Returns whether it replaced the state, because that format copies `initial` differently. */
   prepareInitial(): boolean;
   /** Undefined unless `isTracked`. Outside a slot transaction, each command is a transaction of its own. */
@@ -65,6 +67,8 @@ export class CodedState<State> implements HeldState<State> {
   follow(format: number): void {
     this.format = format;
   }
+
+  useLegacyRules(): void {}
 
   prepareInitial(): boolean {
     return false;

@@ -3,7 +3,7 @@ import { type BatchCodec, type Codec, msgpack } from './codec.js';
 import { copied } from './copied-data.js';
 import { dataOf, treeOf } from './exact-data.js';
 import type { Written } from './initial-value.js';
-import { checkSendable } from './plain-data.js';
+import { checkSendable, plainData } from './plain-data.js';
 import type { StateMachineCodecs } from './state-machine.js';
 
 /*
@@ -47,6 +47,7 @@ export const argumentCodec = (what: string, written: Written): Codec<unknown> =>
       decodeAll: (bytes) => (isMarked(bytes) ? decodeCommands(bytes.subarray(1)).map(decode) : plainBatch.decodeAll(bytes)),
     },
     olderLogs: {
+      codec: plainData(what, written === 'now' ? 'refused' : 'as objects'),
       cannotHold: isMarked,
       downgrade(bytes) {
         const value = decode(bytes);

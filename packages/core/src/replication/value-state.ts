@@ -31,14 +31,17 @@ export interface Origin {
 /** Operators compare digests only of states up to this size. */
 const MAX_DIGESTED_BYTES = 65_536;
 
+const AMBIGUOUS_INITIAL =
+  'release 3ac3ade5 and earlier ones copied this "initial" differently (a Map became an object, a Set an array, a hole undefined, bytes a Buffer). If such a release wrote this log, its commands may now give other results: see "Protocols without log formats" in docs/compose.md. Otherwise, replace "queries" or "query" with "reads" or "read" to end this warning';
+
 const ROLLED_BACK = sharedByCopies<true>('rolled back');
 
 /** Whether a command threw this outside a slot transaction, and was rolled back. */
 export const wasRolledBack = (error: unknown): boolean => ROLLED_BACK.has(Object(error));
 
 /**
- * A value that follows the rules of its log's format: tracked writes (`values/`) from format 8 on and under protocols without formats, and
- * the rules of earlier releases (`legacy/`) below. Every replica converts its value at the slot where format 8 begins.
+ * A value that follows the rules of its log's format: tracked writes (`values/`) from format 8 on, and the rules of earlier releases
+ * (`legacy/`) below it and under protocols without formats. Every replica converts its value at the slot where format 8 begins.
  */
 export class ValueState<State> implements HeldState<State> {
   format: number | undefined;
@@ -48,6 +51,7 @@ export class ValueState<State> implements HeldState<State> {
   readonly #initial: { readonly value: State } | undefined;
   /** Whether `#state` is an exact copy of `#initial`. */
   #isPristine = true;
+  #isFormatless = false;
   #hasDigest: boolean;
   readonly #isEntries: boolean;
   readonly #written: Written;
@@ -93,6 +97,11 @@ export class ValueState<State> implements HeldState<State> {
     if (format === EXACT_FORMAT && !(state instanceof TrackedValue)) state.track();
   }
 
+  useLegacyRules(): void {
+    this.format = EXACT_FORMAT;
+    this.#isFormatless = true;
+  }
+
   prepareInitial(): boolean {
     if (this.#initial === undefined || (this.#isPristine && (this.format ?? EXACT_FORMAT) >= EXACT_FORMAT)) return false;
     const { value } = this.#initial;
@@ -123,6 +132,7 @@ export class ValueState<State> implements HeldState<State> {
 
   change<Result>(command: (state: State) => Result): Result {
     const state = this.#current();
+    if (this.#isPristine && this.#isFormatless) this.#warnIfInitialIsAmbiguous();
     this.#isPristine = false;
     if (!(state instanceof TrackedValue)) return command(state.value);
     const run = this.#isEntries ? (root: unknown) => command(this.#exposed(root)) : (command as (root: unknown) => Result);
@@ -197,6 +207,15 @@ export class ValueState<State> implements HeldState<State> {
 
   takeWriteDigest(): number {
     return this.#state instanceof TrackedValue ? this.#state.takeWriteDigest() : 0;
+  }
+
+  /** A log without formats does not record which release began it, and releases copied some `initial` values differently. */
+  #warnIfInitialIsAmbiguous(): void {
+    if (this.#written === 'now' || this.#initial === undefined) return;
+    const { value } = this.#initial;
+    const earlier = msgpackCopyIfPossible(value);
+    if (earlier !== value && !samePieces(this.#bytesOf(earlier), this.#bytesOf(this.#legacyOf(value, 'own').value)))
+      this.tell('initial', AMBIGUOUS_INITIAL);
   }
 
   /** The state in the form that the format requires. */

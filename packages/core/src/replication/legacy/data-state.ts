@@ -66,7 +66,7 @@ export class DataState<State> implements LegacyState<State> {
     const { size, lost } = this.#settle();
     this.#due = slot + 1 + Math.floor(size / SMALL);
     if (wasSmall) return lost;
-    if (lost !== undefined) this.#tell(lost);
+    if (lost !== undefined) this.tell(lost);
     return undefined;
   }
 
@@ -74,7 +74,7 @@ export class DataState<State> implements LegacyState<State> {
     this.#isTracked = true;
     this.#isSettledElsewhere = true;
     const { lost } = this.#settle();
-    if (lost !== undefined) this.#tell(lost);
+    if (lost !== undefined) this.tell(lost);
   }
 
   settleElsewhere(): void {
@@ -91,7 +91,7 @@ export class DataState<State> implements LegacyState<State> {
     return { size, lost };
   }
 
-  #tell(lost: NotPlainError): void {
+  tell(lost: NotPlainError): void {
     this.toOperator('lost', goneNow(lost));
   }
 

@@ -1,4 +1,4 @@
-import { copied, type NotPlainError } from '../copied-data.js';
+import { copied, goneNow, type NotPlainError } from '../copied-data.js';
 import type { Entries } from '../entries.js';
 import type { Tell } from '../held-state.js';
 import type { LegacyState } from './legacy-state.js';
@@ -15,7 +15,10 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
   #isTracked = false;
   readonly #queries: Queries;
 
-  constructor(initial: Entries<Value>, toOperator: Tell) {
+  constructor(
+    initial: Entries<Value>,
+    private readonly toOperator: Tell,
+  ) {
     this.#value = read(initial.pieces());
     this.#queries = new Queries(toOperator);
   }
@@ -42,6 +45,10 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
 
   settle(): NotPlainError | undefined {
     return this.#value.settle();
+  }
+
+  tell(lost: NotPlainError): void {
+    this.toOperator('lost', goneNow(lost));
   }
 
   ask<Answer>(query: (state: Entries<Value>) => Answer, name: () => string): Answer {

@@ -18,6 +18,8 @@ export interface LegacyState<State> {
   settleElsewhere(): void;
   /** Called after the commands of a slot. Returns what was lost, if this slot must have stored it; the caller then rolls the slot back. */
   settle(slot: number): NotPlainError | undefined;
+  /** Warns about what `settle` returned, if the slot is not rolled back. */
+  tell(lost: NotPlainError): void;
   /** What `settle` would return. */
   readonly lost: NotPlainError | undefined;
   /** Runs a read. `name` names it if it is caught writing. */
