@@ -33,7 +33,7 @@ export const writtenCopy = (data: unknown, onlyExact = false): Written => {
 };
 
 /** Whether the data stay reasonably small if each object is written as often as it occurs. */
-export const isExpandable = ({ size, expanded }: Tree): boolean => expanded <= MOST_EXPANDED * size + 10_000;
+const isExpandable = ({ size, expanded }: Tree): boolean => expanded <= MOST_EXPANDED * size + 10_000;
 
 /** What every version reads. Nothing if the data have a part that older ones do not know at all, such as a `bigint` of more than 64 bits. */
 export const forEvery = (data: unknown): Uint8Array => {

@@ -15,7 +15,7 @@ const MOST_EXPANDED = 10_000;
 const ALLOWED =
   'Allowed are all data: numbers, texts, dates, bigints, Map, Set, typed arrays, and arrays and objects of these. Answer what says the same, such as the message of an error';
 
-export const notDataMessage = (whose: string, { found }: NotPlainError, then: string): string =>
+const notDataMessage = (whose: string, { found }: NotPlainError, then: string): string =>
   `${whose} has an answer that is no data: answer${found}. ${ALLOWED}. ${then}`;
 
 /** For versions that know no such data at all. */

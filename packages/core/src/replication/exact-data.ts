@@ -13,8 +13,6 @@ export interface Tree {
    * there is no `Buffer` besides.
    */
   readonly isPlain: boolean | 'but for bytes';
-  /** Whether msgpack alone gives back equal contents, though perhaps a `Buffer` for a `Uint8Array`, or two objects for one. */
-  readonly keepsContents: boolean;
   /** How many parts it has, and how many there were if each object stood there as often as it is met; infinite if one contains itself. */
   readonly size: number;
   readonly expanded: number;
@@ -110,8 +108,8 @@ const isShort = (number: bigint): boolean => BigInt.asIntN(64, number) === numbe
 export const treeOf = (data: unknown): Tree => {
   const planter = new Planter();
   const root = planter.tree(data);
-  const { isPlain, keepsContents, size, expanded } = planter;
-  return { root, isPlain, keepsContents, size, expanded };
+  const { isPlain, size, expanded } = planter;
+  return { root, isPlain, size, expanded };
 };
 
 /** The data that msgpack gives back of such as are plain but for bytes, as they were. They are changed in place. */
@@ -135,16 +133,11 @@ class Planter {
   readonly #expanded: number[] = [];
   #specials = 0;
   #plainBytes = 0;
-  #repeats = 0;
   #hasNativeBytes = false;
 
   get isPlain(): Tree['isPlain'] {
     if (this.#specials > 0) return this.#specials === this.#plainBytes && !this.#hasNativeBytes && 'but for bytes';
     return true;
-  }
-
-  get keepsContents(): boolean {
-    return this.#specials === this.#plainBytes + this.#repeats;
   }
 
   tree(data: unknown): unknown {
@@ -173,7 +166,6 @@ class Planter {
     const met = this.#numbers.get(data);
     if (met !== undefined) {
       this.expanded += this.#expanded[met] as number;
-      this.#repeats++;
       return this.#special(Kind.Again, [met]);
     }
     const before = this.expanded;

@@ -27,7 +27,7 @@ const marked = (bytes: Uint8Array): Uint8Array => {
 };
 
 /** Encodes data exactly. The codecs of this file decode it. */
-export const encodeTree = (data: unknown): Uint8Array => marked(plain.encode(treeOf(copied(data, 'as it is', 'left out').copy).root));
+const encodeTree = (data: unknown): Uint8Array => marked(plain.encode(treeOf(copied(data, 'as it is', 'left out').copy).root));
 
 const decode = (bytes: Uint8Array): unknown => (isMarked(bytes) ? dataOf(plain.decode(bytes.subarray(1))) : plain.decode(bytes));
 
@@ -63,9 +63,6 @@ export const argumentCodec = (what: string, written: Written): Codec<unknown> =>
 export const EXACT: Codec<unknown> = { ...plain, decode };
 
 const RESULTS: Codec<unknown> = { ...plain, decode };
-
-/** Whether the codec decodes `encodeTree`. */
-export const decodesTrees = (codec: Codec<unknown>): boolean => codec === EXACT || codec === RESULTS;
 
 const codecsFor = (written: Written, results: Codec<unknown>): StateMachineCodecs => ({
   command: argumentCodec('command', written),

@@ -4,6 +4,7 @@ import type { StateMachineCodecs } from '../../replication/state-machine.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { measured } from '../call-meter.js';
 import { consistencyOf, endOfCall, positionOf } from '../call-options.js';
+import { releasedCodecs } from '../machine-calls.js';
 import { StopErrors } from '../stop-errors.js';
 import type { AskAgain, Call, CallAnswer, CallSettled, Look, SubmitCall } from './call.js';
 import { encodedWithin, errorOf, outcome$, resolveWith, type Settle } from './settle.js';
@@ -38,12 +39,15 @@ type Message<Details> = SubmitCall<Details> | AskAgain<Details> | Look<Details>;
 /** A client that hands each call to the entry role by itself, and turns the answers into results and typed errors. */
 export class CallClient<Details = undefined> implements ReplicatedClient {
   readonly #waiting = new Set<Call<Details>>();
+  private readonly codecs: StateMachineCodecs;
 
   constructor(
     private readonly door: CallDoor<Details>,
-    private readonly codecs: StateMachineCodecs,
+    codecs: StateMachineCodecs,
     private readonly rules: CallRules<Details>,
-  ) {}
+  ) {
+    this.codecs = releasedCodecs(codecs);
+  }
 
   submit(command: unknown, options?: SubmitOptions): Promise<unknown> {
     return firstValueFrom(this.submit$(command, options));

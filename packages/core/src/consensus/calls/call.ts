@@ -9,15 +9,14 @@ export interface CallOutcome {
    * - `refused`: nothing happened, and nothing will;
    * - `invalid`: no node can decode it;
    * - `withheld`: it happened, but the result is too large for a message;
-   * - `lost`: the replicas have forgotten whether it happened;
-   * - `threw`, `unkept`: the command threw, or stored something that is not data, and was rolled back.
+   * - `lost`: the replicas have forgotten whether it happened.
    */
   readonly outcome: (typeof OUTCOMES)[number];
   /** The result, or the reason in UTF-8. */
   readonly value: Uint8Array;
 }
 
-const OUTCOMES = ['done', 'failed', 'refused', 'withheld', 'invalid', 'lost', 'threw', 'unkept'] as const;
+const OUTCOMES = ['done', 'failed', 'refused', 'withheld', 'invalid', 'lost'] as const;
 
 /** The codec of a list of outcomes. */
 export const outcomesField = fields.list(fields.structure<CallOutcome>({ outcome: fields.oneOf(...OUTCOMES), value: fields.blob }), 5);
