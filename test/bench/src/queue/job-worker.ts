@@ -21,7 +21,8 @@ worker.on('completed', () => {
 });
 await worker.waitUntilReady();
 const began = performance.now();
-setTimeout(end, 1000 * seconds);
+// A rate of 0 has no ratio, so a run lasts until at least one job is done.
+setTimeout(() => (done > 0 ? end() : worker.once('completed', end)), 1000 * seconds);
 void worker.run();
 await ended;
 const worked: Worked = { jobsPerSecond: (1000 * done) / (performance.now() - began) };
