@@ -31,7 +31,7 @@ const progressField = structure<Progress>({ stage: oneOf('idle', 'replaying', 'a
  * a batch is blamed, and the attempts of its groups rarely overlap.
  */
 const QUIET_PERIOD_MS = 1000;
-/** Each attempt costs an fsync. After this many, the rest of the replay is recorded as a whole. */
+/** Each attempt costs two fsyncs. After this many, the rest of the replay is recorded as a whole. */
 const MAX_SINGLE_STEPS = 1024;
 /** A batch that another replica has executed is tried again, until it was attempted this often. */
 const MAX_ATTEMPTS = 2;
@@ -51,6 +51,10 @@ export class CrashGuard {
   #hasCaughtUpBefore = false;
   /** Whether a batch without a digest has finished since the start. Until then, the last start's record stands. */
   #hasSurvived = false;
+  /** The slot of the last attempt from which the state machine returned. */
+  #lastFinished: number | undefined;
+  /** Whether the record that ends that attempt is not durable yet. */
+  #isEndingAttempt = false;
   #stepsLeft: number;
   #quietUntil: number | undefined;
 
@@ -92,6 +96,11 @@ export class CrashGuard {
     return this.#pendingWrites > 0;
   }
 
+  /** Whether nothing may be executed yet: the disk still names a batch that has finished, and a crash in a later slot would be blamed on it. */
+  get isBlocking(): boolean {
+    return this.#isEndingAttempt && !this.isRoomShort();
+  }
+
   /** The records that must survive `clearAside`. */
   get records(): readonly Uint8Array[] {
     return this.#progress.stage === 'idle' ? [] : [recordOf(PROGRESS, progressField, this.#progress)];
@@ -115,7 +124,7 @@ export class CrashGuard {
     if (this.replay.wasCancelled(slot)) return false;
     // finish: the batch is not quarantined here
     if (this.#suspect !== undefined && slot <= this.#suspect) return slot < this.#suspect;
-    if (slot < this.replay.end || slot >= this.#end || this.isRoomShort()) return true;
+    if (slot < this.replay.end || slot >= this.#end || slot === this.#lastFinished || this.isRoomShort()) return true;
     if (this.#stepsLeft > 0) {
       if (this.#isQuiet()) return false;
       if (this.#progress.stage !== 'attempting' || this.#progress.slot !== slot) this.#write({ stage: 'attempting', slot, attempts: 1 });
@@ -129,8 +138,11 @@ export class CrashGuard {
     if (stage === 'idle' || slot < (this.#suspect ?? 0) || slot + 1 < this.replay.end) return;
     this.#suspect = undefined;
     this.#hasSurvived = true;
-    if (stage !== 'replaying' && this.#stepsLeft > 0) this.#stepsLeft--;
-    if (stage !== 'replaying') this.#write(REPLAYING);
+    if (stage === 'replaying') return;
+    if (this.#stepsLeft > 0) this.#stepsLeft--;
+    this.#lastFinished = slot;
+    this.#isEndingAttempt = true;
+    this.#write(REPLAYING);
   }
 
   /** Call it after a run of slots. The digests show the next start how far this one came. */
@@ -143,6 +155,7 @@ export class CrashGuard {
   /** One record is durable. */
   written(): void {
     this.#pendingWrites--;
+    if (!this.isWriting) this.#isEndingAttempt = false;
   }
 
   promise(): void {
