@@ -1,4 +1,4 @@
-import { RefusedError, StoppedError } from '@synod/core';
+import { QueryError, RefusedError, StoppedError } from '@synod/core';
 import { Redis } from 'ioredis';
 import { expect, test } from 'vitest';
 import { Traffic } from '../../packages/redis-store/src/server/traffic.js';
@@ -238,4 +238,14 @@ test('whoever waits no longer for another format of the log is not told that not
     ['SYNOD UPGRADE', '-TIMEOUT the node stopped'],
     ['SYNOD UPGRADE', '-UNAVAILABLE b is old, or gone: SYNOD REMOVE b c'],
   );
+});
+
+test('a read whose reply is too large fails alone, and the rest of its pipeline is answered in order', async () => {
+  const store = new LocalClient();
+  store.before = (sent) => {
+    if (sent.includes('HSCAN')) throw new QueryError('the answer is larger than resultBytes');
+  };
+  const client = await converse(await openDoor({}, store), ['SET k 1', '+OK']);
+  client.send('GET k\r\nHSCAN h 0\r\nGET k\r\nPING\r\nINCR k\r\n');
+  await client.expect('$1\r\n1\r\n-ERR the answer is larger than resultBytes\r\n$1\r\n1\r\n+PONG\r\n:2\r\n');
 });

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { QueryError } from '@synod/core';
 import type { Failure, Reply } from '../store/reply.js';
 import { accessOf } from './batch.js';
 import type { Door } from './door.js';
@@ -144,18 +145,22 @@ export class Connection {
         const batch = tasks as readonly StoreTask[];
         this.#flush();
         for (const { bytes } of batch) this.#askedBytes += bytes;
-        let replies: readonly Reply[];
+        let replies: readonly Reply[] = [];
+        let isSplit = false;
         try {
           replies = await this.#ask(batch);
         } catch (error) {
-          replies = this.#refusals(batch, failureFrom(error));
+          // One read, such as an HSCAN whose reply is too large, fails the whole query. Sent one by one, only that read fails.
+          isSplit = error instanceof QueryError && batch.length > 1 && accessOf(batch) !== 'write';
+          if (!isSplit) replies = this.#refusals(batch, failureFrom(error));
         }
         for (let i = 0; i < replies.length; i++) {
           const { finish } = batch[i]!;
           const reply = finish === undefined ? replies[i]! : finish(replies[i]!);
           this.#answer(reply instanceof Promise ? await reply.catch(failureFrom) : reply);
         }
-        if (replies.length < batch.length) this.#queue.putBack(batch.slice(replies.length));
+        if (isSplit) this.#queue.putBack(batch.map((task) => ({ ...task, alone: true })));
+        else if (replies.length < batch.length) this.#queue.putBack(batch.slice(replies.length));
         this.#askedBytes = 0;
         this.#out += this.#messages;
         this.#messages = '';
