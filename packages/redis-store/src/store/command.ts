@@ -3,6 +3,7 @@ import { WrongType } from './entry.js';
 import type { Keyspace } from './keyspace.js';
 import { type Reply, WRONG_TYPE } from './reply.js';
 import type { Rules } from './rules.js';
+import { TOO_MUCH_WORK, TooMuchWork } from './work-limit.js';
 
 /**
  * - `write`: goes through the log, and every replica executes it. TTL and PTTL do too: only the log knows what time it is;
@@ -71,6 +72,7 @@ export const perform = ({ run }: StoreCommand, args: readonly string[], keys: Ke
     return run(keys, args, databases);
   } catch (error) {
     if (error instanceof WrongType) return WRONG_TYPE;
+    if (error instanceof TooMuchWork) return TOO_MUCH_WORK;
     throw error;
   }
 };

@@ -27,6 +27,10 @@ export const MAX_SCRIPT_STEPS = 50_000_000;
 /** The same of released editions, and what a batch takes before the rest of it is asked for again. */
 export const SHORT_SCRIPT_STEPS = 5_000_000;
 
+/** Elements, and their bytes, that a command which combines keys may visit: several seconds of work. */
+export const MAX_COMMAND_ELEMENTS = 10_000_000;
+export const MAX_COMMAND_BYTES = 1 << 30;
+
 /** Bytes of scripts that EVALSHA knows. */
 export const MAX_SCRIPT_CACHE_BYTES = 8 << 20;
 

@@ -11,6 +11,7 @@ import { Members } from './sets/members.js';
 import { parseScore } from './sorted-sets/scores.js';
 import { SortedSet } from './sorted-sets/sorted-set.js';
 import { chargeReads } from './work.js';
+import { limitWork } from './work-limit.js';
 
 type Words = readonly string[];
 
@@ -105,10 +106,12 @@ const sorting =
     const all = isSorted ? sorted(keys, items, order) : turns ? items.toReversed() : items;
     if (all instanceof Failure) return all;
     const { get, skip, most, to } = order;
-    const replies = all
-      .slice(skip, skip + most)
-      .flatMap((item) => (get.length === 0 ? [item] : get.map((pattern) => lookUp(keys, pattern, item))));
+    const page = all.slice(skip, skip + most);
+    // Each lookup hashes a key that consists of the item and the pattern.
+    limitWork({ size: page.length * get.length, bytes: replyWeight(page) * get.length + page.length * replyWeight(get) });
+    const replies = page.flatMap((item) => (get.length === 0 ? [item] : get.map((pattern) => lookUp(keys, pattern, item))));
     if (to === undefined) return replyWeight(replies) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : replies;
+    if (get.length > 0) limitWork({ size: replies.length, bytes: replyWeight(replies) });
     keys.delete(to);
     if (replies.length > 0)
       keys.change(List, to, (list) => {

@@ -6,6 +6,7 @@ import { overwrite } from '../ranges.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
 import { hasLegacyRules } from '../rules.js';
 import { chargeBytes } from '../work.js';
+import { limitWork } from '../work-limit.js';
 
 type Words = readonly string[];
 
@@ -126,6 +127,7 @@ export const bitop = (keys: Keyspace, [word, to, ...names]: Words): Reply => {
     keys.delete(to!);
     return 0;
   }
+  limitWork({ size: values.length, bytes: length * values.length });
   chargeBytes(length * values.length);
   const [result, operand] = [Buffer.alloc(length), Buffer.alloc(length)];
   result.write(values[0]!.slice(), 'latin1');

@@ -2,6 +2,7 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
+import { limitWork, repeated, totalOf } from '../work-limit.js';
 import { Members } from './members.js';
 
 type Words = readonly string[];
@@ -11,6 +12,7 @@ type Sets = readonly (Members | undefined)[];
 type Combination = (sets: Sets) => Iterable<string>;
 
 const union: Combination = (sets) => {
+  limitWork(totalOf(sets));
   const members = new Set<string>();
   for (const set of sets) for (const member of set?.all() ?? []) members.add(member);
   return members;
@@ -19,14 +21,19 @@ const union: Combination = (sets) => {
 /** Takes the cheaper of two ways: look each member of the first set up in the others, or collect the members of the others. */
 const difference: Combination = ([first, ...others]) => {
   const members = first?.all() ?? [];
-  if (members.length * others.length <= others.reduce((sum, set) => sum + (set?.size ?? 0), 0))
+  if (members.length * others.length <= others.reduce((sum, set) => sum + (set?.size ?? 0), 0)) {
+    limitWork(repeated(first, others.length));
     return members.filter((member) => !others.some((set) => set?.has(member)));
+  }
   const excluded = new Set(union(others));
   return members.filter((member) => !excluded.has(member));
 };
 
 function* intersection(sets: Sets): Iterable<string> {
+  // `toSorted` would put a missing set last, without calling the comparator.
+  if (sets.includes(undefined)) return;
   const [smallest, ...others] = sets.toSorted((one, other) => (one?.size ?? 0) - (other?.size ?? 0));
+  limitWork(repeated(smallest, others.length));
   for (const member of smallest?.items() ?? []) if (others.every((set) => set?.has(member))) yield member;
 }
 

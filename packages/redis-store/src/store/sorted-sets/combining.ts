@@ -4,6 +4,7 @@ import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
 import { countUpTo } from '../sets/combining.js';
 import { Members } from '../sets/members.js';
+import { type Extent, limitWork, repeated, totalOf } from '../work-limit.js';
 import { parseScore, told } from './scores.js';
 import { SortedSet } from './sorted-set.js';
 
@@ -12,8 +13,7 @@ type Words = readonly string[];
 type Scores = Iterable<readonly [member: string, score: number]>;
 
 /** A view of a sorted set with weighted scores, or of a plain set, whose members have the score 1. */
-interface Operand {
-  readonly size: number;
+interface Operand extends Extent {
   scoreOf(member: string): number | undefined;
   scores(): Scores;
 }
@@ -42,6 +42,7 @@ type Combination = (sets: readonly Operand[], aggregate: Aggregate) => Scores;
 const fewestFirst = (sets: readonly Operand[]): readonly Operand[] => sets.toSorted((one, other) => one.size - other.size);
 
 const union: Combination = (sets, aggregate) => {
+  limitWork(totalOf(sets));
   const all = new Map<string, number>();
   for (const set of fewestFirst(sets))
     for (const [member, score] of set.scores()) {
@@ -53,6 +54,7 @@ const union: Combination = (sets, aggregate) => {
 
 function* intersection(sets: readonly Operand[], aggregate: Aggregate): Scores {
   const [fewest, ...others] = fewestFirst(sets);
+  limitWork(repeated(fewest, others.length));
   for (const [member, first] of fewest!.scores()) {
     let score: number | undefined = first;
     for (let i = 0; i < others.length && score !== undefined; i++) {
@@ -65,8 +67,11 @@ function* intersection(sets: readonly Operand[], aggregate: Aggregate): Scores {
 
 /** Takes the cheaper of two ways: look each member of the first set up in the others, or remove the members of the others. */
 const difference: Combination = ([first, ...others]) => {
-  if (first!.size * others.length <= others.reduce((sum, { size }) => sum + size, 0))
+  if (first!.size * others.length <= others.reduce((sum, { size }) => sum + size, 0)) {
+    limitWork(repeated(first, others.length));
     return [...first!.scores()].filter(([member]) => others.every((set) => set.scoreOf(member) === undefined));
+  }
+  limitWork(totalOf(others));
   const remaining = new Map(first!.scores());
   for (const set of others) for (const [member] of set.scores()) remaining.delete(member);
   return remaining;
@@ -74,6 +79,7 @@ const difference: Combination = ([first, ...others]) => {
 
 const plainOperand = (set: Members, score: number): Operand => ({
   size: set.size,
+  bytes: set.bytes,
   scoreOf: (member) => (set.has(member) ? score : undefined),
   *scores() {
     for (const member of set.items()) yield [member, score];
@@ -82,6 +88,7 @@ const plainOperand = (set: Members, score: number): Operand => ({
 
 const sortedOperand = (set: SortedSet, weight: number): Operand => ({
   size: set.size,
+  bytes: set.bytes,
   scoreOf(member) {
     const score = set.scoreOf(member);
     return score === undefined ? undefined : orZero(weight * score);
