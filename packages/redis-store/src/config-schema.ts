@@ -69,6 +69,7 @@ const common = {
   cluster: name,
   protocol: z.enum(['multi-paxos', 'fast-paxos', 'epaxos'], allowed('"multi-paxos", "fast-paxos" or "epaxos"')).default('multi-paxos'),
   reads: z.enum(['index', 'lease', 'quorum'], allowed('"index", "lease" or "quorum"')).optional(),
+  changedReplay: z.enum(['refuse', 'accept'], allowed('"refuse" or "accept"')).optional(),
   storage: z.enum(['file', 'level', 'memory'], allowed('"file", "level" or "memory"')).default('file'),
   data: z.string(allowed('a directory')).min(1, allowed('a directory')),
   redis: redisSettings.optional(),

@@ -47,6 +47,8 @@ export interface KvConfig {
   readonly protocol: ProtocolName;
   /** Who makes sure that a read misses nothing: the leader, which asks the others unless it has a lease of them, or a quorum without it. */
   readonly reads?: 'index' | 'lease' | 'quorum' | undefined;
+  /** Whether a node accepts a replay of its log that gives other replies than the first execution. Refused by default. */
+  readonly changedReplay?: 'refuse' | 'accept' | undefined;
   readonly transport: TransportName;
   /** Of NATS. */
   readonly servers?: readonly string[] | undefined;
@@ -63,7 +65,7 @@ export interface KvConfig {
 }
 
 /** How the nodes agree. */
-export type Agreement = Pick<KvConfig, 'protocol' | 'reads'>;
+export type Agreement = Pick<KvConfig, 'protocol' | 'reads' | 'changedReplay'>;
 
 /** Where a node keeps its files. */
 export const dataOf = ({ data }: KvConfig, { id }: NodeConfig): string => join(data, id);

@@ -111,14 +111,14 @@ export const startStoreClient = (config: KvConfig, id: string): Promise<StoreNod
 
 /** Starts a node of the store on these parts: a transport, and a storage unless it is a client. */
 export const startStoreOn = async (
-  { protocol, reads }: Agreement,
+  { protocol, reads, changedReplay }: Agreement,
   options: NodeOptions | JoinOptions,
   ...parts: readonly ContainerModule[]
 ): Promise<StoreNode> => {
   if (protocol === 'epaxos') return startUnordered(options, parts);
   const audience = new Audience();
   const peers = new PeerChannel();
-  const store = storeGroup({ protocol, reads }, audience, peers);
+  const store = storeGroup({ protocol, reads, changedReplay }, audience, peers);
   const node = await startNode(options, ...parts, store);
   return { ...storeNode(node), protocol, audience, peers, client: node.of(store) };
 };

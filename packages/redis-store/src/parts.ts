@@ -33,11 +33,11 @@ export const NATS_FRAME_BYTES = 9 * 1024 * 1024;
 const LOG = { commandBytes: LIMITS.commandBytes + 1024, resultBytes: MAX_REPLY_BYTES + MAX_VALUE_BYTES + 65_536 };
 
 /** How the nodes of a store agree that keeps a log. */
-export type LogAgreement = Pick<Agreement, 'reads'> & { readonly protocol: LogProtocolName };
+export type LogAgreement = Pick<Agreement, 'reads' | 'changedReplay'> & { readonly protocol: LogProtocolName };
 
 /** By which the store is replicated. */
-export const protocolOf = ({ protocol, reads = 'index' }: LogAgreement): ProtocolPart<ReplicatesStateMachine> =>
-  protocol === 'fast-paxos' ? fastPaxos(LOG) : multiPaxos({ ...LOG, reads });
+export const protocolOf = ({ protocol, reads = 'index', changedReplay = 'refuse' }: LogAgreement): ProtocolPart<ReplicatesStateMachine> =>
+  protocol === 'fast-paxos' ? fastPaxos({ ...LOG, changedReplay }) : multiPaxos({ ...LOG, reads, changedReplay });
 
 /** What touches none, such as OBJECT HELP, must be answered too. */
 const touched = (requests: Requests) => {

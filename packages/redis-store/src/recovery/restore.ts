@@ -38,13 +38,13 @@ const isTyped = async (cluster: string): Promise<boolean> => {
 /** Makes the data of this node, the first of a new cluster, from a backup or copies of an old one's, and says what was in them. */
 export const restore = async (config: KvConfig, self: NodeConfig, from: readonly string[]): Promise<void> => {
   if (config.storage === 'memory') throw new ConfigError(`${config.file}: storage: found "memory", which keeps nothing to restore into`);
-  const { protocol, reads } = config;
+  const { protocol, reads, changedReplay } = config;
   if (protocol === 'epaxos')
     throw new ConfigError(
       `${config.file}: protocol: found "epaxos", which cannot begin with copies of data; allowed with --restore are "multi-paxos" and "fast-paxos"`,
     );
   const target = dataOf(config, self);
-  const store = storeGroup({ protocol, reads });
+  const store = storeGroup({ protocol, reads, changedReplay });
   const tell = (progress: object): void => {
     if ('reading' in progress) console.log(`reading ${progress.reading}`);
     else if ('writing' in progress) console.log(`writing ${progress.writing} into ${target}`);

@@ -27,6 +27,9 @@ const NOT_WITHOUT_LEADER = new Failure(
 
 const NO_TIME = unavailable('the cluster did not tell its time, by which this command is to be understood; nothing happened');
 
+/** The counters differ between nodes and restarts, and a transaction's reply is replicated. */
+const TALLY_IN_TRANSACTION = new Failure('ERR DEBUG TALLY is not allowed inside a transaction');
+
 /** These are done at once, transaction or not. */
 const NEVER_QUEUED = /^(MULTI|DISCARD|WATCH|QUIT|RESET)$/;
 
@@ -53,6 +56,7 @@ export const interpret = (words: readonly string[], session: Session, door: Door
   if (session.subscriptions.size > 0 && session.protocol === 2 && !WHILE_LISTENING.test(name))
     return fail(session, notWhileListening(name));
   if (name === 'EXEC' && transaction.open) return transaction.take();
+  if (name === 'DEBUG' && transaction.open && args[0]?.toUpperCase() === 'TALLY') return fail(session, TALLY_IN_TRANSACTION);
   if ('op' in command) {
     const known = door.asKnown(command);
     if (known !== command && door.logFormat.isInDoubt) return withFormat(words, session, door);
