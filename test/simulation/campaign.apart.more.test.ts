@@ -124,11 +124,15 @@ describe('under every fault, in all cluster sizes', () => {
   // Leaders are away for longer than other histories last.
   test.runIf(isLong)(
     'leaders that come back find what nobody else had heard of, and quiet logs late commands',
-    { timeout: 600_000 },
+    { timeout: 1_200_000 },
     async () => {
-      const { totals, failures } = await live('multi-paxos-cut-off', 8, 30_000, { sizes: [3] });
-      expect(failures).toEqual([]);
-      addTo(all, totals);
+      // A late command in a quiet log is rare, and every change of timing moves it to other seeds.
+      const needsMore = (seed: number): boolean => seed <= 60 && !all.coverage['a late command ends a quiet time'];
+      for (let seed = 1; seed <= 8 || needsMore(seed); seed++) {
+        const { totals, failures } = await live('multi-paxos-cut-off', 1, 30_000, { seed, sizes: [3] });
+        expect(failures).toEqual([]);
+        addTo(all, totals);
+      }
     },
   );
 
