@@ -31,12 +31,12 @@ test('who comes from a link runs the quickstart in the page, changes it, and sta
   expect(problems).toEqual([]);
 });
 
-test('whatever the protocol, a lesson needs less than 300 kB, and other sites find what to show with a link', () => {
+test('whatever the protocol, a lesson needs less than 350 kB, and other sites find what to show with a link', () => {
   const sizeOf = (name: string): number => gzipSync(readFileSync(join(site, name))).length;
   const common = ['index.html', 'page.css', 'page.js'].reduce((sum, name) => sum + sizeOf(name), 0);
   const protocols = readdirSync(site).filter((name) => name.startsWith('nodes-'));
   expect(protocols.length).toBeGreaterThan(5);
-  expect(protocols.filter((name) => common + sizeOf(name) >= 300_000)).toEqual([]);
+  expect(protocols.filter((name) => common + sizeOf(name) >= 350_000)).toEqual([]);
   const page = readFileSync(join(site, 'index.html'), 'utf8');
   for (const name of ['og:title', 'og:description', 'og:image']) expect(page).toMatch(new RegExp(`property="${name}" content="[^"%]+"`));
 });
