@@ -12,7 +12,7 @@ test('the quickstart is no longer than 25 lines', () => {
 
 test('the quickstart prints what three nodes agree on, and ends by itself', async () => {
   const { stdout } = await promisify(execFile)(process.execPath, [fileURLToPath(new URL('examples/quickstart/dist/main.js', root))], {
-    timeout: 30_000,
+    timeout: 200_000,
   });
   expect(stdout).toBe('a adds 2: 2\nb adds 3: 5\nc reads : 5\n');
 });

@@ -47,9 +47,9 @@ test.each(VERSIONS)('%s node by node, while commands go on, and nothing is lost'
     await run(id, after);
   }
   const inForce = () => [...nodes.values()].map(({ node }) => node.status().groups.ledger?.version);
-  await expect.poll(inForce, { timeout: 10_000 }).toEqual([version, version, version]);
+  await expect.poll(inForce).toEqual([version, version, version]);
   const then = acknowledged.size;
-  await expect.poll(() => acknowledged.size, { timeout: 5000 }).toBeGreaterThan(then + 10);
+  await expect.poll(() => acknowledged.size).toBeGreaterThan(then + 10);
   goesOn = false;
   await callers;
   for (const { node } of nodes.values()) {

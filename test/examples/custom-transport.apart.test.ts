@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { freePorts } from '../support/machine.js';
 
 const fileOf = (program: string) => fileURLToPath(new URL(`../../examples/custom-transport/dist/${program}`, import.meta.url));
-const run = async (...args: readonly string[]) => (await promisify(execFile)(process.execPath, args, { timeout: 50_000 })).stdout;
+const run = async (...args: readonly string[]) => (await promisify(execFile)(process.execPath, args, { timeout: 200_000 })).stdout;
 
 test('the example prints what three nodes agree on, and ends by itself', async () => {
   const ports = await freePorts(3);

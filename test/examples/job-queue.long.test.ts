@@ -5,7 +5,9 @@ import { expect, test } from 'vitest';
 
 test('BullMQ does each job that was acknowledged, though all nodes of the store are killed in turn', async () => {
   const program = fileURLToPath(new URL('../../examples/job-queue/dist/main.js', import.meta.url));
-  const { stdout } = await promisify(execFile)(process.execPath, [program], { timeout: 190_000 });
+  const { stdout } = await promisify(execFile)(process.execPath, [program]).catch((error) => {
+    throw new Error(`${error.message}\n${error.stdout}`);
+  });
   expect(stdout.match(/node [abc] is killed/g)).toHaveLength(3);
   expect(stdout).toMatch(/ (\d+) jobs were acknowledged, and \1 are done.*\n$/);
-}, 200_000);
+});

@@ -29,4 +29,4 @@ test('the late write of a frozen holder is refused, after the leader was killed 
     expect([expected, found]).toEqual([expected, expect.anything()]);
     from += found!.index;
   }
-}, 130_000);
+});

@@ -7,7 +7,7 @@ const program = fileURLToPath(new URL('../../examples/register/dist/main.js', im
 let found: Readonly<Record<string, string>>;
 
 beforeAll(async () => {
-  const { stdout } = await promisify(execFile)(process.execPath, [program], { timeout: 30_000 });
+  const { stdout } = await promisify(execFile)(process.execPath, [program], { timeout: 200_000 });
   const lines = stdout.trimEnd().split('\n');
   found = Object.fromEntries(lines.map((line) => line.split(/ {2,}/)));
 });

@@ -10,28 +10,21 @@ import { isLong } from '../support/histories.js';
 const program = fileURLToPath(new URL('../../examples/topologies/dist/main.js', import.meta.url));
 const run = (...args: readonly string[]) => promisify(execFile)(process.execPath, [program, ...args]);
 
-/** ms. The program ends itself before: eleven processes start in it, and the machine may be busy. */
-const LIMIT = 130_000;
-
 describe('processes over ZeroMQ, with their data in files,', () => {
   const deployed: readonly [name: string, killed: RegExp, learners: string][] = [
     ['apart', /^ +[\d.]+ s {2}(l1|l2), a3, s2 killed \(SIGKILL\): \1 led$/m, 's1, s2'],
     ['read-replicas', /^ +[\d.]+ s {2}([abc]), r2 killed \(SIGKILL\): \1 led$/m, 'a, b, c, r1, r2'],
   ];
-  test.runIf(isLong).each(deployed)(
-    'go on as %s without what they may lose, and catch up with it',
-    async (name, killed, learners) => {
-      const { stdout } = await run(name).catch((error) => error);
-      expect(stdout).toContain('a client node outside the topology has added 1 5 times: 5\n');
-      const [, leader] = killed.exec(stdout) ?? [];
-      const [, next] = /has added 1 5 times more: 10; (\w+) leads\n/.exec(stdout) ?? [];
-      expect([leader, next]).toEqual([expect.any(String), expect.any(String)]);
-      expect(next).not.toBe(leader);
-      expect(stdout).toContain(`and 5 times more: 15; every learner has executed that: ${learners}\n`);
-      if (name === 'read-replicas') expect(stdout).toContain('asked for what their own replicas hold, a, b, c, r1, r2 answer 15\n');
-    },
-    LIMIT,
-  );
+  test.runIf(isLong).each(deployed)('go on as %s without what they may lose, and catch up with it', async (name, killed, learners) => {
+    const { stdout } = await run(name).catch((error) => error);
+    expect(stdout).toContain('a client node outside the topology has added 1 5 times: 5\n');
+    const [, leader] = killed.exec(stdout) ?? [];
+    const [, next] = /has added 1 5 times more: 10; (\w+) leads\n/.exec(stdout) ?? [];
+    expect([leader, next]).toEqual([expect.any(String), expect.any(String)]);
+    expect(next).not.toBe(leader);
+    expect(stdout).toContain(`and 5 times more: 15; every learner has executed that: ${learners}\n`);
+    if (name === 'read-replicas') expect(stdout).toContain('asked for what their own replicas hold, a, b, c, r1, r2 answer 15\n');
+  });
 });
 
 const nodesOf = ({ roles }: Deployment) => topology(roles).playing('acceptor');

@@ -9,12 +9,11 @@ It takes no options. Nodes and the mailer are processes of their own, which list
 the system's temporary directory. No mail leaves it. It ends by itself, in some ten seconds: with 0 if each order had its mail.
 `;
 
-/** ms. */
-const LIMIT = 120_000;
+const STEP_TIMEOUT_MS = 120_000;
 
 const [first] = process.argv.slice(2);
 if (first === '--help' || first === '-h') console.log(HELP);
 else if (first !== undefined) {
   console.error(`found ${JSON.stringify(first)}; allowed is --help`);
   process.exitCode = 2;
-} else await onStage(LIMIT, async (stage) => (await Story.begin(stage)).play());
+} else await onStage(STEP_TIMEOUT_MS, async (stage) => (await Story.begin(stage)).play());

@@ -13,13 +13,14 @@ export interface Stage {
 }
 
 /**
- * Plays for `limit` ms at most, and ends this process: with 0 when the play is over or nobody watches, with 1 if it fails or is interrupted. Neither
- * child processes nor their data are left behind.
+ * Runs `play`, stops its child processes, deletes their data, and exits. The exit code is 0 if `play` resolves or stdout is closed. It is 1 if
+ * `play` rejects, is interrupted, or prints no line for `stepTimeoutMs`.
  */
-export const onStage = async (limit: number, play: (stage: Stage) => Promise<void>): Promise<never> => {
+export const onStage = async (stepTimeoutMs: number, play: (stage: Stage) => Promise<void>): Promise<never> => {
   const began = performance.now();
   const directory = await mkdtemp(join(tmpdir(), 'synod-example-'));
   const children: Pick<Child, 'running' | 'kill'>[] = [];
+  let stepTimer: NodeJS.Timeout | undefined;
   const stage: Stage = {
     directory,
     start: (...given) => {
@@ -27,7 +28,10 @@ export const onStage = async (limit: number, play: (stage: Stage) => Promise<voi
       children.push(child);
       return child;
     },
-    tell: (line) => console.log(`${((performance.now() - began) / 1000).toFixed(1).padStart(5)} s  ${line}`),
+    tell: (line) => {
+      stepTimer?.refresh();
+      console.log(`${((performance.now() - began) / 1000).toFixed(1).padStart(5)} s  ${line}`);
+    },
   };
   // Whatever ends this process, and be it an error of its own.
   process.once('exit', () => {
@@ -36,7 +40,7 @@ export const onStage = async (limit: number, play: (stage: Stage) => Promise<voi
   const cutShort = new Promise<void>((resolve, reject) => {
     // Nobody reads what is told any more, as behind `| head`.
     process.stdout.on('error', () => resolve());
-    setTimeout(() => reject(new Error(`it did not end in ${limit / 1000} s`)), limit);
+    stepTimer = setTimeout(() => reject(new Error(`The example made no progress for ${stepTimeoutMs / 1000} s.`)), stepTimeoutMs);
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => reject(new Error('interrupted')));
   });
   let code = 0;

@@ -16,8 +16,7 @@ Its nodes listen on free ports of this machine, and keep their data in the syste
 seconds.
 `;
 
-/** ms. */
-const LIMIT = 120_000;
+const STEP_TIMEOUT_MS = 120_000;
 
 const args = process.argv.slice(2);
 const [name = '--help'] = args;
@@ -28,5 +27,5 @@ else if (deployment === undefined || args.length > 1) {
   process.exitCode = 2;
 } else {
   console.log(describe(name, deployment));
-  await onStage(LIMIT, (stage) => play(stage, name, deployment));
+  await onStage(STEP_TIMEOUT_MS, (stage) => play(stage, name, deployment));
 }

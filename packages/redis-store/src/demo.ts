@@ -23,9 +23,8 @@ By epaxos nobody leads: a node is killed, another cut off, a disk lost, and ever
 Its nodes listen on free ports, and keep their data in the system's temporary directory. It ends with 0 if nothing was lost.
 `;
 
-/** ms that all of it may take, besides the pauses between its events. */
-const LIMIT = 90_000;
-const PAUSES = 7;
+/** Max time between two events, in addition to two pauses of `--seconds`. */
+const STEP_TIMEOUT_MS = 120_000;
 
 interface Options extends TrialSetting {
   /** Between one event and the next. */
@@ -35,7 +34,15 @@ interface Options extends TrialSetting {
 }
 
 const story = performance.now();
-const tell = (line: string): void => console.log(`${((performance.now() - story) / 1000).toFixed(1).padStart(5)} s  ${line}`);
+const print = (line: string): void => console.log(`${((performance.now() - story) / 1000).toFixed(1).padStart(5)} s  ${line}`);
+
+let stepTimer: NodeJS.Timeout | undefined;
+
+/** Prints an event, and restarts the step timeout. */
+const tell = (line: string): void => {
+  stepTimer?.refresh();
+  print(line);
+};
 
 const show = (rows: readonly (readonly [string, string])[]): void => {
   const width = Math.max(...rows.map(([name]) => name.length));
@@ -123,10 +130,10 @@ const play = async (store: TrialStore, { seconds, writers: count, protocol }: Op
 
 const main = async (options: Options): Promise<number> => {
   const store = await TrialStore.create(options, (line) => {
-    if (options.verbose) tell(line);
+    if (options.verbose) print(line);
   });
-  const limit = LIMIT + PAUSES * options.seconds * 1000;
-  const late = setTimeout(() => end(new Error(`the demo did not end in ${limit / 1000} s`)), limit);
+  const timeoutMs = STEP_TIMEOUT_MS + 2 * options.seconds * 1000;
+  stepTimer = setTimeout(() => end(new Error(`The demo made no progress for ${timeoutMs / 1000} s.`)), timeoutMs);
   const end = (error: Error): void => {
     console.error([error.message, ...store.lastWords()].join('\n'));
     void store.destroy().finally(() => process.exit(FAILED));
@@ -135,7 +142,7 @@ const main = async (options: Options): Promise<number> => {
   try {
     return (await play(store, options)) ? 0 : FAILED;
   } finally {
-    clearTimeout(late);
+    clearTimeout(stepTimer);
     await store.destroy();
   }
 };
