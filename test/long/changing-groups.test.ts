@@ -5,7 +5,7 @@ import * as today from '@synod/core';
 import { whyNotReady } from '@synod/operator';
 import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { freePorts } from '../support/machine.js';
 import { ReleasedBuild } from './support/released-build.js';
 
@@ -19,13 +19,7 @@ interface Parts {
   readonly fileStorage: typeof fileStorage;
 }
 
-let released: ReleasedBuild;
-
-beforeAll(async () => {
-  released = await ReleasedBuild.of('3ac3ade5');
-});
-
-afterAll(() => released.remove());
+const released = ReleasedBuild.of('3ac3ade5');
 
 test('groups are added and retired while nodes of the version before are replaced one by one, under load', async () => {
   const [core, tcp, file] = await Promise.all(

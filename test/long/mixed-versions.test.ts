@@ -1,31 +1,22 @@
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/parts.js';
 import { built } from '../redis-store/support/program.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { IDS, MixedCluster, type Setting } from './support/mixed-cluster.js';
 import { ReleasedBuild } from './support/released-build.js';
 
-/** What users run, and upgrade from: the first, and later ones. */
-const RELEASES = ['524464f', '8803312', '3ac3ade5'] as const;
+const RELEASES = ['524464f', '8803312', '3ac3ade5', 'd4863737'] as const;
 const [FIRST] = RELEASES;
 /** What scripts get for a random number there: the first release has no scripts, and the next one draws always the same. */
-const DRAWN = { '524464f': /SYNOD UPGRADE/, '8803312': /^0$/, '3ac3ade5': /^0\.\d+$/ };
+const DRAWN = { '524464f': /SYNOD UPGRADE/, '8803312': /^0$/, '3ac3ade5': /^0\.\d+$/, d4863737: /^0\.\d+$/ };
 const MAIN = built('main.js');
-
-const builds = new Map<string, ReleasedBuild>();
-
-beforeAll(async () => {
-  for (const release of RELEASES) builds.set(release, await ReleasedBuild.of(release));
-});
-
-afterAll(() => Promise.all([...builds.values()].map((build) => build.remove())));
 
 /**
  * Upgrades a cluster node by node under load, and one of them back and up again; the leader comes last. Only then its log can be switched
  * to what the released version does not know.
  */
 const upgrade = async (release: (typeof RELEASES)[number], setting: Setting): Promise<void> => {
-  const released = builds.get(release) as ReleasedBuild;
+  const released = ReleasedBuild.of(release);
   const cluster = await MixedCluster.open(setting);
   onTestFinished(() => cluster.close());
   await cluster.run(released.main, ...IDS);
@@ -65,7 +56,7 @@ test('so is one by Fast Paxos, over NATS, on LevelDB', async () => {
 });
 
 test('two of three nodes that were upgraded have leases, and the third, of the released version, serves beside them', async () => {
-  const released = builds.get(FIRST) as ReleasedBuild;
+  const released = ReleasedBuild.of(FIRST);
   const cluster = await MixedCluster.open({ protocol: 'multi-paxos', storage: 'file', reads: 'lease' });
   onTestFinished(() => cluster.close());
   await cluster.run(released.main, ...IDS);

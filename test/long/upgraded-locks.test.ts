@@ -12,8 +12,7 @@ const LONG = { timeout: 120_000, interval: 50 };
 const today = (path: string): URL => new URL(`../../${path}`, import.meta.url);
 
 test('a cluster that keeps locks is upgraded node by node while workers of both versions use them, and then they stand in line', async () => {
-  const released = await ReleasedBuild.of('3ac3ade5', 'examples/lock-service');
-  onTestFinished(() => released.remove());
+  const released = ReleasedBuild.of('3ac3ade5', 'examples/lock-service');
   const { peers, doors } = await freePlaces(NODES);
   const data = await directory();
   const children = new Map<string, Child>();

@@ -1,0 +1,25 @@
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+
+const CACHE = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'synod-tests');
+
+/**
+ * Returns the directory that `build` filled for `key`, and calls `build` only if no earlier test run did. The key must identify all inputs
+ * except the platform and Node's ABI. Concurrent callers may both build; an interrupted build is never used.
+ */
+export const cachedDirectory = (key: string, build: (directory: string) => void): string => {
+  const target = join(CACHE, `${key}-${process.platform}-${process.arch}-abi${process.versions.modules}`);
+  if (existsSync(target)) return target;
+  mkdirSync(CACHE, { recursive: true });
+  const draft = mkdtempSync(`${target}.draft-`);
+  try {
+    build(draft);
+    renameSync(draft, target);
+  } catch (error) {
+    if (!existsSync(target)) throw error;
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+  return target;
+};
