@@ -87,7 +87,7 @@ export default defineConfig(({ mode }) => ({
         test: {
           name: 'long',
           include: [...LONG, ...AGAIN],
-          env: { SYNOD_TESTS: 'long' },
+          env: { SYNOD_TESTS: process.env.SYNOD_TESTS ?? 'long' },
           exclude: NEVER,
           globalSetup: [...SETUP, 'test/support/servers-setup.ts'],
           testTimeout: 10 * MINUTE,

@@ -18,7 +18,7 @@ test.each([
   const random = new SeededRandom(1);
   const world = forgettingWorld(members, commands);
   const { violation } = wander(forgettingSpecification(members), world, (bound) => random.below(bound), {
-    states: histories(2000, 100_000),
+    states: histories(2000, 25_000, 100_000),
   });
   expect(violation).toBeUndefined();
 });

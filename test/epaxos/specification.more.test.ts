@@ -30,7 +30,7 @@ describe('by the rules of Egalitarian Paxos, nothing goes wrong', () => {
     { members: 5, recoveries: { 0: 2, 1: 1 } },
     { members: 5, recoveries: { 0: 1, 1: 1, 2: 1 } },
   ])('however often others see to commands: $members members, $recoveries times', (world) => {
-    const { states, violation } = through(world, histories(300, 20_000));
+    const { states, violation } = through(world, histories(300, 5000, 20_000));
     expect(violation).toBeUndefined();
     expect(states).toBeGreaterThanOrEqual(300);
   });

@@ -13,5 +13,5 @@ test.each<[string, Walk]>([
   ],
 ])('%s come to one state, whatever is lost, late or doubled, and whoever sees to whose commands', (_, walk) => {
   // Among 3000 are some that meet with each bug that test/simulator/src/mutants/epaxos.ts leaves to them.
-  for (let seed = 1; seed <= histories(100, 3000); seed++) expect(() => wander(seed, walk), `seed ${seed}`).not.toThrow();
+  for (let seed = 1; seed <= histories(100, 500, 3000); seed++) expect(() => wander(seed, walk), `seed ${seed}`).not.toThrow();
 });

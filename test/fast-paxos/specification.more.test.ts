@@ -3,7 +3,7 @@ import { fastCounts, fastQuorumsOf } from '@synod/fast-paxos';
 import { fastDecreeWorld, fastLogWorld, fastPaxosSpecification } from '@synod/fast-paxos/specification';
 import { describe, expect, test } from 'vitest';
 import { type Ballot, beginOf } from '../../packages/core/src/consensus/ballot.js';
-import { isLong, part } from '../support/histories.js';
+import { isDeep, isLong, part } from '../support/histories.js';
 
 /** Ballots by their eras, each of a coordinator of its own. */
 const ballots = (...eras: readonly number[]): readonly Ballot[] =>
@@ -43,11 +43,11 @@ const WORLDS = {
   ],
 } as const;
 
-/** What `npm test` explores; `npm run test:long` all of them. */
-const QUICK: readonly string[] = ['one fast step'];
+/** The exploration of 'other members' takes minutes. */
+const isExplored = (world: string): boolean => isDeep || (isLong ? world !== 'other members' : world === 'one fast step');
 
 describe('by the rules of Fast Paxos, nothing goes wrong in any interleaving', () => {
-  test.each(Object.entries(WORLDS).filter(([name]) => isLong || QUICK.includes(name)))('of a small world with %s', (_, world) => {
+  test.each(Object.entries(WORLDS).filter(([name]) => isExplored(name)))('of a small world with %s', (_, world) => {
     const { exhaustive, violation } = explore(...world);
     expect(violation).toBeUndefined();
     expect(exhaustive).toBe(true);

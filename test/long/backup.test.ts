@@ -7,9 +7,10 @@ import { fileStorage } from '@synod/storage-file';
 import { expect, onTestFinished, test } from 'vitest';
 import { storeGroup } from '../../packages/redis-store/src/deployment.js';
 import { type Requests, STORE_COMMANDS } from '../../packages/redis-store/src/index.js';
+import { isDeep } from '../support/histories.js';
 import { directory } from '../support/machine.js';
 
-const KEYS = 1_000_000;
+const KEYS = isDeep ? 1_000_000 : 200_000;
 const KEYS_A_COMMAND = 1000;
 const CLIENTS = 16;
 /** ms for which clients write before the backup, to compare. */
@@ -22,7 +23,7 @@ const request = (name: string, ...args: readonly string[]): Requests => [{ comma
 const quantile = (sorted: readonly number[], part: number): number =>
   Math.round((sorted[Math.floor(part * (sorted.length - 1))] ?? 0) * 10) / 10;
 
-test('a store of a million keys is backed up while 16 clients write, none of which waits for it', async () => {
+test(`a store of ${KEYS} keys is backed up while ${CLIENTS} clients write`, async () => {
   const place = await directory();
   const store = storeGroup({ protocol: 'multi-paxos' });
   const [network, cluster] = [new MemoryNetwork(), colocated(['a', 'b', 'c'])];

@@ -4,6 +4,7 @@ import { Redis, ReplyError } from 'ioredis';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
 import { Replica } from '../redis-store/support/store.js';
+import { isDeep } from '../support/histories.js';
 import { randomCommand, setupCommands } from './support/random-commands.js';
 
 /** A real Redis on a free port, which keeps nothing. */
@@ -53,7 +54,7 @@ const comparable = (name: string, reply: unknown): unknown => {
 
 test('random commands get the answers of a real Redis, and leave the same keys', async () => {
   const seed = Number(process.env.SEED ?? 1);
-  const rounds = Number(process.env.ROUNDS ?? 1000);
+  const rounds = Number(process.env.ROUNDS ?? (isDeep ? 1000 : 250));
   for (let round = 0; round < rounds; round++) {
     const replica = new Replica();
     const random = setupCommands(seed + round);

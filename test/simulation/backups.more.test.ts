@@ -70,7 +70,7 @@ const restored = async (backup: DataCopy): Promise<DataCopy> => {
 
 test('a backup that is taken while nodes die and the network fails has all that was acknowledged before, or fails', async () => {
   let [whole, asked] = [0, 0];
-  for (let seed = 1; seed <= histories(1, 20); seed++) {
+  for (let seed = 1; seed <= histories(1, 6, 20); seed++) {
     const { ids, world, clients, leaders } = cluster({ seed, others: ['x'], settings: { snapshot: { slots: 100 }, tail: 10 } });
     world.boot();
     expect(world.runUntil(() => leaders().length > 0, 10_000)).toBe(true);

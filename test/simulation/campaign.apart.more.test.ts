@@ -2,7 +2,7 @@ import { allFaults } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { PROTOCOLS } from '../simulator/src/protocols.js';
 import { addTo, emptyTotals } from '../simulator/src/totals.js';
-import { histories, isLong, part } from '../support/histories.js';
+import { histories, isDeep, isLong, part } from '../support/histories.js';
 import { live } from './campaigns.js';
 
 /** One of each kind: `npm run test:long` has them all. */
@@ -14,48 +14,51 @@ const QUICK = [
 describe('under every fault, in all cluster sizes', () => {
   const all = emptyTotals();
 
-  const shares: readonly [protocol: string, runs: number][] = [
-    ['multi-paxos', histories(1, 40)],
-    ['multi-paxos-apart', histories(1, 8)],
-    ['multi-paxos-flexible', histories(1, 8)],
-    ['multi-paxos-store', histories(1, 8)],
-    ['multi-paxos-locks', histories(1, 8)],
-    ['multi-paxos-on-disk', histories(1, 4)],
-    ['multi-paxos-upgraded', histories(1, 4)],
-    ['multi-paxos-throws', histories(1, 12)],
-    ['multi-paxos-versions', histories(1, 24)],
-    ['multi-paxos-members', histories(1, 24)],
-    ['multi-paxos-members-flexible', histories(1, 12)],
-    ['multi-paxos-leases', histories(1, 24)],
-    ['multi-paxos-leases-members', histories(1, 12)],
-    ['multi-paxos-quorum-reads', histories(1, 24)],
-    ['multi-paxos-quorum-reads-members', histories(1, 12)],
-    ['multi-paxos-connected', histories(1, 12)],
-    ['multi-paxos-threads', histories(1, 12)],
-    ['multi-paxos-cut-off', histories(1, 4)],
-    ['multi-paxos-replaced-parts', histories(1, 8)],
-    ['fast-paxos', histories(1, 16)],
-    ['fast-paxos-members', histories(1, 12)],
-    ['fast-paxos-apart', histories(1, 8)],
-    ['fast-paxos-replaced-parts', histories(1, 8)],
-    ['synod', histories(1, 8)],
-    ['synod-apart', histories(1, 8)],
-    ['synod-members', histories(1, 8)],
-    ['epaxos', histories(1, 16)],
-    ['epaxos-keys-25', histories(1, 16)],
-    ['epaxos-keys-2', histories(1, 8)],
-    ['epaxos-keys-0', histories(1, 8)],
-    ['epaxos-any-key', histories(1, 8)],
-    ['speculative-paxos', histories(1, 16)],
-    ['speculative-paxos-broker', histories(1, 16)],
-    ['speculative-paxos-undo', histories(1, 16)],
-    ['fast-synod', histories(1, 40)],
-    ['fast-synod-uncoordinated', histories(1, 16)],
-    ['register', histories(1, 8)],
-    ['register-flexible', histories(1, 8)],
-    ['register-members', histories(1, 12)],
-    ['register-members-flexible', histories(1, 6)],
+  /** Histories in `npm run test:deep`. `npm run test:long` runs a quarter of them. */
+  const deepRuns: readonly [protocol: string, runs: number][] = [
+    ['multi-paxos', 40],
+    ['multi-paxos-apart', 8],
+    ['multi-paxos-flexible', 8],
+    ['multi-paxos-store', 8],
+    ['multi-paxos-locks', 8],
+    ['multi-paxos-on-disk', 4],
+    ['multi-paxos-upgraded', 4],
+    ['multi-paxos-throws', 12],
+    ['multi-paxos-versions', 24],
+    ['multi-paxos-members', 24],
+    ['multi-paxos-members-flexible', 12],
+    ['multi-paxos-leases', 24],
+    ['multi-paxos-leases-members', 12],
+    ['multi-paxos-quorum-reads', 24],
+    ['multi-paxos-quorum-reads-members', 12],
+    ['multi-paxos-connected', 12],
+    ['multi-paxos-threads', 12],
+    ['multi-paxos-cut-off', 4],
+    ['multi-paxos-replaced-parts', 8],
+    ['fast-paxos', 16],
+    ['fast-paxos-members', 12],
+    ['fast-paxos-apart', 8],
+    ['fast-paxos-replaced-parts', 8],
+    ['synod', 8],
+    ['synod-apart', 8],
+    ['synod-members', 8],
+    ['epaxos', 16],
+    ['epaxos-keys-25', 16],
+    ['epaxos-keys-2', 8],
+    ['epaxos-keys-0', 8],
+    ['epaxos-any-key', 8],
+    ['speculative-paxos', 16],
+    ['speculative-paxos-broker', 16],
+    ['speculative-paxos-undo', 16],
+    ['fast-synod', 40],
+    ['fast-synod-uncoordinated', 16],
+    ['register', 8],
+    ['register-flexible', 8],
+    ['register-members', 12],
+    ['register-members-flexible', 6],
   ];
+
+  const shares = deepRuns.map(([protocol, runs]) => [protocol, histories(1, Math.max(2, Math.ceil(runs / 4)), runs)] as const);
 
   test.each(shares.filter(([protocol]) => isLong || QUICK.includes(protocol)))(
     '%s holds every invariant and serves again, in %i histories',
@@ -127,8 +130,8 @@ describe('under every fault, in all cluster sizes', () => {
     { timeout: 1_200_000 },
     async () => {
       // A late command in a quiet log is rare, and every change of timing moves it to other seeds.
-      const needsMore = (seed: number): boolean => seed <= 60 && !all.coverage['a late command ends a quiet time'];
-      for (let seed = 1; seed <= 8 || needsMore(seed); seed++) {
+      const needsMore = (seed: number): boolean => isDeep && seed <= 60 && !all.coverage['a late command ends a quiet time'];
+      for (let seed = 1; seed <= histories(1, 3, 8) || needsMore(seed); seed++) {
         const { totals, failures } = await live('multi-paxos-cut-off', 1, 30_000, { seed, sizes: [3] });
         expect(failures).toEqual([]);
         addTo(all, totals);
@@ -136,14 +139,16 @@ describe('under every fault, in all cluster sizes', () => {
     },
   );
 
-  // What never occurred was never tested. Few histories do not meet with everything.
-  test.runIf(isLong)('everything that can go wrong did, and all that must be met with was', () => {
+  test.runIf(isLong)('every fault was injected, and the common situations occurred', () => {
     expect(Object.keys(all.faults).toSorted()).toEqual(allFaults.map(({ name }) => name).toSorted());
+    const common = ['leader change', 'torn tail', 'snapshot install', 'gap fill', 'session retry executed once'];
+    expect(common.filter((situation) => !all.coverage[situation])).toEqual([]);
+  });
+
+  // Rare situations need all histories.
+  test.runIf(isDeep)('every situation that the simulator counts occurred', () => {
     expect(Object.keys(all.refusals)).toEqual(expect.arrayContaining(['DAMAGED_LOG', 'OLD_DATA', 'STORAGE_FAILED']));
     expect(Object.entries(all.coverage).filter(([, histories]) => histories === 0)).toEqual([]);
-    expect(Object.keys(all.coverage)).toEqual(
-      expect.arrayContaining(['leader change', 'torn tail', 'snapshot install', 'gap fill', 'session retry executed once']),
-    );
   });
 });
 

@@ -21,9 +21,9 @@ describe('a rehearsal', () => {
       commands: { add: twice, take: (value, by: number) => add(value, -by) },
     });
     const command: Rehearsal['command'] = (random) => [random.pick(['add', 'take']), random.between(1, 9)];
-    expect(await rehearse(old, now, { ...SETTING, command, runs: histories(1, 20) })).toEqual({
+    expect(await rehearse(old, now, { ...SETTING, command, runs: histories(1, 5, 20) })).toEqual({
       verdict: 'passed',
-      seed: histories(1, 20),
+      seed: histories(1, 5, 20),
     });
   });
 

@@ -38,7 +38,7 @@ test('a client whose outcome is unknown asks again in virtual time, and has the 
 
 test('clients that ask again until they know are told of every command once, whatever the network does', () => {
   let retries = 0;
-  const runs = histories(3, 30);
+  const runs = histories(3, 10, 30);
   for (let seed = 0; seed < runs; seed++) {
     const { world, client, ids } = cluster({ seed, network: rough });
     world.boot();

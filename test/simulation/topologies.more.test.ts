@@ -87,7 +87,7 @@ describe.each([
     expect(operations.filter(({ code }) => code === 'NO_ENTRY_ROLE')).toEqual([]);
   });
 
-  test.each(seeds(1, 5))('passes under all faults, seed %i', (seed) => {
+  test.each(seeds(1, 2, 5))('passes under all faults, seed %i', (seed) => {
     const { verdict, faults } = run({ seed, duration: 5000, faults: allFaults, network: rough });
     expect(verdict).toEqual({ verdict: 'passed' });
     expect(faults).not.toEqual({});

@@ -37,7 +37,7 @@ describe('by the rules of Speculative Paxos, one log is chosen and kept', () => 
     { members: five, commands: ['x', 'y', 'z'], views: ['network', 'network'] },
     { members: three, commands: ['x', 'y'], views: ['network', 'leader', 'network'], ending: ['x'] },
   ])('however often a view ends: $members, then views by $views', (world) => {
-    const { states, violation } = through(world, histories(500, 30_000));
+    const { states, violation } = through(world, histories(500, 7500, 30_000));
     expect(violation).toBeUndefined();
     expect(states).toBeGreaterThanOrEqual(500);
   });

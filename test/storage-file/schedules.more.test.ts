@@ -46,7 +46,7 @@ const live = (disk: MemoryDisk, model: Model, draw: () => number, name: string):
 };
 
 test('whatever a storage does side by side, and whenever that ends, all that was acknowledged is found, and nothing else', () => {
-  for (const seed of seeds(2, 200)) {
+  for (const seed of seeds(2, 50, 200)) {
     const draw = chance(seed);
     const model = new Model();
     let disk = new MemoryDisk();
