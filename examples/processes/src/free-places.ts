@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { createServer, type Server } from 'node:net';
 
 /** Below those that systems give to outgoing connections, so that nobody has taken them when they come to be used. */
@@ -8,6 +9,16 @@ const listening = (port: number): Promise<Server | undefined> =>
   new Promise((resolve) => {
     const server = createServer();
     server.once('error', () => resolve(undefined)).listen(port, '127.0.0.1', () => resolve(server));
+  });
+
+/**
+ * Reserves a TCP port among the programs that call this function, by binding the UDP port of the same number until this process exits.
+ * Otherwise another program could take the port while its node restarts.
+ */
+const reserve = (port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const socket = createSocket('udp4').unref();
+    socket.once('error', () => socket.close(() => resolve(false))).bind(port, '127.0.0.1', () => resolve(true));
   });
 
 /** Where the nodes of a deployment listen: to each other, and to clients. */
@@ -21,7 +32,7 @@ export const freePlaces = async (nodes: readonly string[]): Promise<Places> => {
   const servers = new Map<number, Server>();
   while (servers.size < 2 * nodes.length) {
     const port = randomInt(...PORTS);
-    const server = servers.has(port) ? undefined : await listening(port);
+    const server = (await reserve(port)) ? await listening(port) : undefined;
     if (server !== undefined) servers.set(port, server);
   }
   await Promise.all([...servers.values()].map((server) => new Promise((resolve) => server.close(resolve))));
