@@ -1,13 +1,13 @@
 import { cpSync, existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { group, memoryStorage, partitioned, readData, STATE_DIRECTORY, state, stateMachine } from '@synod/core';
+import { group, memoryStorage, partitioned, readData, restoreNode, STATE_DIRECTORY, state, stateMachine } from '@synod/core';
 import { encrypted } from '@synod/encryption';
 import { fileStorage } from '@synod/storage-file';
 import { decorate, inject, unmanaged } from 'inversify';
 import { expect, test } from 'vitest';
 import { FileCounter } from '../../support/file-counter.js';
 import { directory as newDirectory } from '../../support/machine.js';
-import { backupOf, PATIENT, quickPaxos, startAlone, upgradeToVersion2 } from '../../support/single-node.js';
+import { ALONE, backupOf, PATIENT, quickPaxos, startAlone, upgradeToVersion2 } from '../../support/single-node.js';
 
 const first = () => stateMachine(({ directory }) => new FileCounter(directory));
 
@@ -100,6 +100,28 @@ test('a machine that chooses its own path runs, and is not copied', async () => 
   await client.submit(1, PATIENT);
   await expect(client.changes({ begin: 'state' }).next()).rejects.toMatchObject({ code: 'CHANGES_FORGOTTEN' });
   expect(await client.submit(1, PATIENT)).toBe(2);
+});
+
+test('readData and restoreNode do not write to the files of a machine that chooses its own path', async () => {
+  const [path, made] = [await newDirectory(), [] as FileCounter[]];
+  const counter = group(
+    'counter',
+    quickPaxos(),
+    stateMachine(() => made[made.push(new FileCounter(path)) - 1] as FileCounter),
+  );
+  const node = await startAlone(memoryStorage(), counter);
+  await node.of(counter).submit(1, PATIENT);
+  const backup = await backupOf(node);
+  await node.of(counter).submit(1, PATIENT);
+  const refused = { code: 'BAD_STATE_MACHINE', message: expect.stringContaining('chooses its own path') };
+  await expect(readData(backup, counter)).rejects.toMatchObject(refused);
+  await expect(restoreNode({ ...ALONE, name: 'restored' }, [backup], memoryStorage(), counter)).rejects.toMatchObject(refused);
+  expect(made.map(({ closed }) => closed)).toEqual([0, 1, 1]);
+
+  const withDirectory = group('counter', quickPaxos(), first());
+  const read = await readData(backup, withDirectory);
+  expect([read.queryOf(withDirectory)(undefined), await node.of(counter).query(undefined, PATIENT)]).toEqual([1, 2]);
+  await read.close();
 });
 
 test('combinations that would lose the files are refused at startup', async () => {

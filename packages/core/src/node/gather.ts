@@ -9,12 +9,12 @@ import { loadParts } from '../wiring/load-parts.js';
 import type { Purpose, Salvage, Salvaged } from '../wiring/salvage.js';
 import type { Scope } from '../wiring/scope.js';
 import { runAsync } from '../wiring/steps.js';
-import { LIMITS, NODE_IDENTITY, type NodeIdentity, STORAGE } from '../wiring/tokens.js';
+import { LIMITS, NODE_IDENTITY, type NodeIdentity, STATE_MACHINES, STORAGE } from '../wiring/tokens.js';
 import { NODES } from './directory/messages.js';
 import { refuseEncrypted } from './encrypted-data.js';
 import { areKin, type Founding, identityText } from './identity/founding.js';
 import { keptIdentity } from './identity/kept.js';
-import { groupsOf } from './parts.js';
+import { groupsOf, type WiredGroup } from './parts.js';
 import { refuseHalfRestored } from './restore-mark.js';
 import { ACTORS } from './user-actors/messages.js';
 
@@ -120,6 +120,7 @@ const salvagesOf = async (
   // State machines must not get the directory of a node whose storage is bound in the parent container.
   if (!container.isCurrentBound(STORAGE)) container.bind(STORAGE).toConstantValue(new MemoryStorage());
   const groups = await runAsync(groupsOf(scope, identity));
+  refuseOwnFiles(groups);
   return new Map(
     groups.map(({ group, protocol, machine }) => {
       if (machine !== undefined) {
@@ -133,6 +134,19 @@ const salvagesOf = async (
         `group ${group.name} is of ${protocol.name}, which cannot be put together from copies; only replicated logs can`,
       );
     }),
+  );
+};
+
+/** Salvaging restores and replays into the machine. One that cannot be copied would do so in the files of a node. */
+const refuseOwnFiles = (groups: readonly WiredGroup[]): void => {
+  const refused = groups.filter(
+    ({ machine, container }) => machine?.onDisk !== undefined && container.get(STATE_MACHINES, { optional: true }) === undefined,
+  );
+  if (refused.length === 0) return;
+  for (const { machine } of refused) machine?.onDisk?.close();
+  throw new ConfigurationError(
+    'BAD_STATE_MACHINE',
+    `the state machine of group ${refused.map(({ group }) => group.name).join(', ')} has onDisk and chooses its own path, so reading a copy would overwrite the files of a node. For this call, take the location from the factory: stateMachine(({ directory }) => new MyMachine(directory)). Nothing was written`,
   );
 };
 
