@@ -38,6 +38,8 @@ class Tally implements Meter {
   readonly counts = new Map<string, number>();
   readonly durations = new Map<string, Histogram>();
   readonly sizes = new Map<string, Histogram>();
+  /** Every command of a batch records its duration under the same name. */
+  #lastDuration: { readonly name: string; readonly histogram: Histogram } | undefined;
 
   constructor(
     readonly group: string | undefined,
@@ -50,20 +52,21 @@ class Tally implements Meter {
   }
 
   duration(name: string, ms: number): void {
-    add(this.durations, name, ms);
+    if (this.#lastDuration?.name !== name) this.#lastDuration = { name, histogram: histogramOf(this.durations, name) };
+    this.#lastDuration.histogram.add(ms);
     this.next?.duration?.(name, ms, this.group);
   }
 
   size(name: string, size: number): void {
-    add(this.sizes, name, size);
+    histogramOf(this.sizes, name).add(size);
     this.next?.size?.(name, size, this.group);
   }
 }
 
-const add = (histograms: Map<string, Histogram>, name: string, value: number): void => {
+const histogramOf = (histograms: Map<string, Histogram>, name: string): Histogram => {
   let histogram = histograms.get(name);
   if (histogram === undefined) histograms.set(name, (histogram = new Histogram()));
-  histogram.add(value);
+  return histogram;
 };
 
 /** Counts and measures what happens on a node, and passes it on to the deployment's own metrics, with what the status says of members. */

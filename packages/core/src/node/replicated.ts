@@ -184,23 +184,12 @@ export function replicated(given: object = {}, ...parts: ContainerModule[]): Rep
       'BAD_STATE_MACHINE',
       'replicated({ … }) has "reads" and "queries", which are the same; put all of them into "reads"',
     );
-  const run = <Kind>(functions: Readonly<Record<string, unknown>>, what: string, [called]: NamedCall): Kind => {
-    if (Object.hasOwn(functions, called)) return functions[called] as Kind;
-    throw new TypeError(`there is no ${what} ${JSON.stringify(called)}; there are ${Object.keys(functions).join(', ')}`);
-  };
+  const commandOf = lookupIn<(value: unknown, argument: unknown, context: CommandContext) => unknown>(commands, 'command');
+  const readerOf = lookupIn<(value: unknown, argument: unknown) => unknown>(readers, 'query');
   const rules = {
-    apply: (value: unknown, call: NamedCall, at: At) =>
-      run<(value: unknown, argument: unknown, context: CommandContext) => unknown>(commands, 'command', call)(
-        value,
-        call[1],
-        nextContext(value as object, at),
-      ),
-    query: (value: unknown, call: NamedCall) =>
-      noPromise(
-        `replicated({ … }): ${kind}.${call[0]}`,
-        run<(value: unknown, argument: unknown) => unknown>(readers, 'query', call)(value, call[1]),
-      ),
-    validate: (call: NamedCall) => void run(commands, 'command', call),
+    apply: (value: unknown, call: NamedCall, at: At) => commandOf(call[0])(value, call[1], nextContext(value as object, at)),
+    query: (value: unknown, call: NamedCall) => noPromise(`replicated({ … }): ${kind}.${call[0]}`, readerOf(call[0])(value, call[1])),
+    validate: (call: NamedCall) => void commandOf(call[0]),
     nameOf: ([called]: NamedCall) => `${kind}.${called}`,
   };
   const isNew = ([called]: NamedCall): boolean => !next?.before.commands.includes(called);
@@ -211,6 +200,20 @@ export function replicated(given: object = {}, ...parts: ContainerModule[]): Rep
   ) as StatePart<unknown, NamedCall, unknown, NamedCall, unknown>;
   return new Replicated(group(name, protocol, machine, ...parts), Object.keys(commands), Object.keys(readers), protocol, machine);
 }
+
+/** Finds functions by name. Using a decoded string as a property key is slow, so the last name is kept in the form that the engine has interned. */
+const lookupIn = <Run>(functions: Readonly<Record<string, unknown>>, what: string): ((name: string) => Run) => {
+  const keys = new Map(Object.keys(functions).map((key) => [key, key]));
+  let last: string | undefined;
+  return (name) => {
+    if (name !== last || last === undefined) {
+      if (!keys.has(name) && !Object.hasOwn(functions, name))
+        throw new TypeError(`there is no ${what} ${JSON.stringify(name)}; there are ${Object.keys(functions).join(', ')}`);
+      last = keys.get(name) ?? name;
+    }
+    return functions[last] as Run;
+  };
+};
 
 /** Throws `ConfigurationError` (`BAD_VERSION`). */
 const checkBefore = (given: object): void => {

@@ -73,6 +73,9 @@ const headOf = (length: number): readonly number[] => {
   return [0xdd, length >>> 24, (length >> 16) & 0xff, (length >> 8) & 0xff, length & 0xff];
 };
 
+/** Up to this size, a loop copies faster than a call of `set`. */
+const MAX_LOOP_COPY_BYTES = 16;
+
 /** A batch is an array of the values. */
 const arrays: BatchCodec<unknown> = {
   takesCopies: true,
@@ -85,8 +88,10 @@ const arrays: BatchCodec<unknown> = {
     bytes.set(head);
     let at = head.length;
     for (const one of encoded) {
-      bytes.set(one, at);
-      at += one.length;
+      const { length } = one;
+      if (length > MAX_LOOP_COPY_BYTES) bytes.set(one, at);
+      else for (let i = 0; i < length; i++) bytes[at + i] = one[i] as number;
+      at += length;
     }
     return bytes;
   },

@@ -26,12 +26,12 @@ export const plainData = <T>(what: string, maps: 'as objects' | 'refused' = 'as 
   };
 };
 
-/** Throws as `plainData` does. Returns whether the value contains a `Map` or `Set`. */
+/** Throws as `plainData` does. Returns whether MessagePack cannot encode the value: it contains a `Map`, a `Set` or a lone surrogate. */
 export const checkSendable = (value: unknown, what: string, most: number | undefined, collections: Collections): boolean => {
   const room = new Room(most ?? Number.POSITIVE_INFINITY, what, collections);
   try {
     const lost = lostIn(value, room);
-    if (lost === undefined) return room.hasCollection;
+    if (lost === undefined) return room.needsTree;
     const allowed = collections === 'exact' ? ALLOWED.replace('Date,', 'Date, Map, Set,') : ALLOWED;
     throw new RefusedError('NOT_PLAIN_DATA', `${what}${lost}, which cannot be sent. ${allowed}`);
   } catch (cause) {
@@ -44,7 +44,7 @@ export const checkSendable = (value: unknown, what: string, most: number | undef
 
 /** Bytes that are left for the parts of a value, each of which takes one at least, and a text one for each character. */
 class Room {
-  hasCollection = false;
+  needsTree = false;
   #left: number;
 
   constructor(
@@ -53,6 +53,10 @@ class Room {
     readonly collections: Collections,
   ) {
     this.#left = most;
+  }
+
+  noteText(text: string): void {
+    if (this.collections === 'exact' && !text.isWellFormed()) this.needsTree = true;
   }
 
   take(bytes: number): void {
@@ -80,6 +84,7 @@ const lostIn = (value: unknown, room: Room): string | undefined => {
   switch (typeof value) {
     case 'string':
       room.take(value.length);
+      room.noteText(value);
       return undefined;
     case 'object':
       return value === null ? undefined : lostInObject(value, room);
@@ -115,7 +120,7 @@ const lostInObject = (value: object, room: Room): string | undefined => {
 };
 
 const lostInCollection = (collection: ReadonlyMap<unknown, unknown> | ReadonlySet<unknown>, room: Room): string | undefined => {
-  room.hasCollection = true;
+  room.needsTree = true;
   room.take(collection.size);
   const isMap = collection instanceof Map;
   for (const [key, part] of collection.entries()) {
@@ -155,6 +160,7 @@ const lostInEntries = (value: object, room: Room): string | undefined => {
     if (key === '__proto__') return ' has the key "__proto__" (send an array of keys and values instead)';
     const part = (value as Readonly<Record<string, unknown>>)[key];
     if (typeof part !== 'function') room.take(1 + key.length);
+    room.noteText(key);
     const lost = lostIn(part, room);
     if (typeof part === 'function') method ??= `${stepTo(key)}${lost}`;
     else if (lost !== undefined) return `${stepTo(key)}${lost}`;
@@ -169,7 +175,17 @@ const lostInInstance = (value: object, room: Room): string | undefined => {
   const data = Object.entries(value).filter(([, part]) => typeof part !== 'function');
   // A class of the program may have a `Symbol.toStringTag` and ordinary data. Those of the platform are iterable, or have no properties.
   const hidden = data.length === 0 || Symbol.iterator in value ? hiddenContents(value) : undefined;
-  return hidden === undefined ? lostInEntries(Object.fromEntries(data), room) : ` is ${hidden} (send its contents instead)`;
+  if (hidden !== undefined) return ` is ${hidden} (send its contents instead)`;
+  if (data.length === 0 && inheritsGetter(value)) return ' has only getters, so it would arrive empty (send its contents instead)';
+  return lostInEntries(Object.fromEntries(data), room);
+};
+
+/** The last prototype is that of all objects, which has the getter `__proto__`. */
+const inheritsGetter = (value: object): boolean => {
+  const prototype: object | null = Object.getPrototypeOf(value);
+  if (prototype === null || Object.getPrototypeOf(prototype) === null) return false;
+  const names = Object.getOwnPropertyNames(prototype);
+  return names.some((name) => Object.getOwnPropertyDescriptor(prototype, name)?.get !== undefined) || inheritsGetter(prototype);
 };
 
 const hasOwnForm = (value: object): boolean => typeof (value as { readonly toJSON?: unknown }).toJSON === 'function';

@@ -4,10 +4,11 @@ import { copied } from './copied-data.js';
 import { dataOf, treeOf } from './exact-data.js';
 import type { Written } from './initial-value.js';
 import { checkSendable, plainData } from './plain-data.js';
+import { encodeSmall } from './small-values.js';
 import type { StateMachineCodecs } from './state-machine.js';
 
 /*
- * The default codecs of `replicated` and `state`. Data without a `Map` or `Set` is plain MessagePack, which every release reads. Other data
+ * The default codecs of `replicated` and `state`. Data without a `Map`, `Set` or lone surrogate is plain MessagePack, which every release reads. Other data
  * is `TREE_MARK` and a tree (`exact-data.ts`). A batch that contains such a command is `TREE_MARK` and the length-prefixed commands. No
  * MessagePack value begins with that byte, so earlier releases refuse both.
  */
@@ -37,7 +38,7 @@ const join = (encoded: readonly Uint8Array[]): Uint8Array =>
 /** A codec that refuses data it would change. `what`: the name of the value in error messages. */
 export const argumentCodec = (what: string, written: Written): Codec<unknown> => {
   const encode = (value: unknown, most?: number): Uint8Array =>
-    checkSendable(value, what, most, 'exact') ? encodeTree(value) : plain.encode(value);
+    encodeSmall(value) ?? (checkSendable(value, what, most, 'exact') ? encodeTree(value) : plain.encode(value));
   return {
     encode,
     decode,

@@ -141,7 +141,7 @@ export class LogCalls {
     const { meter } = this.door;
     if (meter === undefined) return;
     const now = this.door.now();
-    const asked = calls.some((call) => call instanceof QueryCall) ? 'read' : 'command';
+    const asked = calls.find((call) => call !== undefined) instanceof QueryCall ? 'read' : 'command';
     let waited = 0;
     for (const call of calls) {
       if (call === undefined || !this.#waiting.has(call)) continue;
