@@ -29,7 +29,6 @@ export class DataState<State> implements LegacyState<State> {
   /** The slot before which it is not settled. */
   #due = 0;
   #isSettledElsewhere = false;
-  #isTracked = false;
   #hasDigest = true;
   readonly #queries: Queries;
 
@@ -48,9 +47,7 @@ export class DataState<State> implements LegacyState<State> {
     return this.#value;
   }
 
-  track(): void {
-    this.#isTracked = true;
-  }
+  track(): void {}
 
   get lost(): NotPlainError | undefined {
     return this.#isSmall ? copiedIfPossible(this.#value).lost : undefined;
@@ -71,7 +68,6 @@ export class DataState<State> implements LegacyState<State> {
   }
 
   settleHere(): void {
-    this.#isTracked = true;
     this.#isSettledElsewhere = true;
     const { lost } = this.#settle();
     if (lost !== undefined) this.tell(lost);
@@ -97,9 +93,8 @@ export class DataState<State> implements LegacyState<State> {
 
   ask<Answer>(query: (state: State) => Answer, name: () => string): Answer {
     const value = this.#value;
-    if (!this.#isTracked) return query(value);
     const shown = (view: ViewToRead): State => view.of(value);
-    return this.#queries.ask(query, name, { isLarge: !this.#isSmall, itself: value, shown, copy: () => copied(value).copy });
+    return this.#queries.ask(query, name, { shown, copy: () => copied(value).copy });
   }
 
   pieces(): Iterable<Uint8Array> {

@@ -6,9 +6,6 @@ import { Queries } from './queries.js';
 import { SettledEntries } from './settled-entries.js';
 import { ShownEntries } from './shown-entries.js';
 
-/** Of so many, a query may read all. */
-const MANY = 100;
-
 /** Many values by their keys. Only those that commands have had in hand are settled, so it is done after each slot. */
 export class EntriesState<Value> implements LegacyState<Entries<Value>> {
   #value: Entries<Value>;
@@ -53,10 +50,7 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
 
   ask<Answer>(query: (state: Entries<Value>) => Answer, name: () => string): Answer {
     const all = this.#value;
-    if (!this.#isTracked) return query(all);
     return this.#queries.ask(query, name, {
-      isLarge: all.size > MANY,
-      itself: new ShownEntries(all, (value) => value),
       shown: (view) => new ShownEntries(all, (value) => view.of(value)),
       copy: () => new ShownEntries(all, (value) => copied(value).copy),
     });

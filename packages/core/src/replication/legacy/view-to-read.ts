@@ -59,7 +59,9 @@ export class ViewToRead {
   }
 
   #copyOf(data: object): object {
-    const { copy } = copied(data);
+    const { copy, lost, instance } = copied(data);
+    // An unsettled value may hold objects that a copy would damage.
+    if (lost !== undefined || instance !== undefined) return data;
     this.#given.push({ original: data, copy });
     return copy;
   }
