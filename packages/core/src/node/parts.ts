@@ -10,7 +10,7 @@ import { BEGINS_WITH, identityIn } from '../wiring/begins-with.js';
 import { ACTOR_DECORATOR, type DecoratedRole } from '../wiring/decorate.js';
 import { GROUP, type Group } from '../wiring/group.js';
 import { loadParts } from '../wiring/load-parts.js';
-import { PREPARE_MACHINE } from '../wiring/machine-bindings.js';
+import { MACHINE_RESOLVED, PREPARE_MACHINE } from '../wiring/machine-bindings.js';
 import { parentAmong } from '../wiring/parent-container.js';
 import { PROTOCOL, type Protocol, type RoleDefinition } from '../wiring/protocol.js';
 import { SCOPE, Scope } from '../wiring/scope.js';
@@ -204,6 +204,8 @@ function* resolvedGroup(node: Scope, group: Group<unknown>, identity: NodeIdenti
       step(() => {}, prepareMachine),
     );
   const machine = inner.isBound(STATE_MACHINE) ? yield* one(inner, STATE_MACHINE, owner, 'state machine') : undefined;
+  if (machine !== undefined && inner.isCurrentBound(MACHINE_RESOLVED))
+    for (const resolved of inner.getAll(MACHINE_RESOLVED)) resolved(machine);
   yield* preload(inner, [ACTOR_DECORATOR]);
   try {
     const protocol = yield* one(inner, PROTOCOL, owner, 'protocol', 'multiPaxos()');

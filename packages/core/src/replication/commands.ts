@@ -11,6 +11,7 @@ import { TakenResults } from './taken-results.js';
 import { goBack, noEffect, placeOf, stateNotKept } from './thrown.js';
 import { UNDECODABLE_COMMAND } from './undecodable.js';
 import { heldBy } from './versions.js';
+import { hasOwnState } from './wrapped-values.js';
 
 /** Encodes the commands of a batch as one, and their results. */
 export interface CommandBatches {
@@ -102,8 +103,8 @@ export class Commands {
       const slot = held?.beginSlot();
       const rollBack = (threw: Threw): void => {
         slot?.rollback();
-        // A wrapper may have restored the machine meanwhile, which replaces its value.
-        if (slot === undefined || heldBy(this.machine) !== held) this.#goBack(at, threw);
+        // A wrapper may have restored the machine meanwhile, which replaces its value. The undo log does not cover a wrapper's own state.
+        if (slot === undefined || heldBy(this.machine) !== held || hasOwnState(this.machine)) this.#goBack(at, threw);
       };
       let done: Executed | Obstacle;
       try {

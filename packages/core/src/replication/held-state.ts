@@ -18,6 +18,13 @@ export interface HeldState<State> {
   readonly legacy: LegacyState<State> | undefined;
   /** Whether a command's writes are tracked, and reverted if it throws. */
   readonly isTracked: boolean;
+  /**
+   * Whether the replica's machine is a user's wrapper around the machine of this state. Earlier releases never settled such a value, so
+   * `legacy` is undefined for it.
+   */
+  isWrapped: boolean;
+  /** What a migration put into the state that is not data, such as `value.users is a Map Iterator`. Undefined after a restore. */
+  readonly migrationLoss: string | undefined;
   /** Switches to the rules of this format. Call it whenever the format changes, and after a restore. */
   follow(format: number): void;
   /** Keeps the rules of format 7 permanently, for a protocol whose log has no formats. */
@@ -50,6 +57,8 @@ export class CodedState<State> implements HeldState<State> {
   readonly legacy = undefined;
   readonly isTracked = false;
   readonly hasChanged = false;
+  readonly migrationLoss = undefined;
+  isWrapped = false;
   format: number | undefined;
   #value: State;
 

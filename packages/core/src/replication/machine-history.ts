@@ -40,7 +40,8 @@ export interface MachineCall {
  * A copy of a state machine's state as it was, and what the machine was told since. From them it gets back the state that it had before a
  * command that threw. Its state is to be read and replaced through this object alone.
  *
- * A value in format 8 rolls back with its undo log. A copy of it is kept only while it is small, to diagnose a replica that differs.
+ * A value in format 8 rolls back with its undo log. A copy of it is kept only while it is small, to diagnose a replica that differs. A wrapper
+ * around it may have state of its own, and keeps its copy.
  *
  * In format 7, a value that is too large to be settled after each slot is settled where it is copied. That is done at the same slots everywhere, also where a replica
  * has started again: its snapshot is the last copy, and what was done since.
@@ -84,7 +85,8 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     const isNowTracked = this.#format < TRACKED_FORMAT && format >= TRACKED_FORMAT;
     this.#format = format;
     this.#applyFormat();
-    if (heldBy(this.machine)?.isTracked !== true || (!isNowTracked && this.isSmall)) return;
+    const held = heldBy(this.machine);
+    if (held?.isTracked !== true || (!isNowTracked && (this.isSmall || held.isWrapped))) return;
     // The copy is large, or belongs to the earlier rules.
     this.#replaced(new Copy(0));
     if (isNowTracked) this.#due = 0;
@@ -178,7 +180,8 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
   }
 
   get #maxCopyBytes(): number {
-    return heldBy(this.machine)?.isTracked === true ? COPIED : LARGEST;
+    const held = heldBy(this.machine);
+    return held?.isTracked === true && !held.isWrapped ? COPIED : LARGEST;
   }
 
   /** What was done since the machine had the state that `snapshot` gives; undefined if it has it now. */

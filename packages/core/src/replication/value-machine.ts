@@ -8,6 +8,7 @@ import { ReturnedState } from './returned-state.js';
 import type { At, Restoring, StateMachine, StateMachineCodecs } from './state-machine.js';
 import { thrownText } from './thrown.js';
 import { type Origin, ValueState, wasRolledBack } from './value-state.js';
+import { valueSnapshot } from './wrapped-values.js';
 
 /** A state machine whose whole state is one value of plain data. */
 export interface ValueMachine<State, Command, Result, Query, Answer> {
@@ -64,9 +65,12 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
     if (warned.has(kind) || warned.size >= MAX_WARNINGS) return;
     warned.add(kind);
     // All other warnings are about a command.
-    warn(kind.startsWith('query ') ? message : `${message}. The last command was ${shortText(latest, MOST_TOLD)}`);
+    warn(kind === 'initial' || kind.startsWith('query ') ? message : `${message}. The last command was ${shortText(latest, MOST_TOLD)}`);
   };
   const held: HeldState<State> = stateCodec === undefined ? new ValueState(initial, origin, tell) : new CodedState(initial, stateCodec);
+  // Without a format it is a trial or a copy.
+  if (held.migrationLoss !== undefined && held.format !== undefined)
+    warn(`"migrate" returned something that is not data, and it was dropped: ${held.migrationLoss}`);
   const returned = new ReturnedState(held.value, warn);
   // It has methods, so nobody takes it for a reducer's.
   if (initial instanceof Entries) returned.end();
@@ -134,7 +138,7 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
         (state) => query(state, asked),
         () => nameOf(asked),
       ),
-    snapshot: () => held.pieces(),
+    snapshot: () => valueSnapshot(held.pieces()),
     restore(pieces) {
       const state = restoring();
       for (const piece of pieces) state.add(piece);

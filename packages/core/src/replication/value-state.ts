@@ -34,6 +34,9 @@ const MAX_DIGESTED_BYTES = 65_536;
 const AMBIGUOUS_INITIAL =
   'release 3ac3ade5 and earlier ones copied this "initial" differently (a Map became an object, a Set an array, a hole undefined, bytes a Buffer). If such a release wrote this log, its commands may now give other results: see "Protocols without log formats" in docs/compose.md. Otherwise, replace "queries" or "query" with "reads" or "read" to end this warning';
 
+const OLDER_INITIAL =
+  'this log has a format below 7, so commands find "initial" as release 3ac3ade5 and earlier ones copied it (a Map as an object, a Set as an array, a hole as undefined, bytes as a Buffer). If a later release began this log, its commands may now give other results: see "Logs of earlier releases" in docs/compose.md';
+
 const ROLLED_BACK = sharedByCopies<true>('rolled back');
 
 /** Whether a command threw this outside a slot transaction, and was rolled back. */
@@ -45,6 +48,8 @@ export const wasRolledBack = (error: unknown): boolean => ROLLED_BACK.has(Object
  */
 export class ValueState<State> implements HeldState<State> {
   format: number | undefined;
+  isWrapped = false;
+  migrationLoss: string | undefined;
   /** A new or restored value stays in the legacy form until it is used, because the format is not known before. */
   #state: LegacyState<State> | TrackedValue;
   /** Of the first version, while `prepareInitial` may need it. */
@@ -69,8 +74,13 @@ export class ValueState<State> implements HeldState<State> {
     this.#hasDigest = !this.#isEntries;
     this.#initial = before === undefined ? { value: initial } : undefined;
     if (before === undefined) this.#state = this.#legacyOf(initial, 'own');
-    else if (before.format !== undefined && this.isTracked) this.#state = this.#trackedOf(this.#owned(initial));
-    else this.#state = this.#legacyOf(this.#copiedByFormat(initial), 'as it is');
+    else {
+      // A trial migrates through several versions at once. A log has reported the losses of earlier ones.
+      if (before.format === undefined) this.migrationLoss = before.migrationLoss;
+      const owned = this.#adoptMigrated(initial);
+      const isTracked = before.format !== undefined && this.isTracked;
+      this.#state = isTracked ? this.#trackedOf(owned) : this.#legacyOf(this.#copiedByFormat(initial), 'as it is');
+    }
   }
 
   get isTracked(): boolean {
@@ -79,7 +89,7 @@ export class ValueState<State> implements HeldState<State> {
 
   get legacy(): LegacyState<State> | undefined {
     const state = this.#current();
-    return state instanceof TrackedValue ? undefined : state;
+    return state instanceof TrackedValue || this.isWrapped ? undefined : state;
   }
 
   get value(): State {
@@ -93,8 +103,8 @@ export class ValueState<State> implements HeldState<State> {
 
   follow(format: number): void {
     this.format = format;
-    const state = this.#current();
-    if (format === EXACT_FORMAT && !(state instanceof TrackedValue)) state.track();
+    const { legacy } = this;
+    if (format === EXACT_FORMAT) legacy?.track();
   }
 
   useLegacyRules(): void {
@@ -106,6 +116,7 @@ export class ValueState<State> implements HeldState<State> {
     if (this.#initial === undefined || (this.#isPristine && (this.format ?? EXACT_FORMAT) >= EXACT_FORMAT)) return false;
     const { value } = this.#initial;
     const wanted = this.#legacyOf(this.#copiedByFormat(value), 'own');
+    if ((this.format ?? EXACT_FORMAT) < EXACT_FORMAT) this.#warnIfInitialIsAmbiguous(OLDER_INITIAL);
     if (!this.#isPristine) {
       // Restored from the snapshot of an unused log, which any release may have written. Any other state is left alone.
       const current = this.#bytesOf(this.value);
@@ -132,7 +143,7 @@ export class ValueState<State> implements HeldState<State> {
 
   change<Result>(command: (state: State) => Result): Result {
     const state = this.#current();
-    if (this.#isPristine && this.#isFormatless) this.#warnIfInitialIsAmbiguous();
+    if (this.#isPristine && this.#isFormatless) this.#warnIfInitialIsAmbiguous(AMBIGUOUS_INITIAL);
     this.#isPristine = false;
     if (!(state instanceof TrackedValue)) return command(state.value);
     const run = this.#isEntries ? (root: unknown) => command(this.#exposed(root)) : (command as (root: unknown) => Result);
@@ -179,6 +190,7 @@ export class ValueState<State> implements HeldState<State> {
         if (reader === undefined) this.#restoreLegacy(legacyPieces);
         else this.#install(reader.finish());
         this.#isPristine = false;
+        this.migrationLoss = undefined;
       },
     };
   }
@@ -209,13 +221,13 @@ export class ValueState<State> implements HeldState<State> {
     return this.#state instanceof TrackedValue ? this.#state.takeWriteDigest() : 0;
   }
 
-  /** A log without formats does not record which release began it, and releases copied some `initial` values differently. */
-  #warnIfInitialIsAmbiguous(): void {
+  /** A log without formats, or below format 7, does not record which release began it, and releases copied some `initial` values differently. */
+  #warnIfInitialIsAmbiguous(warning: string): void {
     if (this.#written === 'now' || this.#initial === undefined) return;
     const { value } = this.#initial;
     const earlier = msgpackCopyIfPossible(value);
     if (earlier !== value && !samePieces(this.#bytesOf(earlier), this.#bytesOf(this.#legacyOf(value, 'own').value)))
-      this.tell('initial', AMBIGUOUS_INITIAL);
+      this.tell('initial', warning);
   }
 
   /** The state in the form that the format requires. */
@@ -234,6 +246,14 @@ export class ValueState<State> implements HeldState<State> {
 
   #owned(value: State): unknown {
     return new Adopter().adopt(value instanceof Entries ? new Map(value) : value);
+  }
+
+  #adoptMigrated(value: State): unknown {
+    const root = value instanceof Entries ? new Map(value) : value;
+    const onLoss = (part: unknown, problem: string): void => {
+      this.migrationLoss ??= `value${locate(root, part)}${problem}`;
+    };
+    return new Adopter({ onLoss }).adopt(root);
   }
 
   #install(root: unknown): void {

@@ -6,6 +6,7 @@ import type { HeldState } from './held-state.js';
 import type { MachineVersions, Restoring, StateMachine, StateOnDisk } from './state-machine.js';
 import { heldIn } from './value-machine.js';
 import { VersionDirectories } from './version-directories.js';
+import { isValueSnapshot, valueSnapshot, wrappedBy } from './wrapped-values.js';
 
 /** One version of a state machine: its rules, and how it goes on from the state of the version before. */
 export interface Version {
@@ -101,9 +102,16 @@ export const checkKnown = (machine: StateMachine, what: string, version: number)
 /** The same for the version that the first piece of a state names. */
 export const checkState = (machine: StateMachine, first: Uint8Array): void => checkKnown(machine, 'the state', versionIn(first) ?? 1);
 
-/** The state of a machine that is made of a value; undefined for any other. */
-export const heldBy = (machine: object): HeldState<unknown> | undefined =>
-  machine instanceof VersionedMachine ? machine.held : heldIn(machine);
+/** The state of a machine that is made of a value, or wraps such a machine; undefined for any other. */
+export const heldBy = (machine: object): HeldState<unknown> | undefined => {
+  const direct = machine instanceof VersionedMachine ? machine.held : heldIn(machine);
+  const inner = direct === undefined ? wrappedBy(machine) : undefined;
+  if (inner === undefined) return direct;
+  const held = heldBy(inner);
+  // Each version and each restore of a machine with versions creates a new state.
+  if (held !== undefined) held.isWrapped = true;
+  return held;
+};
 
 /** A digest of the whole state; undefined if the machine has none, or its state is too large, and empty while it is not known. */
 export const digestOf = (machine: StateMachine): string | undefined =>
@@ -188,6 +196,12 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     const copy = this.#at(this.#now);
     copy.restore(this.#machine.snapshot());
     const migrated = this.#from(copy, this.#now, (this.chain.at(-1) as Version).version);
+    const loss = heldIn(migrated)?.migrationLoss;
+    if (loss !== undefined)
+      throw new ConfigurationError(
+        'BAD_STATE_MACHINE',
+        `"migrate" returned something that is not data: ${loss}. Convert it to data, or leave it out`,
+      );
     // What cannot be written to a snapshot is no state.
     for (const _ of migrated.snapshot());
     this.#release(migrated);
@@ -228,10 +242,11 @@ export class VersionedMachine implements StateMachine, MachineVersions {
   #withVersion(pieces: Iterable<Uint8Array>): Iterable<Uint8Array> {
     if (this.#now === 1) return pieces;
     const mark = markOf(this.#now);
-    return (function* () {
+    const marked = (function* () {
       yield mark;
       yield* pieces;
     })();
+    return isValueSnapshot(pieces) ? valueSnapshot(marked) : marked;
   }
 
   restore(pieces: Iterable<Uint8Array>): void {

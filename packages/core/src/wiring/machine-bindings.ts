@@ -3,7 +3,8 @@ import { ConfigurationError } from '../errors.js';
 import { wrapMachine } from '../replication/capabilities.js';
 import { deferredMachine } from '../replication/deferred-machine.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import { type Version, VersionedMachine } from '../replication/versions.js';
+import { heldBy, type Version, VersionedMachine } from '../replication/versions.js';
+import { linkWrapper } from '../replication/wrapped-values.js';
 import type { Storage } from '../storage/storage.js';
 import { createTemporaryDirectory, removeDirectory } from './directories.js';
 import { inBackground, MachineInstances, type MachineOwner } from './machine-instances.js';
@@ -24,6 +25,9 @@ export type MachineChain = readonly [MachineDefinition, ...MachineDefinition[]];
 
 /** In the container of a group: resolves the async dependencies of its state machine. */
 export const PREPARE_MACHINE = Symbol.for('@synod/core/prepare-machine') as ServiceIdentifier<() => Promise<void>>;
+
+/** In the container of a group: receives the resolved machine, which activation handlers may have replaced with a wrapper. */
+export const MACHINE_RESOLVED = Symbol.for('@synod/core/machine-resolved') as ServiceIdentifier<(machine: StateMachine) => void>;
 
 /** Binds the replica and the factory of copies. `remark`: a warning to log when the replica is created. */
 export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: MachineChain, remark: string): void => {
@@ -53,6 +57,9 @@ export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: Machin
       return copiesOf(chain, owner, replica);
     })
     .inSingletonScope();
+  bind(MACHINE_RESOLVED).toConstantValue((machine) => {
+    if (first !== undefined && machine !== first && heldBy(first) !== undefined) linkWrapper(machine, first);
+  });
   const classes = sources.filter(isClass);
   if (classes.length > 0) bind(PREPARE_MACHINE).toDynamicValue((context) => () => prepare(classes, ownerOf(context, chain)));
 };

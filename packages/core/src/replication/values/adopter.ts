@@ -16,6 +16,8 @@ const checkDepth = (depth: number): void => {
 export interface AdoptionPolicy {
   /** Returns the path from the root of the value to a part, for messages. Without it nothing is refused: what is not data becomes `undefined`. */
   readonly locate?: (part: unknown) => string;
+  /** Called for a part that becomes `undefined`. */
+  readonly onLoss?: (part: unknown, problem: string) => void;
   /** Called for an instance of a class, which loses its methods. */
   readonly onInstance?: (instance: object) => void;
 }
@@ -55,7 +57,7 @@ export class Adopter {
   }
 
   #visit(given: unknown, depth: number): unknown {
-    if (!isObject(given)) return isForeign(given) ? this.#refuse(given, ` is a ${typeof given}`) : given;
+    if (!isObject(given)) return isForeign(given) ? this.#drop(given, ` is a ${typeof given}`) : given;
     const value = rawOf(given) as object;
     const known = Owned.has(value) ? value : this.#copies.get(value);
     if (known !== undefined) {
@@ -78,7 +80,7 @@ export class Adopter {
     if (kind === 'instance' || kind === 'opaque') {
       const toJSON: unknown = Reflect.get(value, 'toJSON');
       const hidden = typeof toJSON === 'function' ? undefined : hiddenContents(value);
-      if (hidden !== undefined) return this.#refuse(value, ` is ${hidden}`);
+      if (hidden !== undefined) return this.#drop(value, ` is ${hidden}`);
       this.policy.onInstance?.(value);
       if (typeof toJSON === 'function') {
         checkDepth(depth);
@@ -103,6 +105,11 @@ export class Adopter {
       return Reflect.get(record, key);
     });
     return { shape, keys, values };
+  }
+
+  #drop(part: unknown, problem: string): undefined {
+    this.#refuse(part, problem);
+    this.policy.onLoss?.(part, problem);
   }
 
   #refuse(part: unknown, problem: string): undefined {
