@@ -51,7 +51,7 @@ export class FileCounter implements StateMachine<number, number, undefined, numb
   readonly onDisk: StateOnDisk = {
     checkpoint: () => [Buffer.from(CHECKPOINT)],
     saved: () => {},
-    bytes: () => 100,
+    bytes: () => (existsSync(this.#file) ? 100 : 0),
     close: () => void this.closed++,
   };
 

@@ -1,10 +1,23 @@
 import { cpSync, existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { group, memoryStorage, partitioned, readData, restoreNode, STATE_DIRECTORY, state, stateMachine } from '@synod/core';
+import {
+  group,
+  MemoryNetwork,
+  MemoryStorage,
+  memoryStorage,
+  memoryTransport,
+  partitioned,
+  readData,
+  restoreNode,
+  STATE_DIRECTORY,
+  startNode,
+  state,
+  stateMachine,
+} from '@synod/core';
 import { encrypted } from '@synod/encryption';
 import { fileStorage } from '@synod/storage-file';
 import { decorate, inject, unmanaged } from 'inversify';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { FileCounter } from '../../support/file-counter.js';
 import { directory as newDirectory } from '../../support/machine.js';
 import { ALONE, backupOf, PATIENT, quickPaxos, startAlone, upgradeToVersion2 } from '../../support/single-node.js';
@@ -102,7 +115,7 @@ test('a machine that chooses its own path runs, and is not copied', async () => 
   expect(await client.submit(1, PATIENT)).toBe(2);
 });
 
-test('readData and restoreNode do not write to the files of a machine that chooses its own path', async () => {
+test('readData does not write to the files of a machine that chooses its own path', async () => {
   const [path, made] = [await newDirectory(), [] as FileCounter[]];
   const counter = group(
     'counter',
@@ -115,13 +128,37 @@ test('readData and restoreNode do not write to the files of a machine that choos
   await node.of(counter).submit(1, PATIENT);
   const refused = { code: 'BAD_STATE_MACHINE', message: expect.stringContaining('chooses its own path') };
   await expect(readData(backup, counter)).rejects.toMatchObject(refused);
-  await expect(restoreNode({ ...ALONE, name: 'restored' }, [backup], memoryStorage(), counter)).rejects.toMatchObject(refused);
-  expect(made.map(({ closed }) => closed)).toEqual([0, 1, 1]);
+  expect(made.map(({ closed }) => closed)).toEqual([0, 1]);
 
   const withDirectory = group('counter', quickPaxos(), first());
   const read = await readData(backup, withDirectory);
   expect([read.queryOf(withDirectory)(undefined), await node.of(counter).query(undefined, PATIENT)]).toEqual([1, 2]);
   await read.close();
+});
+
+test('a machine that chooses a new path can be read and restored, as in earlier releases', async () => {
+  const atNewPath = async () => {
+    const path = await newDirectory();
+    return group(
+      'counter',
+      quickPaxos(),
+      stateMachine(() => new FileCounter(path)),
+    );
+  };
+  const [live, reading, restored] = [await atNewPath(), await atNewPath(), await atNewPath()];
+  const node = await startAlone(memoryStorage(), live);
+  await node.of(live).submit(5, PATIENT);
+  const backup = await backupOf(node);
+
+  const read = await readData(backup, reading);
+  expect(read.queryOf(reading)(undefined)).toBe(5);
+  await read.close();
+
+  const storage = memoryStorage(new MemoryStorage());
+  await restoreNode({ ...ALONE, name: 'restored' }, [backup], storage, restored);
+  const next = await startNode({ ...ALONE, name: 'restored' }, memoryTransport(new MemoryNetwork()), storage, restored);
+  onTestFinished(() => next.stop());
+  expect(await next.of(restored).submit(1, PATIENT)).toBe(6);
 });
 
 test('combinations that would lose the files are refused at startup', async () => {

@@ -120,7 +120,7 @@ const salvagesOf = async (
   // State machines must not get the directory of a node whose storage is bound in the parent container.
   if (!container.isCurrentBound(STORAGE)) container.bind(STORAGE).toConstantValue(new MemoryStorage());
   const groups = await runAsync(groupsOf(scope, identity));
-  refuseOwnFiles(groups);
+  if (purpose === 'read') refuseOwnFiles(groups);
   return new Map(
     groups.map(({ group, protocol, machine }) => {
       if (machine !== undefined) {
@@ -137,10 +137,13 @@ const salvagesOf = async (
   );
 };
 
-/** Salvaging restores and replays into the machine. One that cannot be copied would do so in the files of a node. */
+/**
+ * Reading a copy restores and replays into the machine, so a machine with its own path must be empty: its files may belong to a live node.
+ * A restore is exempt, because its machine belongs to the node that is being replaced.
+ */
 const refuseOwnFiles = (groups: readonly WiredGroup[]): void => {
   const refused = groups.filter(
-    ({ machine, container }) => machine?.onDisk !== undefined && container.get(STATE_MACHINES, { optional: true }) === undefined,
+    ({ machine, container }) => (machine?.onDisk?.bytes() ?? 0) > 0 && container.get(STATE_MACHINES, { optional: true }) === undefined,
   );
   if (refused.length === 0) return;
   for (const { machine } of refused) machine?.onDisk?.close();
