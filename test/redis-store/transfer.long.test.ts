@@ -53,6 +53,10 @@ const fillWithAllTypes = async (redis: Redis): Promise<void> => {
     redis,
     `ZADD scores 0.1 a -inf b inf c 1e300 d 5e-324 e 9007199254740993 f
     PEXPIREAT scores 4102444800123
+    XADD far 9007199254740993-18446744073709551615 n 1
+    XADD far 18446744073709551615-18446744073709551615 n 2
+    XGROUP CREATE far workers 0
+    XREADGROUP GROUP workers busy COUNT 1 STREAMS far >
     XGROUP CREATE empty group $ MKSTREAM
     XADD events 1-1 n 1
     XADD events 2-1 n 2
@@ -85,16 +89,17 @@ test('all types survive an import and an export: Redis computes the same digest'
   const describe = async (redis: Redis) => ({
     digest: await redis.call('DEBUG', 'DIGEST'),
     expiry: await redis.pexpiretime('scores'),
-    groups: await Promise.all(['events', 'trimmed', 'empty'].map((key) => redis.xinfo('GROUPS', key))),
+    groups: await Promise.all(['events', 'trimmed', 'empty', 'far'].map((key) => redis.xinfo('GROUPS', key))),
     pending: ((await redis.xpending('events', 'workers', '-', '+', 10)) as unknown[][]).map((entry) => entry.toSpliced(2, 1)),
     counters: ((await redis.xinfo('STREAM', 'trimmed')) as unknown[]).slice(6, 12),
   });
   expect(await describe(second.redis)).toEqual(await describe(first.redis));
 });
 
-test('a BullMQ queue with delayed jobs, flows and a job scheduler runs after the import', async () => {
+test.each(['import', 'export'])('a BullMQ queue with delayed jobs, flows and a job scheduler runs after an %s', async (direction) => {
   const [{ port, url }, cluster] = [await startRedis(), await Cluster.start()];
-  const connection = { host, port };
+  const connection = { host, port: direction === 'import' ? port : cluster.node('a').port };
+  const targetAt = (node: string) => ({ connection: { host, port: direction === 'import' ? cluster.node(node).port : port } });
   const [queue, flows] = [new Queue('mails', { connection }), new FlowProducer({ connection })];
   await queue.add('plain', {});
   await queue.add('urgent', {}, { priority: 1 });
@@ -104,11 +109,11 @@ test('a BullMQ queue with delayed jobs, flows and a job scheduler runs after the
   await queue.upsertJobScheduler('ticks', { every: 500 }, { name: 'tick' });
   await Promise.all([queue.close(), flows.close()]);
 
-  expect(await run('import', url, cluster.node('a').port)).toEqual([0, expect.stringContaining('done')]);
+  expect(await run(direction, url, cluster.node('a').port)).toEqual([0, expect.stringContaining('done')]);
 
   const done: string[] = [];
-  const worker = new Worker('mails', async ({ name }) => void done.push(name), { connection: { host, port: cluster.node('b').port } });
-  const imported = new Queue('mails', { connection: { host, port: cluster.node('c').port } });
+  const worker = new Worker('mails', async ({ name }) => void done.push(name), targetAt('b'));
+  const imported = new Queue('mails', targetAt('c'));
   onTestFinished(() => Promise.all([worker.close(true), imported.close()]).then(() => {}));
   await expect
     .poll(() => done.filter((name) => name !== 'tick').sort(), EVENTUALLY)
@@ -123,15 +128,9 @@ test('what the store cannot take is listed before anything is written', async ()
   const [{ redis, url }, port] = [await startRedis('', '--databases', '20'), await openDoor()];
   await redis.set('huge', 'x'.repeat((4 << 20) + 1));
   await redis.function('LOAD', "#!lua name=shop\nredis.register_function('one', function() return 1 end)");
-  await send(redis, 'SET fine 1\nPFADD visitors a\nXADD far 18446744073709551615-18446744073709551615 n 1\nSELECT 16\nSET beyond 1');
+  await send(redis, 'SET fine 1\nPFADD visitors a\nSELECT 16\nSET beyond 1');
   const [code, output] = await run('import', url, port);
-  for (const item of [
-    '"huge" has a name, value',
-    '"visitors" is a HyperLogLog',
-    '"far" is a stream with an id',
-    'db 16',
-    'Redis functions',
-  ])
+  for (const item of ['"huge" has a name, value', '"visitors" is a HyperLogLog', 'db 16', 'Redis functions'])
     expect(output).toContain(item);
   const store = clientOf(port);
   expect([code, await store.dbsize()]).toEqual([1, 0]);

@@ -1,4 +1,5 @@
 import { LIMITS } from '../server/limits.js';
+import { RULES_2_FORMAT } from '../store/format.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../store/limits.js';
 import type { Endpoint } from './endpoint.js';
 import { commandsFor, type KeyData } from './keys.js';
@@ -12,7 +13,7 @@ const WORD_OVERHEAD_BYTES = 16;
 export class Compatibility {
   private constructor(
     private readonly source: Endpoint,
-    private readonly facts: Readonly<Record<'isStore' | 'hasCollections' | 'hasStreamCounters' | 'hasFieldExpiry', boolean>>,
+    private readonly facts: Readonly<Record<'isStore' | 'hasCollections' | 'hasWideIds' | 'hasStreamCounters' | 'hasFieldExpiry', boolean>>,
   ) {}
 
   static async of(source: Endpoint, target: Endpoint): Promise<Compatibility> {
@@ -21,6 +22,7 @@ export class Compatibility {
     return new Compatibility(source, {
       isStore: info.has('synod_node'),
       hasCollections: (await target.tryCall('LLEN', absentKey)) !== undefined,
+      hasWideIds: !info.has('synod_node') || Number(info.get('synod_format')) >= RULES_2_FORMAT,
       hasStreamCounters: Number.parseInt(info.get('redis_version') ?? '', 10) >= 7,
       hasFieldExpiry: (await source.tryCall('HPTTL', absentKey, 'FIELDS', '1', 'field')) !== undefined,
     });
@@ -28,11 +30,13 @@ export class Compatibility {
 
   /** Why the key cannot be copied; undefined if it can. */
   async obstacle(key: string, data: KeyData): Promise<string | undefined> {
-    const { isStore, hasCollections, hasStreamCounters } = this.facts;
+    const { isStore, hasCollections, hasWideIds, hasStreamCounters } = this.facts;
     if (data.type === 'unknown') return `has the type ${data.value} of a Redis module`;
     if (data.type !== 'string' && data.type !== 'hash' && !hasCollections)
       return `is a ${data.type}, and the target has only strings and hashes (it runs epaxos, or needs SYNOD UPGRADE)`;
     if (data.type === 'stream' && !hasStreamCounters) return 'is a stream, which needs Redis 7 or later as the target';
+    if (data.type === 'stream' && !hasWideIds && !hasSafeIds(data.value))
+      return 'is a stream with an id of 2^53 or more, which needs SYNOD UPGRADE';
     if (data.type === 'hash' && (await this.#hasExpiringFields(key, [...data.value.keys()]))) return 'is a hash with fields that expire';
     return isStore ? obstacleInStore(key, data) : undefined;
   }
@@ -49,7 +53,6 @@ export class Compatibility {
 
 const obstacleInStore = (key: string, data: KeyData): string | undefined => {
   if (data.type === 'string' && data.value.startsWith('HYLL') && data.value.startsWith('\0\0\0', 5)) return 'is a HyperLogLog';
-  if (data.type === 'stream' && !hasSafeIds(data.value)) return 'is a stream with an id of 2^53 or more';
   if (data.expiresAt !== undefined && !Number.isSafeInteger(Number(data.expiresAt))) return 'has an expiry time of 2^53 ms or more';
   for (const words of commandsFor(key, data)) {
     if (words.length > LIMITS.words) return `has a stream entry with more than ${Math.floor((LIMITS.words - 3) / 2)} fields`;
