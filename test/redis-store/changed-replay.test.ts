@@ -1,0 +1,49 @@
+import { colocated, MemoryNetwork, MemoryStorage, memoryStorage, memoryTransport } from '@synod/core';
+import { lastValueFrom } from 'rxjs';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { parseConfig } from '../../packages/redis-store/src/config.js';
+import { type StoreNode, startStoreOn } from '../../packages/redis-store/src/deployment.js';
+import { KeyValueMachine } from '../../packages/redis-store/src/store/machine.js';
+import { call } from './support/store.js';
+
+const configWith = (settings: object) =>
+  parseConfig({ cluster: 'shop', data: 'data', nodes: [{ id: 'a', address: 'tcp://127.0.0.1:7101' }], ...settings }, 'kv.json', '/');
+
+/** Unlike `stop`, it writes no snapshot. */
+const crash = ({ node }: StoreNode) => lastValueFrom(node.stop$(), { defaultValue: undefined });
+
+test.each(['multi-paxos', 'fast-paxos'])('with %s, a changed replay stops the node unless the file accepts it', async (protocol) => {
+  const storage = new MemoryStorage();
+  const start = async (settings: object = {}): Promise<StoreNode> => {
+    const options = { self: 'a', cluster: colocated(['a']) };
+    const store = await startStoreOn(
+      configWith({ protocol, ...settings }),
+      options,
+      memoryTransport(new MemoryNetwork()),
+      memoryStorage(storage),
+    );
+    onTestFinished(() => crash(store));
+    return store;
+  };
+  const count = async (settings?: object) => (await start(settings)).client.query([call('GET', 'count')]);
+
+  // A faulty release, whose INCR counts twice.
+  const { apply } = KeyValueMachine.prototype;
+  const faulty = vi.spyOn(KeyValueMachine.prototype, 'apply').mockImplementation(function (this: KeyValueMachine, requests, at) {
+    apply.call(this, requests, at);
+    return apply.call(this, requests, at);
+  });
+  onTestFinished(() => faulty.mockRestore());
+  const first = await start();
+  // A later vote carries the digest of each result to the disk.
+  for (let i = 0; i < 3; i++) await first.client.submit([call('INCR', 'count')]);
+  await crash(first);
+  faulty.mockRestore();
+
+  await expect(count()).rejects.toThrow(/returns other results/);
+  expect(await count({ changedReplay: 'accept' })).toEqual(['3']);
+});
+
+test('changedReplay takes only its two values', () => {
+  expect(() => configWith({ changedReplay: true })).toThrow(/changedReplay.*"refuse" or "accept"/);
+});
