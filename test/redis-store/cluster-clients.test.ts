@@ -6,6 +6,8 @@ import { bulk, RawClient } from './support/raw-client.js';
 
 const confirmation = (word: string, name: string, count: number): string => `${bulk(word, name).replace('*2', '*3')}:${count}\r\n`;
 
+const PUBLISH = "return redis.call('PUBLISH', 'news', 'hello')";
+
 test.each(['multi-paxos', 'fast-paxos'] as const)('counts cover the subscribers of all nodes, with %s', async (protocol) => {
   const cluster = await Cluster.start(undefined, protocol);
   const [a, b, c] = cluster.ids.map((id) => cluster.client(id)) as [Redis, Redis, Redis];
@@ -21,10 +23,37 @@ test.each(['multi-paxos', 'fast-paxos'] as const)('counts cover the subscribers 
   const client = cluster.client('c');
   expect(leaked).not.toHaveBeenCalled();
   expect(await client.publish('news', 'hello')).toBe(5);
+  expect(await client.eval(PUBLISH, 0)).toBe(5);
   await a.unsubscribe('news');
   expect(await client.pubsub('NUMSUB', 'news')).toEqual(['news', 1]);
   b.disconnect();
   await expect.poll(() => client.publish('news', 'hello'), EVENTUALLY).toBe(2);
+});
+
+test('scripts do not count the subscribers of a node that has stopped', async () => {
+  const cluster = await Cluster.start();
+  const [leader, , follower] = cluster.byRole;
+  await cluster.client(follower).subscribe('news');
+  const client = cluster.client(leader);
+  expect(await client.eval(PUBLISH, 0)).toBe(1);
+  await cluster.node(follower).backend.node.stop();
+  // The failure detector would take 30 s on this transport.
+  const { members } = cluster.node(leader).backend;
+  vi.spyOn(members, 'list').mockReturnValue(members.list().map((each) => ({ ...each, answers: each.node !== follower })));
+  await expect.poll(() => client.eval(PUBLISH, 0), EVENTUALLY).toBe(0);
+});
+
+test('confirmations of a transaction stand in their places in the reply to EXEC', async () => {
+  const cluster = await Cluster.start();
+  const client = await RawClient.to(cluster.node('a').port);
+  client.send('MULTI\r\nECHO a\r\nSUBSCRIBE news\r\nSUBSCRIBE sports\r\nUNSUBSCRIBE news\r\nECHO b\r\nEXEC\r\n');
+  await client.expect(`+OK\r\n${'+QUEUED\r\n'.repeat(5)}*5\r\n$1\r\na\r\n`);
+  await client.expect(
+    confirmation('subscribe', 'news', 1) + confirmation('subscribe', 'sports', 2) + confirmation('unsubscribe', 'news', 1),
+  );
+  await client.expect('$1\r\nb\r\n');
+  await cluster.client('b').publish('sports', 'goal');
+  await client.expect(bulk('message', 'sports', 'goal'));
 });
 
 test('CLIENT LIST shows the clients of all nodes, under distinct ids', async () => {

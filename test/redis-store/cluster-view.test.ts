@@ -3,13 +3,21 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { parseConfig } from '../../packages/redis-store/src/config.js';
 import { addressesOf } from '../../packages/redis-store/src/door-settings.js';
 import { Availability } from '../../packages/redis-store/src/server/availability.js';
-import { ObservedMachine, PeerChannel } from '../../packages/redis-store/src/server/peers/peer-channel.js';
+import {
+  encodePeerMessage,
+  ObservedMachine,
+  PeerChannel,
+  type PeerMessage,
+} from '../../packages/redis-store/src/server/peers/peer-channel.js';
 import { PeerTable } from '../../packages/redis-store/src/server/peers/peer-table.js';
 import { Session } from '../../packages/redis-store/src/server/session.js';
 import { PubSub } from '../../packages/redis-store/src/server/subscriptions.js';
+import { RULES_2_FORMAT, TYPES_FORMAT } from '../../packages/redis-store/src/store/format.js';
+import { GlobMatcher } from '../../packages/redis-store/src/store/glob.js';
 import { openDoor } from './support/door.js';
 import { backendOf, LocalClient, STATUS } from './support/local-client.js';
 import { RawClient } from './support/raw-client.js';
+import { Replica } from './support/store.js';
 
 test('both ways to restore a snapshot report a gap', () => {
   const channel = new PeerChannel();
@@ -30,7 +38,7 @@ test('the counts of a node are void while it is down, and after it has restarted
   const announce = (run: string, sequence: number, ...payload: readonly string[]) =>
     table.update({ type: 'subscriptions', node: 'b', run, sequence, sync: sequence === 1, payload });
   const observe = (answers: boolean) => table.observe([{ node: 'b', roles: [], answers }]);
-  const counts = () => Array.from(table.live(), ([, each]) => each.receivers('news'));
+  const counts = () => Array.from(table.live(), ([, each]) => each.receivers('news', new GlobMatcher()));
   announce('first', 3, 'channels', 'news', '2');
   announce('first', 2, 'channels', 'news', '9');
   expect(counts()).toEqual([2]);
@@ -40,6 +48,47 @@ test('the counts of a node are void while it is down, and after it has restarted
   expect(counts()).toEqual([2]);
   announce('second', 1, 'patterns', 'n*', '1');
   expect(counts()).toEqual([1]);
+});
+
+test('PUBLISH in a script returns the counts of the log, also after a snapshot', () => {
+  const replica = new Replica();
+  const send = (message: PeerMessage, format = RULES_2_FORMAT) => replica.runAll(...encodePeerMessage(message, format));
+  const counts = (node: string, run: string, sequence: number, ...payload: readonly string[]) =>
+    ({ type: 'subscriptions', node, run, sequence, sync: false, payload }) as const;
+  const publish = (on = replica) => on.run('EVAL', "return redis.call('PUBLISH', ARGV[1], 'x')", 0, 'n\xe9ws');
+  send(counts('old', 'first', 1, 'patterns', '*', '100'), TYPES_FORMAT);
+  send(counts('a', 'first', 2, 'channels', 'n\xe9ws', '2'));
+  send(counts('b', 'first', 1, 'patterns', 'n*', '3'));
+  const copy = new Replica();
+  copy.machine.restore([...replica.machine.snapshot()]);
+  for (const each of [replica, copy])
+    each.runAll(...encodePeerMessage(counts('a', 'first', 1, 'channels', 'n\xe9ws', '9'), RULES_2_FORMAT));
+  expect([publish(), publish(copy)]).toEqual([5, 5]);
+  send(counts('a', 'second', 1, 'patterns', '*', '1'));
+  send({ type: 'down', node: 'a', run: 'first', payload: [] });
+  expect(publish()).toBe(4);
+  send({ type: 'down', node: 'b', run: 'first', payload: [] });
+  expect(publish()).toBe(1);
+});
+
+test('a subscriber whose pattern is too slow is disconnected, and the others get the message', () => {
+  const pubsub = new PubSub();
+  const lines = [`*${'a'.repeat(10_000)}b`, 'a*'].map((pattern, id) => {
+    const line = { end: vi.fn(), cut: vi.fn(), push: vi.fn(), turnAway: vi.fn(), held: () => ({ received: 0, unsent: 0 }) };
+    void pubsub.change(new Session(id, '', '', 'default', line), 'subscribe', 'patterns', [pattern]);
+    return line;
+  });
+  pubsub.deliver('a'.repeat(1 << 20), 'hello');
+  expect(lines.map(({ end, push }) => [end.mock.calls.length, push.mock.calls.length])).toEqual([
+    [1, 1],
+    [0, 2],
+  ]);
+});
+
+test('DEBUG TALLY is refused in a transaction, whose reply must be equal on all replicas', async () => {
+  const client = await RawClient.to(await openDoor());
+  client.send('MULTI\r\nSET a 1\r\ndebug tally\r\nEXEC\r\nEXISTS a\r\nDEBUG TALLY\r\nQUIT\r\n');
+  expect(await client.rest()).toMatch(/QUEUED\r\n-ERR DEBUG TALLY is not allowed.*\r\n-EXECABORT.*\r\n:0\r\n\*3\r\n/);
 });
 
 test('a message touches only the subscribers of its channel', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Fingerprint } from '../../packages/redis-store/src/store/fingerprint.js';
-import { globMatches } from '../../packages/redis-store/src/store/glob.js';
+import { GlobMatcher } from '../../packages/redis-store/src/store/glob.js';
 import { type Item, Trie } from '../../packages/redis-store/src/store/trie.js';
 import { call, Replica, scanAll } from './support/store.js';
 
@@ -94,7 +94,8 @@ test('patterns match as Redis matches them', () => {
     ['', 'a', false],
     ['ab', 'abc', false],
   ];
-  for (const [pattern, text, expected] of matches) expect([pattern, text, globMatches(pattern, text)]).toEqual([pattern, text, expected]);
+  for (const [pattern, text, expected] of matches)
+    expect([pattern, text, new GlobMatcher().matches(pattern, text)]).toEqual([pattern, text, expected]);
 });
 
 describe('a snapshot', () => {

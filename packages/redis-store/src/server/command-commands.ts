@@ -1,5 +1,5 @@
 import { type CommandFacts, keysAt, NO_KEYS, takes } from '../store/command.js';
-import { globMatches } from '../store/glob.js';
+import { filterByGlob } from '../store/glob.js';
 import { Failure, type Reply, Status, SYNTAX_ERROR } from '../store/reply.js';
 import { parseReading } from '../store/streams/reading.js';
 import { argumentsIn } from './arguments.js';
@@ -19,7 +19,7 @@ export const commandSubcommands = (all: () => ReadonlyMap<string, CommandFacts>)
       run: ([filter, by, pattern = '*', ...more]) => {
         const isKnown = filter === undefined || (/^FILTERBY$/i.test(filter) && /^PATTERN$/i.test(by ?? '') && more.length === 0);
         const names = [...all().keys()].map((name) => name.toLowerCase());
-        return isKnown ? names.filter((name) => globMatches(pattern.toLowerCase(), name)) : SYNTAX_ERROR;
+        return isKnown ? filterByGlob(names, pattern.toLowerCase(), (name) => name) : SYNTAX_ERROR;
       },
     },
     {

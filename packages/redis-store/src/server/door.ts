@@ -55,6 +55,7 @@ export class Door {
       backend.peers &&
       new ClusterView(backend, backend.peers, {
         isEnabled: () => this.logFormat.current >= TYPES_FORMAT && this.availability.hasReplica && !this.availability.isCutOff,
+        format: () => this.logFormat.current,
         address: () => settings.address && { host: settings.address.host, port: settings.address.port ?? this.port },
         listClients: (args) => listLocalClients(args, this),
         onGap: () => this.pubsub.disconnectAll(),
@@ -115,6 +116,7 @@ export class Door {
   check(): void {
     const { availability, pubsub } = this;
     const awaited = this.backend.audience?.awaited;
+    const wasStalled = availability.isStalled;
     availability.check(this.isSentinelMaster || pubsub.sessions.size > 0 || (awaited?.size ?? 0) > 0);
     const lostReplica = this.#hadReplica && !availability.hasReplica;
     this.#hadReplica = availability.hasReplica;
@@ -123,6 +125,8 @@ export class Door {
     if (!availability.isStalled) this.cluster?.refresh();
     if (!availability.isStalled && !lostReplica) return;
     pubsub.disconnectAll();
+    // Subscribers go first, because they are missing messages. The others only wait, and get one more check.
+    if (!wasStalled && !lostReplica) return;
     for (const { unblock, line } of this.sessions) if (unblock !== undefined || this.isSentinelMaster) line.end();
     this.isSentinelMaster = false;
   }
@@ -199,11 +203,12 @@ export class Door {
    * instant; in a larger one, keys that come and go meanwhile may be in or not.
    */
   async keys(pattern: string, database: number): Promise<Reply> {
-    const command = STORE_COMMANDS.get('SCAN')!;
+    const command = this.asKnown(STORE_COMMANDS.get('SCAN')!)!;
     const found: Reply[] = [];
     let bytes = 0;
     for (let cursor = '0'; ; ) {
       const [page] = await this.backend.client.query([{ command, args: [cursor, 'MATCH', pattern, 'COUNT', '10000'], database }]);
+      if (page instanceof Failure) return page;
       const [next, keys] = page as [string, string[]];
       for (const key of keys) found.push(key);
       bytes += replyWeight(keys);

@@ -143,7 +143,8 @@ const atDoor = (command: DoorCommand, args: readonly string[], session: Session,
     run: () => {
       const chosen = command.name === 'SELECT' ? parseDatabase(args[0]!) : undefined;
       if (typeof chosen === 'number') transaction.database = chosen;
-      return transaction.queue(run);
+      transaction.subscribes ||= CHANGES_SUBSCRIPTIONS.test(command.name);
+      return transaction.queueAtDoor(run);
     },
   };
 };

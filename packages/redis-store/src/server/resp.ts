@@ -12,6 +12,7 @@ export type DoorReply =
   | TextReply
   | DoubleReply
   | PushReply
+  | SeveralReplies
   | typeof NO_ARRAY
   | typeof NO_REPLY
   | readonly DoorReply[];
@@ -37,6 +38,11 @@ export class SetReply {
 /** Comes without being asked for; RESP2 has an array like any other. */
 export class PushReply {
   constructor(readonly parts: readonly Reply[]) {}
+}
+
+/** Replies of one command, written one after the other. */
+export class SeveralReplies {
+  constructor(readonly replies: readonly DoorReply[]) {}
 }
 
 /** A number with a fraction, as text; RESP2 has a string like any other. */
@@ -68,6 +74,7 @@ export const toResp = (reply: DoorReply, protocol: Protocol): string => {
   if (reply instanceof TextReply) return protocol === 3 ? `=${reply.text.length + 4}\r\ntxt:${reply.text}\r\n` : bulk(reply.text);
   if (reply instanceof DoubleReply) return protocol === 3 ? `,${reply.text}\r\n` : bulk(reply.text);
   const all = (replies: readonly DoorReply[]): string => replies.map((each) => toResp(each, protocol)).join('');
+  if (reply instanceof SeveralReplies) return all(reply.replies);
   if (reply instanceof MapReply && protocol === 2 && reply.inRespTwo === 'nested') return toResp(reply.pairs, protocol);
   if (reply instanceof MapReply)
     return `${protocol === 3 ? '%' : '*'}${reply.pairs.length * (protocol === 3 ? 1 : 2)}\r\n${all(reply.pairs.flat())}`;

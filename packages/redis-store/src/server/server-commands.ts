@@ -1,4 +1,4 @@
-import { globMatches } from '../store/glob.js';
+import { GlobMatcher } from '../store/glob.js';
 import { Failure, OK, type Reply, Status } from '../store/reply.js';
 import type { Door } from './door.js';
 import { containerOf, type DoorCommand, doorCommandsOf, type RunAtDoor } from './door-command.js';
@@ -10,8 +10,11 @@ const READ_ONLY = new Failure(
   'ERR CONFIG SET is not supported: what can be set stands in the configuration file, and counts when the node is started again',
 );
 
-const configOf = (patterns: readonly string[], door: Door): MapReply =>
-  new MapReply(Object.entries(door.parameters()).filter(([name]) => patterns.some((pattern) => globMatches(pattern.toLowerCase(), name))));
+const configOf = (patterns: readonly string[], door: Door): MapReply => {
+  const matcher = new GlobMatcher();
+  const lowered = patterns.map((pattern) => pattern.toLowerCase());
+  return new MapReply(Object.entries(door.parameters()).filter(([name]) => lowered.some((pattern) => matcher.matches(pattern, name))));
+};
 
 const keys: RunAtDoor = ([pattern], { database }, door) => door.keys(pattern!, database);
 

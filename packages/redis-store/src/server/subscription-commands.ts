@@ -1,9 +1,8 @@
-import { globMatches } from '../store/glob.js';
+import { filterByGlob } from '../store/glob.js';
 import { Failure, type Reply } from '../store/reply.js';
+import type { Kind } from '../store/subscription-counts.js';
 import type { Door } from './door.js';
 import { containerOf, type DoorCommand, doorCommandsOf, type RunAtDoor } from './door-command.js';
-import type { Kind } from './peers/subscription-counts.js';
-import { NO_REPLY } from './resp.js';
 
 const NO_REPLICA = new Failure(
   'ERR this node has no replica of the store and receives no messages: subscribe at a member with the role learner',
@@ -17,17 +16,14 @@ const subscribing =
   (names, session, { pubsub, availability }) => {
     const isLocal = names.every((name) => SENTINEL_EVENT.test(name));
     if (!isLocal && !availability.hasReplica) return NO_REPLICA;
-    pubsub.change(session, 'subscribe', kind, names, isLocal);
-    return NO_REPLY;
+    return pubsub.change(session, 'subscribe', kind, names, isLocal);
   };
 
 /** Without a name, from all. */
 const unsubscribing =
   (kind: Kind): RunAtDoor =>
-  (names, session, { pubsub }) => {
+  (names, session, { pubsub }) =>
     pubsub.change(session, 'unsubscribe', kind, names);
-    return NO_REPLY;
-  };
 
 /** A linearizable read first brings the replica up to every subscription that any node has confirmed. */
 const counting =
@@ -46,7 +42,7 @@ export const SUBSCRIPTION_COMMANDS: readonly DoorCommand[] = [
     {
       name: 'CHANNELS',
       arity: -2,
-      run: counting(([pattern = '*'], { pubsub }) => [...pubsub.names('channels')].filter((name) => globMatches(pattern, name))),
+      run: counting(([pattern = '*'], { pubsub }) => filterByGlob([...pubsub.names('channels')], pattern, (name) => name)),
     },
     { name: 'NUMSUB', arity: -2, run: counting((names, { pubsub }) => names.flatMap((name) => [name, pubsub.count(name)])) },
     { name: 'NUMPAT', arity: 2, run: counting((_args, { pubsub }) => pubsub.names('patterns').size) },

@@ -1,7 +1,8 @@
-import { globMatches } from '../store/glob.js';
+import { GlobMatcher } from '../store/glob.js';
+import type { Reply } from '../store/reply.js';
+import { KINDS, type Kind } from '../store/subscription-counts.js';
 import type { ClusterView } from './peers/cluster-view.js';
-import { KINDS, type Kind } from './peers/subscription-counts.js';
-import { PushReply } from './resp.js';
+import { type DoorReply, NO_REPLY, PushReply, SeveralReplies } from './resp.js';
 import type { Session } from './session.js';
 
 /** The channels and patterns of one client. Only `PubSub` changes them. */
@@ -37,9 +38,21 @@ export class PubSub {
     return this.#sessions;
   }
 
-  /** (P)SUBSCRIBE and (P)UNSUBSCRIBE. Pushes one reply for each name. With `isLocal`, does not wait for the log. */
-  change(session: Session, action: 'subscribe' | 'unsubscribe', kind: Kind, given: readonly string[], isLocal = false): void {
-    const { subscriptions, line } = session;
+  /** (P)SUBSCRIBE and (P)UNSUBSCRIBE. There is one reply for each name: it is pushed, or within EXEC returned. With `isLocal`, does not wait for the log. */
+  change(
+    session: Session,
+    action: 'subscribe' | 'unsubscribe',
+    kind: Kind,
+    given: readonly string[],
+    isLocal = false,
+  ): DoorReply | Promise<DoorReply> {
+    const { subscriptions, line, transaction } = session;
+    const { isExecuting } = transaction;
+    const replies: PushReply[] = [];
+    const reply = (...parts: readonly Reply[]): void => {
+      if (isExecuting) replies.push(new PushReply(parts));
+      else line.push(new PushReply(parts));
+    };
     const requested = (subscriptions.requested ??= { channels: new Set(), patterns: new Set() });
     const names = given.length > 0 ? given : [...requested[kind]];
     const adds = action === 'subscribe';
@@ -56,11 +69,13 @@ export class PubSub {
       for (const name of names) {
         if (adds) this.#add(session, kind, name);
         else this.#remove(session, kind, name);
-        line.push(new PushReply([word, name, subscriptions.size]));
+        reply(word, name, subscriptions.size);
       }
-      if (names.length === 0) line.push(new PushReply([word, null, subscriptions.size]));
+      if (names.length === 0) reply(word, null, subscriptions.size);
       if (subscriptions.size === 0 && subscriptions.pending === undefined) this.drop(session);
     });
+    if (!isExecuting) return NO_REPLY;
+    return subscriptions.pending?.then(() => new SeveralReplies(replies)) ?? new SeveralReplies(replies);
   }
 
   /** Ends all subscriptions of a client, without a reply. */
@@ -82,15 +97,21 @@ export class PubSub {
 
   deliver(channel: string, message: string): void {
     for (const { line } of this.#subscribers.channels.get(channel) ?? []) line.push(new PushReply(['message', channel, message]));
-    for (const [pattern, sessions] of this.#subscribers.patterns)
-      if (globMatches(pattern, channel)) for (const { line } of sessions) line.push(new PushReply(['pmessage', pattern, channel, message]));
+    const matcher = new GlobMatcher();
+    for (const [pattern, sessions] of this.#subscribers.patterns) {
+      const isMatch = matcher.matches(pattern, channel);
+      // The pattern is too slow to decide, so its subscribers may miss the message.
+      if (isMatch === undefined) for (const session of sessions) this.#disconnect(session);
+      else if (isMatch) for (const { line } of sessions) line.push(new PushReply(['pmessage', pattern, channel, message]));
+    }
   }
 
   /** The reply to PUBLISH. */
   receivers(channel: string): number {
     let total = this.#subscribers.channels.get(channel)?.size ?? 0;
-    for (const [pattern, { size }] of this.#subscribers.patterns) if (globMatches(pattern, channel)) total += size;
-    for (const [, counts] of this.cluster?.peers.live() ?? []) total += counts.receivers(channel);
+    const matcher = new GlobMatcher();
+    for (const [pattern, { size }] of this.#subscribers.patterns) if (matcher.matches(pattern, channel)) total += size;
+    for (const [, counts] of this.cluster?.peers.live() ?? []) total += counts.receivers(channel, matcher);
     return total;
   }
 

@@ -32,6 +32,11 @@ export class TransactionState {
   /** The database that a SELECT within it has chosen for what comes behind. */
   database: number | undefined;
 
+  /** Whether a queued command of the door is running. */
+  isExecuting = false;
+  /** Whether a queued command changes subscriptions. */
+  subscribes = false;
+
   get open(): boolean {
     return this.#queued !== undefined;
   }
@@ -78,6 +83,18 @@ export class TransactionState {
     return QUEUED;
   }
 
+  /** Queues a command that the door answers. */
+  queueAtDoor(run: () => DoorReply | Promise<DoorReply>): Reply {
+    return this.queue(() => {
+      this.isExecuting = true;
+      try {
+        return run();
+      } finally {
+        this.isExecuting = false;
+      }
+    });
+  }
+
   /** A command that cannot be queued: EXEC will do nothing. Outside of a transaction it is an error like any other. */
   fail(failure: Failure): Failure {
     if (this.open) {
@@ -90,11 +107,11 @@ export class TransactionState {
 
   /** What EXEC does; the transaction is closed. */
   take(): Task {
-    const [queued, broken, watched] = [this.#queued!, this.#broken, this.#watched];
+    const [queued, broken, watched, subscribes] = [this.#queued!, this.#broken, this.#watched, this.subscribes];
     this.close();
     if (broken) return { access: 'door', run: () => ABORTED };
     const checks = watched.flatMap(({ check }) => check ?? []);
-    return checks.length < watched.length ? { access: 'door', run: () => NO_ARRAY } : execution(queued, checks);
+    return checks.length < watched.length ? { access: 'door', run: () => NO_ARRAY } : execution(queued, checks, subscribes);
   }
 
   /** Nothing is watched behind it either. */
@@ -103,13 +120,15 @@ export class TransactionState {
     this.#queued = undefined;
     this.#bytes = 0;
     this.#broken = false;
+    this.subscribes = false;
     this.database = undefined;
   }
 }
 
-const execution = (queued: readonly Queued[], watched: readonly Call[]): Task => {
+const execution = (queued: readonly Queued[], watched: readonly Call[], subscribes: boolean): Task => {
   const calls = queued.filter((each) => typeof each === 'object');
-  if (calls.length + watched.length === 0) return { access: 'door', run: () => answersTo(queued, []) };
+  // A connection holds back messages only during a task of the store, and none may come before its confirmation.
+  if (calls.length + watched.length === 0 && !subscribes) return { access: 'door', run: () => answersTo(queued, []) };
   const request: Transaction = { transaction: [...watched, ...calls] };
   return {
     access: request.transaction.some(({ command }) => command.access === 'write') ? 'write' : 'read',

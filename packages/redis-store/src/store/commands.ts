@@ -17,6 +17,7 @@ import { SORTED_SET_COMMANDS } from './sorted-sets/commands.js';
 import { sort, sortRo } from './sorting.js';
 import { STREAM_COMMANDS } from './streams/commands.js';
 import * as strings from './strings.js';
+import { PEER_MESSAGE } from './subscribers.js';
 import { CHECK_KEYS, WATCH_KEYS } from './watch-commands.js';
 
 /** Whether the reply may hold values, and so be large. */
@@ -159,10 +160,10 @@ const SCRIPTS_OF_VERSION_2: Readonly<Record<string, StoreCommand['run']>> = {
   SCRIPT: fourth.script,
 };
 
-/** The commands whose behaviour may depend on `hasLegacyRules`. All others are the same in both versions, and keep their opcodes. */
+/** The commands whose behaviour may depend on `hasLegacyRules`, or whose work counts towards the limit of a transaction. All others are the same in both versions, and keep their opcodes. */
 const isRevised = ({ name, group }: StoreCommand): boolean =>
   /^(list|set|sorted-set|stream|bitmap|scripting)$/.test(group) ||
-  /^(SETRANGE|HRANDFIELD|SORT|SORT_RO|MOVE|COPY|SWAPDB|MEMORY)$/.test(name);
+  /^(APPEND|SETRANGE|LCS|H(GETALL|KEYS|VALS|SCAN|RANDFIELD)|KEYS|SCAN|SORT|SORT_RO|RENAME|RENAMENX|MOVE|COPY|SWAPDB|MEMORY)$/.test(name);
 
 /** Added to the opcode of a command to get that of its version 2. */
 const VERSION_2_OFFSET = 256;
@@ -202,9 +203,13 @@ export const commandForFormat = (command: StoreCommand, format: number): StoreCo
 };
 
 /** Those too that no client sends. */
-export const COMMAND_OF_OP: readonly (StoreCommand | undefined)[] = [...VERSION_1, ...VERSION_2, WATCH_KEYS, CHECK_KEYS].reduce<
-  (StoreCommand | undefined)[]
->((byOp, each) => {
+export const COMMAND_OF_OP: readonly (StoreCommand | undefined)[] = [
+  ...VERSION_1,
+  ...VERSION_2,
+  WATCH_KEYS,
+  CHECK_KEYS,
+  PEER_MESSAGE,
+].reduce<(StoreCommand | undefined)[]>((byOp, each) => {
   byOp[each.op] = each;
   return byOp;
 }, []);

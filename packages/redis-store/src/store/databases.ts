@@ -4,6 +4,7 @@ import { Keyspace } from './keyspace.js';
 import { DATABASES } from './limits.js';
 import type { OverdueKeys } from './overdue.js';
 import { ScriptCache } from './script-cache.js';
+import { Subscribers } from './subscribers.js';
 import { Tally } from './tally.js';
 import { Versions, type WatchedKey } from './watches.js';
 
@@ -22,10 +23,13 @@ export class Databases {
   /** What the command under way has published. */
   #published: (readonly [channel: string, message: string])[] = [];
 
+  readonly subscribers = new Subscribers();
   /** What EVALSHA knows. */
   readonly scripts = new ScriptCache();
   /** Steps that scripts have taken in the request under way. */
   scriptSteps = 0;
+  /** The same of its other commands, if they have version 2 of the rules. */
+  commandSteps = 0;
   /** How to take back what has been written since `tentatively` began. */
   #undo: (() => void)[] | undefined;
 

@@ -1,7 +1,7 @@
 import type { Collection } from './collections/collection.js';
 import { Fingerprint, mixed } from './fingerprint.js';
-import { type Item, ordered, type Page, Trie } from './trie.js';
-import { chargeReads, chargeWrite } from './work.js';
+import { type Item, ordered, type Page, pageOfFew, Trie } from './trie.js';
+import { chargeBytes, chargeReads, chargeWrite } from './work.js';
 
 /** A field of a hash. Never changed: a write makes a new one. */
 export interface Field extends Item {
@@ -48,6 +48,7 @@ export class Fields implements Collection {
 
   get(name: string): string | undefined {
     chargeReads(1);
+    chargeBytes(name.length);
     const list = this.#list;
     if (list === undefined) return this.#trie!.get(name, mixed(fingerprint.start(name).a))?.value;
     const index = placeOf(name, list);
@@ -94,10 +95,13 @@ export class Fields implements Collection {
     return (this.#list ?? this.#trie!.freeze())[Symbol.iterator]();
   }
 
-  /** As `ordered`; a list comes whole. */
+  /** As `ordered`; a list comes as `pageOfFew`. */
   page(from: number, count: number): Page<Field> {
     const trie = this.#trie;
-    return trie === undefined ? { entries: [...this.all()], next: 0 } : ordered((...page) => trie.page(...page), from, count);
+    const options = { bytesOf: ({ key, value }: Field) => key.length + value.length };
+    return trie === undefined
+      ? pageOfFew([...this.all()], this.bytes, from, options)
+      : ordered((...page) => trie.page(...page), from, count, options);
   }
 
   successor(owner: object): Fields {

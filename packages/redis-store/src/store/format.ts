@@ -27,7 +27,7 @@ const FAR = 9e12;
 const isFar = (word: string | undefined): boolean => Math.abs(Number(word)) > FAR;
 
 /** The number by which nodes of the old format know a command that does exactly the same with these words; undefined if they have none. */
-export const oldOp = ({ op, name }: StoreCommand, args: readonly string[]): number | undefined => {
+export const oldOp = ({ op, name, rules }: StoreCommand, args: readonly string[]): number | undefined => {
   if (op <= LAST_OLD_OP) return op;
   switch (name) {
     case 'SET':
@@ -37,7 +37,7 @@ export const oldOp = ({ op, name }: StoreCommand, args: readonly string[]): numb
     case 'PEXPIRE':
       return isFar(args[1]) ? undefined : 17;
     case 'SCAN':
-      return 20;
+      return rules === 1 ? 20 : undefined;
     case 'UNLINK':
       return 6;
     case 'TOUCH':

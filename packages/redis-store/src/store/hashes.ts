@@ -2,12 +2,11 @@ import type { Databases } from './databases.js';
 import { formatDecimal, isInfinite, parseDecimal } from './decimals.js';
 import { checkPickCount, draw } from './draw.js';
 import { type Field, Fields } from './fields.js';
-import { globMatches } from './glob.js';
 import { add, parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from './limits.js';
 import { Failure, NOT_A_FLOAT, NOT_AN_INTEGER, OK, REPLY_TOO_LARGE, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE } from './reply.js';
-import { parseScan } from './scan-options.js';
+import { parseScan, scanReply } from './scan-options.js';
 
 type Words = readonly string[];
 
@@ -115,9 +114,7 @@ export const hscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => 
   if (options instanceof Failure) return options;
   const { from, count, pattern } = options;
   if (from >= 2 ** 32) return ['0', []];
-  const { entries, next } = fields.page(from, count);
-  const found = entries.filter((field) => pattern === '*' || globMatches(pattern, field.key));
-  return [String(next), found.flatMap((field) => (namesAlone ? [field.key] : nameAndValue(field)))];
+  return scanReply(fields.page(from, count), pattern, (field) => (namesAlone ? field.key : nameAndValue(field)));
 };
 
 /** `HRANDFIELD key [count [WITHVALUES]]`: so many different ones; with a negative count, each may come again. */

@@ -1,12 +1,12 @@
 import type { Databases } from './databases.js';
 import type { Entry } from './entry.js';
-import { globMatches } from './glob.js';
+import { filterByGlob } from './glob.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { DATABASES, MAX_REPLY_BYTES } from './limits.js';
 import { Failure, NOT_AN_INTEGER, OK, REPLY_TOO_LARGE, type Reply, replyWeight, Status, SYNTAX_ERROR } from './reply.js';
 import { hasLegacyRules } from './rules.js';
-import { parseScan } from './scan-options.js';
+import { parseScan, scanReply } from './scan-options.js';
 import type { Page } from './trie.js';
 
 export const del = (keys: Keyspace, args: readonly string[]): Reply => {
@@ -73,10 +73,7 @@ const scanBy =
     const { from, count, pattern, type } = options;
     if (from >= 2 ** 32) return ['0', []];
     const { entries, next } = pageOf(keys, from, count);
-    const found = entries.filter(
-      (entry) => (type ?? typeOf(entry)) === typeOf(entry) && (pattern === '*' || globMatches(pattern, entry.key)),
-    );
-    return [String(next), found.map(({ key }) => key)];
+    return scanReply({ entries: type === undefined ? entries : entries.filter((entry) => typeOf(entry) === type), next }, pattern);
   };
 
 /**
@@ -91,7 +88,7 @@ export const orderedScan = scanBy((keys, from, count) => keys.ordered(from, coun
 /** All keys that match, in an order that depends on nothing but the keys, since a script may go by it. */
 export const keys = (keyspace: Keyspace, [pattern]: readonly string[]): Reply => {
   const found = keyspace.ordered(0, Number.POSITIVE_INFINITY).entries.map(({ key }) => key);
-  const matching = pattern === '*' ? found : found.filter((key) => globMatches(pattern!, key));
+  const matching = filterByGlob(found, pattern!, (key) => key);
   return replyWeight(matching) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : matching;
 };
 

@@ -14,6 +14,9 @@ import { chargeBytes, chargeReads } from './work.js';
 /** Whoever waits as one of a group must learn that the stream is gone. */
 const isStream = ({ value }: Pick<Entry, 'value'>): boolean => typeof value !== 'string' && value.staysEmpty;
 
+/** Even the shortest page reads a whole bucket of the index. */
+const BUCKET_ENTRIES = 512;
+
 /** The keys of one database, their deadlines, the log's time, and the digest of it all. */
 export class Keyspace {
   #entries = new Entries();
@@ -73,6 +76,7 @@ export class Keyspace {
   /** The entry of a key that is there and not past its deadline. */
   get(key: string): Entry | undefined {
     chargeReads(1);
+    chargeBytes(key.length);
     const entry = this.#entries.get(key, this.#locate(key));
     const isThere = entry !== undefined && this.#isThere(entry);
     this.tally.lookedFor(isThere);
@@ -216,12 +220,8 @@ export class Keyspace {
 
   /** The same as `ordered` has it. */
   ordered(from: number, count: number): Page<Entry> {
-    return ordered(
-      (...page) => this.#entries.page(...page),
-      from,
-      count,
-      (entry) => this.#isThere(entry),
-    );
+    chargeReads(BUCKET_ENTRIES);
+    return ordered((...page) => this.#entries.page(...page), from, count, { counts: (entry) => this.#isThere(entry) });
   }
 
   /** Adds to the list, from here on, how each write can be taken back: from the last to the first. */

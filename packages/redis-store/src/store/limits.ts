@@ -12,7 +12,7 @@ export const MAX_VALUE_BYTES = 4 << 20;
 /** Bytes after which a batch of requests is answered no further: what is left is not executed, and asked for again. */
 export const MAX_REPLY_BYTES = 4 << 20;
 
-/** Bytes of keys after which SCAN's page ends. */
+/** Bytes after which a page of SCAN, HSCAN, SSCAN or ZSCAN ends. */
 export const MAX_PAGE_BYTES = 1 << 20;
 
 /** Keys that one SCAN looks at, whatever its COUNT says: about 2 ms. */
@@ -30,6 +30,9 @@ export const SHORT_SCRIPT_STEPS = 5_000_000;
 /** Elements, and their bytes, that a command which combines keys may visit: several seconds of work. */
 export const MAX_COMMAND_ELEMENTS = 10_000_000;
 export const MAX_COMMAND_BYTES = 1 << 30;
+
+/** Steps (`work.ts`) that the commands of a transaction may take, besides its most expensive one and its scripts. */
+export const MAX_TRANSACTION_STEPS = 50_000_000;
 
 /** Bytes of scripts that EVALSHA knows. */
 export const MAX_SCRIPT_CACHE_BYTES = 8 << 20;

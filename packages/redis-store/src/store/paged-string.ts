@@ -1,7 +1,7 @@
 import type { Collection } from './collections/collection.js';
 import { Sequence } from './collections/sequence.js';
 import { Fingerprint, mixed } from './fingerprint.js';
-import { chargeWrite } from './work.js';
+import { chargeBytes, chargeWrite } from './work.js';
 
 /** Part of the digest: all replicas must use the same size. */
 const PAGE_BYTES = 512;
@@ -11,7 +11,7 @@ const fingerprint = new Fingerprint();
 /** What commands read of a string, whether it is paged or not. */
 export type StringView = Pick<string, 'length' | 'slice'>;
 
-/** A long string that SETBIT or SETRANGE has modified. A write costs only the pages that it touches, for the copy and for the digest. */
+/** A long string that APPEND, SETBIT or SETRANGE has modified. A write costs only the pages that it touches, for the copy and for the digest. */
 export class PagedString implements Collection, StringView {
   readonly type = 'string';
   readonly staysEmpty = false;
@@ -52,7 +52,9 @@ export class PagedString implements Collection, StringView {
   slice(from = 0, to = this.bytes): string {
     const first = Math.floor(from / PAGE_BYTES);
     const start = first * PAGE_BYTES;
-    return [...this.#pages.items(first, Math.ceil(to / PAGE_BYTES))].join('').slice(from - start, to - start);
+    const text = [...this.#pages.items(first, Math.ceil(to / PAGE_BYTES))].join('');
+    chargeBytes(text.length >> 1);
+    return text.slice(from - start, to - start);
   }
 
   /** Overwrites the bytes from `offset` on. Zero bytes fill a gap between the end and `offset`. */
@@ -92,6 +94,9 @@ export class PagedString implements Collection, StringView {
   }
 }
 
+/** Undefined if the value is no string. */
+export const viewOf = (value: string | Collection | undefined): StringView | undefined =>
+  typeof value === 'string' || value instanceof PagedString ? value : undefined;
+
 /** The whole text of a value; undefined if it is no string. */
-export const textOf = (value: string | Collection | undefined): string | undefined =>
-  typeof value === 'string' ? value : value instanceof PagedString ? value.slice() : undefined;
+export const textOf = (value: string | Collection | undefined): string | undefined => viewOf(value)?.slice();

@@ -1,6 +1,8 @@
 import { NO_KEYS, type StoreCommand, storeCommandsOf } from './command.js';
+import { GlobMatcher } from './glob.js';
+import { hasLegacyRules } from './rules.js';
 
-/** Changes nothing. Each replica tells those who listen to it, so nobody can say here how many they are. */
+/** Changes nothing: each replica delivers the message to the clients of its node. Outside of scripts, the server of the node replaces the reply. */
 export const PUBLISH: StoreCommand = storeCommandsOf('pubsub')(
   190,
   'PUBLISH',
@@ -9,7 +11,7 @@ export const PUBLISH: StoreCommand = storeCommandsOf('pubsub')(
   NO_KEYS,
   (_keys, [channel, message], databases) => {
     databases.publish(channel!, message!);
-    return 0;
+    return hasLegacyRules() ? 0 : databases.subscribers.receivers(channel!, new GlobMatcher());
   },
   'tells those who have subscribed to a channel',
   ['fast'],

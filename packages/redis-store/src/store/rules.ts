@@ -5,7 +5,7 @@
  * | version | log format | changes |
  * |---|---|---|
  * | 1 | up to 7 | |
- * | 2 | 8 | Redis's syntax and range for scores, stream ids and counters; 64-bit integers and `struct` in Lua; scripts pay for elements; paged strings |
+ * | 2 | 8 | Redis's syntax and range for scores, stream ids and counters; 64-bit integers and `struct` in Lua; scripts pay for elements; paged strings; PUBLISH counts in scripts; limits on transactions, patterns and pages |
  */
 export type Rules = 1 | 2;
 

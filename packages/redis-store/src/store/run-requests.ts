@@ -1,15 +1,20 @@
 import { perform } from './command.js';
 import { answersValues, needsNewFormat } from './commands.js';
 import type { Databases } from './databases.js';
-import { MAX_REPLY_BYTES, SHORT_SCRIPT_STEPS } from './limits.js';
+import { MAX_REPLY_BYTES, MAX_TRANSACTION_STEPS, SHORT_SCRIPT_STEPS } from './limits.js';
 import { Overdue } from './overdue.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, Stopped } from './reply.js';
 import type { Call, Request, Requests } from './request.js';
 import { withRules } from './rules.js';
 import { CHECK_KEYS } from './watch-commands.js';
+import { chargedSteps, takeChargedSteps } from './work.js';
 
 /** What frees memory, and nothing else. */
 const REMOVING: ReadonlySet<string> = new Set(['DEL', 'UNLINK', 'GETDEL', 'HDEL', 'FLUSHDB', 'FLUSHALL']);
+
+const TRANSACTION_TOO_LONG = new Failure(
+  `EXECABORT Transaction discarded because its commands took more than ${MAX_TRANSACTION_STEPS} steps, which would block all nodes: split it into smaller transactions; nothing happened`,
+);
 
 /** Each call, those of transactions too. */
 export const callsIn = (requests: Requests): readonly Call[] =>
@@ -31,7 +36,7 @@ const checkRead = ({ command }: Call): void => {
 };
 
 /**
- * There may be fewer replies than requests: those without a reply were not executed, since the replies before them are large, scripts before
+ * There may be fewer replies than requests: those without a reply were not executed, since the replies before them are large, the requests before
  * them have taken long, or a query came to an `Overdue` key.
  */
 export const runRequests = (requests: Requests, databases: Databases): readonly Reply[] => {
@@ -39,7 +44,7 @@ export const runRequests = (requests: Requests, databases: Databases): readonly 
   let room = MAX_REPLY_BYTES;
   let steps = SHORT_SCRIPT_STEPS;
   for (const request of requests) {
-    databases.scriptSteps = 0;
+    databases.scriptSteps = databases.commandSteps = 0;
     let reply: Reply;
     try {
       reply = run(request, databases);
@@ -47,7 +52,7 @@ export const runRequests = (requests: Requests, databases: Databases): readonly 
       if (error instanceof Overdue) return replies;
       throw error;
     }
-    steps -= databases.scriptSteps;
+    steps -= databases.scriptSteps + databases.commandSteps;
     replies.push(reply);
     room -= replyWeight(reply);
     if (room <= 0 || steps <= 0) return replies;
@@ -64,19 +69,28 @@ const run = (request: Request, databases: Databases): Reply => {
   for (let i = 0; i < transaction.length - calls.length; i++) if (execute(transaction[i]!, databases) !== 1) return null;
   // With scripts of released editions, the others stay.
   const isWhole = calls.some(({ command }) => command.group === 'scripting' && needsNewFormat(command));
-  return isWhole ? databases.tentatively((undo) => runCalls(calls, databases, undo)) : runCalls(calls, databases);
+  const mayTakeTooLong = calls.filter(({ command }) => command.rules === 2).length > 1;
+  return isWhole || mayTakeTooLong ? databases.tentatively((undo) => runCalls(calls, databases, undo)) : runCalls(calls, databases);
 };
 
-/** With `undo`, a script that is stopped takes all calls back: Redis would have finished it, and its client counts on all or nothing. */
+/** With `undo`, exceeding a limit on steps rolls back all calls: Redis would have finished them, and the client counts on all or nothing. */
 const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => void): Reply => {
   const replies: Reply[] = [];
   let room = MAX_REPLY_BYTES;
+  let maxSteps = 0;
   for (const call of calls) {
+    const stepsBefore = databases.commandSteps;
     // What would add to a reply that is too large already is left undone, and the other calls go on.
     const reply = room <= 0 && answersValues(call.command, call.args) ? REPLY_TOO_LARGE : execute(call, databases);
     if (undo !== undefined && reply instanceof Stopped) {
       undo();
       return new Failure(reply.error.replace('ERR', 'EXECABORT Transaction discarded because'));
+    }
+    // A command that may run by itself may also run among cheap ones.
+    maxSteps = Math.max(maxSteps, databases.commandSteps - stepsBefore);
+    if (undo !== undefined && databases.commandSteps - maxSteps > MAX_TRANSACTION_STEPS) {
+      undo();
+      return TRANSACTION_TOO_LONG;
     }
     room -= replyWeight(reply);
     replies.push(reply);
@@ -84,5 +98,9 @@ const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => voi
   return replies;
 };
 
-const execute = ({ command, args, database = 0 }: Call, databases: Databases): Reply =>
-  withRules(command.rules, () => perform(command, args, databases.at(database), databases));
+const execute = ({ command, args, database = 0 }: Call, databases: Databases): Reply => {
+  takeChargedSteps();
+  const reply = withRules(command.rules, () => perform(command, args, databases.at(database), databases));
+  if (command.rules === 2) databases.commandSteps += chargedSteps();
+  return reply;
+};

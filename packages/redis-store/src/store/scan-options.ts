@@ -1,8 +1,10 @@
+import { filterByGlob } from './glob.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_SCAN_COUNT } from './limits.js';
-import { Failure, NOT_AN_INTEGER, SYNTAX_ERROR } from './reply.js';
+import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR } from './reply.js';
 import { hasLegacyRules } from './rules.js';
+import type { Page } from './trie.js';
 
 export interface ScanOptions {
   /** A hash, or more than any. */
@@ -39,4 +41,14 @@ export const parseScan = (cursor: string, words: readonly string[], allowed: Reg
 export const parseMemberScan = (keys: Keyspace, key: string, cursor: string, words: readonly string[]): ScanOptions | Failure => {
   const options = parseScan(cursor, words, /^(MATCH|COUNT)$/);
   return options instanceof Failure && !hasLegacyRules() && keys.get(key) === undefined ? parseScan(cursor, [], /^/) : options;
+};
+
+/** The reply of a scan: the next cursor, and the words of the entries that match. */
+export const scanReply = <T extends { readonly key: string }>(
+  { entries, next }: Page<T>,
+  pattern: string,
+  wordsOf: (entry: T) => Reply = ({ key }) => key,
+): Reply => {
+  const found = filterByGlob(entries, pattern, ({ key }) => key);
+  return found instanceof Failure ? found : [String(next), found.flatMap((entry) => wordsOf(entry))];
 };

@@ -52,3 +52,6 @@ export class ScriptCache {
     return [...this.#sources.values()];
   }
 }
+
+/** What a script pays for one call of `sha1`, besides its bytes. */
+export const SHA1_STEPS = 100;

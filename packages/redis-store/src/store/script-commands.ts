@@ -54,11 +54,12 @@ export const scriptCommands = (commands: () => ReadonlyMap<string, StoreCommand>
       return source === undefined ? NO_SCRIPT : evaluate(source, words, readonly, keys, databases);
     };
 
-  const script: Run = (_keys, [word, ...args], { scripts }) => {
+  const script: Run = (_keys, [word, ...args], databases) => {
+    const { scripts } = databases;
     switch (word!.toUpperCase()) {
       case 'LOAD':
         if (args.length !== 1) return wrongArity('script|load');
-        return runner.check(args[0]!) ?? scripts.add(args[0]!);
+        return runner.check(args[0]!, databases) ?? scripts.add(args[0]!);
       case 'EXISTS':
         return args.length === 0 ? wrongArity('script|exists') : args.map((hash) => (scripts.has(hash.toLowerCase()) ? 1 : 0));
       case 'FLUSH':

@@ -3,18 +3,22 @@ import { Databases } from './databases.js';
 import type { Frozen } from './entries.js';
 import type { Keyspace } from './keyspace.js';
 import { PieceReader, PieceWriter, type Reading } from './pieces.js';
+import type { Announcement } from './subscribers.js';
 
 /**
  * SKV1: magic, log time, number of entries, entries. SKV2: magic, log time, number of databases, and of each its number, the number of
  * its entries, and the entries; then the number of scripts, and of each its length and text; then the number of watched
  * keys, and of each its database, version, until when it is watched, whether it was there, its length, and the key.
  *
+ * SKV3: the same, then the number of nodes that have announced subscribers, and of each the length and the text of its `Announcement` in JSON. Only
+ * logs with version 2 of the rules have any.
+ *
  * An entry: lengths of key and value (u32), deadline or -1, key, value. A collection has a length that no value has, and what is in it
  * in the place of a value (`forms.ts`). Numbers without a type here are f64.
  *
  * SKV1 knows the strings of database 0 alone. It is written whenever it can hold what there is, for nodes that read nothing else.
  */
-const [OLD, NEW] = ['SKV1', 'SKV2'];
+const [OLD, NEW, WITH_SUBSCRIBERS] = ['SKV1', 'SKV2', 'SKV3'];
 
 interface FrozenDatabase {
   readonly collections: number;
@@ -32,20 +36,22 @@ export const writeSnapshot = (databases: Databases): Iterable<Uint8Array> => {
     collections: keys.collections,
     entries: keys.freeze(),
   }));
-  const others = { scripts: databases.scripts.sources(), watched: databases.watched() };
+  const others = { scripts: databases.scripts.sources(), watched: databases.watched(), subscribers: databases.subscribers.save() };
   return { [Symbol.iterator]: () => pieces(frozen, others, time) };
 };
 
 interface Others {
   readonly scripts: readonly string[];
   readonly watched: ReturnType<Databases['watched']>;
+  readonly subscribers: readonly Announcement[];
 }
 
-function* pieces(databases: readonly FrozenDatabase[], { scripts, watched }: Others, time: number): Generator<Uint8Array> {
+function* pieces(databases: readonly FrozenDatabase[], { scripts, watched, subscribers }: Others, time: number): Generator<Uint8Array> {
   const writer = new PieceWriter();
   const isOld =
-    scripts.length === 0 && watched.length === 0 && databases.every(({ number, collections }) => number === 0 && collections === 0);
-  writer.text(isOld ? OLD! : NEW!);
+    scripts.length + watched.length + subscribers.length === 0 &&
+    databases.every(({ number, collections }) => number === 0 && collections === 0);
+  writer.text(isOld ? OLD! : subscribers.length > 0 ? WITH_SUBSCRIBERS! : NEW!);
   writer.f64(time);
   if (!isOld) writer.f64(databases.length);
   else if (databases.length === 0) writer.f64(0);
@@ -84,6 +90,13 @@ function* pieces(databases: readonly FrozenDatabase[], { scripts, watched }: Oth
       yield* writer.takeFull();
     }
   }
+  if (subscribers.length > 0) writer.f64(subscribers.length);
+  for (const announcement of subscribers) {
+    const json = Buffer.from(JSON.stringify(announcement)).toString('latin1');
+    writer.f64(json.length);
+    writer.text(json);
+    yield* writer.takeFull();
+  }
   yield* writer.end();
 }
 
@@ -113,7 +126,7 @@ export const readSnapshot = (pieces: Iterable<Uint8Array>): Databases => {
 function* read(reader: PieceReader): Reading<Databases> {
   yield* reader.need(OLD!.length + 8);
   const magic = reader.text(OLD!.length);
-  if (magic !== OLD && magic !== NEW) throw new Error('not a snapshot of this store');
+  if (magic !== OLD && magic !== NEW && magic !== WITH_SUBSCRIBERS) throw new Error('not a snapshot of this store');
   const time = reader.f64();
   const databases = new Databases();
   if (magic === OLD) yield* readEntries(reader, databases.at(0));
@@ -121,6 +134,10 @@ function* read(reader: PieceReader): Reading<Databases> {
     for (let left = yield* readNumber(reader); left > 0; left--) yield* readEntries(reader, databases.at(yield* readNumber(reader)));
     for (let left = yield* readNumber(reader); left > 0; left--) databases.scripts.add(yield* readText(reader, yield* readNumber(reader)));
     for (let left = yield* readNumber(reader); left > 0; left--) yield* readWatched(reader, databases);
+  }
+  for (let left = magic === WITH_SUBSCRIBERS ? yield* readNumber(reader) : 0; left > 0; left--) {
+    const json = yield* readText(reader, yield* readNumber(reader));
+    databases.subscribers.update(JSON.parse(Buffer.from(json, 'latin1').toString()) as Announcement);
   }
   databases.setTime(time);
   return databases;

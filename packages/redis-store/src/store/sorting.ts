@@ -4,13 +4,13 @@ import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES } from './limits.js';
 import { List } from './lists/list.js';
-import { textOf } from './paged-string.js';
+import { type StringView, viewOf } from './paged-string.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from './reply.js';
 import { hasLegacyRules } from './rules.js';
 import { Members } from './sets/members.js';
 import { parseScore } from './sorted-sets/scores.js';
 import { SortedSet } from './sorted-sets/sorted-set.js';
-import { chargeReads } from './work.js';
+import { chargeBytes, chargeReads } from './work.js';
 import { limitWork } from './work-limit.js';
 
 type Words = readonly string[];
@@ -54,7 +54,7 @@ const parseOrder = (words: Words, mayStore: boolean): Order | Failure => {
 };
 
 /** What a pattern names for an item: `#`, `key_*`, or `key_*->field`. */
-const lookUp = (keys: Keyspace, pattern: string, item: string): string | null => {
+const lookUp = (keys: Keyspace, pattern: string, item: string): StringView | null => {
   if (pattern === '#') return item;
   const star = pattern.indexOf('*');
   if (star < 0) return null;
@@ -63,7 +63,17 @@ const lookUp = (keys: Keyspace, pattern: string, item: string): string | null =>
   const key = pattern.slice(0, star) + item + pattern.slice(star + 1, isField ? arrow : undefined);
   const value = keys.get(key)?.value;
   if (isField) return value instanceof Fields ? (value.get(pattern.slice(arrow + 2)) ?? null) : null;
-  return textOf(value) ?? null;
+  return viewOf(value) ?? null;
+};
+
+/** Many items may name one paged string, which is assembled only once. */
+const textsOf = (views: readonly (StringView | null)[]): readonly (string | null)[] => {
+  const assembled = new Map<StringView, string>();
+  return views.map((view) => {
+    if (view === null || typeof view === 'string') return view;
+    if (!assembled.has(view)) assembled.set(view, view.slice());
+    return assembled.get(view)!;
+  });
 };
 
 /** The items of a list, a set or a sorted set, in an order that depends on the state alone. */
@@ -81,7 +91,12 @@ const compare = <T extends string | number>(one: T, other: T): number => (one < 
 const NO_WEIGHT = new Failure("ERR One or more scores can't be converted into double");
 
 const sorted = (keys: Keyspace, items: Words, { by, descending, byText }: Order): Words | Failure => {
-  const weighed = items.map((item) => ({ item, weight: by === undefined ? item : lookUp(keys, by, item) }));
+  if (by !== undefined) limitWork({ size: 0, bytes: replyWeight(items) + items.length * by.length });
+  const weights = by === undefined ? items : textsOf(items.map((item) => lookUp(keys, by, item)));
+  const bytes = replyWeight(weights);
+  if (by !== undefined) limitWork({ size: 0, bytes });
+  chargeBytes(bytes);
+  const weighed = items.map((item, i) => ({ item, weight: weights[i] ?? null }));
   const sign = descending ? -1 : 1;
   if (byText) return weighed.sort((one, other) => sign * compare(one.weight ?? '', other.weight ?? '')).map(({ item }) => item);
   const scored = weighed.map(({ item, weight }) => ({
@@ -109,7 +124,7 @@ const sorting =
     const page = all.slice(skip, skip + most);
     // Each lookup hashes a key that consists of the item and the pattern.
     limitWork({ size: page.length * get.length, bytes: replyWeight(page) * get.length + page.length * replyWeight(get) });
-    const replies = page.flatMap((item) => (get.length === 0 ? [item] : get.map((pattern) => lookUp(keys, pattern, item))));
+    const replies = textsOf(page.flatMap((item) => (get.length === 0 ? [item] : get.map((pattern) => lookUp(keys, pattern, item)))));
     if (to === undefined) return replyWeight(replies) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : replies;
     if (get.length > 0) limitWork({ size: replies.length, bytes: replyWeight(replies) });
     keys.delete(to);

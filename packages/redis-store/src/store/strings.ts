@@ -4,7 +4,7 @@ import { farDeadlineFrom, type TimeUnit } from './expiry-time.js';
 import { add, negate, parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from './limits.js';
-import { PagedString, textOf } from './paged-string.js';
+import { PagedString, type StringView, viewOf } from './paged-string.js';
 import {
   Failure,
   NOT_A_FLOAT,
@@ -16,6 +16,7 @@ import {
   SYNTAX_ERROR,
   VALUE_TOO_LARGE,
 } from './reply.js';
+import { hasLegacyRules } from './rules.js';
 import { type Condition, parseSetOptions, UNITS } from './set-options.js';
 
 export const get = (keys: Keyspace, [key]: readonly string[]): Reply => keys.string(key!)?.value.slice() ?? null;
@@ -40,9 +41,18 @@ const setAs =
 export const releasedSet = setAs('released');
 export const set = setAs('current');
 
+const hasValue = (entry: Entry | undefined, text: string): boolean => {
+  const value = viewOf(entry?.value);
+  return value?.length === text.length && value.slice() === text;
+};
+
+/** No valid number is as long, so the rest of a long value need not be read. */
+const NUMERAL_BYTES = 512;
+const numeralOf = (value: StringView): string => value.slice(0, NUMERAL_BYTES);
+
 const holds = (condition: Condition, entry: Entry | undefined): boolean => {
   if (condition === 'always') return true;
-  if (typeof condition === 'object') return condition.equal === (textOf(entry?.value) === condition.value);
+  if (typeof condition === 'object') return condition.equal === hasValue(entry, condition.value);
   return (condition === 'if there') === (entry !== undefined);
 };
 
@@ -50,7 +60,7 @@ const holds = (condition: Condition, entry: Entry | undefined): boolean => {
 export const delex = (keys: Keyspace, [key, word, value]: readonly string[]): Reply => {
   if (word !== undefined && (!/^IF(EQ|NE)$/i.test(word) || value === undefined)) return SYNTAX_ERROR;
   const entry = word === undefined ? keys.get(key!) : keys.string(key!);
-  if (entry === undefined || (word !== undefined && /EQ/i.test(word) !== (textOf(entry.value) === value))) return 0;
+  if (entry === undefined || (word !== undefined && /EQ/i.test(word) !== hasValue(entry, value!))) return 0;
   keys.delete(key!);
   return 1;
 };
@@ -108,16 +118,9 @@ export const getdel = (keys: Keyspace, [key]: readonly string[]): Reply => {
 };
 
 export const mget = (keys: Keyspace, args: readonly string[]): Reply => {
-  const values: Reply[] = [];
-  let room = MAX_REPLY_BYTES;
-  // All keys are looked up first: without a log, a lookup removes an expired key.
-  for (const entry of args.map((key) => keys.get(key))) {
-    const value = textOf(entry?.value) ?? null;
-    room -= replyWeight(value);
-    if (room < 0) return REPLY_TOO_LARGE;
-    values.push(value);
-  }
-  return values;
+  const values = args.map((key) => viewOf(keys.get(key)?.value));
+  const bytes = values.reduce((sum, value) => sum + (value?.length ?? replyWeight(null)), 0);
+  return bytes > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : values.map((value) => value?.slice() ?? null);
 };
 
 export const mset = (keys: Keyspace, args: readonly string[]): Reply => {
@@ -132,13 +135,17 @@ export const msetnx = (keys: Keyspace, args: readonly string[]): Reply => {
   return done === OK ? 1 : done;
 };
 
+/** V8 copies a string whenever it is read after an append, so longer ones are paged. */
+const MAX_FLAT_APPEND_BYTES = 16 << 10;
+
 export const append = (keys: Keyspace, [key, tail]: readonly string[]): Reply => {
   const entry = keys.string(key!);
   const length = (entry?.value.length ?? 0) + tail!.length;
   if (length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
   if (entry === undefined) keys.set(key!, tail!);
-  else if (typeof entry.value === 'string') keys.append(entry as Entry & { readonly value: string }, tail!);
-  else keys.change(PagedString, key!, (text) => text.write(text.length, tail!), 'quietly');
+  else if (typeof entry.value !== 'string') keys.change(PagedString, key!, (text) => text.write(text.length, tail!), 'quietly');
+  else if (length > MAX_FLAT_APPEND_BYTES && !hasLegacyRules()) keys.update(entry, PagedString.of(entry.value + tail));
+  else keys.append(entry as Entry & { readonly value: string }, tail!);
   return length;
 };
 
@@ -161,7 +168,7 @@ export const decrby = (keys: Keyspace, [key, by]: readonly string[]): Reply => {
 
 export const incrbyfloat = (keys: Keyspace, [key, by]: readonly string[]): Reply => {
   const entry = keys.string(key!);
-  const value = parseDecimal(entry?.value.slice() ?? '0');
+  const value = parseDecimal(numeralOf(entry?.value ?? '0'));
   if (value !== undefined && isInfinite(by!)) return new Failure('ERR increment would produce NaN or Infinity');
   const increment = parseDecimal(by!);
   if (value === undefined || increment === undefined) return NOT_A_FLOAT;
@@ -173,7 +180,7 @@ export const incrbyfloat = (keys: Keyspace, [key, by]: readonly string[]): Reply
 
 const increase = (keys: Keyspace, key: string, increment: number | bigint): Reply => {
   const entry = keys.string(key);
-  const value = entry === undefined ? 0 : parseInteger(entry.value.slice());
+  const value = entry === undefined ? 0 : parseInteger(numeralOf(entry.value));
   if (value === undefined) return NOT_AN_INTEGER;
   const sum = add(value, increment);
   if (sum === undefined) return new Failure('ERR increment or decrement would overflow');

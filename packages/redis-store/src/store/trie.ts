@@ -1,5 +1,6 @@
-import { MAX_SCAN_COUNT } from './limits.js';
-import { chargeReads } from './work.js';
+import { MAX_PAGE_BYTES, MAX_SCAN_COUNT } from './limits.js';
+import { hasLegacyRules } from './rules.js';
+import { chargeSteps } from './work.js';
 
 /** What a trie holds. Never changed: a write makes a new one. */
 export interface Item {
@@ -18,15 +19,24 @@ export interface Page<T> {
 /** What `Trie.page` is; see there. */
 type PageOf<T> = (from: number, count: number, bytes: number) => Page<T>;
 
+/** A page reads and sorts more entries than it returns. How many depends on the layout, which must not affect the charge. */
+const [PAGE_STEPS, ENTRY_STEPS] = [300, 30];
+
+interface PageOptions<T> {
+  readonly counts?: (entry: T) => boolean;
+  readonly bytesOf?: (entry: T) => number;
+}
+
 /**
  * The same as `pageOf` in an order, and with ends of pages, that depend on nothing but what is there, and not on how it came about: for
- * what runs in the log, where a script may go by the order. Leaves out what does not count.
+ * what runs in the log, where a script may go by the order. Leaves out what does not count. A page with a finite `count` has at most
+ * `MAX_PAGE_BYTES`, or a single hash.
  */
 export const ordered = <T extends Item>(
   pageOf: PageOf<T>,
   from: number,
   count: number,
-  counts: (entry: T) => boolean = () => true,
+  { counts = () => true, bytesOf = ({ key }) => key.length }: PageOptions<T> = {},
 ): Page<T> => {
   const found: T[] = [];
   let next = from;
@@ -36,12 +46,24 @@ export const ordered = <T extends Item>(
     next = page.next;
   } while (next !== 0 && found.length <= count);
   found.sort(byHashAndKey);
+  const wanted = Math.min(count, found.length);
+  let end = wanted;
+  if (Number.isFinite(count) && !hasLegacyRules()) {
+    let bytes = 0;
+    const tooLarge = found.findIndex((entry) => (bytes += bytesOf(entry)) > MAX_PAGE_BYTES);
+    if (tooLarge >= 0) end = Math.min(end, Math.max(1, tooLarge));
+  }
   // Keys of one hash stay together, since the next page begins with a hash.
-  let end = Math.min(count, found.length);
   while (end > 0 && end < found.length && found[end]!.hash === found[end - 1]!.hash) end++;
-  chargeReads(end);
+  chargeSteps(PAGE_STEPS + ENTRY_STEPS * Math.max(wanted, end));
   return end === found.length ? { entries: found, next: 0 } : { entries: found.slice(0, end), next: found[end]!.hash >>> 0 };
 };
+
+/** A page of a collection with few elements: all of them, as in Redis, unless they have too many `bytes` for one page. */
+export const pageOfFew = <T extends Item>(all: T[], bytes: number, from: number, options?: PageOptions<T>): Page<T> =>
+  bytes <= MAX_PAGE_BYTES || hasLegacyRules()
+    ? { entries: all, next: 0 }
+    : ordered(() => ({ entries: all.filter(({ hash }) => hash >>> 0 >= from), next: 0 }), from, all.length, options);
 
 const byHashAndKey = (x: Item, y: Item): number => (x.hash >>> 0) - (y.hash >>> 0) || (x.key < y.key ? -1 : 1);
 

@@ -1,7 +1,7 @@
 /**
- * Counts the work of commands in script steps (about 20 ns each), so that a script pays for the elements that its commands touch.
+ * Counts the work of commands in script steps (about 20 ns each), so that a script or a transaction pays for the elements that its commands touch.
  *
- * The count decides whether a script is stopped, so it must be equal on all replicas. Charge only for what depends on the command and the logical state:
+ * The count decides whether they are stopped, so it must be equal on all replicas. Charge only for what depends on the command and the logical state:
  * elements and bytes. Never charge for tree nodes or cache misses, which differ on a replica that was restored from a snapshot.
  */
 let steps = 0;
@@ -9,6 +9,10 @@ let steps = 0;
 const READ_STEPS = 5;
 const WRITE_STEPS = 20;
 const BYTES_PER_STEP = 8;
+
+export const chargeSteps = (count: number): void => {
+  steps += count;
+};
 
 export const chargeReads = (elements: number): void => {
   steps += READ_STEPS * elements;
@@ -24,6 +28,9 @@ export const chargeWrite = (bytes: number): void => {
   steps += WRITE_STEPS;
   chargeBytes(bytes);
 };
+
+/** The steps that were charged since `takeChargedSteps` was last called. */
+export const chargedSteps = (): number => steps;
 
 /** Returns the steps that were charged since the last call. Commands run synchronously, so one counter serves all replicas of a process. */
 export const takeChargedSteps = (): number => {

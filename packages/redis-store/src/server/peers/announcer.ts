@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
+import { KINDS, type Kind, SubscriptionCounts } from '../../store/subscription-counts.js';
 import type { StoreClient } from '../backend.js';
 import { LIMITS } from '../limits.js';
 import type { Place } from '../settings.js';
 import { encodePeerMessage, type PeerMessageOf } from './peer-channel.js';
-import { KINDS, type Kind, SubscriptionCounts } from './subscription-counts.js';
 
 /** For an announcement to be executed by the local replica, and for the read that replaces it. */
 const DEADLINE_MS = 5_000;
@@ -16,6 +16,8 @@ export interface AnnouncerOptions {
   readonly client: StoreClient;
   /** Whether the log accepts announcements. */
   readonly isEnabled: () => boolean;
+  /** The format of the log. */
+  readonly format: () => number;
   readonly address: () => Omit<Place, 'id'> | undefined;
 }
 
@@ -31,6 +33,8 @@ export class Announcer {
   #sequence = 0;
   #needsSync = true;
   #isDue = true;
+  /** The format of the log at the last `flush`. */
+  #format = 0;
   #isSending = false;
   #inFlight: { readonly sequence: number; readonly settle: Confirm } | undefined;
 
@@ -51,6 +55,10 @@ export class Announcer {
 
   /** Sends what is due. Confirmations are called in the order of the calls. */
   flush(confirm?: Confirm): void {
+    const format = this.options.format();
+    // The replicated state ignores announcements from before an upgrade.
+    if (format !== this.#format) this.repeatAll(false);
+    this.#format = format;
     if (confirm !== undefined) this.#waiting.push(confirm);
     if (!this.#isSending && (this.#isDue || this.#waiting.length > 0)) void this.#sendAll();
   }
@@ -122,7 +130,7 @@ export class Announcer {
 
   /** Resolves with true when the local replica has executed it. The reply to `submit` may come earlier, from another replica. */
   #send(payload: readonly string[], sync: boolean, onExecuted?: () => void): Promise<boolean> {
-    const { node, client, address } = this.options;
+    const { node, client, address, format } = this.options;
     const sequence = ++this.#sequence;
     return new Promise((resolve) => {
       const settle: Confirm = (isExecuted) => {
@@ -134,7 +142,10 @@ export class Announcer {
       };
       const timeout = setTimeout(settle, DEADLINE_MS, false).unref();
       this.#inFlight = { sequence, settle };
-      const requests = encodePeerMessage({ type: 'subscriptions', node, run: this.run, sequence, sync, address: address(), payload });
+      const requests = encodePeerMessage(
+        { type: 'subscriptions', node, run: this.run, sequence, sync, address: address(), payload },
+        format(),
+      );
       client.submit(requests, { deadline: DEADLINE_MS }).catch(() => settle(false));
     });
   }

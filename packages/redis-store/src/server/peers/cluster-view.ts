@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import type { Member } from '@synod/core';
 import { Subscription } from 'rxjs';
 import { MAX_VALUE_BYTES } from '../../store/limits.js';
 import type { Backend } from '../backend.js';
@@ -9,7 +10,7 @@ import { PeerTable } from './peer-table.js';
 /** CLIENT LIST leaves out a node that has not answered by then. */
 const LIST_TIMEOUT_MS = 2_000;
 
-export interface LocalServer extends Pick<AnnouncerOptions, 'isEnabled' | 'address'> {
+export interface LocalServer extends Pick<AnnouncerOptions, 'isEnabled' | 'format' | 'address'> {
   /** CLIENT LIST of this node. */
   listClients(args: readonly string[]): string;
   /** The replica has skipped log entries. */
@@ -25,22 +26,32 @@ export class ClusterView {
   readonly #listRequests = new Map<string, (reply: PeerMessageOf<'clients'>) => void>();
   /** Until the replica has executed an announcement of this process it replays history, and requests in it must not be answered. */
   #isCurrent = false;
+  /** By node, the process that this node has reported as down. Once is enough: a process that only this node cannot reach announces its counts again. */
+  readonly #reportedRuns = new Map<string, string>();
 
   constructor(
     private readonly backend: Backend,
-    channel: PeerChannel,
+    private readonly channel: PeerChannel,
     private readonly server: LocalServer,
   ) {
     this.node = backend.status().node;
-    this.announcer = new Announcer({ node: this.node, client: backend.client, isEnabled: server.isEnabled, address: server.address });
+    this.announcer = new Announcer({
+      node: this.node,
+      client: backend.client,
+      isEnabled: server.isEnabled,
+      format: server.format,
+      address: server.address,
+    });
     this.#subscription.add(channel.messages$.subscribe((message) => this.#receive(message)));
     this.#subscription.add(channel.gaps$.subscribe(() => this.#onGap()));
   }
 
   /** Call it periodically while the node can reach the cluster: it tracks which nodes are up, and retries announcements. */
   refresh(): void {
-    if (this.peers.observe(this.backend.members.list())) this.announcer.repeatAll(true);
+    const members = this.backend.members.list();
+    if (this.peers.observe(members)) this.announcer.repeatAll(true);
     this.announcer.flush();
+    if (this.#isCurrent && this.server.isEnabled()) this.#reportDownNodes(members);
   }
 
   close(): void {
@@ -69,15 +80,28 @@ export class ClusterView {
     });
   }
 
+  #reportDownNodes(members: readonly Member[]): void {
+    for (const { node, run } of this.channel.countedNodes()) {
+      if (node === this.node || members.some((each) => each.node === node && each.answers)) this.#reportedRuns.delete(node);
+      else if (this.#reportedRuns.get(node) !== run) {
+        this.#reportedRuns.set(node, run);
+        this.#send({ type: 'down', node, run, payload: [] }).catch(() => this.#reportedRuns.delete(node));
+      }
+    }
+  }
+
   #receive(message: PeerMessage): void {
     if (message.type === 'subscriptions') this.#receiveCounts(message);
-    else if (message.type === 'clients') this.#listRequests.get(message.id)?.(message);
+    else if (message.type === 'down') {
+      if (message.run === this.announcer.run) this.announcer.repeatAll(false);
+    } else if (message.type === 'clients') this.#listRequests.get(message.id)?.(message);
     else if (this.#isCurrent && message.node !== this.node) setImmediate(() => this.#answer(message));
   }
 
   #receiveCounts(message: PeerMessageOf<'subscriptions'>): void {
     if (message.node === this.node) {
-      if (message.run !== this.announcer.run) return;
+      // A late announcement of an earlier process replaces the counts of this one.
+      if (message.run !== this.announcer.run) return this.announcer.repeatAll(false);
       this.#isCurrent = true;
       this.announcer.executed(message);
       return;
@@ -96,7 +120,7 @@ export class ClusterView {
   }
 
   #send(message: PeerMessage): Promise<unknown> {
-    return this.backend.client.submit(encodePeerMessage(message), { deadline: LIST_TIMEOUT_MS });
+    return this.backend.client.submit(encodePeerMessage(message, this.server.format()), { deadline: LIST_TIMEOUT_MS });
   }
 
   #onGap(): void {

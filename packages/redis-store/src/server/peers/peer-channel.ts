@@ -3,9 +3,11 @@ import { Subject } from 'rxjs';
 import { z } from 'zod';
 import type { Audience } from '../../store/audience.js';
 import { STORE_COMMANDS } from '../../store/commands.js';
+import { RULES_2_FORMAT } from '../../store/format.js';
 import { KeyValueMachine } from '../../store/machine.js';
 import type { Reply } from '../../store/reply.js';
 import type { Requests } from '../../store/request.js';
+import { type Origin, PEER_MESSAGE } from '../../store/subscribers.js';
 
 const header = z.discriminatedUnion('type', [
   /** Payload: kind, name and number of subscribers, for each channel and pattern whose count has changed. */
@@ -19,6 +21,8 @@ const header = z.discriminatedUnion('type', [
     sync: z.boolean(),
     address: z.object({ host: z.string(), port: z.number() }).optional(),
   }),
+  /** Another node cannot reach this process, so scripts no longer count its subscribers. */
+  z.object({ type: z.literal('down'), node: z.string(), run: z.string() }),
   /** Payload: the arguments of CLIENT LIST. */
   z.object({ type: z.literal('list clients'), node: z.string(), id: z.string() }),
   /** Payload: the text of CLIENT LIST. */
@@ -31,18 +35,22 @@ export type PeerMessageOf<Type extends PeerMessage['type']> = Extract<PeerMessag
 /**
  * Messages between the Redis servers of the nodes travel through the log, which orders them with every PUBLISH. A message is a
  * `DEBUG PEER header payload…` call. It changes no state, every release can execute it, and clients cannot forge it, because their DEBUG
- * reaches the log only within a transaction.
+ * reaches the log only within a transaction. Once all nodes know it, `PEER_MESSAGE` takes its place.
  */
 const CARRIER = STORE_COMMANDS.get('DEBUG')!;
 const SUBCOMMAND = 'PEER';
 
-export const encodePeerMessage = ({ payload, ...fields }: PeerMessage): Requests => [
-  { command: CARRIER, args: [SUBCOMMAND, Buffer.from(JSON.stringify(fields)).toString('latin1'), ...payload] },
+export const encodePeerMessage = ({ payload, ...fields }: PeerMessage, format: number): Requests => [
+  {
+    command: format >= RULES_2_FORMAT ? PEER_MESSAGE : CARRIER,
+    args: [SUBCOMMAND, Buffer.from(JSON.stringify(fields)).toString('latin1'), ...payload],
+  },
 ];
 
 /** Undefined for ordinary commands, and for message types of later releases. */
 const decodePeerMessage = ([request]: Requests): PeerMessage | undefined => {
-  if (request === undefined || !('command' in request) || request.command.op !== CARRIER.op) return undefined;
+  if (request === undefined || !('command' in request) || (request.command.op !== CARRIER.op && request.command !== PEER_MESSAGE))
+    return undefined;
   const [subcommand, fields = '', ...payload] = request.args;
   if (subcommand !== SUBCOMMAND) return undefined;
   try {
@@ -57,6 +65,8 @@ export class PeerChannel {
   readonly messages$ = new Subject<PeerMessage>();
   /** The state was replaced by a snapshot, so log entries were skipped or will be executed again. */
   readonly gaps$ = new Subject<void>();
+  /** The processes whose subscribers the replicated state counts. */
+  countedNodes: () => readonly Origin[] = () => [];
 }
 
 /** The state machine of the store, reporting to a `PeerChannel`. */
@@ -66,6 +76,7 @@ export class ObservedMachine extends KeyValueMachine {
     private readonly channel: PeerChannel,
   ) {
     super(audience);
+    channel.countedNodes = () => this.databases.subscribers.active();
   }
 
   override apply(requests: Requests, at: At): readonly Reply[] {

@@ -1,7 +1,7 @@
 import type { Member } from '@synod/core';
+import { SubscriptionCounts } from '../../store/subscription-counts.js';
 import type { Place } from '../settings.js';
 import type { PeerMessageOf } from './peer-channel.js';
-import { KINDS, SubscriptionCounts } from './subscription-counts.js';
 
 interface Peer {
   readonly run: string;
@@ -23,10 +23,7 @@ export class PeerTable {
     // A command that timed out may reach the log after its retry.
     if (sequence <= peer.sequence) return true;
     this.#peers.set(node, Object.assign(peer, { sequence, address, state: 'up' }));
-    for (let i = 0; i + 2 < payload.length; i += 3) {
-      const kind = KINDS.find((each) => each === payload[i]);
-      if (kind !== undefined) peer.counts.set(kind, payload[i + 1]!, Number(payload[i + 2]));
-    }
+    peer.counts.update(payload);
     return known === undefined || known === peer || sync;
   }
 

@@ -81,10 +81,10 @@ export const THIRD: Edition = {
   whyAbsent,
 };
 
-/** Has Redis's 64-bit integers, and `struct`. It runs with version 2 of the rules (`rules.ts`). */
+/** Has Redis's 64-bit integers, `struct`, and a budget for library work. It runs with version 2 of the rules (`rules.ts`). */
 export const FOURTH: Edition = {
   ...THIRD,
   prelude: preludeWith(`${ADDITION}${PACKING}${WIDE_INTEGERS}${STRUCT}`),
   functions: { ...THIRD.functions, ...WIDE_INTEGER_FUNCTIONS, ...STRUCT_FUNCTIONS },
-  texts: { ...THIRD.texts, chargesCopies: true },
+  texts: { ...THIRD.texts, isMetered: true },
 };

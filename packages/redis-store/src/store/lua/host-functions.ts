@@ -8,6 +8,8 @@ export interface HostFunctions {
   readonly hook: (state: number, record: number) => void;
   /** `lua_Alloc`. */
   readonly allocate: (data: number, block: number, oldSize: number, newSize: number) => number;
+  /** The callback of `metering.ts`. It has the type of a hook. */
+  readonly refuel: () => void;
 }
 
 /**
@@ -36,9 +38,10 @@ const ADAPTER = Uint8Array.of(
 const MODULE = new Module(ADAPTER);
 
 /** Puts the functions into the table; returns where they stand, in the order of their declaration. */
-export const install = (table: Table, { call, hook, allocate }: HostFunctions): readonly [number, number, number] => {
+export const install = (table: Table, { call, hook, allocate, refuel }: HostFunctions): readonly [number, number, number, number] => {
   const { exports } = new Instance(MODULE, { h: { c: call, h: hook, a: allocate } });
-  const first = table.grow(3);
+  const first = table.grow(4);
   for (const [i, name] of ['c', 'h', 'a'].entries()) table.set(first + i, exports[name]);
-  return [first, first + 1, first + 2];
+  table.set(first + 3, new Instance(MODULE, { h: { c: call, h: refuel, a: allocate } }).exports.h);
+  return [first, first + 1, first + 2, first + 3];
 };

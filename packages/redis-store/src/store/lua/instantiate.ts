@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { LuaApi } from './c-api.js';
+import { metered } from './metering.js';
 import { type Imports, Instance, Module } from './webassembly.js';
 
 /** Lua 5.1, which is Redis's, compiled from its C sources. */
@@ -9,9 +10,18 @@ const LUA = createRequire(import.meta.url).resolve('wasmoon-lua5.1/dist/liblua5.
 /** Thrown through Lua's C code, which takes it for the longjmp that it asked for. */
 const LONG_JUMP = Symbol('longjmp');
 
-/** Creates an instance of Lua with a memory of its own. `onCopy` is called for each long `memcpy`. */
-export const instantiate = (onCopy: (bytes: number) => void): LuaApi => {
-  const lua = new Module(readFileSync(LUA));
+/** The work that a metered Lua leaves to its host. The callbacks must not throw. */
+export interface Meter {
+  /** A long `memcpy`. */
+  onCopy(bytes: number): void;
+  /** A `longjmp`, which raises an error. */
+  onJump(): void;
+}
+
+/** Creates an instance of Lua with a memory of its own. With a `meter`, its code also uses fuel (`metering.ts`). */
+export const instantiate = (meter?: Meter): LuaApi => {
+  const binary = readFileSync(LUA);
+  const lua = new Module(meter === undefined ? binary : metered(binary));
   const imports: Imports = {};
   for (const { module, name } of Module.imports(lua)) {
     // Files, clocks and the like: nothing that a script can reach calls them.
@@ -42,10 +52,11 @@ export const instantiate = (onCopy: (bytes: number) => void): LuaApi => {
       }
     },
     _emscripten_throw_longjmp: () => {
+      meter?.onJump();
       throw LONG_JUMP;
     },
     emscripten_memcpy_js: (to: number, from: number, size: number) => {
-      onCopy(size);
+      meter?.onCopy(size);
       new Uint8Array(api.memory.buffer).copyWithin(to, from, from + size);
     },
     // The memory does not grow: what is out of memory at one node is so at all.

@@ -1,6 +1,7 @@
 import { FIRST_UPVALUE, type LuaApi, NUMBER, STRING } from './c-api.js';
 import { install } from './host-functions.js';
-import { instantiate } from './instantiate.js';
+import { instantiate, type Meter } from './instantiate.js';
+import { FUEL_PER_CALLBACK, startMetering } from './metering.js';
 
 /** Instructions between two looks at the step count. */
 const HOOK_EVERY = 1000;
@@ -10,6 +11,13 @@ const MARGIN = 80 << 10;
 
 /** Bytes of texts that go into Lua by way of one place. */
 const SCRATCH = 4 << 10;
+
+/** Library work in steps of about 20 ns. */
+const FUEL_PER_STEP = 8;
+const [HOST_CALL_STEPS, ARGUMENT_STEPS, ERROR_STEPS] = [10, 4, 500];
+
+/** Shorter subjects are copied again for each call. */
+const MIN_CACHED_BYTES = 256;
 
 /** A function that scripts can call. It takes its arguments from Lua's stack, and returns how many results it has pushed. */
 export type HostFunction = (lua: Interpreter, state: number) => number;
@@ -34,8 +42,8 @@ export interface Texts {
   readonly way: 'in blocks' | 'in place';
   /** Bytes that one function of the host may take out; then the script is out of steps. Lua has a text once, however many tables hold it. */
   readonly most: number;
-  /** Whether long copies within Lua's memory cost steps. Building a string that already exists allocates nothing, and would otherwise be free. */
-  readonly chargesCopies?: boolean;
+  /** Whether library work is limited too (`Interpreter.charge`). */
+  readonly isMetered?: boolean;
 }
 
 /** What Lua's memory held at one moment. */
@@ -44,6 +52,7 @@ export interface Image {
   readonly heap: Buffer;
   /** Taken to come to it from the first image. */
   readonly steps: number;
+  readonly librarySteps: number;
 }
 
 /**
@@ -54,6 +63,8 @@ export class Interpreter {
   readonly api: LuaApi;
   readonly state: number;
   readonly #bytes: Buffer;
+  /** Read once: a call into Lua uses fuel, and whether a replica takes or restores an image must not show in the count. */
+  readonly #stack: { readonly base: number; readonly end: number };
   /** As the prelude leaves it. */
   readonly #first: Image;
   readonly #functions: readonly HostFunction[];
@@ -63,6 +74,11 @@ export class Interpreter {
   /** Behind the last byte that was ever in use. */
   #top = 0;
   #steps = 0;
+  /** What is left for the work within instructions and library functions. It is a second budget of the same size, so ordinary scripts do not notice it. */
+  #librarySteps = Number.POSITIVE_INFINITY;
+  #isAllocating = false;
+  /** The string that `subject` returned last, and its address. */
+  #subject: { readonly start: number; readonly text: string } | undefined;
   /** With which the script under way began. */
   #given = 0;
   /** Where texts are written for Lua to copy; 0 if each has a block of its own. */
@@ -78,18 +94,25 @@ export class Interpreter {
     prelude: string,
     private readonly texts: Texts,
   ) {
-    this.api = instantiate((bytes) => {
-      // Not `spend`, which could throw in the middle of C's allocator. The next hook stops the script.
-      if (texts.chargesCopies) this.#steps -= bytes >> 6;
-    });
+    const meter: Meter = {
+      onCopy: (bytes) => {
+        this.#librarySteps -= bytes >> 6;
+      },
+      onJump: () => {
+        this.#librarySteps -= ERROR_STEPS;
+      },
+    };
+    this.api = instantiate(texts.isMetered ? meter : undefined);
     const { api } = this;
     this.#bytes = Buffer.from(api.memory.buffer);
+    this.#stack = { base: api.emscripten_stack_get_base(), end: api.emscripten_stack_get_end() };
     this.#functions = Object.values(functions);
     this.#names = Object.keys(functions);
-    const [call, hook, allocate] = install(api.__indirect_function_table, {
+    const [call, hook, allocate, refuel] = install(api.__indirect_function_table, {
       call: (state) => this.#call(state),
       hook: () => this.spend(HOOK_EVERY),
       allocate: (_data, block, oldSize, newSize) => this.#allocate(block, oldSize, newSize),
+      refuel: () => this.charge(FUEL_PER_CALLBACK / FUEL_PER_STEP),
     });
     this.#caller = call!;
     this.#steps = Number.POSITIVE_INFINITY;
@@ -106,39 +129,52 @@ export class Interpreter {
     }
     if (api.lua_pcall(this.state, 1, 1, 0) !== 0) throw new Error(`prelude: ${this.text(this.state, -1)}`);
     api.lua_sethook(this.state, hook!, COUNT, HOOK_EVERY);
-    this.#given = this.#steps = 0;
+    if (texts.isMetered) startMetering(api.memory.buffer, refuel!);
+    this.#given = this.#steps = this.#librarySteps = 0;
     this.#first = this.image();
   }
 
   /** Does `work` with so many steps to go, on what memory held at first, or in that image. Throws `OutOfSteps`. */
   run<T>(steps: number, work: (state: number) => T, image = this.#first): T {
     this.#restore(image);
-    this.#given = this.#steps = steps;
+    this.#given = this.#steps = this.#librarySteps = steps;
+    this.#subject = undefined;
+    this.#isAllocating = false;
     this.#takenOut = 0;
     this.lackedMemory = false;
     this.spend(image.steps);
+    this.charge(image.librarySteps);
     return work(this.state);
   }
 
   /** What memory holds now. */
   image(): Image {
-    const [stackBase, stackEnd] = [this.api.emscripten_stack_get_base(), this.api.emscripten_stack_get_end()];
+    const { base: stackBase, end: stackEnd } = this.#stack;
     return {
       data: Buffer.from(this.#bytes.subarray(0, stackEnd)),
       heap: Buffer.from(this.#bytes.subarray(stackBase, Math.min(this.#bytes.length, this.#top + MARGIN))),
       steps: this.#given - this.#steps,
+      librarySteps: this.#given - this.#librarySteps,
     };
   }
 
   /** Steps that the last script has left over. */
   get left(): number {
-    return Math.max(0, this.#steps);
+    return Math.max(0, Math.min(this.#steps, this.#librarySteps));
   }
 
   /** Counts work that is not done by Lua's instructions. */
   spend(steps: number): void {
     this.#steps -= steps;
-    if (this.#steps < 0) throw new OutOfSteps();
+    if (this.#steps < 0 || this.#librarySteps < 0) throw new OutOfSteps();
+  }
+
+  /** Counts library work. Released editions do not limit it. */
+  charge(steps: number): void {
+    if (!this.texts.isMetered) return;
+    this.#librarySteps -= steps;
+    // An interrupted `realloc` could have written beyond `#top`, which the next script would find.
+    if (!this.#isAllocating) this.spend(0);
   }
 
   /** Puts the chunk's function onto the stack, or why it is none; returns whether it is one. */
@@ -193,6 +229,16 @@ export class Interpreter {
     return copy;
   }
 
+  /** As `text`, for a string that a script searches or parses piece by piece: it is copied only once. */
+  subject(state: number, index: number): string {
+    const { api } = this;
+    if (!this.texts.isMetered || api.lua_type(state, index) !== STRING || api.lua_objlen(state, index) < MIN_CACHED_BYTES)
+      return this.text(state, index);
+    const start = api.lua_tolstring(state, index, 0);
+    if (this.#subject?.start !== start) this.#subject = { start, text: this.text(state, index) };
+    return this.#subject.text;
+  }
+
   /** The number at `index`, or `otherwise` if there is none. */
   numberOr(state: number, index: number, otherwise: number): number {
     return this.api.lua_type(state, index) === NUMBER ? this.api.lua_tonumber(state, index) : otherwise;
@@ -201,6 +247,7 @@ export class Interpreter {
   #read(start: number, end: number): string {
     this.#takenOut += end - start;
     if (this.#takenOut > this.texts.most) throw new OutOfSteps();
+    this.charge((end - start) >> 3);
     return this.#bytes.toString('latin1', start, end);
   }
 
@@ -213,12 +260,16 @@ export class Interpreter {
 
   #allocate(block: number, oldSize: number, newSize: number): number {
     if (newSize === 0) {
+      const start = this.#subject?.start ?? 0;
+      if (block < start && start < block + oldSize) this.#subject = undefined;
       this.api.free(block);
       return 0;
     }
     // Copying is work too: a step for 64 bytes.
     if (newSize > oldSize) this.spend((newSize - oldSize) >> 6);
+    this.#isAllocating = true;
     const moved = this.api.realloc(block, newSize);
+    this.#isAllocating = false;
     this.lackedMemory ||= moved === 0;
     if (moved === 0) return 0;
     this.#top = Math.max(this.#top, moved + newSize);
@@ -228,10 +279,12 @@ export class Interpreter {
   #call(state: number): number {
     const { api } = this;
     this.#takenOut = 0;
+    this.charge(HOST_CALL_STEPS + ARGUMENT_STEPS * api.lua_gettop(state));
     try {
       return this.#functions[api.lua_tonumber(state, FIRST_UPVALUE)]!(this, state);
     } catch (error) {
       if (!(error instanceof LuaError)) throw error;
+      this.charge(ERROR_STEPS);
       if (error.kind === 'reply') {
         api.lua_createtable(state, 0, 1);
         this.pushText(state, 'err');
@@ -247,13 +300,15 @@ export class Interpreter {
   }
 
   #restore({ data, heap }: Image): void {
-    const stackBase = this.api.emscripten_stack_get_base();
+    const stackBase = this.#stack.base;
+    // This call uses fuel, so it comes before the counter is restored, and must not find the last script's empty budget.
+    this.#steps = this.#librarySteps = Number.POSITIVE_INFINITY;
+    this.api.stackRestore(stackBase);
     const end = stackBase + heap.length;
     data.copy(this.#bytes, 0);
     heap.copy(this.#bytes, stackBase);
     // Where C's allocator has not been yet, it counts on zeros.
     this.#bytes.fill(0, end, Math.max(end, Math.min(this.#bytes.length, this.#top + MARGIN)));
     this.#top = end - MARGIN;
-    this.api.stackRestore(stackBase);
   }
 }

@@ -1,9 +1,11 @@
 import { BOOLEAN, BOUND, NUMBER, POINTER, STRING, TABLE } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
-import { numberText } from './values.js';
+import { FORMAT_STEPS, numberText } from './values.js';
 
 /** As deep as Redis's cjson goes. */
 const MAX_DEPTH = 1000;
+
+const [ESCAPE_STEPS, VALUE_STEPS] = [3, 10];
 
 /** As cjson has them. */
 interface JsonSettings {
@@ -19,8 +21,9 @@ interface JsonSettings {
 const DEFAULTS: JsonSettings = { depth: MAX_DEPTH, digits: 14, sparse: { convert: false, ratio: 2, safe: 10 }, odd: false };
 
 /** `\u00e9` is two bytes in Lua, and one char of a string here that holds bytes: such escapes become UTF-8 before JSON is read. */
-export const decodeEscapes = (json: string): string =>
+export const decodeEscapes = (json: string, charge: (steps: number) => void): string =>
   json.replace(/\\(?:u[dD][89abAB][0-9a-fA-F]{2}\\u[dD][c-fC-F][0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|[\s\S])/g, (found) => {
+    charge(found[1] === 'u' ? 10 * ESCAPE_STEPS : ESCAPE_STEPS);
     if (found[1] !== 'u' || (found.startsWith('\\u00') && Number.parseInt(found.slice(2), 16) < 128)) return found;
     const units = found.match(/[0-9a-fA-F]{4}/g)!.map((unit) => Number.parseInt(unit, 16));
     return Buffer.from(String.fromCharCode(...units), 'utf8').toString('latin1');
@@ -32,9 +35,11 @@ const decodeTo = (lua: Interpreter, state: number, depth: number): number => {
   if (lua.api.lua_type(state, 1) !== STRING) throw new LuaError("bad argument #1 to 'decode' (string expected)");
   const json = lua.text(state, 1);
   lua.spend(json.length >> 3);
+  lua.charge(json.length);
+  const unescaped = decodeEscapes(json, (steps) => lua.charge(steps));
   let value: unknown;
   try {
-    value = JSON.parse(decodeEscapes(json));
+    value = JSON.parse(unescaped);
   } catch {
     throw new LuaError('Expected value but found invalid token: the text is no JSON');
   }
@@ -108,9 +113,10 @@ export const write: HostFunction = (lua, state) => {
 const encodeTop = (lua: Interpreter, state: number, depth: number, settings: JsonSettings): string => {
   const { api } = lua;
   lua.spend(1);
+  lua.charge(VALUE_STEPS);
   switch (api.lua_type(state, -1)) {
     case STRING:
-      return quoted(lua.text(state, -1));
+      return quotedTop(lua, state);
     case NUMBER:
       return numberIn(lua, state, settings);
     case BOOLEAN:
@@ -118,17 +124,23 @@ const encodeTop = (lua: Interpreter, state: number, depth: number, settings: Jso
     case POINTER:
     case 0:
       return 'null';
-    case TABLE:
+    case TABLE: {
       if (depth >= settings.depth || api.lua_checkstack(state, 4) === 0)
         throw new LuaError(`Cannot serialise, excessive depth (${settings.depth + 1})`);
-      return encodeTable(lua, state, depth + 1, settings);
+      const json = encodeTable(lua, state, depth + 1, settings);
+      lua.charge(json.length >> 6);
+      return json;
+    }
     default:
       throw new LuaError('Cannot serialise function: type not supported');
   }
 };
 
+const quotedTop = (lua: Interpreter, state: number): string => quoted(lua.text(state, -1), (steps) => lua.charge(steps));
+
 const numberIn = (lua: Interpreter, state: number, { digits, odd }: JsonSettings): string => {
   const value = lua.api.lua_tonumber(state, -1);
+  if (digits !== DEFAULTS.digits) lua.charge(FORMAT_STEPS);
   if (Number.isFinite(value)) return digits === DEFAULTS.digits ? lua.text(state, -1) : numberText(value, digits);
   if (odd === false) throw new LuaError('Cannot serialise number: must not be NaN or Inf');
   return odd === 'null' ? odd : numberText(value);
@@ -152,7 +164,7 @@ const encodeTable = (lua: Interpreter, state: number, depth: number, settings: J
     api.lua_settop(state, -2);
     const type = api.lua_type(state, -1);
     if (type !== STRING && type !== NUMBER) throw new LuaError('Cannot serialise table: table key must be a number or string');
-    parts.push(`${quoted(lua.text(state, -1))}:${value}`);
+    parts.push(`${quotedTop(lua, state)}:${value}`);
   }
   return `{${parts.join(',')}}`;
 };
@@ -179,4 +191,8 @@ const arrayLength = (lua: Interpreter, state: number, { convert, ratio, safe }: 
 };
 
 /** Bytes above 127 stand for themselves. */
-export const quoted = (text: string): string => JSON.stringify(text).replaceAll('/', '\\/').replaceAll('\x7f', '\\u007f');
+export const quoted = (text: string, charge: (steps: number) => void): string => {
+  const json = JSON.stringify(text).replaceAll('/', '\\/').replaceAll('\x7f', '\\u007f');
+  charge(ESCAPE_STEPS * (json.length - text.length - 2));
+  return json;
+};

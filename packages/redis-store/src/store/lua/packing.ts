@@ -7,6 +7,8 @@ import { Unpacker } from './quick/unpacking.js';
 /** As deep as Redis's cmsgpack goes; what is deeper becomes nil. */
 const MAX_DEPTH = 16;
 
+const VALUE_STEPS = 10;
+
 /** What the prelude adds. */
 export const PACKING = `
 cmsgpack = {
@@ -32,6 +34,7 @@ const pack: HostFunction = (lua, state) => {
 const packTop = (lua: Interpreter, state: number, depth: number): string => {
   const { api } = lua;
   lua.spend(1);
+  lua.charge(VALUE_STEPS);
   switch (api.lua_type(state, -1)) {
     case STRING:
       return packed(lua.text(state, -1));
@@ -53,6 +56,7 @@ const packTable = (lua: Interpreter, state: number, depth: number): string => {
   let [count, isList] = [0, true];
   api.lua_pushnil(state);
   while (api.lua_next(state, -2) !== 0) {
+    lua.charge(2);
     api.lua_settop(state, -2);
     const key = lua.numberOr(state, -1, 0);
     isList &&= Number.isInteger(key) && key >= 1 && key <= length;
@@ -111,7 +115,7 @@ const unpackFrom = (lua: Interpreter, state: number, limit: number, offset: numb
   if (offset < 0 || limit < 0) throw new LuaError(`Invalid request to unpack with offset of ${offset} and limit of ${text.length}.`);
   if (offset > text.length) throw new LuaError(`Start offset ${offset} greater than input length ${text.length}.`);
   const isWhole = limit === 0 && offset === 0;
-  const unpacker = new Unpacker(text, fail);
+  const unpacker = new Unpacker(text, fail, () => lua.charge(VALUE_STEPS));
   lua.spend(text.length >> 4);
   unpacker.at = offset;
   api.lua_settop(state, 0);

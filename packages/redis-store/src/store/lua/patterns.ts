@@ -1,8 +1,12 @@
+import { hasLegacyRules } from '../rules.js';
+
 /** How a capture ends: with a length, not yet, or never, since it is a position. */
 const [OPEN, POSITION] = [-1, -2];
 
 /** Nested calls that a pattern may take: quantifiers, captures. */
 const MAX_DEPTH = 200;
+
+const ATTEMPT_STEPS = 2;
 
 /** What a script has done wrong. The message is Lua's. */
 export class PatternError extends Error {}
@@ -46,6 +50,7 @@ export class Matcher {
   matchAt(start: number, from: number): number {
     this.#captures = [];
     this.#depth = 0;
+    this.#charge(ATTEMPT_STEPS);
     return this.#match(start, from);
   }
 
@@ -53,6 +58,11 @@ export class Matcher {
   captures(start: number, end: number, whole: boolean): (string | number)[] {
     if (this.#captures.length === 0 && whole) return [this.text.slice(start, end)];
     return this.#captures.map((_, i) => this.#capture(i));
+  }
+
+  /** For work that was free in version 1 of the rules. */
+  #charge(steps: number): void {
+    if (steps > 0 && !hasLegacyRules()) this.spend(steps);
   }
 
   #capture(index: number): string | number {
@@ -132,6 +142,7 @@ export class Matcher {
     const index = Number(pattern[p]) - 1;
     if (this.#captures[index] === undefined || this.#captures[index].length === OPEN) throw new PatternError('invalid capture index');
     const captured = String(this.#capture(index));
+    this.#charge(captured.length >> 3);
     return [text.startsWith(captured, s) ? s + captured.length : -1, p + 1];
   }
 
@@ -181,6 +192,7 @@ export class Matcher {
       if (at >= pattern.length) throw new PatternError("malformed pattern (missing ']')");
       at += pattern[at] === '%' ? 2 : 1;
     } while (pattern[at] !== ']');
+    this.#charge((at - p) >> 3);
     return at + 1;
   }
 
@@ -197,6 +209,7 @@ export class Matcher {
   #inSet(code: number, open: number, close: number): boolean {
     const { pattern } = this;
     const negated = pattern[open + 1] === '^';
+    this.#charge((close - open) >> 3);
     for (let p = negated ? open + 2 : open + 1; p < close; p++) {
       if (pattern[p] === '%') {
         if (isOfClass(code, pattern[++p]!)) return !negated;
@@ -214,4 +227,22 @@ const isOfClass = (code: number, name: string): boolean => {
   const holds = CLASSES[name.toLowerCase()];
   if (holds === undefined) return name.charCodeAt(0) === code;
   return holds(code) === isLower(name.charCodeAt(0));
+};
+
+/** V8 searches for a needle of this length in linear time. A longer one can take the product of both lengths. */
+const MAX_NEEDLE = 64;
+
+/** `text.indexOf(needle, start)`, charging for the characters that it compares. */
+export const findPlain = (text: string, needle: string, start: number, spend: (steps: number) => void): number => {
+  if (hasLegacyRules()) {
+    spend((text.length - start) >> 3);
+    return text.indexOf(needle, start);
+  }
+  const head = needle.slice(0, MAX_NEEDLE);
+  for (let from = start; ; ) {
+    const at = text.indexOf(head, from);
+    spend(((at < 0 ? text.length : at) - from + needle.length) >> 3);
+    if (at < 0 || text.startsWith(needle, at)) return at;
+    from = at + 1;
+  }
 };

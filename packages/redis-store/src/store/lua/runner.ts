@@ -4,14 +4,15 @@ import { parseDatabase } from '../keys.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
 import { Failure, OK, REPLY_TOO_LARGE, type Reply, replyWeight, Stopped, VALUE_TOO_LARGE } from '../reply.js';
-import { sha1 } from '../script-cache.js';
+import { hasLegacyRules } from '../rules.js';
+import { SHA1_STEPS, sha1 } from '../script-cache.js';
 import { GLOBALS, NUMBER, STRING } from './c-api.js';
 import { chargedCommand } from './command-cost.js';
 import { CompiledScripts } from './compiled.js';
 import type { Edition } from './editions.js';
 import { type HostFunction, Interpreter, LuaError, OutOfSteps } from './interpreter.js';
 import { decode, encode } from './json.js';
-import { QuickScripts } from './quick/quick-scripts.js';
+import { QuickScripts, type Translated } from './quick/quick-scripts.js';
 import { Unsure } from './quick/unsure.js';
 import { TEXT_FUNCTIONS } from './text-functions.js';
 import { argumentText, field, pushReply, topAsReply } from './values.js';
@@ -77,8 +78,15 @@ export class ScriptRunner {
     this.#readonly = script.readonly || /^#!lua[^\n]*no-writes/.test(script.source);
     // Not within what follows: a node without Lua must stop, not answer something else than the others.
     const lua = this.#interpreter;
-    const reply = this.edition.isQuick ? this.#runQuickly(script) : undefined;
-    return reply === undefined ? this.#runInLua(script, lua) : reply;
+    const quick = this.edition.isQuick ? this.#quick.get(script.source) : undefined;
+    if (quick === undefined) return this.#runInLua(script, lua);
+    const stepsBefore = databases.scriptSteps;
+    const quickReply = this.#runQuickly(quick, script);
+    if (quickReply !== undefined) return quickReply;
+    const reply = this.#runInLua(script, lua);
+    // The declined attempt may have been the more expensive one.
+    if (!hasLegacyRules()) databases.scriptSteps = Math.max(databases.scriptSteps, stepsBefore + this.#quick.spent);
+    return reply;
   }
 
   get #lacksMemory(): boolean {
@@ -90,10 +98,8 @@ export class ScriptRunner {
   }
 
   /** Undefined if only Lua can say what it does: then nothing has happened. */
-  #runQuickly({ source, keys, args }: Script): Reply | undefined {
+  #runQuickly(quick: Translated, { keys, args }: Script): Reply | undefined {
     const databases = this.#databases;
-    const quick = this.#quick.get(source);
-    if (quick === undefined) return undefined;
     const database = this.#keys;
     return databases.tentatively((undo) => {
       let reply: Reply;
@@ -138,8 +144,18 @@ export class ScriptRunner {
   }
 
   /** Why the text is no script; undefined if it is one. */
-  check(source: string): Failure | undefined {
-    return this.#interpreter.run(this.edition.steps, (state) => this.#load(state, source));
+  check(source: string, databases: Databases): Failure | undefined {
+    const lua = this.#interpreter;
+    if (hasLegacyRules()) return lua.run(this.edition.steps, (state) => this.#load(state, source));
+    this.#databases = databases;
+    const steps = this.#stepsLeft;
+    try {
+      return lua.run(steps, (state) => this.#load(state, source));
+    } catch (error) {
+      return error instanceof OutOfSteps ? tooLong(this.edition.steps) : TOO_LARGE;
+    } finally {
+      databases.scriptSteps += steps - lua.left;
+    }
   }
 
   get #interpreter(): Interpreter {
@@ -280,6 +296,7 @@ const sha1hex: HostFunction = (lua, state) => {
   if (lua.api.lua_gettop(state) !== 1) throw new LuaError('ERR wrong number of arguments', 'reply');
   const text = lua.text(state, 1);
   lua.spend(text.length >> 3);
+  lua.charge(SHA1_STEPS);
   lua.pushText(state, sha1(text));
   return 1;
 };

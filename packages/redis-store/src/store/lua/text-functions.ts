@@ -2,15 +2,17 @@ import { hasLegacyRules } from '../rules.js';
 import { FUNCTION, NIL, NUMBER, STRING, TABLE } from './c-api.js';
 import { toInt, toPosition } from './c-integers.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
-import { Matcher, PatternError } from './patterns.js';
+import { findPlain, Matcher, PatternError } from './patterns.js';
 
 /** Chars that mean something in a pattern. */
 const MAGIC = /[\^$*+?.([%-]/;
 
+const [MATCH_STEPS, ESCAPE_STEPS] = [20, 5];
+
 const textAt = (lua: Interpreter, state: number, index: number, name: string): string => {
   const type = lua.api.lua_type(state, index);
   if (type !== STRING && type !== NUMBER) throw new LuaError(`bad argument #${index} to '${name}' (string expected)`);
-  return lua.text(state, index);
+  return index === 1 ? lua.subject(state, index) : lua.text(state, index);
 };
 
 /** An optional argument that C reads as an integer. */
@@ -59,8 +61,7 @@ const finder = (name: 'find' | 'match'): HostFunction =>
       return 1;
     };
     if (name === 'find' && (lua.api.lua_toboolean(state, 4) === 1 || !MAGIC.test(pattern))) {
-      lua.spend((text.length - start) >> 3);
-      const at = text.indexOf(pattern, start);
+      const at = findPlain(text, pattern, start, (steps) => lua.spend(steps));
       return at < 0 ? nothing() : pushAll(lua, state, [at + 1, at + pattern.length]);
     }
     const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
@@ -95,7 +96,8 @@ const gsub: HostFunction = guarded((lua, state) => {
     if (end >= 0) {
       count++;
       result += replacement(lua, state, type, text.slice(at, end), matcher.captures(at, end, true));
-      lua.spend(result.length >> 16);
+      lua.charge(MATCH_STEPS);
+      if (hasLegacyRules()) lua.spend(result.length >> 16);
     }
     if (end > at) at = end;
     else if (at < text.length) result += text[at++];
@@ -109,10 +111,11 @@ const replacement = (lua: Interpreter, state: number, type: number, match: strin
   const { api } = lua;
   if (type === STRING || type === NUMBER)
     return lua.text(state, 3).replace(/%([\s\S])?/g, (_, char?: string) => {
+      lua.charge(ESCAPE_STEPS);
       if (char === undefined || !/[0-9]/.test(char)) return char ?? '';
-      if (char === '0') return match;
-      const capture = captures[Number(char) - 1];
+      const capture = char === '0' ? match : captures[Number(char) - 1];
       if (capture === undefined) throw new LuaError('invalid capture index');
+      lua.charge(String(capture).length >> 1);
       return String(capture);
     });
   api.lua_pushvalue(state, 3);

@@ -7,6 +7,9 @@ import { type Interpreter, LuaError } from './interpreter.js';
 /** Tables within tables that a reply may have. */
 const MAX_DEPTH = 100;
 
+/** What `numberText` costs for a fraction. */
+export const FORMAT_STEPS = 50;
+
 const POWERS = Array.from({ length: 18 }, (_, digits) => 10 ** digits);
 
 /** Whether a number lies exactly between two with `digits` significant digits. C rounds it to the even one, and JavaScript away from zero. */

@@ -1,7 +1,7 @@
 import type { Collection } from '../collections/collection.js';
 import { Fields } from '../fields.js';
 import { parseInteger } from '../integers.js';
-import type { Page } from '../trie.js';
+import { type Page, pageOfFew } from '../trie.js';
 
 /** Up to so many integers Redis keeps as numbers. */
 const MAX_INTEGERS = 512;
@@ -71,9 +71,9 @@ export class Members implements Collection {
     for (const { key } of this.fields) yield key;
   }
 
-  /** As `ordered`; what Redis keeps in one piece comes whole. */
+  /** As `ordered`; what Redis keeps in one piece comes as `pageOfFew`. */
   page(from: number, count: number): Page<{ readonly key: string }> {
-    return this.size <= MAX_COMPACT ? { entries: [...this.fields.all()], next: 0 } : this.fields.page(from, count);
+    return this.size <= MAX_COMPACT ? pageOfFew([...this.fields.all()], this.bytes, from) : this.fields.page(from, count);
   }
 
   successor(owner: object): Members {

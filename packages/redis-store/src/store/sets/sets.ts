@@ -1,11 +1,10 @@
 import type { Databases } from '../databases.js';
 import { checkPickCount, draw } from '../draw.js';
-import { globMatches } from '../glob.js';
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR, VALUE_TOO_LARGE } from '../reply.js';
-import { parseMemberScan } from '../scan-options.js';
+import { parseMemberScan, scanReply } from '../scan-options.js';
 import { Members } from './members.js';
 
 type Words = readonly string[];
@@ -42,8 +41,7 @@ export const sscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => 
   const set = keys.held(Members, key!);
   const { from, count, pattern } = options;
   if (set === undefined || from >= 2 ** 32) return ['0', []];
-  const { entries, next } = set.page(from, count);
-  return [String(next), entries.map((entry) => entry.key).filter((member) => pattern === '*' || globMatches(pattern, member))];
+  return scanReply(set.page(from, count), pattern);
 };
 
 /** `SPOP key [count]`. */

@@ -2,6 +2,7 @@ import { doubleText, readDouble } from '../doubles.js';
 import { parseDigits } from '../integers.js';
 import { Failure, type Reply } from '../reply.js';
 import { hasLegacyRules } from '../rules.js';
+import { chargeSteps } from '../work.js';
 import type { Scored, SortedSet } from './sorted-set.js';
 
 /** Undefined if it is no number, or beyond the range of a double. */
@@ -19,8 +20,12 @@ const parseBound = (text: string): number | undefined => {
   return text === '' ? 0 : (parseDigits(text) ?? readDouble(text.replace(/^[ \t-\r]+/, ''))?.value);
 };
 
-export const scoreText = (score: number): string =>
-  hasLegacyRules() && Number.isFinite(score) && score !== 0 ? String(score) : doubleText(score);
+const SCORE_STEPS = 20;
+
+export const scoreText = (score: number): string => {
+  chargeSteps(SCORE_STEPS);
+  return hasLegacyRules() && Number.isFinite(score) && score !== 0 ? String(score) : doubleText(score);
+};
 
 /** Places in a sorted set. */
 export type Span = readonly [from: number, to: number];

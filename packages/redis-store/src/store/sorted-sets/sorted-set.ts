@@ -1,8 +1,8 @@
 import type { Collection } from '../collections/collection.js';
 import { Sequence } from '../collections/sequence.js';
 import { Fingerprint, mixed } from '../fingerprint.js';
-import { type Item, ordered, type Page, Trie } from '../trie.js';
-import { chargeReads, chargeWrite } from '../work.js';
+import { type Item, ordered, type Page, pageOfFew, Trie } from '../trie.js';
+import { chargeBytes, chargeReads, chargeWrite } from '../work.js';
 
 /** A member with its score. Never changed: a write makes a new one. */
 export interface Scored extends Item {
@@ -109,10 +109,12 @@ export class SortedSet implements Collection {
     return this.#order.countWhile(isBefore);
   }
 
-  /** In the order of the members' hashes, as `ordered`; what Redis keeps in one piece comes whole. */
+  /** In the order of the members' hashes, as `ordered`; what Redis keeps in one piece comes as `pageOfFew`. */
   page(from: number, count: number): Page<Scored> {
     const byMember = this.size > MAX_COMPACT ? this.#byMember : undefined;
-    return byMember === undefined ? { entries: [...this.items()], next: 0 } : ordered((...page) => byMember.page(...page), from, count);
+    return byMember === undefined
+      ? pageOfFew([...this.items()], this.bytes, from)
+      : ordered((...page) => byMember.page(...page), from, count);
   }
 
   successor(owner: object): SortedSet {
@@ -126,6 +128,7 @@ export class SortedSet implements Collection {
 
   #find(member: string): Scored | undefined {
     chargeReads(1);
+    chargeBytes(member.length);
     if (this.#byMember !== undefined) return this.#byMember.get(member, mixed(fingerprint.start(member).a));
     for (let rank = 0; rank < this.size; rank++) {
       const item = this.at(rank)!;

@@ -1,11 +1,10 @@
 import type { Databases } from '../databases.js';
 import { checkPickCount, draw } from '../draw.js';
-import { globMatches } from '../glob.js';
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
-import { parseMemberScan } from '../scan-options.js';
+import { parseMemberScan, scanReply } from '../scan-options.js';
 import { scoreText, told } from './scores.js';
 import { SortedSet } from './sorted-set.js';
 
@@ -52,14 +51,7 @@ export const zscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => 
   const set = keys.held(SortedSet, key!);
   const { from, count, pattern } = options;
   if (set === undefined || from >= 2 ** 32) return ['0', []];
-  const { entries, next } = set.page(from, count);
-  return [
-    String(next),
-    told(
-      entries.filter((entry) => pattern === '*' || globMatches(pattern, entry.key)),
-      true,
-    ),
-  ];
+  return scanReply(set.page(from, count), pattern, (entry) => told([entry], true));
 };
 
 /** `ZRANDMEMBER key [count [WITHSCORES]]`: with a negative count, each may come again. */

@@ -1,3 +1,4 @@
+import { hasLegacyRules } from '../../rules.js';
 import { unsure } from './unsure.js';
 
 /** Bytes that a script may take altogether. With more it is Lua's, which counts what is free again. */
@@ -41,9 +42,14 @@ export class Budget {
     if (this.#steps < 0) unsure();
   }
 
+  /** Library work that was free in version 1 of the rules. */
+  readonly charge = (steps: number): void => {
+    if (!hasLegacyRules()) this.spend(steps);
+  };
+
   /** Steps that it has taken. */
   get spent(): number {
-    return this.#most - this.#steps;
+    return this.#most - Math.max(0, this.#steps);
   }
 
   /** So many chars are compared. */
@@ -53,12 +59,13 @@ export class Budget {
 
   /** The same values, which go from one place to another. */
   copied<T extends readonly unknown[]>(values: T): T {
-    if (values.length >= 8) this.spend(values.length >> 3);
+    if (values.length >= 8) this.spend(hasLegacyRules() ? values.length >> 3 : values.length);
     return values;
   }
 
   take(bytes: number): void {
     this.#room -= bytes;
     if (this.#room < 0) unsure();
+    this.charge(bytes >> 4);
   }
 }

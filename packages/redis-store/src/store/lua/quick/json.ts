@@ -10,8 +10,9 @@ const MAX_DEPTH = 100;
 export const decodeJson = (json: string, budget: Budget): Value => {
   budget.spend(json.length >> 3);
   budget.take(4 * json.length);
+  budget.charge(json.length >> 1);
   try {
-    return valueFrom(JSON.parse(decodeEscapes(json)), 0);
+    return valueFrom(JSON.parse(decodeEscapes(json, budget.charge)), 0);
   } catch (error) {
     // What is no JSON, and says so in Lua.
     return error instanceof SyntaxError ? unsure() : raise(error);
@@ -36,19 +37,24 @@ const valueFrom = (value: unknown, depth: number): Value => {
 export const encodeJson = (value: Value, budget: Budget, depth = 0): string => {
   budget.spend(10);
   if (typeof value === 'string') {
-    const json = quoted(value);
+    const json = quoted(value, budget.charge);
     budget.take(json.length);
     return json;
   }
-  if (typeof value === 'number') return Number.isFinite(value) ? written(value) : unsure();
+  if (typeof value === 'number') return Number.isFinite(value) ? written(value, budget) : unsure();
   if (typeof value === 'boolean') return String(value);
   if (value === undefined || value === NULL) return 'null';
   if (!(value instanceof Table) || depth === MAX_DEPTH) return unsure();
   const keys = value.keys(budget);
-  if (value.items.length > 0) return `[${value.items.map((each) => encodeJson(each, budget, depth + 1)).join(',')}]`;
+  const joined = (parts: readonly string[]): string => {
+    const json = parts.join(',');
+    budget.charge(json.length >> 6);
+    return json;
+  };
+  if (value.items.length > 0) return `[${joined(value.items.map((each) => encodeJson(each, budget, depth + 1)))}]`;
   const fields = keys.map((key) => {
     const name = typeof key === 'string' ? key : unsure();
     return `${encodeJson(name, budget)}:${encodeJson(value.get(key), budget, depth + 1)}`;
   });
-  return `{${fields.join(',')}}`;
+  return `{${joined(fields)}}`;
 };

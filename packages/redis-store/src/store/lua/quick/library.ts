@@ -1,7 +1,7 @@
-import { sha1 } from '../../script-cache.js';
+import { SHA1_STEPS, sha1 } from '../../script-cache.js';
 import type { Budget } from './budget.js';
 import { decodeJson, encodeJson } from './json.js';
-import { NOTHING, numberOf, type Returned, written } from './operations.js';
+import { NOTHING, numberOf, type Returned, textWith, written } from './operations.js';
 import { type Callable, NULL, Table, type Value } from './table.js';
 import { textLibrary } from './text-library.js';
 import { Unpacker } from './unpacking.js';
@@ -13,7 +13,6 @@ const MAX_VALUES = 7_000;
 /** What scripts find by its name, or by those of a library and a thing in it. */
 export type Library = Readonly<Record<string, Value | Readonly<Record<string, Value>>>>;
 
-const text = (value: Value): string => (typeof value === 'string' ? value : typeof value === 'number' ? written(value) : unsure());
 const table = (value: Value): Table => (value instanceof Table ? value : unsure());
 const whole = (value: Value, otherwise: number): number => {
   if (value === undefined) return otherwise;
@@ -43,23 +42,24 @@ const type = (value: Value): string => {
   return value instanceof Table ? 'table' : typeof value;
 };
 
-const tostring = (value: Value): string => {
+const tostring = (value: Value, budget: Budget): string => {
   if (typeof value === 'string') return value;
-  if (typeof value === 'number') return written(value);
+  if (typeof value === 'number') return written(value, budget);
   // Where a table lies is for Lua to say.
   return value === undefined ? 'nil' : typeof value === 'boolean' ? String(value) : unsure();
 };
 
 /** What is not here is Lua's alone: a script that names it does not go the quick way. `call` asks the store. */
 export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Library => {
+  const text = textWith(budget);
   const room = (count: number): void => {
     if (count > MAX_VALUES) unsure();
     budget.take(16 * Math.max(0, count));
   };
   return {
     type: (...args) => (args.length === 0 ? unsure() : type(args[0])),
-    tostring: (...args) => (args.length === 0 ? unsure() : tostring(args[0])),
-    tonumber: (...args) => (args.length === 1 ? numberOf(args[0]) : unsure()),
+    tostring: (...args) => (args.length === 0 ? unsure() : tostring(args[0], budget)),
+    tonumber: (...args) => (args.length === 1 ? numberOf(args[0], budget) : unsure()),
     unpack: (from, first, last) => {
       const [start, end] = [whole(first, 1), last === undefined ? table(from).length : whole(last, 0)];
       room(end - start);
@@ -114,11 +114,13 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
       sha1hex: (...args) => {
         const given = args.length === 1 ? text(args[0]) : unsure();
         budget.spend(given.length >> 3);
+        budget.charge(SHA1_STEPS);
         return sha1(given);
       },
       status_reply: (status) => replyOf('ok', typeof status === 'string' ? status : unsure()),
       error_reply: (given) => {
         const error = typeof given === 'string' ? given.replace(/^-/, '') : unsure();
+        budget.charge(error.length >> 4);
         return replyOf('err', error.includes(' ') ? error : `ERR ${error}`);
       },
       log: () => NOTHING,
@@ -132,7 +134,7 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
     },
     cmsgpack: {
       unpack: (packed) => {
-        const unpacker = new Unpacker(typeof packed === 'string' ? packed : unsure(), unsure);
+        const unpacker = new Unpacker(typeof packed === 'string' ? packed : unsure(), unsure, () => budget.charge(2));
         budget.spend((packed as string).length >> 2);
         budget.take(8 * (packed as string).length);
         const values: Value[] = [];

@@ -1,5 +1,5 @@
 import { parseDigits } from '../../integers.js';
-import { isTie, numberText } from '../values.js';
+import { FORMAT_STEPS, isTie, numberText } from '../values.js';
 import type { Budget } from './budget.js';
 import { Table, type Value } from './table.js';
 import { declineIf, unsure } from './unsure.js';
@@ -16,12 +16,21 @@ export const writable = (value: number): number => (Number.isNaN(value) || Objec
 const DIGITS = 14;
 
 /** A number as Lua writes it into a text. */
-export const written = (value: number): string => {
-  declineIf(!(Number.isInteger(value) && Math.abs(value) < 10 ** DIGITS) && isTie(value, DIGITS));
+export const written = (value: number, budget: Budget): string => {
+  if (!(Number.isInteger(value) && Math.abs(value) < 10 ** DIGITS)) {
+    budget.charge(FORMAT_STEPS);
+    declineIf(isTie(value, DIGITS));
+  }
   return numberText(writable(value), DIGITS);
 };
 
-const DECIMAL = /^[ \t-\r]*[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?[ \t-\r]*$/;
+/** Converts an operand or an argument that must be a string. */
+export const textWith =
+  (budget: Budget) =>
+  (value: Value): string =>
+    typeof value === 'string' ? value : typeof value === 'number' ? written(value, budget) : unsure();
+
+const DECIMAL = /^[ \t-\r]*[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?[ \t-\r]*$/;
 /** Hexadecimal ones and the like, which few have. */
 const ODD = /^[ \t-\r]*[+-]?(0x|inf|nan)/i;
 
@@ -29,24 +38,26 @@ const ODD = /^[ \t-\r]*[+-]?(0x|inf|nan)/i;
 const MAX_DIGITS = 400;
 
 /** What `tonumber` makes of it. */
-export const numberOf = (value: Value): number | undefined => {
+export const numberOf = (value: Value, budget: Budget): number | undefined => {
   if (typeof value === 'number') return value;
   if (typeof value !== 'string') return undefined;
   const plain = parseDigits(value);
   if (plain !== undefined) return plain;
   if (value.length > MAX_DIGITS) return unsure();
+  budget.charge(10 + (value.length >> 2));
   if (DECIMAL.test(value)) return Number(value);
   // C stops reading at a zero byte.
   declineIf(value.includes('\0'));
   return ODD.test(value) ? unsure() : undefined;
 };
 
-const number = (value: Value): number => numberOf(value) ?? unsure();
-
-const concatenated = (value: Value): string => (typeof value === 'string' ? value : typeof value === 'number' ? written(value) : unsure());
+/** V8 hashes only the length of longer strings, so such keys all collide. */
+const MAX_KEY_CHARS = 16_383;
 
 /** What Lua's operators do, by the names that the translator gives them. */
 export const operationsWith = (budget: Budget, methods: Readonly<Record<string, Value>>) => {
+  const number = (value: Value): number => numberOf(value, budget) ?? unsure();
+  const concatenated = textWith(budget);
   /** Two of the same kind: whatever else Lua compares, or not, is its own affair. */
   const ordered = (one: Value, other: Value): readonly [number, number] => {
     if (typeof one === 'number' && typeof other === 'number') return [one, other];
@@ -56,7 +67,9 @@ export const operationsWith = (budget: Budget, methods: Readonly<Record<string, 
   };
   /** A long name is read to the end wherever it is looked up. */
   const named = (key: Value): Value => {
-    if (typeof key === 'string') budget.read(key.length);
+    if (typeof key !== 'string') return key;
+    budget.read(key.length);
+    declineIf(key.length > MAX_KEY_CHARS);
     return key;
   };
   return {

@@ -15,7 +15,7 @@ const MOST = 8 << 20;
 /** As deep as tables may lie within each other in a reply. */
 const MAX_DEPTH = 50;
 
-type Translated = (keys: Table, args: Table) => Returned;
+export type Translated = (keys: Table, args: Table) => Returned;
 
 /**
  * Runs scripts as JavaScript, which V8 compiles to machine code: several times as fast as Lua. It does what Lua does, or says that it cannot tell; that

@@ -1,18 +1,19 @@
-import { Matcher, PatternError } from '../patterns.js';
+import { findPlain, Matcher, PatternError } from '../patterns.js';
 import { search } from '../text-functions.js';
 import type { Budget } from './budget.js';
-import { written } from './operations.js';
+import { textWith } from './operations.js';
 import type { Value } from './table.js';
 import { unsure } from './unsure.js';
 
-const text = (value: Value): string => (typeof value === 'string' ? value : typeof value === 'number' ? written(value) : unsure());
 const place = (value: Value, otherwise: number): number =>
   value === undefined ? otherwise : typeof value === 'number' && Number.isSafeInteger(value) ? value : unsure();
 
 /** `string`, but for what few use. A text finds the same as its methods. */
 export const textLibrary = (budget: Budget): Readonly<Record<string, Value>> => {
+  const text = textWith(budget);
   const took = (made: string): string => {
     budget.take(made.length);
+    budget.charge(made.length);
     return made;
   };
   const matching = <T>(given: string, pattern: string, work: (matcher: Matcher) => T): T => {
@@ -30,8 +31,7 @@ export const textLibrary = (budget: Budget): Readonly<Record<string, Value>> => 
       const [given, pattern, first] = [text(from), text(by), place(init, 1)];
       const start = Math.min(given.length, Math.max(0, first < 0 ? given.length + first : first - 1));
       if (isFind && isPlain !== undefined && isPlain !== false) {
-        budget.spend((given.length - start) >> 3);
-        const at = given.indexOf(pattern, start);
+        const at = findPlain(given, pattern, start, (steps) => budget.spend(steps));
         return at < 0 ? undefined : [at + 1, at + pattern.length];
       }
       return matching(given, pattern, (matcher) => {

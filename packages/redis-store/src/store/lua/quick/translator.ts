@@ -78,7 +78,10 @@ ${used}return (${keys}, ${args}) => {${body}};`;
   #apart(read: () => string, { isInLoop }: { readonly isInLoop: boolean }): readonly [block: string, steps: number] {
     const before = [this.#steps, this.#isInLoop] as const;
     [this.#steps, this.#isInLoop] = [1, isInLoop];
-    const found = [read(), this.#steps] as const;
+    const first = this.reader.at;
+    const block = read();
+    // Chains of fields and declarations have no operators.
+    const found = [block, Math.max(this.#steps, hasLegacyRules() ? 0 : (this.reader.at - first) >> 2)] as const;
     [this.#steps, this.#isInLoop] = before;
     return found;
   }

@@ -11,6 +11,7 @@ export class Unpacker {
   constructor(
     private readonly text: string,
     private readonly fail: (message: string) => never,
+    private readonly onValue: () => void,
   ) {}
 
   get isAtEnd(): boolean {
@@ -18,6 +19,7 @@ export class Unpacker {
   }
 
   next(): Value {
+    this.onValue();
     const tag = this.#digits(1);
     if (tag < 0x80) return tag;
     if (tag < 0x90) return this.#map(tag & 15);
