@@ -62,9 +62,9 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#memory = recovered(context.recovered, members.length);
     this.#table = this.#memory.table;
     this.#self = members.indexOf(context.self.node);
-    this.#gossip = new Gossip(context, effects, this.#table, placement, options);
     this.#patience = new Patience(options.patience, context.random);
     this.admission = new Admission(context, effects, { acceptors: members, quorum }, options.retry, this.#memory.admission);
+    this.#gossip = new Gossip(context, effects, this.#table, placement, options, this.admission);
   }
 
   start(): void {

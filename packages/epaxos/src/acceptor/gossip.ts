@@ -1,6 +1,6 @@
 import type { ActorContext, Address, Effects } from '@synod/core/consensus';
 import { sizeOfPayloads } from '../command.js';
-import { covers, type Prefixes } from '../instances.js';
+import { covers, noneOf, type Prefixes } from '../instances.js';
 import type { EPaxosMessage, More, Progress, Saved } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import { majorityOf, type Placement } from '../placement.js';
@@ -20,6 +20,9 @@ const IDLE = 10;
  * A node counts only snapshots of which it lacks nothing. Otherwise two nodes could each forget what the other lacks, with the help of a third:
  * if that one died, neither could take over the state of the other. But two majorities have a node in common, and of two snapshots of one node the
  * later has all that the earlier has.
+ *
+ * An acceptor that is not admitted only catches up. It may be running on an old copy of its data, which will be discarded, so it reports no
+ * decisions and no snapshot.
  */
 export class Gossip {
   readonly #others: readonly Address[];
@@ -39,6 +42,7 @@ export class Gossip {
     private readonly table: InstanceTable,
     private readonly placement: Placement,
     private readonly options: EPaxosOptions,
+    private readonly admission: { readonly mayVote: boolean },
   ) {
     this.#others = placement.members.filter((node) => node !== context.self.node).map((node) => context.address('acceptor', node));
     this.#saved.set(context.self.node, table.forgotten.slice());
@@ -67,7 +71,7 @@ export class Gossip {
   }
 
   #tell(other: Address): void {
-    const saved = this.#saved.get(this.context.self.node) ?? this.table.forgotten;
+    const saved = this.admission.mayVote ? (this.#saved.get(this.context.self.node) as Prefixes) : noneOf(this.placement.members.length);
     const committed = this.table.decided.slice();
     this.#told.set(other.node, committed);
     this.effects.send(other, { kind: 'progress', committed, saved });
@@ -76,6 +80,12 @@ export class Gossip {
   /** Returns whether something can be forgotten now. */
   progress({ committed, saved }: Progress, other: Address): boolean {
     this.#heard.set(other.node, this.context.now());
+    if (this.admission.mayVote) this.#sendMissing(committed, other);
+    this.#heardOf(other.node, saved);
+    return this.#forget();
+  }
+
+  #sendMissing(committed: Prefixes, other: Address): void {
     // What it lacks cannot be told here.
     if (!covers(committed, this.table.skipped)) this.effects.send(this.context.address('learner'), { kind: 'help', node: other.node });
     let left = ANSWER.instances;
@@ -87,8 +97,6 @@ export class Gossip {
       this.effects.send(other, { kind: 'more' });
       break;
     }
-    this.#heardOf(other.node, saved);
-    return this.#forget();
   }
 
   #heardOf(node: string, saved: Prefixes): void {
