@@ -1,3 +1,4 @@
+import { silentLogger } from '@synod/core';
 import { admitted, type Effect, Effects, type Message, type TraceEvent } from '@synod/core/consensus';
 import { Acceptor } from '../../packages/speculative-paxos/src/acceptor/acceptor.js';
 import { hashesFrom, NO_COMMANDS } from '../../packages/speculative-paxos/src/acceptor/history.js';
@@ -30,7 +31,7 @@ export const hashOf = (log: string): number => hashesFrom(NO_COMMANDS, commandsO
 /** Of an acceptor that has executed these commands. */
 export const logOf = (names: string, settings: SpeculativePaxosSettings = {}, perform: (effect: Effect) => void = () => {}): Log => {
   const log = new Log(
-    { recovered: { records: [] }, tracing: false, gauges: {} },
+    { recovered: { records: [] }, tracing: false, gauges: {}, logger: silentLogger },
     new Effects(perform),
     withDefaults(settings),
     machine,

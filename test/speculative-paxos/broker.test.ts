@@ -53,7 +53,8 @@ test('while one node does not hear the broker, one acceptor passes the commands 
   // The first command of a node waits until it is clear who hears the broker.
   expect(Math.max(...cluster.delays)).toBeGreaterThan(3);
   for (let i = 0; i < 3; i++) expect(cluster.run(2000).delays).toEqual([2, 3, 3]);
-  expect(cluster.run(100).executed).toEqual([12, 12, 12]);
+  // Twelve commands, and the upgrade of the value.
+  expect(cluster.run(100).executed).toEqual([13, 13, 13]);
 });
 
 test('a node that comes back in an older version still gets every command, and soon as fast as before there were brokers', () => {

@@ -1,4 +1,5 @@
 import { fields } from '@synod/core/consensus';
+import { EVERYTHING } from './keys.js';
 
 /** What is decided for an instance: the commands, or the queries, that a node was given together. */
 export interface Command {
@@ -16,11 +17,20 @@ export interface Command {
 
 /**
  * Queries change nothing, and are answered by the node that leads them. `read`: queries that touch one key each, and so need no instance;
- * several may touch several.
+ * several may touch several. `upgrade`: see `UPGRADE`. The order is the wire format.
  */
-const TYPES = ['no-op', 'command', 'query', 'read'] as const;
+const TYPES = ['no-op', 'command', 'query', 'read', 'upgrade'] as const;
 
 export const NO_OP: Command = { type: 'no-op', classes: [], life: 0, call: 0, time: 0, payloads: [] };
+
+/**
+ * Switches a replicated value to format 8. It interferes with everything, so all replicas switch between the same commands. Earlier releases
+ * cannot decode its type, so they never execute what follows it.
+ */
+export const UPGRADE: Command = { ...NO_OP, type: 'upgrade', classes: [EVERYTHING] };
+
+/** The type that decides what a command interferes with. */
+export const accessOf = (type: Command['type']): Exclude<Command['type'], 'upgrade'> => (type === 'upgrade' ? 'command' : type);
 
 export const classesField = fields.list(fields.u32, 4);
 

@@ -5,11 +5,13 @@ import type {
   CallOutcome,
   CallSettled,
   CallTooLate,
+  DigestMessage,
   FlushCalls,
   Look as LookCall,
   NextStatePart,
   StatePart,
   SubmitCall,
+  SupportedFormat,
 } from '@synod/core/consensus';
 import type { Command } from './command.js';
 import type { Prefixes } from './instances.js';
@@ -273,6 +275,8 @@ export type AcceptorMessage =
   | Outbid
   | Saved
   | Checkpointed
+  | SupportedFormat
+  | { readonly kind: 'upgraded' }
   | Only<'watch'>
   | Only<'tell'>;
 export type LeaderMessage =
@@ -309,5 +313,6 @@ export type LearnerMessage =
   | StatePart
   | NextStatePart
   | Checkpointed
+  | DigestMessage
   | { readonly kind: 'saveState' };
 export type EPaxosMessage = AcceptorMessage | LeaderMessage | LearnerMessage | Settled;

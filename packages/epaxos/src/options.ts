@@ -16,6 +16,10 @@ export interface EPaxosOptions {
   readonly snapshot: number;
   /** Bytes of commands after which a node writes a snapshot all the same; and that its acceptor writes between two checkpoints. */
   readonly logBytes: number;
+  /** What a node does if replaying its log gives other results than the first execution. */
+  readonly changedReplay: 'refuse' | 'accept';
+  /** `never` keeps a replicated value in format 7, which earlier releases can run, unless it has been upgraded already. */
+  readonly upgrade: 'automatic' | 'never';
 }
 
 /** The options of `epaxos()`. All have a default. */
@@ -29,9 +33,14 @@ const DEFAULTS: EPaxosOptions = {
   commandBytes: 1024 * 1024,
   snapshot: 10_000,
   logBytes: 16 * 1024 * 1024,
+  changedReplay: 'refuse',
+  upgrade: 'automatic',
 };
 
-const check = new SettingsCheck('epaxos', ['retry', 'patience']);
+const check = new SettingsCheck('epaxos', ['retry', 'patience'], [], [], {
+  changedReplay: ['refuse', 'accept'],
+  upgrade: ['automatic', 'never'],
+});
 
 /** Throws `ConfigurationError` (`BAD_OPTION`). */
 export const withDefaults = (settings: EPaxosSettings): EPaxosOptions => check.merged(settings, DEFAULTS);

@@ -54,7 +54,7 @@ export const phrasesWith = ({ command, instance, after }: Words): Phrasebook => 
       execute: (fields) => `executes ${at(fields)}`,
       install: ({ executed }) => `takes over a state after ${after(executed as Prefixes)}`,
     },
-    routine: { messages: ['enrol', 'enrolled', 'progress', 'more'], events: ['record'] },
+    routine: { messages: ['enrol', 'enrolled', 'supportedFormat', 'progress', 'more'], events: ['record'] },
   };
 };
 

@@ -1,5 +1,15 @@
 import { ConfigurationError, ProtocolPart, type ReplicatedClient, type ReplicatesStateMachine, type StateMachinePart } from '@synod/core';
-import { admitted, CallClient, type ClientPort, checkOf, codecsOf, machineProtocolPart, refuseDeadlines } from '@synod/core/consensus';
+import {
+  admitted,
+  CallClient,
+  type ClientPort,
+  checkOf,
+  codecsOf,
+  isReplicatedValue,
+  machineProtocolPart,
+  refuseDeadlines,
+  supportedFormatWire,
+} from '@synod/core/consensus';
 import { Acceptor } from './acceptor/acceptor.js';
 import { checkKeys, KEYS, type Keys, touchedBy } from './keys.js';
 import { Leader } from './leader/leader.js';
@@ -37,9 +47,10 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
     options: (maxFrameBytes: number) => fitted(checked, maxFrameBytes),
     roles: {
       leader: (context, effects, placement, options) => new Leader(context, effects, placement, options),
-      acceptor: (context, effects, placement, options) => admitted<AcceptorMessage>(new Acceptor(context, effects, placement, options)),
+      acceptor: (context, effects, placement, options, replicated) =>
+        admitted<AcceptorMessage>(new Acceptor(context, effects, placement, options, isReplicatedValue(replicated))),
       learner: (context, effects, placement, options, replicated) =>
-        new Learner(context, effects, placement, options, replicated, codecsOf(replicated)),
+        new Learner(context, effects, placement, options, replicated, codecsOf(replicated), keys !== undefined),
     },
     protocol({ quorum }, { commandBytes }, actors, replicated) {
       refuseDeadlines(replicated, 'EPaxos');
@@ -48,7 +59,7 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
         entry: 'leader',
         roles: [
           { name: 'leader', messages: leaderWire, later: laterLeaderWire, onClients: true, actor: actors.leader },
-          { name: 'acceptor', messages: acceptorWire, onClients: false, actor: actors.acceptor },
+          { name: 'acceptor', messages: acceptorWire, later: supportedFormatWire, onClients: false, actor: actors.acceptor },
           { name: 'learner', messages: learnerWire, onClients: false, savesState: true, actor: actors.learner },
         ],
         validate: checkRoles,
@@ -70,9 +81,10 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
             'a group of EPaxos cannot begin with copies of data; they can be read, one at a time (readData)',
           );
         },
-        status: ({ leader, acceptor, learner: { saving: _, saveProgress: __, ...learner } = {} }) => ({
+        status: ({ leader, acceptor: { silence, ...acceptor } = {}, learner: { saving: _, saveProgress: __, ...learner } = {} }) => ({
           ...leader,
           ...acceptor,
+          obstacle: acceptor.obstacle ?? silence,
           ...learner,
         }),
       };

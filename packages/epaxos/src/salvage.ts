@@ -25,6 +25,7 @@ export class StateSalvage implements Salvage {
     const called = new CalledMachine(this.machine, codecsOf(this.machine), 'instance');
     if (head !== undefined) restore(graph, called, snapshot);
     const execute: Execute = (index, { type, payloads, time }) => {
+      if (type === 'upgrade') called.upgrade();
       if (type === 'command') for (const payload of payloads) called.apply(payload, { index, time });
     };
     let last = 0;

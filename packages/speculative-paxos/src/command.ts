@@ -1,13 +1,19 @@
-import { fields, type LoggedCalls } from '@synod/core/consensus';
+import { fields, type LoggedEntry } from '@synod/core/consensus';
 
 /** What a proposer was given together. */
-export interface Command extends LoggedCalls {
+export interface Command extends LoggedEntry {
   /** The node of the proposer. */
   readonly origin: string;
 }
 
+/**
+ * Switches a replicated value to format 8. All acceptors propose it under one name, so their logs have the same hash. Earlier releases cannot
+ * decode its type, so they never execute what follows it.
+ */
+export const UPGRADE: Command = { type: 'upgrade', life: 0, number: 0, floor: 0, since: 0, origin: '', time: 0, payloads: [] };
+
 export const commandField = fields.structure<Command>({
-  type: fields.oneOf('command', 'query'),
+  type: fields.oneOf('command', 'query', 'upgrade'),
   life: fields.index,
   number: fields.index,
   floor: fields.index,

@@ -4,10 +4,12 @@ import type {
   CallOutcome,
   CallSettled,
   CallTooLate,
+  DigestMessage,
   FlushCalls,
   NextStatePart,
   StatePart,
   SubmitCall,
+  SupportedFormat,
 } from '@synod/core/consensus';
 import type { Hash } from './acceptor/history.js';
 import type { Order, Report } from './acceptor/pick.js';
@@ -163,6 +165,8 @@ export type AcceptorMessage =
   | TooFar
   | StatePart
   | NextStatePart
+  | SupportedFormat
+  | DigestMessage
   | Only<'checkpointed'>
   | Only<'saveState'>
   | Only<'saveNow'>

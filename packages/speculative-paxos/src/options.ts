@@ -25,6 +25,10 @@ export interface SpeculativePaxosOptions {
   readonly tail: number;
   /** Bytes that an acceptor persists between two checkpoints. */
   readonly logBytes: number;
+  /** What a node does if replaying its log gives other results than the first execution. */
+  readonly changedReplay: 'refuse' | 'accept';
+  /** `never` keeps a replicated value in format 7, which earlier releases can run, unless it has been upgraded already. */
+  readonly upgrade: 'automatic' | 'never';
 }
 
 /** The options of `speculativePaxos()`. All have a default. */
@@ -43,9 +47,14 @@ const DEFAULTS: SpeculativePaxosOptions = {
   windowBytes: 1024 * 1024,
   tail: 10_000,
   logBytes: 16 * 1024 * 1024,
+  changedReplay: 'refuse',
+  upgrade: 'automatic',
 };
 
-const check = new SettingsCheck('speculativePaxos', ['retry', 'sync', 'patience', 'calm']);
+const check = new SettingsCheck('speculativePaxos', ['retry', 'sync', 'patience', 'calm'], [], [], {
+  changedReplay: ['refuse', 'accept'],
+  upgrade: ['automatic', 'never'],
+});
 
 /** Throws `ConfigurationError` (`BAD_OPTION`). */
 export const withDefaults = (settings: SpeculativePaxosSettings): SpeculativePaxosOptions => check.merged(settings, DEFAULTS);

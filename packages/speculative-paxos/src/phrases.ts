@@ -39,7 +39,10 @@ export const phrasesWith = (tell: (command: Command) => string): Phrasebook => {
       told: 'has the result of slot {slot}, by {needs}',
       install: 'takes over a state after {length}',
     },
-    routine: { messages: ['enrol', 'enrolled', 'hello', 'timeIs', 'greeted', 'probe', 'heard'], events: ['record', 'count'] },
+    routine: {
+      messages: ['enrol', 'enrolled', 'supportedFormat', 'hello', 'timeIs', 'greeted', 'probe', 'heard'],
+      events: ['record', 'count'],
+    },
   };
 };
 

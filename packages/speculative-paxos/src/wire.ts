@@ -6,7 +6,9 @@ import {
   type NextStatePart,
   outcomesField,
   type StatePart,
+  type SupportedFormat,
   stateTransferWire,
+  supportedFormatWire,
   type WireMessages,
 } from '@synod/core/consensus';
 import { ORDERS } from './acceptor/pick.js';
@@ -96,7 +98,9 @@ export const proposerWire: WireMessages<Greeted | Executed> = {
 
 /** Kinds that nodes of older versions do not know. Only ever append, with a number that no release has: `fields.since(7, …)`. */
 export const laterWire = {
-  acceptor: { probe: fields.message<Probe>('probe', { number: fields.index }) } satisfies WireMessages<Probe>,
+  acceptor: { probe: fields.message<Probe>('probe', { number: fields.index }), ...supportedFormatWire } satisfies WireMessages<
+    Probe | SupportedFormat
+  >,
   proposer: {
     heard: fields.message<Heard>('heard', { number: fields.index }),
     timeIs: fields.since(7, fields.message<TimeIs>('timeIs', { time: fields.index })),

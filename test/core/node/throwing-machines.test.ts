@@ -127,9 +127,9 @@ test('a program that throws at what another has executed stops, and nothing of t
 });
 
 test.each([
-  ['epaxos', group('counters', epaxos(counter))],
-  ['speculativePaxos', group('counters', speculativePaxos(counter))],
-])('by %s a throw stops the node, and the caller is told where, why, and what to do', async (_, counters) => {
+  ['epaxos', group('counters', epaxos(counter, undefined, { upgrade: 'never' }))],
+  ['speculativePaxos', group('counters', speculativePaxos(counter, { upgrade: 'never' }))],
+])('by %s a throw in format 7 stops the node, and the caller is told where, why, and what to do', async (_, counters) => {
   const node = await startNode({ self: 'a', cluster: alone }, memoryTransport(new MemoryNetwork()), memoryStorage(), counters, silence);
   onTestFinished(() => node.stop());
   const client = node.of(counters);

@@ -1,4 +1,14 @@
-import { type Entries, entries, type Group, group, type LogClient, multiPaxos, replicated, state } from '@synod/core';
+import {
+  type Entries,
+  entries,
+  type Group,
+  group,
+  type LogClient,
+  multiPaxos,
+  replicated,
+  type StateMachinePart,
+  state,
+} from '@synod/core';
 import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
@@ -37,6 +47,12 @@ const byName =
 const withReplicated = (protocol: () => unknown) => (isOlder: boolean) =>
   replicated({ protocol: protocol() as never, initial, commands, [isOlder ? 'queries' : 'reads']: readers }).group as Calls;
 
+const withSpeculativeState = (isOlder: boolean) =>
+  group(
+    'value',
+    speculativePaxos(state({ initial, apply: byName(commands), [isOlder ? 'query' : 'read']: byName(readers) } as never)),
+  ) as unknown as Calls;
+
 const deployed = (part: Calls) => {
   const cluster = new Cluster();
   for (const self of ['a', 'b', 'c']) cluster.add(self, part);
@@ -55,6 +71,8 @@ const deployed = (part: Calls) => {
 describe.each([
   ['multiPaxos', withReplicated(multiPaxos)],
   ['fastPaxos', withReplicated(fastPaxos)],
+  ['epaxos', withReplicated(epaxos)],
+  ['speculativePaxos', withSpeculativeState],
 ])('under %s', (_, groupOf) => {
   test.each(['reads', 'queries'])('a value with "%s" follows the same rules', (kind) => {
     const { submit, query } = deployed(groupOf(kind === 'queries'));
@@ -74,9 +92,9 @@ describe.each([
 });
 
 describe.each([
-  ['epaxos', epaxos],
-  ['speculativePaxos', speculativePaxos],
-] as const)('under %s, whose log has no formats', (_, protocol) => {
+  ['epaxos', (machine: StateMachinePart<unknown, unknown, unknown, unknown>) => epaxos(machine, undefined, { upgrade: 'never' })],
+  ['speculativePaxos', (machine: StateMachinePart<unknown, unknown, unknown, unknown>) => speculativePaxos(machine, { upgrade: 'never' })],
+] as const)('under %s, before the upgrade', (_, protocol) => {
   const started = (options: object) => deployed(group('value', protocol(state(options as never))) as unknown as Calls);
 
   test.each([
@@ -112,7 +130,7 @@ describe.each([
     expect(query('any')).toEqual([[1], []]);
   });
 
-  test('callers send nothing that an earlier release cannot decode', () => {
+  test('replicas accept no argument that an earlier release cannot decode', () => {
     const names = new Map([['ada', 1]]);
     const refused = { code: 'NOT_PLAIN_DATA', message: expect.stringContaining('is a Map (send an object') };
     const current = started({ initial, apply: byName(commands), read: byName(readers) });

@@ -1,10 +1,8 @@
 import { ByteReader, ByteWriter } from '../encoding/bytes.js';
 import * as fields from '../encoding/fields.js';
-import { wrapMachine } from '../replication/capabilities.js';
 import type { StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
-import { heldBy } from '../replication/versions.js';
 import { CallSessions, type LoggedCalls } from './calls/call-sessions.js';
-import { CalledMachine } from './machine-calls.js';
+import { type BatchDigest, CalledMachine } from './machine-calls.js';
 
 /** Which log a state is of. `hash`: a number that the protocol keeps with it, such as a hash of the log. */
 export interface LogPlace {
@@ -16,6 +14,14 @@ export interface LogPlace {
 export interface FrozenLog extends LogPlace {
   readonly pieces: Iterable<Uint8Array>;
 }
+
+/** A batch of calls, or the entry that switches a replicated value to format 8 (`CalledMachine.upgrade`). */
+export interface LoggedEntry extends Omit<LoggedCalls, 'type'> {
+  readonly type: LoggedCalls['type'] | 'upgrade';
+}
+
+/** Called after each batch of commands that has a digest. `describe` names its slot and commands. */
+export type DigestListener = (slot: number, digest: BatchDigest, describe: () => string) => void;
 
 const headField = fields.structure<LogPlace & { readonly time: number }>({
   length: fields.index,
@@ -44,8 +50,14 @@ export class LogExecutor {
     codecs: StateMachineCodecs,
     /** Of all results of a batch, since no message can carry more. */
     private readonly resultBytes: number,
+    private readonly onDigest?: DigestListener,
   ) {
-    this.#called = new CalledMachine(this.#noting(machine), codecs);
+    this.#called = new CalledMachine(machine, codecs, 'slot', machine.undo && ((command) => this.#prepareUndo(machine, command)));
+  }
+
+  /** Whether the machine is a replicated value in format 8. */
+  get isUpgraded(): boolean {
+    return this.#called.isUpgraded;
   }
 
   /** How many batches of the log are executed. */
@@ -54,16 +66,24 @@ export class LogExecutor {
   }
 
   /** Executes the next batch. Throws `ExecutionError`. */
-  run(calls: LoggedCalls): void {
+  run(calls: LoggedEntry): void {
+    const { type, payloads } = calls;
+    if (type === 'upgrade') return void this.#upgrade();
     const index = this.#length;
     const time = Math.max(this.#time, calls.time);
     this.#time = time;
-    this.sessions.run(calls, index, () => this.#called.run(calls, { index, time }, this.resultBytes));
+    this.sessions.run(calls, index, () => {
+      const outcomes = this.#called.run({ type, payloads }, { index, time }, this.resultBytes);
+      const digest = type === 'command' ? this.#called.digest : undefined;
+      if (digest !== undefined) this.onDigest?.(index, digest, () => this.#called.describe(payloads, index));
+      return outcomes;
+    });
     this.#length++;
   }
 
   /** The same, where the state machine has `undo`. Returns what takes it back, unless later commands are there still. */
-  runForNow(calls: LoggedCalls): () => void {
+  runForNow(calls: LoggedEntry): () => void {
+    if (calls.type === 'upgrade') return this.#upgrade();
     const [time, undoSessions] = [this.#time, this.sessions.undo(calls)];
     const undos: (() => void)[] = [];
     this.#undos = undos;
@@ -85,6 +105,11 @@ export class LogExecutor {
     return { length: this.#length, hash, pieces: this.#called.snapshot(() => writer.bytes, this.sessions.freeze()) };
   }
 
+  /** Closes a frozen state that will not be read. */
+  release({ pieces }: FrozenLog): void {
+    this.#called.release(pieces);
+  }
+
   /** Replaces the state by a frozen one. Throws `MalformedError`. */
   restore(frozen: Iterable<Uint8Array>): LogPlace {
     let head = { length: 0, hash: 0, time: 0 };
@@ -98,23 +123,21 @@ export class LogExecutor {
     return head;
   }
 
-  /** The machine, which tells how to take back each command before it executes it. */
-  #noting(machine: StateMachine): StateMachine {
-    if (machine.undo === undefined) return machine;
-    // The wrapper hides a replicated value from `CalledMachine`, which must not settle it: undo functions refer to its objects.
-    heldBy(machine)?.useLegacyRules();
-    return wrapMachine(() => machine, {
-      restore: (pieces) => {
-        machine.restore(pieces);
-        heldBy(machine)?.useLegacyRules();
-      },
-      apply: (command, at) => {
-        const undo = this.#undos && machine.undo?.(command);
-        if (this.#undos && typeof undo !== 'function')
-          throw new TypeError('its "undo" must return a function, which takes the command back');
-        if (undo !== undefined) this.#undos?.push(undo);
-        return machine.apply(command, at);
-      },
-    });
+  /** Returns the function that takes the entry back. */
+  #upgrade(): () => void {
+    const revert = this.#called.upgrade();
+    this.#length++;
+    return () => {
+      revert();
+      this.#length--;
+    };
+  }
+
+  /** Keeps the function that takes back the next command. */
+  #prepareUndo(machine: StateMachine, command: unknown): void {
+    if (this.#undos === undefined) return;
+    const undo = machine.undo?.(command);
+    if (typeof undo !== 'function') throw new TypeError('its "undo" must return a function, which takes the command back');
+    this.#undos.push(undo);
   }
 }

@@ -1,14 +1,18 @@
-import { ByteReader, MalformedError } from '../encoding/bytes.js';
+import { ByteReader, MalformedError, sameBytes } from '../encoding/bytes.js';
+import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 import { OverloadedError, SynodError } from '../errors.js';
-import { msgpack } from '../replication/codec.js';
+import { type Codec, msgpack } from '../replication/codec.js';
+import { isNotPlain } from '../replication/copied-data.js';
 import { shortText } from '../replication/first-difference.js';
 import { plainData } from '../replication/plain-data.js';
 import type { At, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
-import { threwAt } from '../replication/thrown.js';
+import { threwAt, thrownText } from '../replication/thrown.js';
+import { wasRolledBack } from '../replication/value-state.js';
 import { heldBy } from '../replication/versions.js';
 import type { ClientPort } from '../wiring/protocol.js';
 import { because, type CallOutcome, withinBytes } from './calls/call.js';
 import type { LoggedCalls } from './calls/call-sessions.js';
+import { exactCallOutcome } from './calls/exact-outcome.js';
 
 /** Those of the state machine, and for the rest msgpack, which refuses what cannot be sent. */
 export const codecsOf = ({ codecs }: StateMachine): StateMachineCodecs => {
@@ -16,8 +20,8 @@ export const codecsOf = ({ codecs }: StateMachine): StateMachineCodecs => {
   return { command, result, query, answer };
 };
 
-/** The codecs for a log without formats. Nothing there shows that all nodes can decode a newer encoding, so none is sent or accepted. */
-export const releasedCodecs = (codecs: StateMachineCodecs): StateMachineCodecs => ({
+/** The codecs of earlier releases, which replicas use until their value is upgraded. */
+const releasedCodecs = (codecs: StateMachineCodecs): StateMachineCodecs => ({
   ...codecs,
   command: codecs.command.olderLogs?.codec ?? codecs.command,
   query: codecs.query.olderLogs?.codec ?? codecs.query,
@@ -37,36 +41,85 @@ export class ExecutionError extends SynodError {
   override readonly name = 'ExecutionError';
 }
 
+/** Whether the machine is a value of `replicated` or `state`. Only such a machine needs `CalledMachine.upgrade`. */
+export const isReplicatedValue = (machine: StateMachine): boolean => heldBy(machine) !== undefined;
+
+/** 32-bit digests of what a batch of commands produced. */
+export interface BatchDigest {
+  readonly results: number;
+  readonly writes: number;
+}
+
+/** Precedes the state in a snapshot of an upgraded value. 0xc1 never begins MessagePack, so earlier releases refuse it. */
+const UPGRADED_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('upgraded to format 8'));
+
+const MAX_DESCRIBED_CHARACTERS = 300;
+
 /**
  * Executes commands and queries as they were sent, and keeps what a protocol knows of the state in front of it.
  *
- * The log has no formats, so there is no slot at which all replicas could change their rules. A replicated value keeps those of format 7.
+ * The log has no formats. A replicated value follows the rules of format 7 until the protocol calls `upgrade`.
  */
 export class CalledMachine {
-  private readonly codecs: StateMachineCodecs;
+  readonly #releasedCodecs: StateMachineCodecs;
+  #isUpgraded = false;
+  #resultDigest = 0;
+  #writeDigest = 0;
+  /** By snapshot of an upgraded value, the pieces of the state machine. */
+  readonly #openPieces = new WeakMap<Iterable<Uint8Array>, Iterable<Uint8Array>>();
 
   constructor(
     private readonly machine: StateMachine,
-    codecs: StateMachineCodecs,
+    private readonly codecs: StateMachineCodecs,
     /** What `At.index` counts. */
     private readonly unit: 'slot' | 'instance' = 'slot',
+    /** Called before each command, for a machine with `undo`. */
+    private readonly prepareUndo?: (command: unknown) => void,
   ) {
-    this.codecs = releasedCodecs(codecs);
+    this.#releasedCodecs = releasedCodecs(codecs);
     heldBy(machine)?.useLegacyRules();
   }
 
-  /** Throws `ExecutionError` if the state machine throws. */
+  /** Whether the machine is a replicated value in format 8. */
+  get isUpgraded(): boolean {
+    return this.#isUpgraded;
+  }
+
+  /** Of the last batch of commands; undefined unless `isUpgraded`. */
+  get digest(): BatchDigest | undefined {
+    return this.#isUpgraded ? { results: this.#resultDigest, writes: this.#writeDigest } : undefined;
+  }
+
+  /**
+   * Switches a replicated value to format 8, unless that has happened. All replicas must call it between the same commands. Returns the
+   * function that switches back, once all later commands are undone.
+   */
+  upgrade(): () => void {
+    if (this.#isUpgraded) return () => {};
+    const revert = heldBy(this.machine)?.upgrade();
+    this.#isUpgraded = revert !== undefined;
+    return () => {
+      revert?.();
+      this.#isUpgraded = false;
+    };
+  }
+
+  /** Throws `ExecutionError` if the state machine throws and the command cannot be refused. */
   apply(payload: Uint8Array, at: At): CallOutcome {
+    const codecs = this.#codecs;
     let command: unknown;
     try {
-      command = this.codecs.command.decode(payload);
+      command = codecs.command.decode(payload);
     } catch {
       return because('invalid', 'the command cannot be decoded');
     }
     try {
-      return { outcome: 'done', value: this.codecs.result.encode(this.machine.apply(command, at)).slice() };
+      return this.#outcomeOf('command', codecs.result, this.#execute(command, at));
     } catch (cause) {
-      throw new ExecutionError('APPLY_FAILED', threwAt(`${this.unit} ${at.index} (${shortText(command)})`, cause), { cause });
+      if (!this.#isUpgraded || !wasRolledBack(cause) || this.#mayThrowAlone(payload, cause))
+        throw new ExecutionError('APPLY_FAILED', threwAt(`${this.unit} ${at.index} (${shortText(command)})`, cause), { cause });
+      if (isNotPlain(cause)) return because('unkept', cause.message);
+      return because('threw', `the state machine threw at ${this.unit} ${at.index}, so this command has no effect: ${thrownText(cause)}`);
     }
   }
 
@@ -77,21 +130,50 @@ export class CalledMachine {
         payloads.map((payload) => this.query(payload)),
         resultBytes,
       );
-    const held = heldBy(this.machine)?.legacy;
-    held?.track();
+    const held = heldBy(this.machine);
+    // Settling replaces the objects that undo functions refer to.
+    const legacy = this.prepareUndo === undefined ? held?.legacy : undefined;
+    legacy?.track();
+    // Writes of an undo belong to no batch.
+    held?.takeWriteDigest();
     const outcomes = payloads.map((payload) => this.apply(payload, at));
-    const lost = held?.settle(at.index);
-    if (lost !== undefined) held?.tell(lost);
+    const lost = legacy?.settle(at.index);
+    if (lost !== undefined) legacy?.tell(lost);
+    if (this.#isUpgraded) {
+      this.#resultDigest = outcomes.reduce((digest, outcome) => extendDigest(digest, digestOfOutcome(outcome)), 0) >>> 0;
+      this.#writeDigest = held?.takeWriteDigest() ?? 0;
+    }
     return withinBytes(outcomes, resultBytes);
+  }
+
+  /** Names a batch and its commands in an error message. */
+  describe(payloads: readonly Uint8Array[], index: number): string {
+    const commands = payloads.map((payload) => {
+      try {
+        return this.#codecs.command.decode(payload);
+      } catch {
+        return `${payload.length} bytes`;
+      }
+    });
+    return `${this.unit} ${index} (${shortText(commands.length === 1 ? commands[0] : commands, MAX_DESCRIBED_CHARACTERS)})`;
   }
 
   /** The present state, as a view that later commands do not change: first each of the heads, then the pieces of the state machine. */
   snapshot(...heads: readonly (() => Uint8Array)[]): Iterable<Uint8Array> {
-    const pieces = this.machine.snapshot();
-    return (function* () {
+    const [pieces, isUpgraded] = [this.machine.snapshot(), this.#isUpgraded];
+    const snapshot = (function* () {
       for (const head of heads) yield head();
+      if (isUpgraded) yield UPGRADED_MARK.slice();
       yield* pieces;
     })();
+    if (isUpgraded) this.#openPieces.set(snapshot, pieces);
+    return snapshot;
+  }
+
+  /** Closes a snapshot that will not be read. Until then, commands preserve for it whatever they overwrite. */
+  release(snapshot: Iterable<Uint8Array>): void {
+    // A generator runs its cleanup only if it was started.
+    for (const _ of this.#openPieces.get(snapshot) ?? []) break;
   }
 
   /** Replaces the state by such a one, whose heads are read first. Throws `MalformedError`. */
@@ -102,16 +184,66 @@ export class CalledMachine {
       if (head.done) throw new MalformedError('a snapshot that is not whole');
       read(new ByteReader(head.value));
     }
-    this.machine.restore({ [Symbol.iterator]: () => pieces });
+    const first = pieces.next();
+    const isUpgraded = !first.done && sameBytes(first.value, UPGRADED_MARK);
+    this.machine.restore(
+      (function* () {
+        if (!first.done && !isUpgraded) yield first.value;
+        yield* { [Symbol.iterator]: () => pieces };
+      })(),
+    );
+    this.#isUpgraded = false;
     // A machine with versions has a new value now.
-    heldBy(this.machine)?.useLegacyRules();
+    if (isUpgraded) this.upgrade();
+    else heldBy(this.machine)?.useLegacyRules();
   }
 
   query(payload: Uint8Array): CallOutcome {
+    const { query, answer } = this.#codecs;
     try {
-      return { outcome: 'done', value: this.codecs.answer.encode(this.machine.query(this.codecs.query.decode(payload))).slice() };
+      return this.#outcomeOf('query', answer, this.machine.query(query.decode(payload)));
     } catch (error) {
-      return because('failed', error instanceof Error ? error.message : String(error));
+      // For an argument that needs format 8, `failed` makes the client send it again in the earlier encoding.
+      const outcome = this.#isUpgraded && query.olderLogs?.cannotHold(payload) ? 'threw' : 'failed';
+      return because(outcome, error instanceof Error ? error.message : String(error));
+    }
+  }
+
+  get #codecs(): StateMachineCodecs {
+    return this.#isUpgraded ? this.codecs : this.#releasedCodecs;
+  }
+
+  #execute(command: unknown, at: At): unknown {
+    try {
+      this.prepareUndo?.(command);
+    } catch (error) {
+      // `undo` often throws for the same reason as the command. If that is rolled back, no undo is needed.
+      if (this.#isUpgraded) this.machine.apply(command, at);
+      throw error;
+    }
+    return this.machine.apply(command, at);
+  }
+
+  #outcomeOf(type: 'command' | 'query', codec: Codec<unknown>, result: unknown): CallOutcome {
+    return this.#isUpgraded ? exactCallOutcome(type, codec, result) : { outcome: 'done', value: codec.encode(result).slice() };
+  }
+
+  /**
+   * Replicas do not compare throws, so this node must stop if others have probably executed the command: it ran out of stack or memory, or
+   * its program rejects a command that the sender's program validated.
+   */
+  #mayThrowAlone(payload: Uint8Array, cause: unknown): boolean {
+    if (cause instanceof RangeError && /call stack|allocation failed/i.test(cause.message)) return true;
+    try {
+      // Decoded again, since the command may have changed its argument.
+      this.machine.validate?.(this.codecs.command.decode(payload));
+      return false;
+    } catch {
+      return true;
     }
   }
 }
+
+/** The text of a reason is left out: it may differ between versions of Synod and of JavaScript. */
+const digestOfOutcome = ({ outcome, value }: CallOutcome): number =>
+  outcome === 'done' || outcome === 'exact' ? digestBytes(value) : digestText(outcome);

@@ -1,6 +1,14 @@
-import { type ActorContext, type Address, Admission, type Admitting, type Effects, tracesAt } from '@synod/core/consensus';
+import {
+  type ActorContext,
+  type Address,
+  type Admitting,
+  type Effects,
+  type SupportedFormat,
+  tracesAt,
+  UpgradingAdmission,
+} from '@synod/core/consensus';
 import { NO_BALLOT, OWNERS_BALLOT, ownBallotAbove } from '../ballots.js';
-import { type Command, kept, sameCommand } from '../command.js';
+import { type Command, kept, sameCommand, UPGRADE } from '../command.js';
 import { covers, isWithin, ownerOf, type Prefixes, union } from '../instances.js';
 import type {
   Accept,
@@ -38,7 +46,7 @@ const SEEN_TO = 256;
  * its own node, and begins their recovery if nobody decides them. What it says is durable: the gate sees to it. (`RULES.md`)
  */
 export class Acceptor implements Admitting<AcceptorMessage> {
-  readonly admission: Admission;
+  readonly admission: UpgradingAdmission;
   readonly #memory: Memory;
   readonly #table: InstanceTable;
   readonly #gossip: Gossip;
@@ -51,19 +59,31 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   /** Bytes persisted since the last checkpoint was begun. */
   #written = 0;
   #checkpointing = false;
+  /** The instance in which this acceptor proposed `UPGRADE`, or 'done' once its learner has executed one. */
+  #upgrade: number | 'done' | undefined;
 
+  /** `isValue`: whether the state machine is a replicated value, which needs an `UPGRADE`. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<EPaxosMessage>,
     private readonly placement: Placement,
     private readonly options: EPaxosOptions,
+    isValue = false,
   ) {
     const { members, quorum } = placement;
     this.#memory = recovered(context.recovered, members.length);
     this.#table = this.#memory.table;
     this.#self = members.indexOf(context.self.node);
     this.#patience = new Patience(options.patience, context.random);
-    this.admission = new Admission(context, effects, { acceptors: members, quorum }, options.retry, this.#memory.admission);
+    const upgrader = isValue && options.upgrade === 'automatic' ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
+    this.admission = new UpgradingAdmission(
+      context,
+      effects,
+      { acceptors: members, quorum },
+      options.retry,
+      this.#memory.admission,
+      upgrader,
+    );
     this.#gossip = new Gossip(context, effects, this.#table, placement, options, this.admission);
   }
 
@@ -164,6 +184,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (this.admission.mayVote)
       for (const instance of this.#table.undecided(SEEN_TO))
         if (!this.#attended.has(instance) && this.#patience.isOver(instance, now)) this.#recover(instance);
+    this.#proposeUpgrade();
     this.effects.startTimer('watch', this.options.patience / 2, { kind: 'watch' });
   }
 
@@ -185,6 +206,24 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   checkpointed(): void {
     this.#checkpointing = false;
+  }
+
+  supportedFormat(message: SupportedFormat, from: Address): void {
+    this.admission.announced(message, from);
+  }
+
+  /** From the learner of this node. */
+  upgraded(): void {
+    this.#upgrade = 'done';
+  }
+
+  #proposeUpgrade(): void {
+    const last = this.#upgrade;
+    if (last === 'done' || !this.admission.mayUpgrade) return;
+    // Proposed again only if a recovery may have replaced it by a no-op.
+    if (last !== undefined && !isWithin(last, this.#table.skipped) && this.#table.get(last).command.type === 'upgrade') return;
+    this.#upgrade = this.#table.next(this.#self);
+    this.lead({ kind: 'lead', command: UPGRADE });
   }
 
   #forgot(): void {

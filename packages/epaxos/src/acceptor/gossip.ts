@@ -53,7 +53,8 @@ export class Gossip {
   tell(): void {
     const next = this.#others[this.#turn++ % this.#others.length];
     if (next !== undefined) this.#tell(next);
-    this.context.gauges.obstacle = this.#obstacle();
+    // Not `obstacle`: the enrolment resets that gauge whenever it asks again.
+    this.context.gauges.silence = this.#obstacle();
     const waits = !covers(this.table.decided, this.table.known);
     this.effects.startTimer('tell', waits ? this.options.retry : IDLE * this.options.retry, { kind: 'tell' });
   }

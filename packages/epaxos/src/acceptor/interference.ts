@@ -1,4 +1,4 @@
-import type { Command } from '../command.js';
+import { accessOf, type Command } from '../command.js';
 import { extend, extendTo, noneOf, type Prefixes } from '../instances.js';
 import { EVERYTHING } from '../keys.js';
 
@@ -23,7 +23,8 @@ export class Interference {
   }
 
   /** What must be executed before it, or together with it. */
-  before({ type, classes }: Pick<Command, 'type' | 'classes'>): Prefixes {
+  before({ type: given, classes }: Pick<Command, 'type' | 'classes'>): Prefixes {
+    const type = accessOf(given);
     const found = noneOf(this.members);
     const touched = classes.includes(EVERYTHING) ? [this.#all] : [EVERYTHING, ...classes].map((one) => this.classes.get(one));
     for (const one of touched) {
@@ -40,7 +41,7 @@ export class Interference {
     for (const touched of [this.#all, ...classes.map((one) => this.of(one))]) {
       // So that nodes which have heard of different instances come to tell the same of the next.
       extend(touched.commands, dependencies);
-      extendTo(type === 'command' ? touched.commands : touched.queries, instance);
+      extendTo(accessOf(type) === 'command' ? touched.commands : touched.queries, instance);
     }
   }
 

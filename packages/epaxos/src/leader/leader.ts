@@ -132,7 +132,8 @@ export class Leader implements Role<LeaderMessage> {
   // ── instances ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
   led(message: Led): void {
-    this.#led.set(message.instance, message.command);
+    // An upgrade has no caller, and the acceptor retries it.
+    if (message.command.type !== 'upgrade') this.#led.set(message.instance, message.command);
     this.#attempts.led(message);
   }
 

@@ -4,6 +4,8 @@ import {
   type Address,
   CalledMachine,
   type Effects,
+  ExecutionDigests,
+  isReplicatedValue,
   type NextStatePart,
   type Role,
   type StatePart,
@@ -23,6 +25,8 @@ export class Learner implements Role<LearnerMessage> {
   readonly #graph: CommandGraph;
   readonly #called: CalledMachine;
   readonly #transfers: StateTransfers;
+  readonly #digests: ExecutionDigests;
+  readonly #isValue: boolean;
   /** Those that wait until all that they depend on is executed. */
   readonly #reads = new Set<Read>();
   readonly #self: number;
@@ -36,6 +40,7 @@ export class Learner implements Role<LearnerMessage> {
   /** The node is stopping: the state stays as its final snapshot has it. */
   #isFrozen = false;
 
+  /** `hasKeys`: whether some commands may be executed in either order. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<EPaxosMessage>,
@@ -43,7 +48,10 @@ export class Learner implements Role<LearnerMessage> {
     private readonly options: EPaxosOptions,
     machine: StateMachine,
     codecs: StateMachineCodecs,
+    hasKeys = false,
   ) {
+    this.#isValue = isReplicatedValue(machine);
+    this.#digests = new ExecutionDigests(context, effects, { changedReplay: options.changedReplay, comparesWrites: !hasKeys });
     this.#graph = new CommandGraph(members.length);
     this.#called = new CalledMachine(machine, codecs, 'instance');
     this.#transfers = new StateTransfers(context, effects, options.retry);
@@ -55,6 +63,7 @@ export class Learner implements Role<LearnerMessage> {
   start(): void {
     this.context.gauges.saving = true;
     this.#tellSaved(this.#graph.executed.slice());
+    this.#reportFormat();
     this.#show();
   }
 
@@ -107,6 +116,7 @@ export class Learner implements Role<LearnerMessage> {
     // What is forgotten here cannot be executed again, and a node must never go back: a later state will have it.
     for (const instance of this.#graph.executedBeyond(executed)) if (!isWithin(instance, executed) && !known.has(instance)) return;
     restore(this.#graph, this.#called, state);
+    this.#reportFormat();
     if (this.context.tracing) this.effects.trace({ event: 'install', executed });
     this.effects.send(this.context.address('leader'), { kind: 'skipped', executed, beyond });
     this.#graph.goOn(this.#execute, decisions);
@@ -117,7 +127,9 @@ export class Learner implements Role<LearnerMessage> {
 
   /** The snapshot is durable. */
   checkpointed(): void {
-    this.#tellSaved(this.#saving ?? []);
+    const saved = this.#saving ?? [];
+    this.#tellSaved(saved);
+    this.#digests.compact((instance) => isWithin(instance, saved));
     this.#saving = undefined;
     if (this.#saveAgain) this.#save();
     else if (this.#isFrozen) this.context.gauges.saving = false;
@@ -130,14 +142,26 @@ export class Learner implements Role<LearnerMessage> {
     this.context.gauges.saving = this.#saving !== undefined;
   }
 
+  digestTimer(): void {
+    this.#digests.timer();
+  }
+
+  digestsSynced(): void {}
+
   readonly #execute: Execute = (instance, command, circle) => {
     this.#since++;
     this.#bytes += sizeOfPayloads(command);
     if (tracesAt(this.context, instance)) this.effects.trace({ event: 'execute', instance, command, circle });
+    if (command.type === 'upgrade') {
+      this.#called.upgrade();
+      return this.#reportFormat();
+    }
     const isOwn = ownerOf(instance, this.#graph.executed.length) === this.#self;
     if (command.type === 'no-op' || (command.type === 'query' && !isOwn)) return;
     const { type, payloads, time } = command;
     const outcomes = this.#called.run({ type: type === 'query' ? type : 'command', payloads }, { index: instance, time });
+    const digest = type === 'command' ? this.#called.digest : undefined;
+    if (digest !== undefined) this.#digests.executed(instance, 0, digest, () => this.#called.describe(payloads, instance));
     if (isOwn) this.effects.send(this.context.address('leader'), { kind: 'executed', instance, command, outcomes });
   };
 
@@ -172,6 +196,12 @@ export class Learner implements Role<LearnerMessage> {
 
   #tellSaved(executed: readonly number[]): void {
     this.effects.send(this.context.address('acceptor'), { kind: 'saved', executed });
+  }
+
+  #reportFormat(): void {
+    if (!this.#isValue) return;
+    this.context.gauges.valueFormat = this.#called.isUpgraded ? 8 : 7;
+    if (this.#called.isUpgraded) this.effects.send(this.context.address('acceptor'), { kind: 'upgraded' });
   }
 
   #show(): void {

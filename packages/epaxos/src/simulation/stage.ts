@@ -1,4 +1,4 @@
-import { group, state } from '@synod/core';
+import { group, msgpack, stateMachine } from '@synod/core';
 import { type Cell, type Reading, type Stage, stagedLog, tellCommand } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import { OWNERS_BALLOT } from '../ballots.js';
@@ -24,17 +24,27 @@ const sumOf = (texts: readonly string[]): number =>
     return sign === undefined ? sum : sign === '+' ? sum + Number(by) : sum * Number(by);
   }, 0);
 
-/** What is replicated: the texts by their first word, each in its order. The answer is the place of a text there, or its sum. */
+/**
+ * What is replicated: the texts by their first word, each in its order. The answer is the place of a text there, or its sum. It is not a
+ * `state`, whose upgrade would take the first instances of every lesson.
+ */
 const story = () =>
-  state({
-    initial: {} as Record<string, string[]>,
-    apply: (value, text: string) => {
-      const key = keyOf(text);
-      value[key] ??= [];
-      const place = value[key].push(text);
-      return SUM.test(text) ? sumOf(value[key]) : place;
-    },
-    read: (value) => value,
+  stateMachine(() => {
+    const codec = msgpack<Record<string, string[]>>();
+    let value: Record<string, string[]> = {};
+    return {
+      apply: (text: string) => {
+        const key = keyOf(text);
+        value[key] ??= [];
+        const place = value[key].push(text);
+        return SUM.test(text) ? sumOf(value[key]) : place;
+      },
+      query: () => value,
+      snapshot: () => [codec.encode(value)],
+      restore: ([piece]: Iterable<Uint8Array>) => {
+        value = codec.decode(piece as Uint8Array);
+      },
+    };
   });
 
 const textOf = ({ type, payloads }: Command): string => (type === 'command' ? payloads.map(tellCommand).join(', ') : type);

@@ -2,14 +2,16 @@ import type { StateMachine, StateMachineCodecs } from '@synod/core';
 import {
   type ActorContext,
   type Address,
-  Admission,
   type Admitting,
   type Effects,
+  isReplicatedValue,
   type NextStatePart,
   type StatePart,
+  type SupportedFormat,
   tracesAt,
+  UpgradingAdmission,
 } from '@synod/core/consensus';
-import { type Command, sizeOf } from '../command.js';
+import { type Command, sizeOf, UPGRADE } from '../command.js';
 import type {
   AcceptorMessage,
   Begin,
@@ -43,7 +45,8 @@ import { type Beginning, ViewChange } from './view-change.js';
  * (`RULES.md`)
  */
 export class Acceptor implements Admitting<AcceptorMessage> {
-  readonly admission: Admission;
+  readonly admission: UpgradingAdmission;
+  readonly #isValue: boolean;
   readonly #log: Log;
   readonly #answers: Answers;
   readonly #catchUp: CatchUp;
@@ -67,7 +70,9 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#answers = new Answers(context, effects, this.#log);
     this.#catchUp = new CatchUp(context, effects, options, this.#log);
     this.#others = othersOf(placement, context);
-    this.admission = new Admission(context, effects, { acceptors, quorum }, options.retry, this.#log.admission);
+    this.#isValue = isReplicatedValue(machine);
+    const upgrader = this.#isValue && options.upgrade === 'automatic' ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
+    this.admission = new UpgradingAdmission(context, effects, { acceptors, quorum }, options.retry, this.#log.admission, upgrader);
     this.#change = new ViewChange(context, effects, placement, options, this.#log, this.admission);
   }
 
@@ -119,6 +124,15 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   probe({ number }: Probe, proposer: Address): void {
     this.effects.send(proposer, { kind: 'heard', number });
+  }
+
+  supportedFormat(message: SupportedFormat, from: Address): void {
+    this.admission.announced(message, from);
+  }
+
+  /** Also by timer: a view change may take the upgrade back, or the message may be lost. */
+  #proposeUpgrade(): void {
+    if (!this.#log.isUpgraded && this.admission.mayUpgrade) this.request({ kind: 'request', command: UPGRADE });
   }
 
   get #mayExecute(): boolean {
@@ -194,6 +208,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#log.checkpointed();
   }
 
+  digestTimer(): void {
+    this.#log.digests.timer();
+  }
+
+  digestsSynced(): void {}
+
   /** An orderly stop: it executes nothing more, and writes a snapshot once what it has executed is known to be chosen. */
   saveState(): void {
     this.#log.stop();
@@ -226,6 +246,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   tell(): void {
     this.effects.startTimer('tell', this.options.sync, { kind: 'tell' });
     this.#showSilence();
+    this.#proposeUpgrade();
     if (this.#change.isUnderWay) return this.#begins(this.#change.goOn());
     const leadership = this.#leadership;
     if (leadership === undefined) return;
@@ -327,6 +348,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   #show(): void {
     show(this.context.gauges, this.placement, this.#log);
+    if (this.#isValue) this.context.gauges.valueFormat = this.#log.isUpgraded ? 8 : 7;
     if (!this.context.tracing) return;
     const same = this.#leadership?.counted ?? [];
     if (same.length > 0) this.effects.trace({ event: 'count', view: this.#log.place.view, same });

@@ -26,7 +26,7 @@ export class Copies implements WayBack {
 
   back(length: number, history: History): void {
     const { executor } = this;
-    while ((this.#copies.at(-1)?.length ?? 0) > length) this.#copies.pop();
+    while ((this.#copies.at(-1)?.length ?? 0) > length) executor.release(this.#copies.pop() as FrozenLog);
     const copy = this.#copies.pop();
     if (copy === undefined) throw noWayBack(length);
     executor.restore(copy.pieces);
@@ -35,7 +35,7 @@ export class Copies implements WayBack {
   }
 
   chosen(length: number): void {
-    while ((this.#copies[1]?.length ?? Number.POSITIVE_INFINITY) <= length) this.#copies.shift();
+    while ((this.#copies[1]?.length ?? Number.POSITIVE_INFINITY) <= length) this.executor.release(this.#copies.shift() as FrozenLog);
   }
 
   freeze(_chosen: number, history: History): FrozenLog {
@@ -43,6 +43,7 @@ export class Copies implements WayBack {
     const copy = this.#copies.shift() as FrozenLog;
     const { length } = executor;
     executor.restore(copy.pieces);
+    this.forget();
     // One for the others, and one to go back to.
     const frozen = executor.freeze(copy.hash);
     this.#copies = [executor.freeze(copy.hash)];
@@ -51,6 +52,7 @@ export class Copies implements WayBack {
   }
 
   forget(): void {
+    for (const copy of this.#copies) this.executor.release(copy);
     this.#copies = [];
   }
 }

@@ -1,5 +1,5 @@
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
-import { type CallOutcome, type FrozenLog, LogExecutor } from '@synod/core/consensus';
+import { type CallOutcome, type DigestListener, type FrozenLog, LogExecutor } from '@synod/core/consensus';
 import type { Command } from '../command.js';
 import { Copies } from './copies.js';
 import type { Hash, History } from './history.js';
@@ -11,8 +11,8 @@ export class Execution {
   readonly #executor: LogExecutor;
   readonly #way: WayBack;
 
-  constructor(machine: StateMachine, codecs: StateMachineCodecs, resultBytes: number) {
-    this.#executor = new LogExecutor(machine, codecs, resultBytes);
+  constructor(machine: StateMachine, codecs: StateMachineCodecs, resultBytes: number, onDigest: DigestListener) {
+    this.#executor = new LogExecutor(machine, codecs, resultBytes, onDigest);
     this.#way = machine.undo === undefined ? new Copies(this.#executor) : new Undoing(this.#executor);
   }
 
@@ -21,18 +21,22 @@ export class Execution {
     return this.#way.first;
   }
 
+  get isUpgraded(): boolean {
+    return this.#executor.isUpgraded;
+  }
+
   outcomesOf(command: Pick<Command, 'life' | 'number'>): readonly CallOutcome[] | undefined {
     return this.#executor.sessions.outcomesOf(command);
   }
 
   /** What its proposer is told, once it is executed; undefined if that does not ask any more. */
   answerTo(command: Command): readonly CallOutcome[] | undefined {
-    return this.#executor.sessions.answerTo(command);
+    return command.type === 'upgrade' ? undefined : this.#executor.sessions.answerTo(command);
   }
 
   /** Whether it is a late copy that nobody waits for. */
   isStale(command: Command): boolean {
-    return this.#executor.sessions.isStale(command);
+    return command.type === 'upgrade' ? this.isUpgraded : this.#executor.sessions.isStale(command);
   }
 
   /** Executes all of the log that is not yet. Throws `ExecutionError`. */

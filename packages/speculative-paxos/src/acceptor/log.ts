@@ -1,5 +1,5 @@
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
-import { type ActorContext, type CallOutcome, type Effects, type FrozenLog, placeOfLog } from '@synod/core/consensus';
+import { type ActorContext, type CallOutcome, type Effects, ExecutionDigests, type FrozenLog, placeOfLog } from '@synod/core/consensus';
 import { type Command, kept, sizeOf } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
 import type { Enter, SpeculativeMessage } from '../messages.js';
@@ -14,6 +14,7 @@ import type { Report } from './pick.js';
  * durable. It is executed at once, and taken back where something else turns out to be chosen.
  */
 export class Log {
+  readonly digests: ExecutionDigests;
   readonly #memory: Memory;
   readonly #execution: Execution;
   /** All below it is chosen. */
@@ -32,14 +33,17 @@ export class Log {
   #finalLength: number | undefined;
 
   constructor(
-    private readonly context: Pick<ActorContext, 'recovered' | 'tracing' | 'gauges'>,
+    private readonly context: Pick<ActorContext, 'recovered' | 'tracing' | 'gauges' | 'logger'>,
     private readonly effects: Effects<SpeculativeMessage>,
     private readonly options: SpeculativePaxosOptions,
     machine: StateMachine,
     codecs: StateMachineCodecs,
     private readonly isOneOfMany: boolean,
   ) {
-    this.#execution = new Execution(machine, codecs, options.resultBytes);
+    this.digests = new ExecutionDigests(context, effects, { changedReplay: options.changedReplay, comparesWrites: true });
+    this.#execution = new Execution(machine, codecs, options.resultBytes, (slot, digest, describe) =>
+      this.digests.executed(slot, this.history.hashAt(slot + 1) as Hash, digest, describe),
+    );
     this.#memory = recovered(context.recovered, this.#execution);
     this.#chosen = this.history.first;
     this.#savedLength = this.#chosen;
@@ -64,6 +68,11 @@ export class Log {
   /** Whether it takes over the state of another acceptor, and may do nothing else. */
   get isInstalling(): boolean {
     return this.#installing;
+  }
+
+  /** Whether the log has an `UPGRADE`, chosen or not. */
+  get isUpgraded(): boolean {
+    return this.#execution.isUpgraded;
   }
 
   get isStopping(): boolean {
@@ -193,6 +202,7 @@ export class Log {
   checkpointed(): void {
     this.#saving = false;
     this.#installing = false;
+    this.digests.compact((slot) => slot < this.#savedLength);
     this.#forget();
     this.#saveSoon();
   }

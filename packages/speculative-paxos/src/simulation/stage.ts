@@ -1,5 +1,5 @@
-import { group } from '@synod/core';
-import { type Reading, type Stage, stagedLog, tellCommand, textLog } from '@synod/core/simulation';
+import { group, msgpack, stateMachine } from '@synod/core';
+import { type Reading, type Stage, stagedLog, tellCommand } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 import type { Command } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
@@ -9,6 +9,21 @@ import { leaderOf, needed, placementOf } from '../placement.js';
 import { speculativePaxos } from '../protocol.js';
 
 const textOf = ({ type, payloads }: Command): string => (type === 'command' ? payloads.map(tellCommand).join(', ') : type);
+
+/** The texts in their order. It is not a `state`, whose upgrade would take the first slot of every lesson. */
+const texts = () =>
+  stateMachine(() => {
+    const codec = msgpack<string[]>();
+    let all: string[] = [];
+    return {
+      apply: (text: string) => all.push(text),
+      query: () => all,
+      snapshot: () => [codec.encode(all)],
+      restore: ([piece]: Iterable<Uint8Array>) => {
+        all = codec.decode(piece as Uint8Array);
+      },
+    };
+  });
 
 interface WithCommands {
   readonly slot?: number;
@@ -63,5 +78,5 @@ export const speculativePaxosStage: Stage = {
     return { votes, fast, told: `${fast} of ${nodes} decide by executing the same in one order; if a leader gives the order, ${votes} do` };
   },
   invariants: () => speculativePaxosInvariants,
-  stage: () => stagedLog(group('texts', speculativePaxos(textLog()))),
+  stage: () => stagedLog(group('texts', speculativePaxos(texts()))),
 };

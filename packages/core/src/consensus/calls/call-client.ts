@@ -1,13 +1,14 @@
 import { firstValueFrom, type Observable } from 'rxjs';
+import { errorFrom } from '../../errors.js';
 import type { QueryOptions, ReplicatedClient, SubmitOptions } from '../../replication/client.js';
 import type { StateMachineCodecs } from '../../replication/state-machine.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { measured } from '../call-meter.js';
 import { consistencyOf, endOfCall, positionOf } from '../call-options.js';
-import { releasedCodecs } from '../machine-calls.js';
 import { StopErrors } from '../stop-errors.js';
 import type { AskAgain, Call, CallAnswer, CallSettled, Look, SubmitCall } from './call.js';
-import { encodedWithin, errorOf, outcome$, resolveWith, type Settle } from './settle.js';
+import { exactResultOf } from './exact-outcome.js';
+import { encodedWithin, errorOf, outcome$, resolveAs, resolveWith, type Settle } from './settle.js';
 import { type Doubtful, unknownOutcome } from './unknown-outcome.js';
 
 const utf8 = new TextDecoder();
@@ -39,15 +40,12 @@ type Message<Details> = SubmitCall<Details> | AskAgain<Details> | Look<Details>;
 /** A client that hands each call to the entry role by itself, and turns the answers into results and typed errors. */
 export class CallClient<Details = undefined> implements ReplicatedClient {
   readonly #waiting = new Set<Call<Details>>();
-  private readonly codecs: StateMachineCodecs;
 
   constructor(
     private readonly door: CallDoor<Details>,
-    codecs: StateMachineCodecs,
+    private readonly codecs: StateMachineCodecs,
     private readonly rules: CallRules<Details>,
-  ) {
-    this.codecs = releasedCodecs(codecs);
-  }
+  ) {}
 
   submit(command: unknown, options?: SubmitOptions): Promise<unknown> {
     return firstValueFrom(this.submit$(command, options));
@@ -97,12 +95,19 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     { deadline }: SubmitOptions = {},
     message: (call: Call<Details>) => Message<Details>,
   ): () => void {
+    const settle = measured(waiting, this.door, asked.type === 'query' ? 'read' : 'command');
+    return this.#send(asked, settle, endOfCall(this.door.now(), deadline), message);
+  }
+
+  #send(asked: Asked<Details>, settle: Settle, deadline: number, message: (call: Call<Details>) => Message<Details>): () => void {
     const isQuery = asked.type === 'query';
-    const settle = measured(waiting, this.door, isQuery ? 'read' : 'command');
     const call: Call<Details> = {
       ...asked,
-      deadline: endOfCall(this.door.now(), deadline),
-      settle: (answer) => this.#settle(asked, answer, settle),
+      deadline,
+      settle: (answer) => {
+        if (this.#isTooNew(asked, answer)) this.#sendAsReleased(asked, settle, deadline);
+        else this.#settle(asked, answer, settle);
+      },
       stopped: () => {
         const errors = new StopErrors(this.door);
         settle.reject(
@@ -116,6 +121,22 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     return () => this.#waiting.delete(call);
   }
 
+  /** Whether the replicas could not decode the argument, because their value is not in format 8 yet. Nothing happened then. */
+  #isTooNew({ type, payload }: Asked<Details>, { outcome }: CallAnswer): boolean {
+    return outcome === (type === 'query' ? 'failed' : 'invalid') && this.codecs[type].olderLogs?.cannotHold(payload) === true;
+  }
+
+  /** Sends the argument as earlier releases did, or refuses it as they did. */
+  #sendAsReleased(asked: Asked<Details>, settle: Settle, deadline: number): void {
+    const codec = this.codecs[asked.type];
+    try {
+      const bytes = encodedWithin(codec.olderLogs?.codec ?? codec, codec.decode(asked.payload), this.rules.commandBytes, asked.type);
+      this.#send({ ...asked, payload: bytes.slice() }, settle, deadline, (call) => ({ kind: 'submit', call }));
+    } catch (error) {
+      settle.reject(errorFrom(error));
+    }
+  }
+
   #settle(asked: Asked<Details>, answer: CallAnswer, settle: Settle): void {
     if (answer.outcome === 'overloaded') return settle.reject(errorOf('overloaded', 'too many callers wait on this node', this.door));
     if (answer.outcome === 'unknown') return settle.reject(this.#unknown(asked, answer.number));
@@ -124,7 +145,9 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     if (outcome === 'lost' && asked.type === 'command') return settle.reject(this.#unknown(asked, FORGOTTEN, utf8.decode(value)));
     // tell: it is done only if it happened
     if (outcome === 'done') return resolveWith(settle, asked.type === 'query' ? this.codecs.answer : this.codecs.result, value);
-    settle.reject(errorOf(outcome === 'lost' ? 'refused' : outcome, utf8.decode(value), this.door));
+    if (outcome === 'exact') return resolveAs(settle, () => exactResultOf(value));
+    const why = outcome === 'lost' ? 'refused' : outcome === 'threw' && asked.type === 'query' ? 'failed' : outcome;
+    settle.reject(errorOf(why, utf8.decode(value), this.door));
   }
 
   #unknown(asked: Asked<Details>, number: number, reason = 'no outcome in time'): Error {

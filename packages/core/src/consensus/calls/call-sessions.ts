@@ -19,6 +19,8 @@ export interface LoggedCalls {
   readonly payloads: readonly Uint8Array[];
 }
 
+type Numbered = Omit<LoggedCalls, 'type'>;
+
 /** Lives of proposers that are known. Of more, the one that was heard least lately is forgotten. */
 const MOST_LIVES = 10_000;
 
@@ -49,17 +51,17 @@ export class CallSessions {
   }
 
   /** What its proposer is told, once it is executed; undefined if that does not ask any more. */
-  answerTo(command: LoggedCalls): readonly CallOutcome[] | undefined {
+  answerTo(command: Numbered): readonly CallOutcome[] | undefined {
     return this.outcomesOf(command) ?? (this.#isLost(command) ? LOST : undefined);
   }
 
   /** Whether it is so old that nobody waits for it: a late copy. */
-  isStale({ life, number }: LoggedCalls): boolean {
+  isStale({ life, number }: Numbered): boolean {
     return number < (this.#sessions.get(life)?.floor ?? 0);
   }
 
   /** What came of the command in `slot`: it is executed, unless it was before, or nobody knows whether it was. */
-  run(command: LoggedCalls, slot: number, execute: () => readonly CallOutcome[]): readonly CallOutcome[] {
+  run(command: Numbered, slot: number, execute: () => readonly CallOutcome[]): readonly CallOutcome[] {
     const { life, number, floor } = command;
     const before = this.#sessions.get(life);
     if (number < (before?.floor ?? 0)) return NOTHING;
@@ -74,7 +76,7 @@ export class CallSessions {
   }
 
   /** Before `run` of this command: what takes that back, if all later ones have been taken back. Then `order` must follow. */
-  undo({ life }: LoggedCalls): () => void {
+  undo({ life }: Numbered): () => void {
     const [forgotten, before, [oldest]] = [this.#forgotten, this.#sessions.get(life), this.#sessions];
     return () => {
       this.#forgotten = forgotten;
@@ -112,7 +114,7 @@ export class CallSessions {
   }
 
   /** Its proposer is not known any more, so neither is whether it was executed before. */
-  #isLost({ life, since }: LoggedCalls): boolean {
+  #isLost({ life, since }: Numbered): boolean {
     return !this.#sessions.has(life) && since < this.#forgotten;
   }
 

@@ -10,13 +10,19 @@ export interface CallOutcome {
    * - `invalid`: no node can decode it;
    * - `withheld`: it happened, but the result is too large for a message;
    * - `lost`: the replicas have forgotten whether it happened.
+   *
+   * Only for a replicated value in format 8, since earlier releases cannot decode them:
+   *
+   * - `exact`: as `done`, for a result that MessagePack would change;
+   * - `threw`: the command or query threw, and was rolled back;
+   * - `unkept`: the command stored something that is not data, and was rolled back.
    */
   readonly outcome: (typeof OUTCOMES)[number];
   /** The result, or the reason in UTF-8. */
   readonly value: Uint8Array;
 }
 
-const OUTCOMES = ['done', 'failed', 'refused', 'withheld', 'invalid', 'lost'] as const;
+const OUTCOMES = ['done', 'failed', 'refused', 'withheld', 'invalid', 'lost', 'exact', 'threw', 'unkept'] as const;
 
 /** The codec of a list of outcomes. */
 export const outcomesField = fields.list(fields.structure<CallOutcome>({ outcome: fields.oneOf(...OUTCOMES), value: fields.blob }), 5);
@@ -24,7 +30,7 @@ export const outcomesField = fields.list(fields.structure<CallOutcome>({ outcome
 const utf8 = new TextEncoder();
 
 /** The outcome of a call that was not done, with its reason. */
-export const because = (outcome: Exclude<CallOutcome['outcome'], 'done'>, reason: string): CallOutcome => ({
+export const because = (outcome: Exclude<CallOutcome['outcome'], 'done' | 'exact'>, reason: string): CallOutcome => ({
   outcome,
   value: utf8.encode(reason),
 });
@@ -38,7 +44,7 @@ export const withinBytes = (outcomes: readonly CallOutcome[], most: number): rea
   return outcomes.map((one, i) => {
     if (fit.has(i)) return one;
     // A reason that has no room must not turn a refusal into a result.
-    return one.outcome === 'done' ? WITHHELD : { ...one, value: new Uint8Array(0) };
+    return one.outcome === 'done' || one.outcome === 'exact' ? WITHHELD : { ...one, value: new Uint8Array(0) };
   });
 };
 

@@ -1,0 +1,17 @@
+import { decodeCommands, encodeCommands } from '../../replication/batch.js';
+import type { Codec } from '../../replication/codec.js';
+import { readData } from '../../replication/data-pieces.js';
+import { exactOutcome, isToldByCodec } from '../../replication/exact-answers.js';
+import type { CallOutcome } from './call.js';
+
+/** The outcome that gives a caller exactly this result, as format 8 requires. A result that is not data is refused with its path. */
+export const exactCallOutcome = (type: 'command' | 'query', codec: Codec<unknown>, result: unknown): CallOutcome => {
+  if (isToldByCodec(codec, result)) return { outcome: 'done', value: codec.encode(result).slice() };
+  const effect = type === 'command' ? 'The command was executed' : 'Nothing was changed';
+  const { ok, bytes, exact } = exactOutcome(result, () => `the ${type}`, effect, true);
+  if (exact !== undefined) return { outcome: 'exact', value: encodeCommands([ok ? bytes : new Uint8Array(0), exact]) };
+  return { outcome: ok ? 'done' : type === 'command' ? 'withheld' : 'threw', value: bytes.slice() };
+};
+
+/** Decodes the value of an `exact` outcome. */
+export const exactResultOf = (value: Uint8Array): unknown => readData(decodeCommands(value));

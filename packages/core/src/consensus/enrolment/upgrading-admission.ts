@@ -1,0 +1,76 @@
+import type { ActorContext } from '../../actor/actor.js';
+import type { Address } from '../../actor/address.js';
+import type { Effects } from '../../actor/effect.js';
+import { index, message, since } from '../../encoding/fields.js';
+import type { WireMessages } from '../../encoding/message-codec.js';
+import { TRACKED_FORMAT } from '../../replication/entry.js';
+import { Admission, type AdmittedAmong } from './admission.js';
+import type { AdmissionState } from './admission-log.js';
+import type { AdmissionMessage, Enrol, Enrolled } from './messages.js';
+
+/** Between acceptors, directly before `enrolled`: the newest format of replicated values that the sender can execute. */
+export interface SupportedFormat {
+  readonly kind: 'supportedFormat';
+  readonly format: number;
+}
+
+/** For `later` of the acceptor role. Earlier releases skip the message and never send it. */
+export const supportedFormatWire: WireMessages<SupportedFormat> = {
+  supportedFormat: since(8, message<SupportedFormat>('supportedFormat', { format: index })),
+};
+
+/** The part of an acceptor that proposes the command which upgrades a replicated value. */
+export interface Upgrader {
+  /** Called after each answer to the enrolment. It proposes if `mayUpgrade` is true and the value is not upgraded yet. */
+  proposeUpgrade(): void;
+}
+
+/**
+ * An admission that also finds out whether all members support format 8, for protocols with fixed members and no log formats. The
+ * announcement accompanies each answer to an enrolment, which is retried until every member has answered. A new group is formed by nodes
+ * that have the answers of all members, so they propose the upgrade before they vote for any command.
+ */
+export class UpgradingAdmission extends Admission {
+  readonly #effects: Effects<SupportedFormat>;
+  readonly #members: readonly string[];
+  /** The members that have announced support in the current epoch. */
+  readonly #supporters = new Set<string>();
+
+  /** Without an `upgrader` it announces nothing, so no member proposes an upgrade. */
+  constructor(
+    context: ActorContext,
+    effects: Effects<AdmissionMessage | SupportedFormat>,
+    among: AdmittedAmong,
+    retry: number,
+    state: AdmissionState,
+    private readonly upgrader: Upgrader | undefined,
+  ) {
+    super(context, effects, among, retry, state);
+    this.#effects = effects;
+    this.#members = among.acceptors;
+  }
+
+  get mayUpgrade(): boolean {
+    return this.upgrader !== undefined && this.#members.every((node) => this.#supporters.has(node)) && this.mayVote;
+  }
+
+  announced({ format }: SupportedFormat, { node }: Address): void {
+    if (format >= TRACKED_FORMAT) this.#supporters.add(node);
+  }
+
+  override enrol(request: Enrol, asker: Address): void {
+    if (this.upgrader !== undefined) this.#effects.send(asker, { kind: 'supportedFormat', format: TRACKED_FORMAT });
+    super.enrol(request, asker);
+  }
+
+  override enrolled(answer: Enrolled, from: Address): void {
+    super.enrolled(answer, from);
+    this.upgrader?.proposeUpgrade();
+  }
+
+  /** A member may have been rolled back to an earlier release since it last answered. */
+  override epochTimer(): void {
+    this.#supporters.clear();
+    super.epochTimer();
+  }
+}

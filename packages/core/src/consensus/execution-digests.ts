@@ -1,0 +1,119 @@
+import type { ActorContext } from '../actor/actor.js';
+import type { Effects } from '../actor/effect.js';
+import { ByteReader } from '../encoding/bytes.js';
+import { index, list, structure, u32 } from '../encoding/fields.js';
+import { type BatchDigest, ExecutionError } from './machine-calls.js';
+import { recordOf } from './record.js';
+
+/** From the role to itself: `digestTimer` goes to `ExecutionDigests.timer`, and `digestsSynced` needs no action. */
+export type DigestMessage = { readonly kind: 'digestTimer' } | { readonly kind: 'digestsSynced' };
+
+/** What executing one batch produced. */
+interface Recorded extends BatchDigest {
+  /** Its slot or instance. */
+  readonly position: number;
+  /** Distinguishes the logs that may have been executed up to that position; 0 if only decided batches are executed. */
+  readonly history: number;
+}
+
+/** The only kind of record that the role sets aside. */
+const DIGESTS = 1;
+const DIGEST_BYTES = 24;
+const MAX_DIGESTS_PER_RECORD = 2048;
+const IDLE_MS = 250;
+
+const digestsField = list(structure<Recorded>({ position: index, history: index, results: u32, writes: u32 }), DIGEST_BYTES);
+
+/** How a replay is compared. */
+export interface DigestRules {
+  readonly changedReplay: 'refuse' | 'accept';
+  /** False if a replay may reorder batches that commute: their results are the same in any order, but their writes need not be. */
+  readonly comparesWrites: boolean;
+}
+
+/**
+ * Detects a restart that rewrites history, for a role that executes a `CalledMachine`. It persists a digest of each batch executed since the
+ * last snapshot, and compares the replay with it. Digests join the node's next log write, so they cost an fsync only when the node is idle.
+ */
+export class ExecutionDigests {
+  /** By position. */
+  readonly #digests = new Map<number, Recorded>();
+  /** The positions whose digests come from before this start and have not been compared yet. */
+  readonly #unverified: Set<number>;
+  #sync: 'done' | 'busy' | 'idle' = 'done';
+
+  /** Throws `MalformedError`. */
+  constructor(
+    private readonly context: Pick<ActorContext, 'recovered' | 'logger'>,
+    private readonly effects: Effects<DigestMessage>,
+    private readonly rules: DigestRules,
+  ) {
+    for (const record of context.recovered.aside ?? []) {
+      const reader = new ByteReader(record);
+      if (reader.u8() === DIGESTS) for (const digest of digestsField.read(reader)) this.#digests.set(digest.position, digest);
+    }
+    this.#unverified = new Set(this.#digests.keys());
+  }
+
+  /** Call it after each batch that has a digest. `describe` names the batch. Throws `ExecutionError` (`REPLAY_DIFFERS`). */
+  executed(position: number, history: number, { results, writes }: BatchDigest, describe: () => string): void {
+    const digest = { position, history, results, writes };
+    const recorded = this.#digests.get(position);
+    const isReplay = this.#unverified.delete(position);
+    if (recorded?.history === history) {
+      const sameWrites = recorded.writes === writes || !this.rules.comparesWrites;
+      if (recorded.results === results && sameWrites) return;
+      if (isReplay)
+        this.#differs(
+          `replaying ${describe()} ${recorded.results === results ? 'changes the state differently' : 'returns other results'}`,
+        );
+    }
+    this.#digests.set(position, digest);
+    this.effects.setAsideLazily(recordOf(DIGESTS, digestsField, [digest]));
+    if (this.#sync === 'done') this.#startTimer();
+    this.#sync = 'busy';
+  }
+
+  /** Writes the last digests once no batch has been executed for a while. */
+  timer(): void {
+    if (this.#sync === 'busy') {
+      this.#sync = 'idle';
+      return this.#startTimer();
+    }
+    this.#sync = 'done';
+    this.effects.setAside(recordOf(DIGESTS, digestsField, []), { kind: 'digestsSynced' });
+  }
+
+  /** Releases the digests of the positions that a durable snapshot covers. */
+  compact(isCovered: (position: number) => boolean): void {
+    const { size } = this.#digests;
+    for (const position of this.#digests.keys())
+      if (isCovered(position)) {
+        this.#digests.delete(position);
+        this.#unverified.delete(position);
+      }
+    if (this.#digests.size < size) this.effects.clearAside({ [Symbol.iterator]: () => recordsOf([...this.#digests.values()]) });
+  }
+
+  #startTimer(): void {
+    this.effects.startTimer('digests', IDLE_MS, { kind: 'digestTimer' });
+  }
+
+  #differs(what: string): void {
+    const mismatch = `${what} than when it was first executed`;
+    if (this.rules.changedReplay !== 'accept')
+      throw new ExecutionError(
+        'REPLAY_DIFFERS',
+        `${mismatch}. Either a command was changed, or it depends on a clock, on randomness or on something else outside the state. This node stops, and its log is unchanged. To keep what callers were told, run the previous program once and stop it with node.stop(), which writes a snapshot; to accept the difference, set the protocol option changedReplay: 'accept' for one start (docs/upgrade-your-application.md)`,
+      );
+    this.#unverified.clear();
+    const reason = `${mismatch}. The option changedReplay is 'accept', so the new outcome stands, here and in later commands`;
+    this.effects.notify({ event: 'replay differs', reason });
+    this.context.logger.warn(reason);
+  }
+}
+
+function* recordsOf(digests: readonly Recorded[]): Generator<Uint8Array> {
+  for (let i = 0; i < digests.length; i += MAX_DIGESTS_PER_RECORD)
+    yield recordOf(DIGESTS, digestsField, digests.slice(i, i + MAX_DIGESTS_PER_RECORD));
+}

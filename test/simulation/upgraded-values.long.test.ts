@@ -1,0 +1,97 @@
+import { colocated, group, type ReplicatedClient, state } from '@synod/core';
+import { allFaults, type Model, rough, simulate, type Workload } from '@synod/core/simulation';
+import { epaxos } from '@synod/epaxos';
+import { epaxosInvariants } from '@synod/epaxos/simulation';
+import { speculativePaxos } from '@synod/speculative-paxos';
+import { speculativePaxosInvariants } from '@synod/speculative-paxos/simulation';
+import { logStorage } from '@synod/storage-file/log';
+import { catchError, of, throwError } from 'rxjs';
+import { expect, test } from 'vitest';
+
+type Counts = Record<string, { count: number }>;
+interface Add {
+  readonly key: string;
+  readonly throws: boolean;
+}
+
+const KEYS = ['x', 'y', 'z'];
+const THREW = -1;
+
+const counters = (hasUndo: boolean) =>
+  state({
+    initial: Object.fromEntries(KEYS.map((key) => [key, { count: 0 }])) as Counts,
+    apply(counts, { key, throws }: Add) {
+      const count = ++(counts[key] as Counts[string]).count;
+      if (throws) throw new Error('refused by the program');
+      return count;
+    },
+    read: (counts, key: string) => counts[key]?.count as number,
+    ...(hasUndo && {
+      undo(counts: Counts, { key }: Add) {
+        const counter = counts[key] as Counts[string];
+        return () => void counter.count--;
+      },
+    }),
+  });
+
+const workload = (throwsPerMille: number): Workload<ReplicatedClient<Add, number, string, number>> => ({
+  next: (random) => ({
+    op: random.chance(throwsPerMille) ? 'throw' : random.chance(300) ? 'read' : 'add',
+    key: KEYS[random.below(KEYS.length)] as string,
+  }),
+  ask: (client, { op, key = '' }, deadline) =>
+    op === 'read'
+      ? client.query$(key, { deadline })
+      : client
+          .submit$({ key, throws: op === 'throw' }, { deadline })
+          .pipe(catchError((error) => (error.code === 'COMMAND_THREW' ? of(THREW) : throwError(() => error)))),
+  probe: () => ({ op: 'add', key: 'x' }),
+});
+
+const model: Model<number> = {
+  initial: 0,
+  step: (count, { op }) =>
+    op === 'add' ? { state: count + 1, result: count + 1 } : { state: count, result: op === 'read' ? count : THREW },
+  readOnly: ({ op }) => op !== 'add',
+  partition: ({ key }) => key,
+};
+
+type Upgrade = 'automatic' | 'never';
+const SMALL = { retry: 30, patience: 100, logBytes: 4096 };
+const keys = { command: ({ key }: Add) => key, query: (key: string) => key };
+const speculative = (hasUndo: boolean) => (upgrade: Upgrade) =>
+  speculativePaxos(counters(hasUndo), { ...SMALL, sync: 20, tail: 20, upgrade });
+const PROTOCOLS = [
+  ['epaxos', (upgrade: Upgrade) => epaxos(counters(false), undefined, { ...SMALL, snapshot: 40, upgrade }), epaxosInvariants],
+  ['epaxos with keys', (upgrade: Upgrade) => epaxos(counters(false), keys, { ...SMALL, snapshot: 40, upgrade }), epaxosInvariants],
+  ['speculativePaxos', speculative(false), speculativePaxosInvariants],
+  ['speculativePaxos with undo', speculative(true), speculativePaxosInvariants],
+] as const;
+
+const SEEDS = Number(process.env.SYNOD_SEEDS ?? 1);
+const topology = colocated(['a', 'b', 'c']);
+
+test.each(PROTOCOLS)(
+  'under %s and all faults, a value stays linearizable with throws, and across its upgrade',
+  async (_, protocol, invariants) => {
+    for (let seed = 1; seed <= 2 * SEEDS; seed++) {
+      await new Promise(setImmediate);
+      // With even seeds, node a delays the upgrade until it restarts. Nothing may throw before that.
+      const isLate = seed % 2 === 0;
+      const { verdict } = simulate({
+        seed,
+        duration: 4000,
+        topology,
+        group: ({ id, life }) => group('counters', protocol(isLate && id === 'a' && life === 1 ? 'never' : 'automatic')),
+        storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
+        workload: workload(isLate ? 0 : 150),
+        model,
+        invariants,
+        ownTimes: true,
+        faults: allFaults,
+        network: rough,
+      });
+      expect({ seed, ...verdict }).toMatchObject({ seed, verdict: 'passed' });
+    }
+  },
+);
