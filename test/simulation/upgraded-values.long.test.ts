@@ -68,30 +68,39 @@ const PROTOCOLS = [
   ['speculativePaxos with undo', speculative(true), speculativePaxosInvariants],
 ] as const;
 
-const SEEDS = Number(process.env.SYNOD_SEEDS ?? 1);
+/** The first restarts all nodes, so the upgrade happens under load. The second makes them replay across it. */
+const RESTARTS = [800, 2000].map((at, number) => ({ number, fault: 'blackout', at, lasts: 100 }));
+
 const topology = colocated(['a', 'b', 'c']);
 
 test.each(PROTOCOLS)(
-  'under %s and all faults, a value stays linearizable with throws, and across its upgrade',
+  'under %s and faults, a value stays linearizable with throws, and with a late upgrade',
   async (_, protocol, invariants) => {
-    for (let seed = 1; seed <= 2 * SEEDS; seed++) {
+    for (let seed = 1; seed <= 2; seed++) {
       await new Promise(setImmediate);
-      // With even seeds, node a delays the upgrade until it restarts. Nothing may throw before that.
+      // With the second seed, node a delays the upgrade until it is restarted. Nothing may throw before that.
       const isLate = seed % 2 === 0;
+      let restarts = 0;
       const { verdict } = simulate({
         seed,
-        duration: 4000,
+        duration: 3000,
+        clients: 3,
         topology,
-        group: ({ id, life }) => group('counters', protocol(isLate && id === 'a' && life === 1 ? 'never' : 'automatic')),
+        group: ({ id, life }) => {
+          if (id === 'a') restarts = life - 1;
+          return group('counters', protocol(isLate && id === 'a' && life === 1 ? 'never' : 'automatic'));
+        },
         storage: ({ disk }) => logStorage({ disk, segmentBytes: 65_536 }),
         workload: workload(isLate ? 0 : 150),
         model,
         invariants,
         ownTimes: true,
         faults: allFaults,
+        ...(isLate && { plan: RESTARTS }),
         network: rough,
       });
       expect({ seed, ...verdict }).toMatchObject({ seed, verdict: 'passed' });
+      if (isLate) expect(restarts).toBeGreaterThan(0);
     }
   },
 );

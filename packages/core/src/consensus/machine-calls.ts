@@ -188,8 +188,12 @@ export class CalledMachine {
     const isUpgraded = !first.done && sameBytes(first.value, UPGRADED_MARK);
     this.machine.restore(
       (function* () {
-        if (!first.done && !isUpgraded) yield first.value;
-        yield* { [Symbol.iterator]: () => pieces };
+        try {
+          for (let piece = isUpgraded ? pieces.next() : first; !piece.done; piece = pieces.next()) yield piece.value;
+        } finally {
+          // The machine may stop reading early.
+          pieces.return?.();
+        }
       })(),
     );
     this.#isUpgraded = false;
