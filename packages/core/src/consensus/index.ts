@@ -63,9 +63,11 @@ export {
 } from './enrolment/admission-log.js';
 export { Enrolment } from './enrolment/enrolment.js';
 export * from './enrolment/messages.js';
+export * from './enrolment/upgrading-admission.js';
+export * from './execution-digests.js';
 export * from './log-clock.js';
 export * from './log-executor.js';
-export { CalledMachine, checkOf, codecsOf, ExecutionError } from './machine-calls.js';
+export { type BatchDigest, CalledMachine, checkOf, codecsOf, ExecutionError, isReplicatedValue } from './machine-calls.js';
 export { PromiseSurvey } from './promise-survey.js';
 export * from './protocol-part.js';
 export { meetsEveryPhase1, type QuorumSystem, type Quorums } from './quorum.js';

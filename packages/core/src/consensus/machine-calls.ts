@@ -9,6 +9,7 @@ import type { At, StateMachine, StateMachineCodecs } from '../replication/state-
 import { threwAt, thrownText } from '../replication/thrown.js';
 import { wasRolledBack } from '../replication/value-state.js';
 import { heldBy } from '../replication/versions.js';
+import { hasOwnState } from '../replication/wrapped-values.js';
 import type { ClientPort } from '../wiring/protocol.js';
 import { because, type CallOutcome, withinBytes } from './calls/call.js';
 import type { LoggedCalls } from './calls/call-sessions.js';
@@ -116,7 +117,7 @@ export class CalledMachine {
     try {
       return this.#outcomeOf('command', codecs.result, this.#execute(command, at));
     } catch (cause) {
-      if (!this.#isUpgraded || !wasRolledBack(cause) || this.#mayThrowAlone(payload, cause))
+      if (!this.#isUpgraded || !wasRolledBack(cause) || hasOwnState(this.machine) || this.#mayThrowAlone(payload, cause))
         throw new ExecutionError('APPLY_FAILED', threwAt(`${this.unit} ${at.index} (${shortText(command)})`, cause), { cause });
       if (isNotPlain(cause)) return because('unkept', cause.message);
       return because('threw', `the state machine threw at ${this.unit} ${at.index}, so this command has no effect: ${thrownText(cause)}`);

@@ -27,8 +27,10 @@ export interface HeldState<State> {
   readonly migrationLoss: string | undefined;
   /** Switches to the rules of this format. Call it whenever the format changes, and after a restore. */
   follow(format: number): void;
-  /** Keeps the rules of format 7 permanently, for a protocol whose log has no formats. */
+  /** Keeps the rules of format 7 until `upgrade`, for a protocol whose log has no formats. */
   useLegacyRules(): void;
+  /** Switches to format 8. Returns the function that reinstates the previous value, whose objects the switch leaves unchanged. */
+  upgrade(): () => void;
   /** Call it before the first command of a log. Returns whether it replaced the state, because that format copies `initial` differently. */
   prepareInitial(): boolean;
   /** Undefined unless `isTracked`. Outside a slot transaction, each command is a transaction of its own. */
@@ -78,6 +80,10 @@ export class CodedState<State> implements HeldState<State> {
   }
 
   useLegacyRules(): void {}
+
+  upgrade(): () => void {
+    return () => {};
+  }
 
   prepareInitial(): boolean {
     return false;

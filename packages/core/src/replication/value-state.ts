@@ -112,6 +112,15 @@ export class ValueState<State> implements HeldState<State> {
     this.#isFormatless = true;
   }
 
+  upgrade(): () => void {
+    const before = [this.#state, this.format, this.#isFormatless] as const;
+    this.#isFormatless = false;
+    this.follow(TRACKED_FORMAT);
+    return () => {
+      [this.#state, this.format, this.#isFormatless] = before;
+    };
+  }
+
   prepareInitial(): boolean {
     if (this.#initial === undefined || (this.#isPristine && (this.format ?? EXACT_FORMAT) >= EXACT_FORMAT)) return false;
     const { value } = this.#initial;
