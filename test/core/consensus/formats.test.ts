@@ -24,12 +24,32 @@ describe('the format of a log', () => {
     expect(t.slot(0)).toBe('barrier');
   });
 
-  test('is the first where one who votes does not say that it knows another, and nobody waits for it for long', () => {
-    const t = new Transcript().form().cut('*→C').elect('A', 'B');
+  test('is the first if a voter answers heartbeats but not the question for its format, as the first release does', () => {
+    const t = new Transcript().form().mute('*→C', 'askNode').elect('A', 'B');
     const x = t.submit('A', 'x');
     t.live(1000);
     expect(t.outcome(x)).toBe(1);
     expect(formatAt(t, 'A')).toBe(1);
+  });
+
+  test.each([
+    ['the newest', NEWEST_FORMAT],
+    ['an older one', 7],
+  ])('waits for a slow voter, and is %s if that voter supports no later one', (_, format) => {
+    const t = new Transcript().form().configure({ format }).crash('C').start('C').live(0).cut('*→C').elect('A', 'B');
+    t.live(3000, 'A', 'B').heal().live(1000);
+    const x = t.submit('A', 'x');
+    t.live(1000);
+    expect(t.outcome(x)).toBe(1);
+    expect(formatAt(t, 'A')).toBe(format);
+  });
+
+  test('is the newest if a voter stays down', () => {
+    const t = new Transcript().form().crash('C').elect('A', 'B').live(10_000, 'A', 'B');
+    const x = t.submit('A', 'x');
+    t.live(1000, 'A', 'B');
+    expect(t.outcome(x)).toBe(1);
+    expect(formatAt(t, 'A')).toBe(NEWEST_FORMAT);
   });
 
   test('stays as it was while nodes are replaced one by one, and one may go back', () => {

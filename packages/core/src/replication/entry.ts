@@ -135,7 +135,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 8 | 055e6179 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands |
  *
  * Every version opens the data of all earlier ones. The last barrier says which format the log has, so all replicas switch at one slot. A new log
- * begins with the newest format that its acceptors know. An old one keeps its own until somebody calls `upgrade()`, which asks every listed node
+ * begins with the newest format that its nodes know (`FirstFormat`). An old one keeps its own until somebody calls `upgrade()`, which asks every listed node
  * first and cannot be undone: older versions do not start on the data from then on.
  *
  * To change the format, give entries and snapshots a form that only the new one has, raise this number, and add a row.
