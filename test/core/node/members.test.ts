@@ -135,6 +135,7 @@ describe('the members of a deployment', () => {
     for (const self of cluster.topology.nodes) cluster.add(self, stockAt(self), group('winner', synod<string>()));
     cluster.run(3000);
     const changing = follow(cluster.node('a').members.change$({ remove: ['c'] }));
+    cluster.run(1000);
     expect(changing.error).toMatchObject({
       code: 'FIXED_MEMBERS',
       group: 'winner',

@@ -9,8 +9,9 @@ import { groupsIn } from '../wiring/group-like.js';
 import { Partitioned, type PartitionedClient, partitionedClient } from '../wiring/partitioned.js';
 import type { Memory, NodeIdentity } from '../wiring/tokens.js';
 import { takeBackup } from './backup/take-backup.js';
+import { CatalogChannel } from './catalog/channel.js';
 import type { Founding } from './identity/founding.js';
-import { DeploymentMembers, type KnownOnNode, type Members } from './members.js';
+import { DeploymentMembers, type KnownOnNode } from './members.js';
 import type { NamedGroups } from './node.js';
 import { nameOf, type ResolvedGroup } from './parts.js';
 
@@ -38,7 +39,8 @@ export interface NodeOfClients extends KnownOnNode {
 
 /** The client of each group, which `node.of(group)` returns, and its way to the actors of this node and back. */
 export class Clients {
-  readonly members: Members;
+  readonly members: DeploymentMembers;
+  readonly #catalog: CatalogChannel;
   readonly #clients = new Map<Group<unknown>, unknown>();
   readonly #whole = new Map<Partitioned<unknown>, PartitionedClient>();
   /** Messages from roles to the clients of this node, by the client's address. */
@@ -53,7 +55,8 @@ export class Clients {
     private readonly memory: Memory,
   ) {
     for (const resolved of groups) this.#clients.set(resolved.group, this.#client(resolved));
-    this.members = new DeploymentMembers(groups, (group) => this.#clients.get(group), scheduler, node);
+    this.#catalog = new CatalogChannel(addresses, identity.self, () => node.running());
+    this.members = new DeploymentMembers(groups, (group) => this.#clients.get(group), scheduler, node, this.#catalog);
   }
 
   /** Throws `ConfigurationError` (`UNKNOWN_GROUP`). */
@@ -105,11 +108,13 @@ export class Clients {
   /** From now on the clients get the answers of the actors. */
   join(system: ActorSystem): void {
     for (const [address, replies$] of this.#replies) system.addCaller(address, (message) => replies$.next(message));
+    this.#catalog.join(system);
   }
 
   /** The node has stopped or failed: nobody answers any more. */
   end(): void {
     for (const replies$ of this.#replies.values()) replies$.complete();
+    this.members.end();
   }
 
   #client(resolved: ResolvedGroup): unknown {

@@ -4,8 +4,11 @@ import type { NodeIdentity } from '../wiring/tokens.js';
 import { rolesOn, type WiredGroup } from './parts.js';
 
 /**
- * The same groups, where each that has no log is told whose members it has. Throws `ConfigurationError` (`CANNOT_FOLLOW`) if it names a group
- * that cannot decide on them.
+ * Links each group without a log to the log whose members it has. Throws `ConfigurationError` (`CANNOT_FOLLOW`) if it names a group that cannot
+ * decide on them.
+ *
+ * The program's choice matters only until the log's first membership change, which records the followers in the log. So a group that names
+ * none of several logs is offered to all of them, and keeps following the one that lists it.
  */
 export const follow = (groups: readonly WiredGroup[], identity: NodeIdentity): readonly WiredGroup[] => {
   const logs = groups.filter(({ protocol }) => protocol.changesMembers === 'by call');
@@ -13,19 +16,26 @@ export const follow = (groups: readonly WiredGroup[], identity: NodeIdentity): r
   const linked = groups.map((group): WiredGroup => {
     const { follows } = group.protocol;
     if (follows === undefined) return group;
-    const log = follows.group === undefined ? onlyOf(logs, identity) : named(follows.group, group, groups, identity);
-    if (log === undefined) return group;
+    const candidates = follows.group === undefined ? eligible(logs, identity) : [named(follows.group, group, groups, identity)];
+    const [first] = candidates;
+    if (first === undefined) return group;
     const roles = rolesOn(identity, group.protocol).map(({ name }) => name);
-    followers.set(log, [...(followers.get(log) ?? []), { name: group.group.name, roles, refuses: follows.refuses }]);
-    group.container.bind(MEMBERS_OF).toConstantValue(log.group.name);
-    return { ...group, protocol: { ...group.protocol, changesMembers: 'with another group' } };
+    const onlyIfListed = candidates.length > 1;
+    for (const log of candidates)
+      followers.set(log, [...(followers.get(log) ?? []), { name: group.group.name, roles, refuses: follows.refuses, onlyIfListed }]);
+    group.container.bind(MEMBERS_OF).toConstantValue(candidates.map((log) => log.group.name));
+    if (onlyIfListed) return group;
+    return {
+      ...group,
+      protocol: { ...group.protocol, changesMembers: 'with another group', follows: { ...follows, group: first.group.name } },
+    };
   });
   for (const [{ container }, those] of followers) container.bind(FOLLOWERS).toConstantValue(those);
   return linked;
 };
 
-const onlyOf = (logs: readonly WiredGroup[], identity: NodeIdentity): WiredGroup | undefined =>
-  logs.length === 1 && missing(identity).length === 0 ? logs[0] : undefined;
+const eligible = (logs: readonly WiredGroup[], identity: NodeIdentity): readonly WiredGroup[] =>
+  missing(identity).length === 0 ? logs : [];
 
 /** Nodes that may lead the log, and could not have the other group take over anything. */
 const missing = ({ topology }: NodeIdentity): readonly string[] =>

@@ -1,12 +1,21 @@
-import { catchError, concat, defer, ignoreElements, lastValueFrom, map, type Observable, of, type SchedulerLike } from 'rxjs';
-import { knowCopies } from '../copies.js';
+import { defer, ignoreElements, lastValueFrom, type Observable, type SchedulerLike } from 'rxjs';
+import { endOfCall } from '../consensus/call-options.js';
 import { RefusedError } from '../errors.js';
 import type { ChangesMembers, MemberChanges, SubmitOptions } from '../replication/client.js';
 import type { NodeIdentity } from '../wiring/tokens.js';
 import { ALL_ROLES } from '../wiring/topology.js';
+import { type ChangeProgress, fixedMembers, GroupRefusedError } from './catalog/change-result.js';
+import type { CatalogChannel } from './catalog/channel.js';
+import { type ChangeContext, ClusterChange } from './catalog/cluster-change.js';
+import type { Catalog, CatalogEntry, PlainChanges } from './catalog/messages.js';
+import { fromPlainChanges, toPlainChanges } from './catalog/plain-changes.js';
+import { FIXED_PROTOCOL } from './catalog/plan.js';
+import { RemoteChanges } from './catalog/remote-changes.js';
 import type { Heard } from './directory/messages.js';
 import type { NodeStatus } from './node.js';
-import { nameOf, type ResolvedGroup, takesPart } from './parts.js';
+import { nameOf, type ResolvedGroup, rolesOn, takesPart } from './parts.js';
+
+export { type ChangeProgress, GroupRefusedError };
 
 /** A member, as far as the node that is asked knows. */
 export interface Member {
@@ -17,13 +26,6 @@ export interface Member {
   readonly at?: string;
   /** Whether it answers the node that is asked; that it does not is noticed within half a minute, or at once by a transport that tells. */
   readonly answers: boolean;
-}
-
-/** How far a change is in one group. */
-export interface ChangeProgress {
-  readonly group: string;
-  /** In words; absent once the group is done with it. */
-  readonly waitsFor?: string;
 }
 
 /** Which nodes are the members of a deployment: of all its groups together. */
@@ -38,8 +40,9 @@ export interface Members {
    */
   knows(node: string): boolean;
   /**
-   * Changes them in one group after the other, while all serve. Resolves once no group needs those that were left out: they may be turned
-   * off, and their data deleted. If it was ended before that, call it again: groups that are done say so.
+   * Changes them in every group of the cluster, including groups that this node does not run, while all serve. Resolves once no group needs
+   * the nodes that were removed: they may be turned off, and their data deleted.
+   * If it was ended before that, call it again: groups that are done say so.
    *
    * Rejects with `GroupRefusedError`, as `changeMembers` of that group does. If its code is `FIXED_MEMBERS`, the group can never change its
    * members, and nothing was changed in any. `deadline` is for all groups together; by default each has 10 minutes.
@@ -47,20 +50,6 @@ export interface Members {
   change(changes: MemberChanges, options?: SubmitOptions): Promise<void>;
   /** As `change`; begins when subscribed to, and tells what is waited for. */
   change$(changes: MemberChanges, options?: SubmitOptions): Observable<ChangeProgress>;
-}
-
-/** One group refuses a change of members. Those that come before it in the deployment have made it. */
-export class GroupRefusedError extends RefusedError {
-  static {
-    knowCopies(GroupRefusedError, 'GroupRefusedError');
-  }
-
-  constructor(
-    readonly group: string,
-    override readonly cause: RefusedError,
-  ) {
-    super(cause.code, `group ${group}: ${cause.message}`, { cause });
-  }
 }
 
 /** What is known on the node that is asked. */
@@ -72,19 +61,41 @@ export interface KnownOnNode {
   heard(): Heard | undefined;
 }
 
-const NOTHING_HEARD: Heard = { places: [], groups: [], silent: [] };
+const NOTHING_HEARD: Heard = { places: [], groups: [], silent: [], foreignGroups: [], legacyNodes: [] };
 
-/** The members of all groups of a node. */
+/** Implements `node.members`, and serves this node's catalog of groups to other nodes. */
 export class DeploymentMembers implements Members {
   /** The members whenever a change was asked for here: whoever asks again for the same still names those that have left. */
   readonly #seen = new Set<string>();
+  readonly #context: ChangeContext;
 
   constructor(
     private readonly groups: readonly ResolvedGroup[],
     private readonly clientOf: (group: ResolvedGroup['group']) => unknown,
     private readonly scheduler: SchedulerLike,
     private readonly node: KnownOnNode,
-  ) {}
+    channel: CatalogChannel,
+  ) {
+    const changeLocally = (group: string, changes: PlainChanges, timeoutMs: number) => this.#changeLocally$(group, changes, timeoutMs);
+    const view = {
+      identity: () => node.identity(),
+      catalog: () => this.#catalog(),
+      members: () => this.list(),
+      legacyNodes: () => {
+        const heard = node.heard();
+        return heard?.legacyNodes.filter((name) => !heard.silent.includes(name));
+      },
+    };
+    this.#context = { channel, scheduler, view, changeLocally, remote: new RemoteChanges(channel, scheduler, changeLocally) };
+    channel
+      .received$('listGroups')
+      .subscribe(({ node, message: { life, id } }) => channel.respond(node, { kind: 'groupList', life, id, ...this.#catalog() }));
+  }
+
+  /** The node has stopped or failed. */
+  end(): void {
+    this.#context.remote.stop();
+  }
 
   list(): readonly Member[] {
     const { node: self, groups, peers } = this.node.status();
@@ -130,37 +141,62 @@ export class DeploymentMembers implements Members {
 
   change$(changes: MemberChanges, { deadline }: SubmitOptions = {}): Observable<ChangeProgress> {
     return defer(() => {
-      for (const { group, protocol } of this.groups)
-        if (protocol.changesMembers === undefined) throw fixed(group.name, protocol.follows !== undefined);
-      for (const { node } of this.list()) this.#seen.add(node);
+      const members = this.list().map(({ node }) => node);
+      // No survey is needed to refuse for a fixed group that runs on all members.
+      for (const group of this.groups)
+        if (typeOf(group) === 'fixed' && members.every((node) => group.topology.nodes.includes(node)))
+          throw fixedMembers(group.group.name, FIXED_PROTOCOL);
+      for (const node of members) this.#seen.add(node);
+      const checked = this.#checked(changes);
       const identity = this.node.identity();
-      if (!takesPart(identity) && [changes?.add, changes?.replace].some((nodes) => nodes?.includes(nameOf(identity))))
-        throw isClient(identity);
-      const end = deadline === undefined ? undefined : this.scheduler.now() + deadline;
-      const options = (): SubmitOptions => (end === undefined ? {} : { deadline: Math.max(0, end - this.scheduler.now()) });
-      const asked = this.groups.filter(({ protocol }) => protocol.changesMembers === 'by call');
-      return concat(
-        ...asked.map(({ group }) =>
-          changeIn$(group.name, () => (this.clientOf(group) as ChangesMembers).changeMembers$(changes, options())),
-        ),
-      );
+      if (!takesPart(identity) && [...checked.add, ...checked.replace].includes(nameOf(identity))) throw isClient(identity);
+      return new ClusterChange(
+        this.#context,
+        checked,
+        deadline === undefined ? undefined : endOfCall(this.scheduler.now(), deadline),
+      ).run$();
     });
+  }
+
+  #checked(changes: MemberChanges): PlainChanges {
+    try {
+      return toPlainChanges(changes);
+    } catch (error) {
+      const first = this.groups.find((group) => typeOf(group) === 'log');
+      throw error instanceof RefusedError && first !== undefined ? new GroupRefusedError(first.group.name, error) : error;
+    }
+  }
+
+  #changeLocally$(name: string, changes: PlainChanges, deadline: number): Observable<string> {
+    const log = this.groups.find((each) => each.group.name === name && typeOf(each) === 'log');
+    if (log === undefined) throw new Error(`this node has no log named ${name}`);
+    return (this.clientOf(log.group) as ChangesMembers).changeMembers$(fromPlainChanges(changes), { deadline });
+  }
+
+  #catalog(): Catalog {
+    const identity = this.node.identity();
+    const status = this.node.status().groups;
+    const { groups: changed, foreignGroups } = this.node.heard() ?? NOTHING_HEARD;
+    const configurations = new Map(changed.map(({ group, membership }) => [group, membership.newest]));
+    const groups = this.groups.map((resolved): CatalogEntry => {
+      const { group, protocol, topology } = resolved;
+      const newest = configurations.get(group.name);
+      return {
+        name: group.name,
+        members: newest?.members.map(({ node }) => node) ?? status[group.name]?.members ?? topology.nodes,
+        type: typeOf(resolved),
+        acceptsCalls: rolesOn(identity, protocol).some(({ name }) => name === protocol.entry),
+        log: protocol.follows?.group,
+        configuration: newest && { version: newest.version, followers: newest.followers ?? [] },
+      };
+    });
+    return { groups, elsewhere: foreignGroups };
   }
 }
 
-const changeIn$ = (group: string, change$: () => Observable<string>): Observable<ChangeProgress> =>
-  concat(defer(change$).pipe(map((waitsFor) => ({ group, waitsFor }))), of({ group })).pipe(
-    catchError((error) => {
-      throw error instanceof RefusedError ? new GroupRefusedError(group, error) : error;
-    }),
-  );
-
-/** `couldFollow`: whether it could have the members of another group, if it said of which one. */
-const fixed = (group: string, couldFollow: boolean): GroupRefusedError => {
-  const reason = couldFollow
-    ? 'it has no log, and does not say whose members it has (membersOf)'
-    : 'its protocol keeps the members that it began with';
-  return new GroupRefusedError(group, new RefusedError('FIXED_MEMBERS', `${reason}, so nothing was changed in any group`));
+const typeOf = ({ protocol }: ResolvedGroup): CatalogEntry['type'] => {
+  if (protocol.changesMembers === 'by call') return 'log';
+  return protocol.follows === undefined && protocol.changesMembers === undefined ? 'fixed' : 'follower';
 };
 
 const isClient = ({ self, called = self }: NodeIdentity): RefusedError =>

@@ -1,10 +1,11 @@
+import { ConfigurationError } from '../errors.js';
 import { isPlainName } from '../wiring/names.js';
 import type { GroupMembers } from './directory/messages.js';
 import type { ResolvedGroup } from './parts.js';
 
 /**
  * What to warn of where a node that has data starts with groups that it had not before. `kept`: the groups that it has data of. `changed`: the members of
- * those that have changed them.
+ * those that have changed them. Throws `ConfigurationError` (`CANNOT_FOLLOW`) if a group with data has lost the log that it follows.
  */
 export const doubtsOfNew = (
   groups: readonly ResolvedGroup[],
@@ -13,7 +14,53 @@ export const doubtsOfNew = (
 ): readonly string[] => {
   const added = groups.filter(({ group: { name } }) => !kept.has(name) && !changed.some(({ group }) => group === name));
   const left = [...kept].filter((name) => isPlainName(name) && !groups.some(({ group }) => group.name === name));
-  return [...renamed(added, left), ...added.flatMap((group) => cannotBegin(group, changed))];
+  const followers = groups.filter(({ protocol }) => protocol.follows !== undefined);
+  return [
+    ...renamed(added, left),
+    ...added.flatMap((group) => cannotBegin(group, changed)),
+    ...followers.flatMap((follower) => checkFollower(follower, groups, kept, changed)),
+  ];
+};
+
+/** Compares the program with the logs' configurations, which record the groups that follow them. */
+const checkFollower = (
+  { group: { name }, protocol }: ResolvedGroup,
+  groups: readonly ResolvedGroup[],
+  kept: ReadonlySet<string>,
+  changed: readonly GroupMembers[],
+): readonly string[] => {
+  const assigned = protocol.follows?.group;
+  const log = changed.find(({ membership }) => membership.newest.followers?.includes(name))?.group;
+  if (log === undefined) return unlisted(name, assigned, groups, kept, changed);
+  const hasLog = groups.some(({ group }) => group.name === log);
+  if (hasLog && (assigned ?? log) === log) return [];
+  const problem = hasLog
+    ? `group ${name} follows the members of group ${log}, and cannot switch to ${assigned}; give it membersOf: ${JSON.stringify(log)}`
+    : `group ${name} follows the members of group ${log}, which this program does not have; add ${log}, or remove ${name} too`;
+  if (kept.has(name)) throw new ConfigurationError('CANNOT_FOLLOW', problem);
+  return [problem];
+};
+
+/** Warns once, at the start that leaves a follower without a log to follow. */
+const unlisted = (
+  name: string,
+  assigned: string | undefined,
+  groups: readonly ResolvedGroup[],
+  kept: ReadonlySet<string>,
+  changed: readonly GroupMembers[],
+): readonly string[] => {
+  if (!kept.has(name))
+    return changed.some(({ group }) => group === assigned)
+      ? [
+          `group ${name} cannot follow group ${assigned}, whose members changed before it was added. Membership changes that affect it are refused (FIXED_MEMBERS); to avoid that, use a group with a log`,
+        ]
+      : [];
+  const logs = groups.filter(({ protocol }) => protocol.changesMembers === 'by call').map(({ group }) => group.name);
+  const earlier = logs.filter((log) => kept.has(log));
+  if (assigned !== undefined || earlier.length !== 1 || logs.length === 1) return [];
+  return [
+    `the program now has several logs, so group ${name} needs membersOf: ${JSON.stringify(earlier[0])}. It serves without that, but membership changes are refused (FIXED_MEMBERS)`,
+  ];
 };
 
 const renamed = (added: readonly ResolvedGroup[], left: readonly string[]): readonly string[] =>

@@ -5,6 +5,8 @@ export interface FollowingGroup {
   readonly name: string;
   readonly roles: readonly string[];
   readonly refuses: Refuses;
+  /** The program does not assign the group to this log. It follows only if the log's configuration already lists it. */
+  readonly onlyIfListed?: boolean;
 }
 
 /**
@@ -16,5 +18,5 @@ export type Refuses = (acceptors: readonly string[], stay: readonly string[]) =>
 /** In the container of a log: the groups that have no log, and whose members are those of this one. */
 export const FOLLOWERS = Symbol.for('@synod/core/followers') as ServiceIdentifier<readonly FollowingGroup[]>;
 
-/** In the container of a group without a log: the name of the group that decides on its members. Unbound if they never change. */
-export const MEMBERS_OF = Symbol.for('@synod/core/members-of') as ServiceIdentifier<string>;
+/** In the container of a group without a log: the names of the logs that may decide on its members. Unbound if they never change. */
+export const MEMBERS_OF = Symbol.for('@synod/core/members-of') as ServiceIdentifier<readonly string[]>;

@@ -75,7 +75,7 @@ export class Followers {
 
   /** Those that follow from `newest` to the next configuration: what was not taken over once is missing from then on. */
   after(newest: Configuration): readonly string[] {
-    return (newest.version === 0 ? this.groups : this.#in(newest)).map(({ name }) => name);
+    return (newest.version === 0 ? this.groups.filter(({ onlyIfListed }) => !onlyIfListed) : this.#in(newest)).map(({ name }) => name);
   }
 
   /** Whether these are other proposers: at the ballots of an era, registers have one set of them. */

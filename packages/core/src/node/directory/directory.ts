@@ -4,6 +4,7 @@ import type { Effects } from '../../actor/effect.js';
 import type { Role } from '../../actor/react.js';
 import { SmallState } from '../../consensus/small-state.js';
 import type { Topology } from '../../wiring/topology.js';
+import { advertisement, ForeignGroups } from './foreign-groups.js';
 import { GroupNames } from './group-names.js';
 import { encodeKept, type Kept } from './kept.js';
 import {
@@ -60,6 +61,7 @@ interface Asked {
  */
 export class Directory implements Role<DirectoryMessage> {
   readonly #groups: GroupNames;
+  readonly #foreign: ForeignGroups;
   readonly #places: Places;
   readonly #seeds: Seeds;
   readonly #asked = new Map<string, Asked>();
@@ -86,6 +88,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.#isKept = before.founders !== undefined;
     this.#groups = new GroupNames(about.topology.nodes, about.groups);
     for (const each of before.groups) this.#groups.learn(each);
+    this.#foreign = new ForeignGroups(before.advertised?.filter(({ node }) => this.#groups.has(node)));
     this.#places = new Places(context, effects, this.#groups, about.given, before.places);
     this.#seeds = new Seeds(context, effects, seeds);
     this.#state = new SmallState(effects, () => encodeKept(this.#kept));
@@ -115,8 +118,9 @@ export class Directory implements Role<DirectoryMessage> {
     const { node } = from;
     if (ask === 'nothing') this.#asked.set(node, { unanswered: 0, due: this.context.now() + EVERY });
     const learned = this.#learn({ places, groups }, node);
+    if ((this.#groups.has(node) || this.#places.has(node)) && this.#foreign.learn(node, places)) this.#keep();
     if (ask === 'again') this.#places.follow(node);
-    if (ask !== 'nothing') this.effects.send(from, { kind: 'tell', ask: 'nothing', ...this.#news });
+    if (ask !== 'nothing') this.#send(node, 'nothing');
     if (ask !== 'nothing' && !this.#places.has(node)) this.#clients.set(node, this.context.now());
     if (learned) this.#passOn(ask === 'nothing' ? undefined : node);
     else this.#show();
@@ -164,7 +168,7 @@ export class Directory implements Role<DirectoryMessage> {
         }
         if (asked.unanswered > 0 || this.#places.isUnreached(node)) this.#places.follow(node);
         const ask = asked.unanswered > 0 ? 'again' : 'answer';
-        this.effects.send(this.context.address(DIRECTORY, node), { kind: 'tell', ask, ...this.#news });
+        this.#send(node, ask);
         asked.due = now + Math.min(EVERY, RETRY * 2 ** asked.unanswered++);
       }
       next = Math.min(next, asked.due);
@@ -173,6 +177,13 @@ export class Directory implements Role<DirectoryMessage> {
     if (!this.#otherMembers.every(isResponsive)) next = Math.min(next, this.#seeds.probe(isResponsive));
     this.#show();
     this.effects.startTimer('ask', Math.max(GATHER, next - now), { kind: 'askTimer' });
+  }
+
+  /** Only members exchange their groups: a client asks for the catalog when it needs it. */
+  #send(node: string, ask: Tell['ask']): void {
+    const { places, groups } = this.#news;
+    const own = this.#groups.has(this.#self) && this.#groups.has(node) ? this.#groups.without(node) : [];
+    this.effects.send(this.context.address(DIRECTORY, node), { kind: 'tell', ask, places: [...places, advertisement(own)], groups });
   }
 
   /** False for a node that this one does not ask, and for one that has left a request unanswered until the retry. */
@@ -197,8 +208,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.#show();
     const now = this.context.now();
     for (const [node, asked] of this.#asked) if (node !== told) asked.due = now;
-    for (const node of this.#clients.keys())
-      if (node !== told) this.effects.send(this.context.address(DIRECTORY, node), { kind: 'tell', ask: 'nothing', ...this.#news });
+    for (const node of this.#clients.keys()) if (node !== told) this.#send(node, 'nothing');
     this.effects.startTimer('ask', GATHER, { kind: 'askTimer' });
   }
 
@@ -238,11 +248,13 @@ export class Directory implements Role<DirectoryMessage> {
   #forget(node: string): void {
     this.#asked.delete(node);
     this.#places.forget(node);
+    this.#foreign.forget(node);
   }
 
   #show(): void {
     const silent = [...this.#asked.keys()].filter((node) => !this.#isResponsive(node));
-    this.context.gauges.heard = { ...this.#news, silent } satisfies Heard;
+    const { groups: foreignGroups, legacyNodes } = this.#foreign;
+    this.context.gauges.heard = { ...this.#news, silent, foreignGroups, legacyNodes } satisfies Heard;
   }
 
   // ── keeping ────────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -254,7 +266,12 @@ export class Directory implements Role<DirectoryMessage> {
   get #kept(): Kept {
     const { joined, takesPart, topology } = this.about;
     const isNeeded = takesPart && (joined || this.#groups.changed.length > 0);
-    return { ...this.#news, founders: isNeeded ? foundersOf(topology) : undefined, hasLeft: this.#hasLeft };
+    return {
+      ...this.#news,
+      founders: isNeeded ? foundersOf(topology) : undefined,
+      hasLeft: this.#hasLeft,
+      advertised: this.#foreign.stored,
+    };
   }
 
   /** What is sent from now on waits for it. */

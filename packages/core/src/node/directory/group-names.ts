@@ -1,4 +1,5 @@
 import { isNewer, type Membership } from '../../replication/membership.js';
+import type { GroupPlacement } from '../catalog/messages.js';
 import type { GroupMembers } from './messages.js';
 
 /** The names of the members of all groups, as far as a node has heard. */
@@ -26,6 +27,12 @@ export class GroupNames {
 
   has(node: string): boolean {
     return this.#members.has(node);
+  }
+
+  /** The groups of this node that do not include that one. */
+  without(node: string): readonly GroupPlacement[] {
+    const all = [...this.groups].map(([name, first]) => ({ name, members: this.#needed(name, first) }));
+    return all.filter(({ members }) => !members.includes(node));
   }
 
   /** Whether that was new. */

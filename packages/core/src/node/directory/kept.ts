@@ -1,8 +1,8 @@
 import type { RecoveredRole } from '../../actor/actor.js';
 import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
-import { flag, orNone, structure } from '../../encoding/fields.js';
+import { ascii, flag, list, orNone, structure, text } from '../../encoding/fields.js';
 import { StorageError } from '../../errors.js';
-import { type Founder, founders, type News, newsFields } from './messages.js';
+import { type Advertised, type Founder, founders, type News, newsFields } from './messages.js';
 
 /** What the directory of a node keeps. */
 export interface Kept extends News {
@@ -10,15 +10,20 @@ export interface Kept extends News {
   readonly founders: readonly Founder[] | undefined;
   /** The node was a member with these data, and is none any more. */
   readonly hasLeft: boolean;
+  /** Stored after the other fields, and only if there is any: earlier releases ignore it. */
+  readonly advertised?: readonly Advertised[];
 }
 
 const FORMAT = 1;
-const kept = structure<Kept>({ ...newsFields, founders: orNone(founders), hasLeft: flag });
+const kept = structure<Omit<Kept, 'advertised'>>({ ...newsFields, founders: orNone(founders), hasLeft: flag });
+const advertisedField = list(structure<Advertised>({ node: ascii, groups: text }), 5);
 
 export const encodeKept = (state: Kept): Uint8Array => {
-  const writer = new ByteWriter(1 + kept.size(state));
+  const { advertised = [] } = state;
+  const writer = new ByteWriter(1 + kept.size(state) + (advertised.length > 0 ? advertisedField.size(advertised) : 0));
   writer.u8(FORMAT);
   kept.write(state, writer);
+  if (advertised.length > 0) advertisedField.write(advertised, writer);
   return writer.bytes;
 };
 
@@ -32,5 +37,6 @@ export const lastKept = (recovered: RecoveredRole | undefined): Kept | undefined
       'UNKNOWN_FORMAT',
       'what this node keeps of other nodes was written by a newer version of Synod: install that version on this node, or a later one; its data are as they were',
     );
-  return kept.read(reader);
+  const state = kept.read(reader);
+  return reader.remaining > 0 ? { ...state, advertised: advertisedField.read(reader) } : state;
 };

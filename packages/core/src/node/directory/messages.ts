@@ -6,6 +6,7 @@ import { type Membership, membershipField } from '../../replication/membership.j
 import type { GroupWire } from '../../transport/frame.js';
 import { isPlainName } from '../../wiring/names.js';
 import type { Topology } from '../../wiring/topology.js';
+import { CATALOG, catalogWire, type GroupPlacement } from '../catalog/messages.js';
 import { INTRODUCER, introducerWire } from '../identity/messages.js';
 import { LACKING, lackingWire } from '../lacking/messages.js';
 import { REMARKS, remarksWire } from '../remarks/messages.js';
@@ -45,6 +46,16 @@ export interface News {
 export interface Heard extends News {
   /** Those that do not answer. */
   readonly silent: readonly string[];
+  /** The groups of other members that do not include this node. */
+  readonly foreignGroups: readonly GroupPlacement[];
+  /** The nodes that run a release without a catalog. */
+  readonly legacyNodes: readonly string[];
+}
+
+/** The groups that a node has advertised, in the form in which it sent them. */
+export interface Advertised {
+  readonly node: string;
+  readonly groups: string;
 }
 
 /** To every other node, from time to time, and as an answer to that. */
@@ -125,6 +136,7 @@ export const NODES_WIRE: GroupWire = {
     { name: INTRODUCER, kinds: [], later: Object.entries(introducerWire) },
     { name: REMARKS, kinds: [], later: Object.entries(remarksWire) },
     { name: LACKING, kinds: [], later: Object.entries(lackingWire) },
+    { name: CATALOG, kinds: [], later: Object.entries(catalogWire) },
   ],
 };
 

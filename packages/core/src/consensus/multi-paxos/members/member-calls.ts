@@ -8,8 +8,8 @@ import type { Quorums } from '../../quorum.js';
 import { nameOf } from '../../quorums/named.js';
 import type { ChangeTold, MembersWish } from '../messages.js';
 
-/** ms, unless said: as long as it may take to copy a large state. */
-const PATIENCE = 600_000;
+/** The default: as long as it may take to copy a large state. */
+export const CHANGE_TIMEOUT_MS = 600_000;
 
 /** What the client needs of its node. */
 interface Door {
@@ -24,23 +24,11 @@ export class MemberCalls {
   constructor(private readonly door: Door) {}
 
   /** Errors with `RefusedError` (`BAD_CHANGE`) if it says nothing that can be done. */
-  change$(changes: MemberChanges, { deadline = PATIENCE }: SubmitOptions = {}): Observable<string> {
+  change$(changes: MemberChanges, { deadline = CHANGE_TIMEOUT_MS }: SubmitOptions = {}): Observable<string> {
     return new Observable((subscriber) => {
-      const { add = [], remove = [], replace = [], force = false, roles, quorums } = changes ?? {};
-      const rule = ruleIn(quorums);
-      check({ add, remove, replace }, roles, rule);
+      const checked = checkChanges(changes);
       if (this.#caller !== undefined) throw new RefusedError('BUSY', 'this node is at another change of members; wait until that is done');
-      const placed = roles && Object.entries(roles).map(([node, roles]) => ({ node, roles }));
-      this.door.send({
-        kind: 'membersWish',
-        add,
-        remove,
-        replace,
-        force,
-        roles: placed,
-        quorums: rule,
-        deadline: endOfCall(this.door.now(), deadline),
-      });
+      this.door.send({ kind: 'membersWish', ...checked, deadline: endOfCall(this.door.now(), deadline) });
       this.#caller = subscriber;
       return () => {
         if (this.#caller === subscriber) this.#caller = undefined;
@@ -65,6 +53,14 @@ export class MemberCalls {
     this.#caller?.error(error);
   }
 }
+
+/** The changes in the form that messages carry. Throws `RefusedError` (`BAD_CHANGE`). */
+export const checkChanges = (changes: MemberChanges) => {
+  const { add = [], remove = [], replace = [], force = false, roles, quorums } = changes ?? {};
+  const rule = ruleIn(quorums);
+  check({ add, remove, replace }, roles, rule);
+  return { add, remove, replace, force, roles: roles && Object.entries(roles).map(([node, roles]) => ({ node, roles })), quorums: rule };
+};
 
 const ROLES: readonly MemberRole[] = ['proposer', 'leader', 'acceptor', 'learner', '*'];
 

@@ -1,0 +1,151 @@
+import {
+  catchError,
+  concat,
+  concatMap,
+  defer,
+  EMPTY,
+  filter,
+  ignoreElements,
+  map,
+  type Observable,
+  of,
+  repeat,
+  type SchedulerLike,
+  tap,
+  throwError,
+  timer,
+} from 'rxjs';
+import { CHANGE_TIMEOUT_MS } from '../../consensus/multi-paxos/members/member-calls.js';
+import { RefusedError } from '../../errors.js';
+import { type ChangeProgress, fixedMembers, GroupRefusedError } from './change-result.js';
+import type { CatalogChannel } from './channel.js';
+import type { PlainChanges } from './messages.js';
+import { ChangePlanner, type Step } from './plan.js';
+import { type ChangeLocally, DelegateFailedError, type RemoteChanges } from './remote-changes.js';
+import { type LocalView, type Survey, survey$ } from './survey.js';
+
+/** A survey without a quorum reports that after this time. */
+const SURVEY_TIMEOUT_MS = 2000;
+const REPLAN_DELAY_MS = 200;
+
+export interface ChangeContext {
+  readonly channel: CatalogChannel;
+  readonly remote: RemoteChanges;
+  readonly scheduler: SchedulerLike;
+  readonly view: LocalView;
+  readonly changeLocally: ChangeLocally;
+}
+
+/**
+ * One membership change of the whole cluster. Each round surveys the members for their groups, and changes the logs that are not done yet. The
+ * change is done when a round finds none, so it includes groups that were deployed meanwhile.
+ */
+export class ClusterChange {
+  readonly #done = new Set<string>();
+  /** Nodes that failed to run a step. They are tried last. */
+  readonly #failed: string[] = [];
+  #isDone = false;
+  /** The last report that something is being waited for. */
+  #waiting: ChangeProgress | undefined;
+  #end: number;
+
+  /** `deadline`: the time by which all groups must be done. Without it, each group has its own timeout. */
+  constructor(
+    private readonly context: ChangeContext,
+    private readonly changes: PlainChanges,
+    private readonly deadline: number | undefined,
+  ) {
+    this.#end = deadline ?? context.scheduler.now() + CHANGE_TIMEOUT_MS;
+  }
+
+  run$(): Observable<ChangeProgress> {
+    const { channel, scheduler, view } = this.context;
+    return defer(() => survey$(channel, scheduler, view, this.changes, Math.min(this.#end, scheduler.now() + SURVEY_TIMEOUT_MS))).pipe(
+      concatMap((survey) => this.#round$(survey)),
+      repeat({ delay: () => (this.#isDone ? EMPTY : of(0)) }),
+      filter(({ group, waitsFor }) => group !== this.#waiting?.group || waitsFor !== this.#waiting.waitsFor),
+      tap((progress) => {
+        this.#waiting = progress.waitsFor === undefined ? undefined : progress;
+      }),
+    );
+  }
+
+  #round$({ catalogs, hasQuorum, silent }: Survey): Observable<ChangeProgress> {
+    const { view } = this.context;
+    const firstGroup = (): string => view.catalog().groups[0]?.name ?? '';
+    if (!hasQuorum) return this.#wait$(firstGroup(), `${silent.join(', ')} must answer first: too few of the voting nodes do`);
+    if (catalogs.size === 0) throw new GroupRefusedError(firstGroup(), oldNodes());
+    const deciders = view.members().filter(({ roles }) => roles.includes('acceptor') || roles.includes('leader'));
+    const plan = new ChangePlanner(
+      view.identity().self,
+      catalogs,
+      deciders.map(({ node }) => node),
+      this.changes,
+    ).plan();
+    if (plan.kind === 'fixed') throw fixedMembers(plan.group, plan.reason, [...this.#done]);
+    if (plan.kind === 'wait') return this.#wait$(plan.group, plan.reason);
+    const steps = plan.steps.filter(({ group }) => !this.#done.has(group));
+    this.#isDone = steps.length === 0;
+    const local = new Set(view.catalog().groups.flatMap(({ name, type, acceptsCalls }) => (type === 'log' && acceptsCalls ? [name] : [])));
+    return concat(...steps.map((step) => this.#step$(step, local.has(step.group)))).pipe(
+      catchError((error) => (error instanceof DelegateFailedError ? this.#pause$() : throwError(() => error))),
+    );
+  }
+
+  #step$({ group, changes, delegates, waitsFor }: Step, isLocal: boolean): Observable<ChangeProgress> {
+    const { scheduler, remote, changeLocally } = this.context;
+    const delegate = delegates.toSorted((a, b) => this.#failed.lastIndexOf(a) - this.#failed.lastIndexOf(b))[0];
+    const change$ = defer(() => {
+      const timeoutMs = Math.max(0, this.#end - scheduler.now());
+      if (isLocal) return changeLocally(group, changes, timeoutMs);
+      if (delegate === undefined)
+        return concat(
+          of('no node that accepts its calls answers'),
+          throwError(() => new DelegateFailedError()),
+        );
+      return remote.change$(delegate, group, changes, timeoutMs);
+    });
+    const done$ = defer(() => {
+      this.#done.add(group);
+      this.#end = this.deadline ?? scheduler.now() + CHANGE_TIMEOUT_MS;
+      return of({ group });
+    });
+    return concat(
+      concat(waitsFor === undefined ? EMPTY : of(waitsFor), change$).pipe(map((waitsFor) => ({ group, waitsFor }))),
+      done$,
+    ).pipe(
+      catchError((error) => {
+        if (error instanceof DelegateFailedError) {
+          if (delegate !== undefined) this.#failed.push(delegate);
+          this.#checkDeadline(group, this.#waiting?.waitsFor ?? 'no leader has answered');
+        }
+        throw error instanceof RefusedError ? new GroupRefusedError(group, error) : error;
+      }),
+    );
+  }
+
+  #wait$(group: string, waitsFor: string): Observable<ChangeProgress> {
+    return concat(
+      of({ group, waitsFor }),
+      defer(() => {
+        this.#checkDeadline(group, waitsFor);
+        return this.#pause$();
+      }),
+    );
+  }
+
+  #pause$(): Observable<never> {
+    return timer(REPLAN_DELAY_MS, this.context.scheduler).pipe(ignoreElements());
+  }
+
+  #checkDeadline(group: string, reason: string): void {
+    if (this.context.scheduler.now() < this.#end) return;
+    throw new GroupRefusedError(group, new RefusedError('UNAVAILABLE', `the change is not done yet: ${reason}. Ask again to continue it`));
+  }
+}
+
+const oldNodes = (): RefusedError =>
+  new RefusedError(
+    'OLD_NODES',
+    'the members run an older version of Synod, which cannot list the groups of the cluster for a client. Ask for the change at a member, or upgrade one first. Nothing was changed',
+  );

@@ -1,0 +1,124 @@
+import { ascii, flag, index, list, message, oneOf, orNone, since, structure, text } from '../../encoding/fields.js';
+import type { MessageCodec } from '../../encoding/message-codec.js';
+import { type QuorumRule, ruleField } from '../../replication/membership.js';
+
+/** The role that lists a node's groups and runs membership changes for other nodes, in the group of the directory. */
+export const CATALOG = 'catalog';
+
+export interface GroupPlacement {
+  readonly name: string;
+  readonly members: readonly string[];
+}
+
+/** A group in a node's program, as that node sees it. */
+export interface CatalogEntry extends GroupPlacement {
+  /** A `log` decides its own members, a `follower` can take those of a log, and the members of a `fixed` group never change. */
+  readonly type: 'log' | 'follower' | 'fixed';
+  /** Whether the node accepts calls for this group. */
+  readonly acceptsCalls: boolean;
+  /** For a follower: the log that the program assigns to it, if any. */
+  readonly log: string | undefined;
+  /** For a log: the newest configuration known to the node's directory. Undefined before the first change. */
+  readonly configuration: LogConfiguration | undefined;
+}
+
+export interface LogConfiguration {
+  readonly version: number;
+  readonly followers: readonly string[];
+}
+
+export interface Catalog {
+  readonly groups: readonly CatalogEntry[];
+  /** The groups that other members last advertised, of which this node is not a member. */
+  readonly elsewhere: readonly GroupPlacement[];
+}
+
+/** `MemberChanges` in serializable form. */
+export interface PlainChanges {
+  readonly add: readonly string[];
+  readonly remove: readonly string[];
+  readonly replace: readonly string[];
+  readonly roles: readonly { readonly node: string; readonly roles: readonly string[] }[];
+  readonly quorums: QuorumRule | undefined;
+  readonly force: boolean;
+}
+
+/** A response repeats both fields of its request. */
+export interface Correlated {
+  /** Random, and different after each restart of the requester. */
+  readonly life: number;
+  readonly id: number;
+}
+
+export interface ListGroups extends Correlated {
+  readonly kind: 'listGroups';
+}
+
+export interface GroupList extends Correlated, Catalog {
+  readonly kind: 'groupList';
+}
+
+/** Asks a node to change the members of one of its groups. The requester repeats it until the change ends. */
+export interface ChangeGroup extends Correlated, PlainChanges {
+  readonly kind: 'changeGroup';
+  readonly group: string;
+  readonly timeoutMs: number;
+}
+
+export interface ChangeState {
+  /** `failed`: this node cannot run the change, but another node may. */
+  readonly status: 'waiting' | 'done' | 'refused' | 'failed';
+  /** The code of the `RefusedError`, if refused. */
+  readonly code: string;
+  readonly reason: string;
+}
+
+export interface GroupChange extends Correlated, ChangeState {
+  readonly kind: 'groupChange';
+}
+
+export type CatalogRequest = ListGroups | ChangeGroup;
+export type CatalogResponse = GroupList | GroupChange;
+
+const names = list(ascii, 1);
+const correlated = { life: index, id: index };
+const placement = { name: ascii, members: names };
+
+const placementsField = list(structure<GroupPlacement>(placement), 5);
+
+const entry = structure<CatalogEntry>({
+  ...placement,
+  type: oneOf('log', 'follower', 'fixed'),
+  acceptsCalls: flag,
+  log: orNone(ascii),
+  configuration: orNone(structure<LogConfiguration>({ version: index, followers: names })),
+});
+
+/** Nodes of earlier releases drop these. */
+export const catalogWire: Readonly<Record<(CatalogRequest | CatalogResponse)['kind'], MessageCodec>> = {
+  listGroups: since(4, message<ListGroups>('listGroups', correlated)),
+  groupList: since(4, message<GroupList>('groupList', { ...correlated, groups: list(entry, 9), elsewhere: placementsField })),
+  changeGroup: since(
+    4,
+    message<ChangeGroup>('changeGroup', {
+      ...correlated,
+      group: ascii,
+      timeoutMs: index,
+      add: names,
+      remove: names,
+      replace: names,
+      roles: list(structure<PlainChanges['roles'][number]>({ node: ascii, roles: names }), 5),
+      quorums: orNone(ruleField),
+      force: flag,
+    }),
+  ),
+  groupChange: since(
+    4,
+    message<GroupChange>('groupChange', {
+      ...correlated,
+      status: oneOf('waiting', 'done', 'refused', 'failed'),
+      code: ascii,
+      reason: text,
+    }),
+  ),
+};

@@ -1,0 +1,127 @@
+import {
+  defer,
+  distinctUntilChanged,
+  filter,
+  ignoreElements,
+  map,
+  merge,
+  type Observable,
+  type SchedulerLike,
+  Subscription,
+  takeWhile,
+  tap,
+  throwError,
+  timeout,
+  timer,
+} from 'rxjs';
+import { RefusedError } from '../../errors.js';
+import type { CatalogChannel } from './channel.js';
+import type { ChangeGroup, ChangeState, PlainChanges } from './messages.js';
+
+const POLL_INTERVAL_MS = 100;
+/** After this much silence, each side gives up on the other. */
+const SILENCE_TIMEOUT_MS = 5000;
+/** The result of a change is kept this long, so that a late request does not start the change again. */
+const RESULT_TTL_MS = 60_000;
+
+/** The node that was to run a change cannot do so. Another node may. */
+export class DelegateFailedError extends Error {}
+
+/** Runs the change in a group of this node. Emits what the change is waiting for. */
+export type ChangeLocally = (group: string, changes: PlainChanges, timeoutMs: number) => Observable<string>;
+
+interface Run {
+  readonly node: string;
+  readonly group: string;
+  readonly subscription: Subscription;
+  state: ChangeState;
+  polledAt: number;
+}
+
+/** Delegates the membership change of a group that this node does not run, and runs the changes that other nodes delegate. */
+export class RemoteChanges {
+  readonly #runs = new Map<string, Run>();
+
+  constructor(
+    private readonly channel: CatalogChannel,
+    private readonly scheduler: SchedulerLike,
+    private readonly changeLocally: ChangeLocally,
+  ) {
+    channel.received$('changeGroup').subscribe(({ node, message }) => {
+      const key = `${node}/${message.life}/${message.id}`;
+      const run = this.#runs.get(key) ?? this.#start(key, node, message);
+      run.polledAt = scheduler.now();
+      channel.respond(node, { kind: 'groupChange', life: message.life, id: message.id, ...run.state });
+    });
+  }
+
+  /** Emits what the change is waiting for. Errors with the delegate's `RefusedError`, or with `DelegateFailedError`. */
+  change$(delegate: string, group: string, changes: PlainChanges, timeoutMs: number): Observable<string> {
+    const { channel, scheduler } = this;
+    return defer(() => {
+      const id = channel.nextId();
+      const end = scheduler.now() + timeoutMs;
+      const polls$ = timer(0, POLL_INTERVAL_MS, scheduler).pipe(
+        tap(() => {
+          if (scheduler.now() >= end) throw new DelegateFailedError();
+          const left = Math.min(Math.ceil(end - scheduler.now()), Number.MAX_SAFE_INTEGER);
+          channel.request(delegate, { kind: 'changeGroup', id, group, timeoutMs: left, ...changes });
+        }),
+        ignoreElements(),
+      );
+      return merge(channel.received$('groupChange').pipe(filter(({ message }) => message.id === id)), polls$).pipe(
+        timeout({ each: SILENCE_TIMEOUT_MS, scheduler, with: () => throwError(() => new DelegateFailedError()) }),
+        takeWhile(({ message }) => message.status !== 'done'),
+        map(({ message: { status, code, reason } }) => {
+          if (status === 'refused') throw new RefusedError(code, reason);
+          if (status === 'failed') throw new DelegateFailedError();
+          return reason;
+        }),
+        filter((reason) => reason !== ''),
+        distinctUntilChanged(),
+      );
+    });
+  }
+
+  /** The node stops. */
+  stop(): void {
+    for (const { subscription } of this.#runs.values()) subscription.unsubscribe();
+    this.#runs.clear();
+  }
+
+  #start(key: string, node: string, request: ChangeGroup): Run {
+    const now = this.scheduler.now();
+    for (const [otherKey, other] of this.#runs) {
+      // A caller that timed out and asks again must not be blocked by its own earlier request.
+      if (other.node === node && other.group === request.group)
+        end(other, { status: 'refused', code: 'BUSY', reason: 'this node has started another membership change; wait until that is done' });
+      if (other.subscription.closed && now - other.polledAt > RESULT_TTL_MS) this.#runs.delete(otherKey);
+    }
+    const run: Run = { node, group: request.group, subscription: new Subscription(), state: stateOf('waiting'), polledAt: now };
+    this.#runs.set(key, run);
+    run.subscription.add(
+      timer(SILENCE_TIMEOUT_MS, SILENCE_TIMEOUT_MS, this.scheduler).subscribe(() => {
+        if (this.scheduler.now() - run.polledAt >= SILENCE_TIMEOUT_MS) end(run, stateOf('failed'));
+      }),
+    );
+    run.subscription.add(
+      defer(() => this.changeLocally(request.group, request, request.timeoutMs)).subscribe({
+        next: (reason) => {
+          run.state = stateOf('waiting', reason);
+        },
+        complete: () => end(run, stateOf('done')),
+        error: (error) =>
+          end(run, error instanceof RefusedError ? { status: 'refused', code: error.code, reason: error.message } : stateOf('failed')),
+      }),
+    );
+    return run;
+  }
+}
+
+const stateOf = (status: ChangeState['status'], reason = ''): ChangeState => ({ status, code: '', reason });
+
+const end = (run: Run, state: ChangeState): void => {
+  if (run.subscription.closed) return;
+  run.state = state;
+  run.subscription.unsubscribe();
+};

@@ -1,0 +1,63 @@
+import { isPlainName } from '../../wiring/names.js';
+import type { GroupPlacement } from '../catalog/messages.js';
+import type { Advertised, Place } from './messages.js';
+
+/**
+ * Groups are advertised as the address of a node that cannot exist. Every earlier release ignores such an address, whereas some lose the rest
+ * of the frame after a new field, and all warn about a new message.
+ */
+const GROUPS = '@groups';
+
+/** The `Place` that advertises these groups. Even without groups, it shows that the sender has a catalog. */
+export const advertisement = (groups: readonly GroupPlacement[]): Place => ({
+  node: GROUPS,
+  at: groups.map(({ name, members }) => [name, ...members].join(' ')).join('\n'),
+  moves: 0,
+});
+
+const parse = (advertised: string): readonly GroupPlacement[] =>
+  advertised
+    .split('\n')
+    .map((line) => line.split(' '))
+    .filter((names) => names.every(isPlainName))
+    .map(([name = '', ...members]) => ({ name, members }));
+
+/** The groups that other members run and that do not include this node. They are stored, so they stay known while those members are down. */
+export class ForeignGroups {
+  /** By node, its last advertisement, unless that was empty. */
+  readonly #advertised: Map<string, string>;
+  readonly #legacy = new Set<string>();
+
+  constructor(stored: readonly Advertised[] = []) {
+    this.#advertised = new Map(stored.map(({ node, groups }) => [node, groups]));
+  }
+
+  get stored(): readonly Advertised[] {
+    return [...this.#advertised].map(([node, groups]) => ({ node, groups }));
+  }
+
+  get groups(): readonly GroupPlacement[] {
+    return [...new Set(this.#advertised.values())].flatMap(parse);
+  }
+
+  /** The nodes that run a release without a catalog. */
+  get legacyNodes(): readonly string[] {
+    return [...this.#legacy];
+  }
+
+  /** Takes the advertisement among the places that a node has sent. Returns whether `stored` has changed. */
+  learn(node: string, places: readonly Place[]): boolean {
+    const advertised = places.find((place) => place.node === GROUPS)?.at;
+    if (advertised === undefined) this.#legacy.add(node);
+    else this.#legacy.delete(node);
+    if (advertised === undefined || advertised === (this.#advertised.get(node) ?? '')) return false;
+    if (advertised === '') this.#advertised.delete(node);
+    else this.#advertised.set(node, advertised);
+    return true;
+  }
+
+  forget(node: string): void {
+    this.#advertised.delete(node);
+    this.#legacy.delete(node);
+  }
+}
