@@ -175,9 +175,15 @@ export class DeploymentMembers implements Members {
 
   #catalog(): Catalog {
     const identity = this.node.identity();
-    const status = this.node.status().groups;
-    const { groups: changed, foreignGroups } = this.node.heard() ?? NOTHING_HEARD;
+    const heard = this.node.heard();
+    const { groups: changed, foreignGroups } = heard ?? NOTHING_HEARD;
+    // The status is expensive, and needed only without a directory.
+    const status = heard === undefined ? this.node.status().groups : {};
     const configurations = new Map(changed.map(({ group, membership }) => [group, membership.newest]));
+    for (const {
+      membership: { newest },
+    } of changed)
+      for (const follower of newest.followers ?? []) configurations.set(follower, newest);
     const groups = this.groups.map((resolved): CatalogEntry => {
       const { group, protocol, topology } = resolved;
       const newest = configurations.get(group.name);

@@ -18,7 +18,7 @@ export interface CatalogEntry extends GroupPlacement {
   readonly acceptsCalls: boolean;
   /** For a follower: the log that the program assigns to it, if any. */
   readonly log: string | undefined;
-  /** For a log: the newest configuration known to the node's directory. Undefined before the first change. */
+  /** The newest configuration of the log, or of the log that lists this follower. Undefined before the first change. */
   readonly configuration: LogConfiguration | undefined;
 }
 
