@@ -7,7 +7,7 @@ describe('a learner', () => {
   const after = (...steps: readonly (readonly [at: number, commit: number, next: number])[]): boolean => {
     const lateness = new Lateness();
     for (const [at, commit, next] of steps) lateness.look(commit, next, at);
-    return lateness.isBehind;
+    return lateness.isLagging;
   };
 
   test('that has just started is behind until it has executed what was chosen before', () => {
@@ -20,9 +20,9 @@ describe('a learner', () => {
     const hears = (commit: number): boolean => {
       const lateness = new Lateness();
       lateness.look(1, 1, 0);
-      lateness.hearLeader(commit, 1);
+      lateness.hearLeader(commit, 1, 0);
       lateness.look(commit, 1, 10);
-      return lateness.isBehind;
+      return lateness.isBehind(10);
     };
     expect([hears(600), hears(3)]).toEqual([true, false]);
   });
@@ -41,6 +41,31 @@ describe('a learner', () => {
     ] as const;
     expect(after(...late)).toBe(true);
     expect(after(...late, [5500, 210, 200])).toBe(false);
+  });
+
+  test('does not count as caught up for reaching a commit index from before it heard the leader', () => {
+    const lateness = new Lateness();
+    lateness.look(10, 5, 0);
+    lateness.hearLeader(600, 5, 10);
+    lateness.look(600, 10, 20);
+    expect(lateness.isBehind(20)).toBe(true);
+  });
+
+  test.each([
+    [300, 300],
+    [30_000, 2000],
+  ])('that was behind for %d ms must keep up for %d ms', (took, probation) => {
+    const lateness = new Lateness();
+    lateness.hearLeader(600, 0, 0);
+    lateness.look(600, 600, took);
+    expect([lateness.isBehind(took + probation - 1), lateness.isBehind(took + probation)]).toEqual([true, false]);
+  });
+
+  test('that has only replayed its own log is ready at once', () => {
+    const lateness = new Lateness();
+    lateness.look(600, 0, 0);
+    lateness.look(600, 600, 500);
+    expect(lateness.isBehind(500)).toBe(false);
   });
 });
 

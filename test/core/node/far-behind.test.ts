@@ -39,11 +39,19 @@ const oneFarBehind = () => {
 
 describe('a node that lacks much of the log', () => {
   test('is not ready until it has caught up, however few entries that are', () => {
-    const { cluster, late, current, letThrough } = oneFarBehind();
+    const { cluster, late, current, add, letThrough } = oneFarBehind();
     expect(whyNotReady(cluster.node(late).status())).toMatch(/^group counters: this node is catching up: it lacks \d+ slots of the log$/);
     expect(whyNotReady(cluster.node(current).status())).toBeUndefined();
     letThrough();
+    const appliedAt = (node: string) => cluster.node(node).status().groups.counters?.applied;
+    for (let i = 0; i < 200 && appliedAt(late) !== appliedAt(current); i++) cluster.run(10);
+    expect(whyNotReady(cluster.node(late).status())).toMatch(/must keep up for a moment$/);
     cluster.run(2000);
+    expect(whyNotReady(cluster.node(late).status())).toBeUndefined();
+    // A pause between two commands is no lag.
+    add(current);
+    cluster.run(1500);
+    add(current);
     expect(whyNotReady(cluster.node(late).status())).toBeUndefined();
   });
 

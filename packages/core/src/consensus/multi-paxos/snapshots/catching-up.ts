@@ -60,7 +60,12 @@ export class CatchingUp {
   /** There is another leader, or the first one, which has chosen everything below `commit`. */
   hearLeader(commit: number): void {
     this.learnCommit(commit);
-    this.#lateness.hearLeader(commit, this.replica.next);
+    this.#lateness.hearLeader(commit, this.replica.next, this.context.now());
+  }
+
+  /** Call it after executing, so that the time at which the learner caught up is known. */
+  executed(): void {
+    this.#lateness.look(this.#commit, this.replica.next, this.context.now());
   }
 
   lostState(how: string): void {
@@ -86,7 +91,8 @@ export class CatchingUp {
     if (this.#fetching.isUnderWay) return this.#fetching.lacks;
     if (this.#lost !== undefined && this.replica.next === 0)
       return `${this.#lost}, and no other node has offered the state yet. If none has it, put it back and start that node again, or restore a backup`;
-    if (!this.#lateness.isBehind) return undefined;
+    if (!this.#lateness.isBehind(this.context.now())) return undefined;
+    if (!this.#lateness.isLagging) return 'it has just reached the end of the log as far as it knows, and must keep up for a moment';
     const time = this.#pace.untilNone(this.behind, this.context.now());
     return `it lacks ${this.behind} slots of the log${time ? `, which takes ${time}` : ''}`;
   }
@@ -94,7 +100,7 @@ export class CatchingUp {
   #look(): void {
     const now = this.context.now();
     this.#lateness.look(this.#commit, this.replica.next, now);
-    if (this.#lateness.isBehind && !this.#fetching.isUnderWay) this.#pace.look(this.behind, now);
+    if (this.#lateness.isLagging && !this.#fetching.isUnderWay) this.#pace.look(this.behind, now);
     else this.#pace.forget();
   }
 
@@ -141,7 +147,7 @@ export class CatchingUp {
     if (this.behind === 0) return;
     // Entries come, from the acceptor of this node after a restart: others may have forgotten them, and would offer the whole state.
     if (source === undefined && this.replica.next > this.#before) return this.askSoon();
-    this.#lateness.mustAsk();
+    this.#lateness.fallBehind(this.#commit, this.context.now());
     if (source === undefined) {
       this.askNext();
       return this.askSoon();
