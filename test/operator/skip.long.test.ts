@@ -8,10 +8,17 @@ import { called } from './command.js';
 
 const PROGRAM = fileURLToPath(new URL('endless-node.mjs', import.meta.url));
 
-test('a process that hangs in an endless command is back in service by following synod why', async () => {
+test.each([
+  ['hangs', 'loop', 'main'],
+  ['hangs in a thread', 'loop', 'threads'],
+  ['runs out of memory', 'allocate', 'main'],
+  ['runs out of memory in a thread', 'allocate', 'threads'],
+])('a process that %s is back in service by following synod why', async (_, fault, where) => {
   const data = await directory();
   const start = (...args: string[]) => {
-    const child = spawn(process.execPath, [PROGRAM, data, ...args], { stdio: ['ignore', 'pipe', 'ignore'] });
+    const child = spawn(process.execPath, ['--max-old-space-size=128', PROGRAM, data, where, ...args], {
+      stdio: ['ignore', 'pipe', 'ignore'],
+    });
     const exited = once(child, 'exit');
     const kill = async (): Promise<void> => {
       child.kill('SIGKILL');
@@ -24,22 +31,28 @@ test('a process that hangs in an endless command is back in service by following
         if (line.value.startsWith(prefix)) return line.value.slice(prefix.length);
       throw new Error(`the node ended before it printed ${prefix}`);
     };
-    return { kill, lineWith };
+    return { kill, lineWith, exited };
   };
-  for (const args of [['poison'], [], []]) {
+  for (const args of [[fault], []]) {
     const hanging = start(...args);
-    await hanging.lineWith('looping');
-    await hanging.kill();
+    const at = args.length > 0 ? await hanging.lineWith('http://') : undefined;
+    await hanging.lineWith('stuck');
+    if (at !== undefined && fault === 'loop' && where === 'main')
+      expect((await called('why', '--at', at)).errors).toContain('kill it and start it again');
+    await (fault === 'loop' ? hanging.kill() : hanging.exited);
   }
 
   const node = start();
   const at = await node.lineWith('http://');
   await expect.poll(async () => (await called('why', '--at', at)).out).toContain('died or hung');
   const why = await called('why', '--at', at);
-  expect(why).toMatchObject({ exit: 1, out: expect.stringMatching(/^1\. Node a .* slot \d+ of group counter.*\["countTo", -1\]/) });
+  expect(why).toMatchObject({ exit: 1, out: expect.stringMatching(/^1\. Node a .* slot \d+ of group counter.*; 1: \["spin"/) });
   const [, advice = ''] = /"synod (skip [^"]+)"/.exec(why.out) ?? [];
   expect(await called('skip', 'next', '--at', at)).toMatchObject({ exit: 2 });
   expect(await called('skip', '99999', '--at', at, '--yes')).toMatchObject({ exit: 1, errors: expect.stringContaining('no node') });
-  expect(await called(...advice.split(' '), '--at', at, '--yes')).toMatchObject({ exit: 0, out: expect.stringContaining('was skipped') });
-  expect(await node.lineWith('total ')).toBe('5');
+  const skip = (command: string) => called(...advice.split(' '), '--command', command, '--at', at, '--yes');
+  expect(await skip('last')).toMatchObject({ exit: 2 });
+  expect((await skip('3')).errors).toContain('only the commands 0 to 2');
+  expect(await skip('1')).toMatchObject({ exit: 0, out: expect.stringContaining('was skipped') });
+  expect(await node.lineWith('total ')).toBe('111');
 });

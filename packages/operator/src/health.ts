@@ -25,7 +25,8 @@ export const whyNotReady = ({ state, groups, identity }: Pick<NodeStatus, 'state
   return [...troubles.slice(0, MOST_TOLD), ...(more > 0 ? [`and ${more} more groups`] : [])].join('\n');
 };
 
-const troubleOf = ({ obstacle, noVote, catchingUp, chosen, applied }: GroupStatus): string | undefined => {
+const troubleOf = ({ quarantined, obstacle, noVote, catchingUp, chosen, applied }: GroupStatus): string | undefined => {
+  if (quarantined !== undefined) return `this node has quarantined slot ${quarantined.slot}: run "synod why"`;
   if (obstacle !== undefined) return obstacle;
   if (noVote !== undefined) return `this node has no vote: ${noVote}`;
   if (catchingUp !== undefined) return `this node is catching up: ${catchingUp}`;

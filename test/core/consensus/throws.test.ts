@@ -24,6 +24,45 @@ describe('a command at which the state machine throws', () => {
     expect(listed(t, ...ALL)).toEqual(['x y', 'x y', 'x y']);
   });
 
+  test('has none either if all nodes are killed before the log says so', () => {
+    const t = led(...ALL);
+    t.mute('*→*', 'throwsAt', 'passOver').submit('A', 'bad');
+    t.live(200);
+    for (const node of ALL) t.crash(node);
+    t.heal();
+    for (const node of ALL) t.start(node);
+    t.live(5000).submit('A', 'y');
+    t.live(2000);
+    expect(listed(t, ...ALL)).toEqual(['y', 'y', 'y']);
+  });
+
+  test('keeps the effect that a repaired program gave it, when the earlier program is back', () => {
+    const t = led(...ALL);
+    const restartAll = (...nodes: string[]): void => {
+      for (const node of ALL) t.crash(node);
+      throwing(t.heal(), ...nodes);
+      for (const node of ALL) t.start(node);
+    };
+    t.mute('*→*', 'throwsAt', 'passOver').submit('A', 'bad');
+    t.live(200);
+    restartAll();
+    t.live(5000);
+    expect(listed(t, ...ALL)).toEqual(['bad', 'bad', 'bad']);
+    restartAll(...ALL);
+    expect(() => t.live(5000)).toThrow(expect.objectContaining({ code: 'APPLY_FAILED' }));
+  });
+
+  test('is not cancelled by nodes that had heard of its effect before their restart', () => {
+    const t = led('B', 'C');
+    t.submit('A', 'bad');
+    for (let stopped = 0; stopped < 2; stopped++) {
+      expect(() => t.live(1000)).toThrow(expect.objectContaining({ code: 'THREW_ALONE' }));
+      t.crash(stopped === 0 ? 'B' : 'C');
+    }
+    t.crash('A').start('B').start('C').live(10_000, 'B', 'C');
+    expect(t.gauges('B', 'learner').quarantined).toMatchObject({ threw: expect.any(String) });
+  });
+
   test('has none either if the leader dies before the log says so', () => {
     const t = led(...ALL);
     t.submit('A', 'bad');

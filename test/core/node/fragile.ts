@@ -25,13 +25,19 @@ export class Fragile {
 
   groupOf(name: string) {
     const apply = (list: string[], command: string): number => {
-      if (command.startsWith('poison') && this.vulnerable.has(name) && this.isUp(name)) {
-        this.deaths[name] = (this.deaths[name] ?? 0) + 1;
-        this.kill(name);
+      if (command.startsWith('poison') && this.vulnerable.has(name) && this.isUp(name)) this.#die(name);
+      if (command.startsWith('throw')) {
+        if (command === 'throw and die' && this.deaths[name] === undefined) this.#die(name);
+        throw new Error('no');
       }
       return list.push(command);
     };
     return group('list', this.protocol, state({ initial: [] as string[], apply, query: (list: string[], _: 'all') => [...list] }));
+  }
+
+  #die(name: string): void {
+    this.deaths[name] = (this.deaths[name] ?? 0) + 1;
+    this.kill(name);
   }
 
   start(name: string): void {
@@ -72,6 +78,13 @@ export class Fragile {
     const outcome = follow(this.#client(name).submit$(command, { deadline: 60_000 }));
     this.cluster.run(wait);
     return outcome;
+  }
+
+  /** In one batch. */
+  submitTogether(name: string, commands: readonly string[]) {
+    const outcomes = commands.map((command) => follow(this.#client(name).submit$(command, { deadline: 600_000 })));
+    this.cluster.run(500);
+    return outcomes;
   }
 
   lists(names = this.names): unknown[] {

@@ -1,5 +1,6 @@
 import { multiPaxos, type SkipOptions } from '@synod/core';
 import { fastPaxos } from '@synod/fast-paxos';
+import { whyNotReady } from '@synod/operator';
 import { expect, test } from 'vitest';
 import { ALL, Fragile, poisoned } from './fragile.js';
 
@@ -10,14 +11,14 @@ test.each([
 ])('by %s, the nodes %j quarantine a command that kills them, and serve again once it is skipped', async (_, names, protocol) => {
   const fragile = poisoned(names, protocol);
   expect(names.map((name) => fragile.quarantined(name)?.commands)).toEqual(names.map(() => '"poison"'));
-  expect(fragile.deaths).toEqual(Object.fromEntries(names.map((name) => [name, 3])));
+  expect(fragile.deaths).toEqual(Object.fromEntries(names.map((name) => [name, 2])));
   expect(fragile.cluster.log).toContainEqual(expect.stringMatching(/died or hung at slot \d+ of group list \("poison"\)/));
   expect(await fragile.skip('a')).toBe('skipped');
   expect(fragile.submit('a', 'next', 3000).value).toBe(2);
   for (const name of names) fragile.kill(name);
   fragile.supervise();
   expect(fragile.lists()).toEqual(names.map(() => ['first', 'next']));
-  expect(Object.values(fragile.deaths)).toEqual(names.map(() => 3));
+  expect(Object.values(fragile.deaths)).toEqual(names.map(() => 2));
   expect(names.map((name) => fragile.quarantined(name))).toEqual(names.map(() => undefined));
 });
 
@@ -34,13 +35,67 @@ test('a quarantine survives a crash, and an orderly restart tries the command ag
   const fragile = poisoned(['a']);
   fragile.kill('a');
   fragile.supervise();
-  expect([fragile.deaths.a, fragile.quarantined('a')?.commands]).toEqual([3, '"poison"']);
+  expect([fragile.deaths.a, fragile.quarantined('a')?.commands]).toEqual([2, '"poison"']);
   fragile.restartInOrder('a');
   fragile.supervise();
-  expect([fragile.deaths.a, fragile.quarantined('a')?.commands]).toEqual([4, '"poison"']);
+  expect([fragile.deaths.a, fragile.quarantined('a')?.commands]).toEqual([3, '"poison"']);
   fragile.vulnerable.clear();
   fragile.restartInOrder('a');
   expect(fragile.lists()).toEqual([['first', 'poison']]);
+});
+
+test('an unskipped command is tried once more after a minute, and then stays quarantined', () => {
+  const fragile = poisoned(['a']);
+  expect(fragile.quarantined('a')?.retryInMs).toBeGreaterThan(40_000);
+  expect(whyNotReady(fragile.cluster.node('a').status())).toMatch(/has quarantined slot \d+/);
+  for (let i = 0; i < 8; i++) fragile.supervise();
+  expect([fragile.deaths.a, fragile.quarantined('a')?.commands, fragile.quarantined('a')?.retryInMs]).toEqual([3, '"poison"', undefined]);
+});
+
+test('two kills that happen to hit the same harmless command need no operator', () => {
+  const fragile = poisoned(['a']);
+  fragile.vulnerable.clear();
+  fragile.cluster.run(50_000);
+  expect(fragile.lists()).toEqual([['first', 'poison']]);
+});
+
+/** A cluster that has quarantined one batch of these commands, and what its surviving callers get. */
+const withBatch = (...commands: string[]) => {
+  const fragile = new Fragile();
+  fragile.start('client');
+  const outcomes = fragile.submitTogether('client', commands);
+  fragile.supervise();
+  return { fragile, results: () => outcomes.map(({ value, error }) => value ?? (error as { code: string }).code) };
+};
+
+test('the other commands of the batch take effect if the skip names the one at fault', async () => {
+  const { fragile, results } = withBatch('x', 'poison', 'throw', 'y');
+  expect(fragile.quarantined('a')?.batch).toEqual(['"x"', '"poison"', '"throw"', '"y"']);
+  expect(await fragile.skip('a', { commands: [4] })).toBe('BAD_OPTION');
+  expect(await fragile.skip('a', { commands: [1] })).toBe('skipped');
+  expect(results()).toEqual([2, 'COMMAND_THREW', 'COMMAND_THREW', 3]);
+  for (const name of ALL) fragile.kill(name);
+  fragile.supervise();
+  expect(fragile.lists()).toEqual(ALL.map(() => ['first', 'x', 'y']));
+});
+
+test('a skip that names the wrong command kills one node, and changes nothing', async () => {
+  const { fragile, results } = withBatch('x', 'poison');
+  expect(await fragile.skip('a', { commands: [0] })).not.toBe('skipped');
+  expect(fragile.deaths).toEqual({ a: 3, b: 2, c: 2 });
+  fragile.supervise();
+  expect(await fragile.skip('b', { commands: [1] })).toBe('skipped');
+  expect(results()).toEqual([2, 'COMMAND_THREW']);
+});
+
+test.each([[['a']], [ALL]])('the nodes %j, killed while a command throws, stay up and can skip just that command', async (names) => {
+  const fragile = new Fragile(names);
+  fragile.submitTogether('a', ['x', 'throw and die']);
+  fragile.supervise();
+  expect(names.map((name) => fragile.quarantined(name)?.threw)).toEqual(names.map(() => 'Error: no.'));
+  expect(await fragile.skip('a')).toBe('skipped');
+  expect(fragile.lists()).toEqual(names.map(() => ['first', 'x']));
+  expect(names.map((name) => fragile.quarantined(name))).toEqual(names.map(() => undefined));
 });
 
 test('a node that keeps crashing at startup for another reason quarantines nothing', () => {
@@ -60,7 +115,7 @@ test('a command that another node has executed is tried once more, and cannot be
   fragile.vulnerable.delete('b');
   fragile.submit('a', 'poison');
   fragile.supervise();
-  expect([fragile.deaths, fragile.quarantined('c')?.executedBy]).toEqual([{ c: 4 }, ['a', 'b']]);
+  expect([fragile.deaths, fragile.quarantined('c')?.executedBy]).toEqual([{ c: 3 }, ['a', 'b']]);
   expect(await fragile.skip('c', { force: true })).toBe('ALREADY_EXECUTED');
   expect(await fragile.skip('a', { slot: fragile.quarantined('c')?.slot as number })).toBe('NOT_QUARANTINED');
   expect(fragile.submit('a', 'next', 3000).value).toBe(3);
@@ -84,7 +139,7 @@ test('a skip needs force while a node is unreachable, which follows when it is b
   // It has learned the mark from the others, and has no vote for it.
   fragile.kill('c');
   fragile.supervise();
-  expect([fragile.lists(), fragile.deaths.c]).toEqual([ALL.map(() => ['first']), 3]);
+  expect([fragile.lists(), fragile.deaths.c]).toEqual([ALL.map(() => ['first']), 2]);
 });
 
 test('a node that has promised a skip does not try the command again, even after an orderly restart', async () => {
@@ -104,7 +159,15 @@ test('a node that has promised a skip does not try the command again, even after
 
 test('skip rejects bad options', async () => {
   const fragile = new Fragile(['a']);
-  const given = [{ slot: -1 }, { slot: 1.5 }, { group: 'other' }, { forced: true } as Partial<SkipOptions>, {}];
+  const given = [
+    { slot: -1 },
+    { slot: 1.5 },
+    { commands: [] },
+    { commands: [-1] },
+    { group: 'other' },
+    { forced: true } as Partial<SkipOptions>,
+    {},
+  ];
   const codes = await Promise.all(given.map((options) => fragile.skip('a', options)));
-  expect(codes).toEqual(['BAD_OPTION', 'BAD_OPTION', 'UNKNOWN_GROUP', 'BAD_OPTION', 'NOT_QUARANTINED']);
+  expect(codes).toEqual(['BAD_OPTION', 'BAD_OPTION', 'BAD_OPTION', 'BAD_OPTION', 'UNKNOWN_GROUP', 'BAD_OPTION', 'NOT_QUARANTINED']);
 });

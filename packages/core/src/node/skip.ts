@@ -13,6 +13,11 @@ export interface SkipOptions {
   readonly group: string;
   /** As the group's status shows it in `quarantined`. */
   readonly slot: number;
+  /**
+   * The positions in the batch, from 0, of the commands to cancel; the others take effect. The node first tries these on a copy of the
+   * state, and hangs again if one of them is at fault. By default it cancels the commands that throw, or else the whole batch.
+   */
+  readonly commands?: readonly number[];
   /** Skip it even if a replica that does not answer may have executed it. */
   readonly force?: boolean;
   /** ms within which the log must have recorded the skip; by default 10,000. */
@@ -24,30 +29,34 @@ interface Question extends Omit<SkipOptions, 'group'> {
   readonly groups?: readonly string[];
 }
 
-const NAMES: readonly string[] = ['group', 'slot', 'force', 'deadline'] satisfies readonly (keyof SkipOptions)[];
+const NAMES: readonly string[] = ['group', 'slot', 'commands', 'force', 'deadline'] satisfies readonly (keyof SkipOptions)[];
 const DEFAULT_DEADLINE_MS = 10_000;
+
+const isIndex = (value: number): boolean => Number.isSafeInteger(value) && value >= 0;
 
 /** Skips a quarantined batch, in whichever thread its group runs. */
 export const skip$ = (node: LeadingNode, threads: GroupThreads | undefined, options: SkipOptions): Observable<void> =>
   defer(() => {
     checkOptions(options ?? {}, NAMES);
     const { group, ...rest } = options ?? {};
-    const { slot, force = false } = rest;
-    if (typeof group !== 'string' || !Number.isSafeInteger(slot) || slot < 0 || typeof force !== 'boolean')
+    const { slot, commands, force = false } = rest;
+    if (typeof group !== 'string' || !isIndex(slot) || typeof force !== 'boolean')
       throw new ConfigurationError('BAD_OPTION', 'skip takes { group, slot, force? }: a name, a whole number, and true or false');
+    if (commands !== undefined && !(Array.isArray(commands) && commands.length > 0 && commands.every(isIndex)))
+      throw new ConfigurationError('BAD_OPTION', 'commands must list at least one position in the batch, counted from 0');
     return askEverywhere$(node, threads, 'skip', skipInThread$, { ...rest, groups: [group] });
   }).pipe(map(() => undefined));
 
 /** Emits the group, with the slot that was skipped. */
 export const skipInThread$ = (node: LeadingNode, question: object): Observable<ReadonlyMap<string, number>> =>
   defer(() => {
-    const { groups, slot, force = false, deadline = DEFAULT_DEADLINE_MS } = question as Question;
+    const { groups, slot, commands, force = false, deadline = DEFAULT_DEADLINE_MS } = question as Question;
     const within = endOfCall(0, deadline);
     const [role] = groupsNamed(node, groups).flatMap((group) => rolesThat(node, group, ({ quarantines }) => quarantines));
     if (role === undefined)
       throw new RefusedError('NOT_QUARANTINED', `node ${node.identity.self} has quarantined nothing in that group; ask a node that has`);
     const late = `the log has not recorded the skip of slot ${slot} within ${within} ms. The node keeps trying, and needs a majority of the voting nodes; its status shows when the quarantine has ended`;
-    return outcomeOf$(node, role, { kind: 'skipBatch', slot, force }).pipe(
+    return outcomeOf$(node, role, { kind: 'skipBatch', slot, commands, force }).pipe(
       first(),
       timeout({ first: within, scheduler: node.scheduler, with: () => throwError(() => new SynodError('SKIP_PENDING', late)) }),
       map(({ outcome, reason }) => {
@@ -55,6 +64,7 @@ export const skipInThread$ = (node: LeadingNode, question: object): Observable<R
         if (outcome === 'executed') throw new RefusedError('ALREADY_EXECUTED', message);
         if (outcome === 'not quarantined') throw new RefusedError('NOT_QUARANTINED', message);
         if (outcome === 'unreachable') throw new RefusedError('REPLICAS_UNREACHABLE', message);
+        if (outcome === 'bad commands') throw new ConfigurationError('BAD_OPTION', message);
         return new Map([[role.group, slot]]);
       }),
     );

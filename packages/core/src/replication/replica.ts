@@ -51,6 +51,8 @@ const LATE: SlotOutcome = { outcome: 'late' };
 /** ms of log time after which the rest is done of what was due. */
 const REST_AFTER = 10;
 
+const MAX_COMMAND_CHARACTERS = 200;
+
 const utf8 = new TextEncoder();
 
 /**
@@ -115,13 +117,25 @@ export class Replica extends LogState {
     return this.#commands.describe(payload, command);
   }
 
-  /** How many commands a batch has. One that cannot be decoded counts as one. */
-  countCommands(payload: Uint8Array): number {
+  /** Each command of a batch as text, shortened. A batch that cannot be decoded counts as one command. */
+  describeEach(payload: Uint8Array): readonly string[] {
     try {
-      return this.batches.commands.decodeAll(payload).length;
+      return this.batches.commands.decodeAll(payload).map((command) => shortText(command, MAX_COMMAND_CHARACTERS));
     } catch {
-      return 1;
+      return [this.describe(payload)];
     }
+  }
+
+  /**
+   * Executes the next batch without the commands `passedOver` on a copy of the state, and returns the other commands that throw. Undefined
+   * if the state cannot be copied. Throws whatever copying throws.
+   */
+  tryOnCopy(entry: Entry, passedOver: ReadonlySet<number>): readonly number[] | undefined {
+    const copy = this.machine.onDisk === undefined ? this.another?.() : undefined;
+    if (copy === undefined) return undefined;
+    copy.restore(this.snapshot());
+    const outcome = copy.execute(entry, passedOver);
+    return outcome?.outcome === 'threw' ? outcome.threw.map(({ command }) => command) : [];
   }
 
   /** How its state compares with that of one that has executed the same slots. */

@@ -15,6 +15,7 @@ export const OPTIONS = {
   to: { type: 'string', value: 'NODE', help: 'the node that is to lead' },
   group: { type: 'string', multiple: true, value: 'NAME', help: 'only this group; may be given again' },
   roles: { type: 'string', value: 'ROLE,…', help: 'proposer, leader, acceptor and learner in any combination, or * for all' },
+  command: { type: 'string', multiple: true, value: 'N', help: 'only this command of the slot, counted from 0; may be given again' },
   force: {
     type: 'boolean',
     help: 'members: even if too few stay to decide alone among the new ones; skip: even if a node does not answer',

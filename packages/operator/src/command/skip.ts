@@ -11,18 +11,24 @@ import { ask, jsonFrom } from './request.js';
 const TIMEOUT_MS = 15_000;
 
 export const skip: Command = {
-  usage: 'skip SLOT [--group NAME]',
+  usage: 'skip SLOT [--group NAME] [--command N]',
   summary: 'cancels a command that never finishes, once the nodes have quarantined it',
   help: `A node that repeatedly dies or hangs at one slot of the log starts without executing it, and "synod why" names the slot. This records in the log
 that the commands of that slot have no effect; their callers get a refusal. It is refused if any node has executed them, or may still do so.
 If a node does not answer, it needs --force: results that this node may have given for the slot are void then.
 
-  synod skip 1207 --group orders`,
-  options: ['at', 'token', 'group', 'force', 'yes', 'json', 'help'],
+With --command, the other commands of the slot take effect. The node first tries them on a copy of the state. If it hangs or dies then, one of
+them is at fault: nothing was skipped, so restart it and name that command too.
+
+  synod skip 1207 --group orders --command 2`,
+  options: ['at', 'token', 'group', 'command', 'force', 'yes', 'json', 'help'],
   words: 1,
   run: async ({ places, words: [word = ''], values, token, say, confirm }) => {
     if (!/^\d+$/.test(word)) throw calledWrongly('skip: name the slot that "synod why" shows, such as "synod skip 1207"');
     const slot = Number(word);
+    if (values.command?.some((each) => !/^\d+$/.test(each)))
+      throw calledWrongly('skip: --command takes the number that "synod why" shows in front of a command, such as "--command 2"');
+    const chosen = values.command?.map(Number);
     const view = viewOf(await look(places));
     const [found, another] = quarantinesOf(groupsIn(view, values.group)).filter((each) => each.slot === slot);
     if (found === undefined)
@@ -32,11 +38,13 @@ If a node does not answer, it needs --force: results that this node may have giv
         'NOT_QUARANTINED',
       );
     if (another !== undefined) throw calledWrongly(`slot ${slot} is quarantined in several groups; name one with --group`);
-    const { group, commands, nodes } = found;
-    if (!values.yes) await confirm(`The commands in slot ${slot} of group ${group} will have no effect: ${commands}.`);
+    const { group, commands, batch, threw, nodes } = found;
+    const all = threw === undefined || batch === undefined ? commands : `those of ${commands} that throw`;
+    const cancelled = chosen?.map((position) => batch?.[position] ?? `number ${position}`).join(', ') ?? all;
+    if (!values.yes) await confirm(`These commands in slot ${slot} of group ${group} will have no effect: ${cancelled}.`);
     // A node that has reported its status has a place.
     const place = view.nodes.find(({ name }) => name === nodes[0])?.place as Place;
-    const body = { group, slot, force: values.force === true };
+    const body = { group, slot, commands: chosen, force: values.force === true };
     await jsonFrom(place, await ask(place, '/skip', { method: 'POST', body, token, within: TIMEOUT_MS }));
     say(values.json ? JSON.stringify({ group, slot }) : `slot ${slot} of group ${group} was skipped`);
     return EXIT.well;

@@ -4,6 +4,10 @@ export const NOTHING_LISTENS = 'nothing listens there';
 /** Why nobody answers where connections are taken. */
 export const HANGS = 'a program listens there, and does not answer: it is suspended, or has too much to do';
 
+/** What to do about a process that hangs. */
+export const IF_IT_STAYS_BUSY =
+  'If it stays busy, a command may never finish: kill it and start it again. After it has hung twice at that command, it quarantines it';
+
 /** "a", "a and b", "a, b and c"; of many, the first and how many more there are. */
 export const listed = (names: readonly string[], most = 5): string => {
   const shown = names.length > most + 1 ? [...names.slice(0, most), `${names.length - most} more`] : names;

@@ -4,9 +4,10 @@ import { fieldsOf, json, numberIn, textIn } from './replies.js';
 
 /** `POST /skip`: the log records that a batch which this node has quarantined has no effect. */
 export const skip = async (node: Node, request: IncomingMessage, response: ServerResponse): Promise<void> => {
-  const fields = await fieldsOf(request, ['group', 'slot', 'force']);
-  // The node refuses what is missing.
+  const fields = await fieldsOf(request, ['group', 'slot', 'commands', 'force']);
+  // The node refuses what is missing or malformed.
   const [group, slot] = [textIn(fields, 'group') as string, numberIn(fields, 'slot') as number];
-  await node.skip({ group, slot, force: fields.force === true });
+  const commands = fields.commands as readonly number[] | undefined;
+  await node.skip({ group, slot, ...(commands !== undefined && { commands }), force: fields.force === true });
   json(response, 200, { group, slot });
 };

@@ -2,6 +2,7 @@ import type { OperatorStatus } from '../../door/status.js';
 import type { Place } from '../place.js';
 import { EXIT, Problem } from '../problem.js';
 import { ask, jsonFrom } from '../request.js';
+import { HANGS, IF_IT_STAYS_BUSY } from '../words.js';
 import { refuseStrangers } from './apart.js';
 import { silentText } from './silent.js';
 
@@ -25,8 +26,9 @@ export const look = async (places: readonly Place[], signal?: AbortSignal): Prom
   }
   const { problem: first } = silent[0] as (typeof silent)[number];
   if (first.exit !== EXIT.nobodyAnswers) throw first;
-  const advice =
-    'Start the nodes with the part operator(), and name its ports with --at HOST:PORT,HOST:PORT or SYNOD_AT. If one does not start, its own log says why';
+  const advice = silent.some(({ problem }) => problem.message.endsWith(HANGS))
+    ? IF_IT_STAYS_BUSY
+    : 'Start the nodes with the part operator(), and name its ports with --at HOST:PORT,HOST:PORT or SYNOD_AT. If one does not start, its own log says why';
   throw new Problem(EXIT.nobodyAnswers, `${silentText(silent).join('; ')}. ${advice}`, first.code);
 };
 

@@ -1,5 +1,5 @@
 import { isHanging } from '../cluster/view.js';
-import { listed } from '../words.js';
+import { IF_IT_STAYS_BUSY, listed } from '../words.js';
 import type { Check } from './finding.js';
 
 /** Nodes whose processes are there, and do nothing. To start them would be wrong. */
@@ -14,8 +14,7 @@ export const standingStill: Check = ({ nodes, silent }) => {
       code: 'STANDS_STILL',
       weight: 'may soon',
       text: `${who} ${isOne ? 'stands' : 'stand'} still: ${names.length > 0 ? listed(places) : 'somebody there'} ${isOne || names.length === 0 ? 'takes connections, and does' : 'take connections, and do'} not answer.`,
-      advice:
-        'The process is suspended ("kill -CONT PID" wakes it), or has too much to do, as for a while when it starts with many data. Do not start it a second time while it runs. If it stays busy, a command may never finish: kill it and start it again, up to three times, and it quarantines that command.',
+      advice: `The process is suspended ("kill -CONT PID" wakes it), or has too much to do, as for a while when it starts with many data. Do not start it a second time while it runs. ${IF_IT_STAYS_BUSY}.`,
       short: 'stands still',
       nodes: names,
     },

@@ -1,16 +1,19 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
+import type { Entry } from '../../../replication/entry.js';
 import type { Replica } from '../../../replication/replica.js';
+import { thrownText } from '../../../replication/thrown.js';
 import type { QuarantinedBatch, SkipBatch, SkipOutcome } from '../../../wiring/skip.js';
+import type { Execution } from '../learner/execution.js';
 import type { Roster } from '../members/roster.js';
 import type { AskStance, MultiPaxosMessage, Stance, StanceIs } from '../messages.js';
-import type { RecentLog } from '../parts.js';
 import type { ReplayCheck } from '../replay/replay-check.js';
 import type { CrashGuard } from './crash-guard.js';
 
 /** A replica that has not answered a skip for this long counts as unreachable. */
 const ANSWER_TIMEOUT_MS = 2000;
+const MAX_LISTED_COMMANDS = 1000;
 
 /** An operator's request, in progress. It polls first, so that a request that is refused leaves no promises behind. */
 interface Skip extends SkipBatch {
@@ -18,6 +21,8 @@ interface Skip extends SkipBatch {
   phase: 'polling' | 'promising' | 'marking';
   /** The replicas that answered the poll. */
   answered: readonly string[];
+  /** The positions of the commands that the mark cancels. */
+  cancelled: readonly number[];
 }
 
 /** Reports a quarantined batch, asks the other replicas about it, and skips it for an operator. (`RULES.md` §4.9) */
@@ -34,14 +39,15 @@ export class Quarantine {
     private readonly roster: Pick<Roster, 'learners' | 'mayLead'>,
     private readonly retryMs: number,
     private readonly replica: Replica,
-    private readonly log: Pick<RecentLog, 'entryAt'>,
+    private readonly log: Pick<Execution, 'entryAt' | 'throws'>,
     private readonly replay: Pick<ReplayCheck, 'end' | 'wasCancelled'>,
     private readonly guard: CrashGuard,
   ) {}
 
   /** For the status. */
   get status(): QuarantinedBatch | undefined {
-    return this.#batch && { ...this.#batch, executedBy: this.#with('executed') };
+    const { retryInMs } = this.guard;
+    return this.#batch && { ...this.#batch, ...(retryInMs !== undefined && { retryInMs }), executedBy: this.#with('executed') };
   }
 
   /** Call it after executing: notices that a quarantine has begun or ended. */
@@ -51,10 +57,22 @@ export class Quarantine {
     const entry = slot === undefined || this.#batch !== undefined ? undefined : this.log.entryAt(slot);
     if (slot === undefined || entry === undefined) return;
     const commands = this.replica.describe(entry.payload);
-    this.#batch = { slot, commands, executedBy: [] };
-    this.#commandCount = this.replica.countCommands(entry.payload);
-    const { group } = this.context.self;
-    const reason = `this node repeatedly died or hung at slot ${slot} of group ${group} (${commands}), so it executes nothing from there on. It still votes. Run "synod why"`;
+    const each = this.replica.describeEach(entry.payload);
+    const threw = this.log.throws.thrown.slice(0, 1).map(({ cause }) => thrownText(cause))[0];
+    this.#commandCount = each.length;
+    this.#batch = {
+      slot,
+      commands,
+      ...(each.length > 1 && { batch: each.slice(0, MAX_LISTED_COMMANDS) }),
+      ...(threw !== undefined && { threw }),
+      executedBy: [],
+    };
+    const place = `slot ${slot} of group ${this.context.self.group} (${commands})`;
+    const cause =
+      threw === undefined
+        ? `this node repeatedly died or hung at ${place}`
+        : `the state machine threw at ${place}: ${threw} Another version of your program may have executed it before this start`;
+    const reason = `${cause}, so the node executes nothing from there on. It still votes. Run "synod why"`;
     this.effects.notify({ event: 'command quarantined', slot, reason });
     this.context.logger.error(reason);
     this.poll();
@@ -65,9 +83,9 @@ export class Quarantine {
     if (this.#batch === undefined) return;
     const { slot } = this.#batch;
     this.#advance();
-    const { phase } = this.#skip ?? {};
+    if (this.#skip === undefined) this.guard.retryIfDue();
+    const { phase, cancelled: commands = [] } = this.#skip ?? {};
     if (phase === 'marking') {
-      const commands = Array.from({ length: this.#commandCount }, (_, command) => command);
       for (const node of this.roster.mayLead)
         this.effects.send(this.context.address('leader', node), { kind: 'cancelBatch', slot, commands });
     } else
@@ -99,8 +117,10 @@ export class Quarantine {
     }
     // The mark may be on its way: it is too late to refuse.
     if (this.#skip?.phase === 'marking') return;
+    if (request.commands?.some((command) => command >= this.#commandCount))
+      return this.#answer(request.slot, 'bad commands', `slot ${request.slot} has only the commands 0 to ${this.#commandCount - 1}`);
     this.#stances.clear();
-    this.#skip = { ...request, since: this.context.now(), phase: 'polling', answered: [] };
+    this.#skip = { ...request, since: this.context.now(), phase: 'polling', answered: [], cancelled: [] };
     this.poll();
   }
 
@@ -139,15 +159,42 @@ export class Quarantine {
         'unreachable',
         `${silent.join(', ')} did not answer, and may have executed slot ${skip.slot}. Start these nodes, or force the skip: then results that they gave for that slot are void`,
       );
+    const cancelled = this.#commandsToCancel(skip);
+    if (typeof cancelled === 'string')
+      return this.#refuse(
+        skip,
+        'bad commands',
+        `the rest of the batch cannot be tried on a copy of the state: ${cancelled} Skip the whole slot`,
+      );
+    skip.cancelled = cancelled;
     skip.answered = [...this.#stances.keys()];
     skip.phase = 'promising';
     this.guard.promise();
     return true;
   }
 
+  /**
+   * A slot gets only one mark, so the commands that stay must be known to finish without a throw. If one of them is at fault, the node hangs
+   * or dies here, before anything is promised. Returns the reason if they cannot be tried.
+   */
+  #commandsToCancel({ slot, commands }: Skip): readonly number[] | string {
+    const all = Array.from({ length: this.#commandCount }, (_, command) => command);
+    if (commands === undefined) return this.guard.throwing ?? all;
+    const chosen = new Set(commands);
+    if (chosen.size === all.length) return all;
+    try {
+      const throwing = this.replica.tryOnCopy(this.log.entryAt(slot) as Entry, chosen);
+      if (throwing === undefined) return 'this state machine has no copies in memory.';
+      const cancelled = new Set([...chosen, ...throwing]);
+      return all.filter((command) => cancelled.has(command));
+    } catch (error) {
+      return thrownText(error);
+    }
+  }
+
   #end(slot: number): void {
     const isSkipped = slot < this.replica.next && this.replica.passed.has(slot);
-    if (isSkipped) this.context.logger.warn(`slot ${slot} was skipped: its commands (${this.#batch?.commands}) have no effect`);
+    if (isSkipped) this.context.logger.warn(`slot ${slot} (${this.#batch?.commands}) was skipped: the cancelled commands have no effect`);
     if (this.#skip !== undefined) this.#answer(slot, isSkipped ? 'skipped' : 'executed', `another replica has executed slot ${slot}`);
     this.#batch = this.#skip = undefined;
     this.#stances.clear();

@@ -20,9 +20,9 @@ type At = { readonly at: string };
 export interface Steps {
   /** The batch finishes at a replica: its program was repaired, it has more memory, or it had died for another reason. */
   readonly finish: At;
-  /** A replica starts after it has died in the batch repeatedly. */
+  /** A replica starts after it has died in the batch twice, or the batch throws after a crash and too few replicas count for a mark. */
   readonly quarantine: At;
-  /** A quarantined replica tries the batch again. */
+  /** A quarantined replica tries the batch again: after a restart, after a timeout, or because another one has executed it. */
   readonly retry: At;
   readonly pledge: At;
   /** The mark is requested on the answers of `answered`. */

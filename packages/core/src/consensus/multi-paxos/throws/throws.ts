@@ -9,6 +9,10 @@ import { astray, placeOf, tellThrew, threwAlone, threwLater } from '../../../rep
 import { recordOf, unknownRecord } from '../../record.js';
 import type { Roster } from '../members/roster.js';
 import type { Found, HasExecuted, MultiPaxosMessage, ThrowsAt } from '../messages.js';
+import type { CrashGuard } from '../quarantine/crash-guard.js';
+
+/** The part of the crash guard that remembers a throw across a restart. */
+export type ThrowGuard = Pick<CrashGuard, 'threwBefore' | 'recordThrow' | 'withdrawThrow' | 'isWriting' | 'quarantineThrowing'>;
 
 /** The kind of its records. */
 const ASTRAY = 1;
@@ -34,6 +38,8 @@ interface Held {
   readonly threw?: readonly Threw[];
   /** What each node said last: whether it throws at the same commands, and counts. */
   readonly said: Map<string, boolean>;
+  /** Whether another node has executed the batch, or throws at other commands. */
+  isDisputed: boolean;
 }
 
 /**
@@ -45,7 +51,9 @@ interface Held {
  *
  * - has executed the batch: if it has answered the callers, or the others are no such quorum, who throws is alone with it, and stops;
  * - has found the batch in its log when it started. An earlier program may have executed it, and told its caller so; each phase-1 quorum has a
- *   node that knows of it.
+ *   node that knows of it. It does count if it has recorded that the batch threw when it was new.
+ *
+ * If too few nodes count, but none is known to have executed the batch, it is quarantined: only an operator knows whether the program has changed.
  */
 export class Throws {
   /** Below it stands what this life found. Until the acceptor of this node tells, that may be anything: others may be ready sooner. */
@@ -54,6 +62,8 @@ export class Throws {
   readonly #marked = new Map<number, number>();
   #held: Held | undefined;
   #isAstray = false;
+  /** The error with which this node stops as soon as its records are durable. */
+  #failure: Error | undefined;
   /** What others have passed over and an earlier life had executed. */
   readonly #astray = new Map<number, ReadonlySet<number>>();
   /** The first slot that this life has executed itself, and not taken over. */
@@ -66,6 +76,7 @@ export class Throws {
     private readonly roster: Roster,
     private readonly retry: number,
     private readonly replica: Replica,
+    private readonly guard: ThrowGuard,
     /** Whether this learner is the one to answer those who asked for what is in that slot. */
     private readonly answers: (slot: number) => boolean,
     /** A command of a batch that was executed lately, in words. */
@@ -101,6 +112,7 @@ export class Throws {
    */
   next(entryAt: (slot: number) => Entry | undefined): ReadonlySet<number> | undefined | 'wait' {
     const slot = this.replica.next;
+    if (this.#failure !== undefined) return 'wait';
     if (this.#held === undefined) {
       const upTo = this.#marked.get(slot);
       if (upTo === undefined) return this.#astray.get(slot);
@@ -123,7 +135,9 @@ export class Throws {
     const [{ command, cause, what }] = threw as [Threw];
     if (but !== undefined) throw threwAlone(placeOf(slot, command, what), cause);
     this.#hold({ slot, threw });
-    this.#count(this.context.self.node, { slot, commands: commandsOf(threw), found: slot < this.#found });
+    const found = this.#mayHaveExecuted(slot);
+    if (!found) this.guard.recordThrow();
+    this.#count(this.context.self.node, { slot, commands: commandsOf(threw), found });
     this.#tell();
   }
 
@@ -147,13 +161,13 @@ export class Throws {
   }
 
   #tell(): void {
-    if (this.#held?.threw === undefined) return;
+    if (this.#held?.threw === undefined || this.#failure !== undefined) return;
     const { slot, threw } = this.#held;
     const passed = { slot, commands: commandsOf(threw) };
     const { learners, mayLead } = this.roster;
     for (const node of learners)
       if (node !== this.context.self.node)
-        this.effects.send(this.context.address('learner', node), { kind: 'throwsAt', ...passed, found: slot < this.#found });
+        this.effects.send(this.context.address('learner', node), { kind: 'throwsAt', ...passed, found: this.#mayHaveExecuted(slot) });
     if (this.#mayAsk) for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: 'passOver', ...passed });
     this.effects.startTimer('throws', this.retry, { kind: 'throwsTimer' });
   }
@@ -171,12 +185,24 @@ export class Throws {
 
   /** Throws `ApplyError` if this one must stop. */
   hasExecuted({ slot, answered }: HasExecuted, node: string): void {
-    if (slot === this.#held?.slot) this.#refute(node, answered);
+    if (slot !== this.#held?.slot) return;
+    this.#held.isDisputed = true;
+    this.#refute(node, answered);
+  }
+
+  /** A record of the crash guard is durable. Throws `ApplyError` if this node was waiting for that to stop. */
+  recorded(): void {
+    if (this.#failure !== undefined && !this.guard.isWriting) throw this.#failure;
   }
 
   /** Whether it waits for a mark that is known to stand further on. */
   get awaitsMark(): boolean {
     return this.#held?.upTo !== undefined;
+  }
+
+  /** The commands of the next batch that throw, and why. */
+  get thrown(): readonly Threw[] {
+    return this.#held?.threw ?? [];
   }
 
   /** This learner has executed what has no effect, and is about to stop. A snapshot now would replace the record that says so. */
@@ -202,7 +228,12 @@ export class Throws {
   }
 
   #hold(held: Pick<Held, 'slot' | 'upTo' | 'threw'>): void {
-    this.#held = { ...held, since: this.context.now(), ahead: this.replica.lookAhead(), said: new Map() };
+    this.#held = { ...held, since: this.context.now(), ahead: this.replica.lookAhead(), said: new Map(), isDisputed: false };
+  }
+
+  /** Whether an earlier start of this node may have executed the batch. */
+  #mayHaveExecuted(slot: number): boolean {
+    return slot < this.#found && !this.guard.threwBefore(slot);
   }
 
   #letGo(): void {
@@ -214,19 +245,23 @@ export class Throws {
     const { threw, said } = this.#held ?? {};
     if (threw === undefined || said === undefined || slot !== this.#held?.slot) return;
     const isSame = commandsOf(threw).join() === commands.join();
+    if (!isSame) this.#held.isDisputed = true;
     if (isSame && !found) said.set(node, true);
     else this.#refute(node);
   }
 
   /** There is nothing to wait for if those who are left are not enough, or callers were told that the batch has its effect. */
   #refute(node: string, answered = false): void {
-    const { slot, threw, said } = this.#held as Held;
-    if (threw === undefined) return;
+    const { slot, threw, said, isDisputed } = this.#held as Held;
+    if (threw === undefined || this.#failure !== undefined) return;
     said.set(node, false);
     const { acceptors, quorum } = this.roster;
     if (!answered && quorum.isPhase1(new Set(acceptors.filter((each) => said.get(each) !== false)))) return;
+    if (!isDisputed && this.guard.quarantineThrowing(commandsOf(threw))) return;
     const [{ command, cause, what }] = threw as [Threw];
-    throw (slot < this.#found ? threwLater : threwAlone)(placeOf(slot, command, what), cause);
+    this.#failure = (this.#mayHaveExecuted(slot) ? threwLater : threwAlone)(placeOf(slot, command, what), cause);
+    // Callers may have the results, so this node must not count for a mark after its restart.
+    if (!this.guard.withdrawThrow()) throw this.#failure;
   }
 
   /** Enough nodes throw, and whoever has executed the batch and answers has had the time to say so. */

@@ -1,0 +1,36 @@
+import { ByteReader } from '../../../encoding/bytes.js';
+import { index, oneOf, structure, u32 } from '../../../encoding/fields.js';
+import { recordOf } from '../../record.js';
+
+/** What the crash guard leaves on disk for the next start. The last record counts. */
+export interface Progress {
+  /**
+   * - `replaying`: the learner is executing batches from before its start.
+   * - `attempting`: it is executing the batch in `slot`.
+   * - `promised`: it will not try that batch again.
+   * - `threw`: that batch has thrown here, and no start of this node has executed it.
+   */
+  readonly stage: 'idle' | 'replaying' | 'attempting' | 'promised' | 'threw';
+  readonly slot: number;
+  /** How many attempts at the batch in `slot` were recorded. */
+  readonly attempts: number;
+}
+
+export const IDLE: Progress = { stage: 'idle', slot: 0, attempts: 0 };
+export const REPLAYING: Progress = { ...IDLE, stage: 'replaying' };
+
+/** The record kind among the records that a learner sets aside. */
+const PROGRESS = 3;
+const field = structure<Progress>({ stage: oneOf('idle', 'replaying', 'attempting', 'promised', 'threw'), slot: index, attempts: u32 });
+
+export const progressRecord = (progress: Progress): Uint8Array => recordOf(PROGRESS, field, progress);
+
+/** `records`: everything that the learner has set aside. Throws `MalformedError`. */
+export const progressIn = (records: Iterable<Uint8Array> = []): Progress => {
+  let progress = IDLE;
+  for (const record of records) {
+    const reader = new ByteReader(record);
+    if (reader.u8() === PROGRESS) progress = field.read(reader);
+  }
+  return progress;
+};
