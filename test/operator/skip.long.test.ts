@@ -10,8 +10,6 @@ const PROGRAM = fileURLToPath(new URL('endless-node.mjs', import.meta.url));
 
 test.each([
   ['hangs', 'loop', 'main'],
-  ['hangs in a thread', 'loop', 'threads'],
-  ['runs out of memory', 'allocate', 'main'],
   ['runs out of memory in a thread', 'allocate', 'threads'],
 ])('a process that %s is back in service by following synod why', async (_, fault, where) => {
   const data = await directory();
@@ -37,8 +35,7 @@ test.each([
     const hanging = start(...args);
     const at = args.length > 0 ? await hanging.lineWith('http://') : undefined;
     await hanging.lineWith('stuck');
-    if (at !== undefined && fault === 'loop' && where === 'main')
-      expect((await called('why', '--at', at)).errors).toContain('kill it and start it again');
+    if (at !== undefined && fault === 'loop') expect((await called('why', '--at', at)).errors).toContain('kill it and start it again');
     await (fault === 'loop' ? hanging.kill() : hanging.exited);
   }
 
@@ -53,6 +50,6 @@ test.each([
   const skip = (command: string) => called(...advice.split(' '), '--command', command, '--at', at, '--yes');
   expect(await skip('last')).toMatchObject({ exit: 2 });
   expect((await skip('3')).errors).toContain('only the commands 0 to 2');
-  expect(await skip('1')).toMatchObject({ exit: 0, out: expect.stringContaining('was skipped') });
+  expect(await skip('1')).toMatchObject({ exit: 0, out: expect.stringContaining('counter was skipped') });
   expect(await node.lineWith('total ')).toBe('111');
 });

@@ -52,6 +52,13 @@ test('an unskipped command is tried once more after a minute, and then stays qua
   expect([fragile.deaths.a, fragile.quarantined('a')?.commands, fragile.quarantined('a')?.retryInMs]).toEqual([3, '"poison"', undefined]);
 });
 
+test('a refused skip gives the operator another minute', async () => {
+  const fragile = poisoned(['a']);
+  fragile.cluster.run(30_000);
+  expect(await fragile.skip('a', { commands: [1] })).toBe('BAD_OPTION');
+  expect(fragile.quarantined('a')?.retryInMs).toBeGreaterThan(40_000);
+});
+
 test('two kills that happen to hit the same harmless command need no operator', () => {
   const fragile = poisoned(['a']);
   fragile.vulnerable.clear();

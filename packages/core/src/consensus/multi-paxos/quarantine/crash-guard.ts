@@ -25,7 +25,7 @@ const RETRY_AFTER_MS = 60_000;
  */
 export class CrashGuard {
   readonly #lock: AttemptLock;
-  readonly #startedAt: number;
+  #retryAt: number;
   /** What the last start left. */
   readonly #recovered: Progress;
   #progress: Progress;
@@ -59,7 +59,7 @@ export class CrashGuard {
     private readonly isRoomShort: () => boolean,
   ) {
     this.#lock = context.shared?.(AttemptLock) ?? new AttemptLock();
-    this.#startedAt = context.now();
+    this.#retryAt = context.now() + RETRY_AFTER_MS;
     this.#progress = this.#recovered = progressIn(context.recovered.aside);
     const { stage, slot } = this.#recovered;
     if (slot < Math.max(replica.next, replay.end)) return;
@@ -82,7 +82,7 @@ export class CrashGuard {
   /** ms until the node tries the quarantined batch again by itself. Undefined if it will not. */
   get retryInMs(): number | undefined {
     const isProvisional = this.#mayRetry && this.#progress.stage !== 'promised';
-    return isProvisional ? Math.max(0, this.#startedAt + RETRY_AFTER_MS - this.context.now()) : undefined;
+    return isProvisional ? Math.max(0, this.#retryAt - this.context.now()) : undefined;
   }
 
   /** Whether only a mark further on in the log lets execution continue. */
@@ -201,6 +201,11 @@ export class CrashGuard {
     const slot = this.quarantined;
     // pledge: it has quarantined the batch
     if (slot !== undefined && this.#progress.stage !== 'promised') this.#write({ ...this.#progress, stage: 'promised', slot });
+  }
+
+  /** An operator is at work, or another replica is about to try the batch. Hanging here again would only delay the skip. */
+  postponeRetry(): void {
+    this.#retryAt = this.context.now() + RETRY_AFTER_MS;
   }
 
   /** Tries the quarantined batch again if no operator has skipped it in time. */

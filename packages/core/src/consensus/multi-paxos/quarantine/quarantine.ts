@@ -104,6 +104,7 @@ export class Quarantine {
     this.#stances.set(node, stance);
     if (this.#advance()) this.poll();
     if (stance === 'executed') this.guard.executedElsewhere();
+    if (stance === 'running') this.guard.postponeRetry();
   }
 
   skipBatch(request: SkipBatch): void {
@@ -115,6 +116,7 @@ export class Quarantine {
         `node ${this.context.self.node} has not quarantined slot ${request.slot}${instead}`,
       );
     }
+    this.guard.postponeRetry();
     // The mark may be on its way: it is too late to refuse.
     if (this.#skip?.phase === 'marking') return;
     if (request.commands?.some((command) => command >= this.#commandCount))
