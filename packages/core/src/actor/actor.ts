@@ -38,7 +38,7 @@ export interface RoleGauges {
   [detail: string]: unknown;
 }
 
-/** What an actor may know of the world. Nothing here waits and nothing here is shared between actors. */
+/** What an actor may know of the world. Nothing here waits, and actors have only `shared` in common. */
 export interface ActorContext {
   readonly self: Address;
   /** Drawn when the node's data was created. Another generation under the same name counts as another node. */
@@ -89,6 +89,8 @@ export interface ActorContext {
    * it may be lost on its way to some. Undefined if the transport has no `broadcast`. The role must say that it `hearsBroadcasts`.
    */
   everywhere?(role: string): Address | undefined;
+  /** The one instance of a class for all actors of this node that run in this thread. Absent where a test calls a role without a node. */
+  shared?<T>(type: new () => T): T;
   /** The address of a role; on this node and of the same group if no other is named. Frames to other nodes stay within a group. */
   address(role: string, node?: string, group?: string): Address;
 }

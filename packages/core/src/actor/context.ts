@@ -22,6 +22,15 @@ const RECOVERED: PropertyDescriptor = {
   },
 };
 
+const SHARED = new WeakMap<SystemParts, Map<unknown, unknown>>();
+
+const sharedIn = <T>(parts: SystemParts, type: new () => T): T => {
+  const instances = SHARED.get(parts) ?? new Map<unknown, unknown>();
+  SHARED.set(parts, instances);
+  if (!instances.has(type)) instances.set(type, new type());
+  return instances.get(type) as T;
+};
+
 /** What the actor at `self` may know of its node. */
 export const contextOf = (parts: SystemParts, self: Address, memory: Memory, scheduler: SchedulerLike): ActorContext => {
   const { sampling } = parts.tracer;
@@ -44,6 +53,7 @@ export const contextOf = (parts: SystemParts, self: Address, memory: Memory, sch
     lostAt: (node) => parts.lostAt?.(node),
     lag: () => parts.lag?.() ?? 0,
     everywhere: (role) => (parts.broadcasts ? parts.addresses.of(EVERY_NODE, self.group, role) : undefined),
+    shared: (type) => sharedIn(parts, type),
     address: (role: string, node = parts.node, group = self.group) => parts.addresses.of(node, group, role),
   };
   Object.defineProperty(context, 'recovered', RECOVERED);
