@@ -14,7 +14,7 @@ export interface Instance {
 export const knowLines = (all: readonly Instance[]): Promise<void> =>
   vi.waitFor(
     () => {
-      for (const { node } of all) expect(node.status().groups.coordination?.version).toBe(2);
+      for (const { node } of all) expect(node.status().groups.coordination?.version).toBe(3);
     },
     { timeout: 60_000, interval: 20 },
   );

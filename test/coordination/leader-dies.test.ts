@@ -15,7 +15,7 @@ test('a line stays as it is when the leader dies, and the lock goes on from one 
   );
   onTestFinished(() => Promise.all(nodes.map(kill)).then(() => {}));
   const status = () => nodes[0]!.status().groups.locks;
-  await vi.waitFor(() => expect(status()).toMatchObject({ version: 2, leader: expect.any(String) }), { timeout: 60_000, interval: 20 });
+  await vi.waitFor(() => expect(status()).toMatchObject({ version: 3, leader: expect.any(String) }), { timeout: 60_000, interval: 20 });
   const leader = nodes.find(({ id }) => id === status()?.leader)!;
   const [one, two] = nodes.filter((node) => node !== leader).map((node) => new LockClient(node.of(locks), node.id)) as [
     LockClient,

@@ -1,5 +1,5 @@
 import { RefusedError, UnknownOutcomeError } from '@synod/core';
-import type { LineCommand, LineResult } from './lock-lines.js';
+import type { LineCommand, LineResult } from './lock-commands.js';
 import { Moment } from './moment.js';
 import type { LineClient } from './places.js';
 import { pause } from './signals.js';

@@ -14,7 +14,7 @@ import { ContainerModule } from 'inversify';
 import { Coordinator } from './coordinator.js';
 import { checkPatience } from './given.js';
 import { LockClient } from './lock-client.js';
-import { lockTable } from './lock-lines.js';
+import { lockTable } from './lock-table-part.js';
 
 /** What `coordination` takes. */
 export interface CoordinationOptions {

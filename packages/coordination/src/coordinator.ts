@@ -2,7 +2,9 @@ import { ConfigurationError, errorFrom, type Logger, StoppedError, SynodError } 
 import { knowCopies } from '@synod/core/consensus';
 import { oneLine } from '@synod/core/text';
 import { checkGiven, checkSignal } from './given.js';
+import { JobTimer } from './job-timer.js';
 import type { Grant, LockClient } from './lock-client.js';
+import { nodeOf } from './lock-commands.js';
 import { Schedule } from './schedule.js';
 import { firstOf, pause, whenAborted } from './signals.js';
 import { type JobTurn, LeaseLostError, Tenure, type Turn } from './tenure.js';
@@ -68,8 +70,6 @@ const LEASE = 10_000;
 const PAUSE = { least: 1_000, most: 30_000 };
 /** ms: a longer timer would end at once. */
 const LONGEST_TIMER = 2 ** 31 - 1;
-/** ms between two looks at the clock, which may be set meanwhile. */
-const LOOK_AT_CLOCK = 60_000;
 
 /** Of several instances of a program, one does it. */
 export class Coordinator {
@@ -143,23 +143,17 @@ export class Coordinator {
     const times = new Schedule(schedule, timezone);
     checkGiven('every', name, work, lease);
     return this.#standby('every', name, async (signal) => {
-      /** ms by which this clock is ahead of the time of the log, if that has said so: jobs are due by the latter. */
-      let ahead = 0;
-      /** The newest run that the log has granted, or that others did. */
-      let last: number | undefined;
-      for (let next = times.next(Date.now()); next !== undefined; ) {
-        const due = next;
-        await untilTime(due + ahead, signal);
-        const patience = (times.next(due) ?? Number.POSITIVE_INFINITY) + ahead - Date.now();
+      const timer = new JobTimer(times, (message) => this.logger.warn(`coordination: job ${JSON.stringify(name)} ${message}`));
+      for (let run = await timer.next(signal); run !== undefined; run = await timer.next(signal)) {
+        const { due, patience } = run;
         try {
-          const grant = await this.locks.acquireRun(`${LOCKS.every}/${name}`, due, { lease, patience, signal });
+          const superseded = (latest: number): void => timer.superseded(due, latest);
+          const grant = await this.locks.acquireRun(`${LOCKS.every}/${name}`, due, { lease, patience, signal, superseded });
           if (grant !== undefined && 'left' in grant) {
-            const now = due - grant.left;
-            ahead = Date.now() - now;
-            next = last === undefined ? times.next(now) : times.following(last, now);
+            timer.early(due, grant.left);
             continue;
           }
-          last = due;
+          timer.accepted(due);
           if (grant !== undefined)
             await this.#turn(name, grant, lease, signal, ({ token, signal }) => work({ token, signal, due: new Date(due) }), due);
         } catch (error) {
@@ -167,9 +161,7 @@ export class Coordinator {
           const at = new Date(due).toISOString();
           this.logger.error(`coordination: job ${JSON.stringify(name)}, due at ${at}, failed here: ${wordsOf(errorFrom(error))}`);
         }
-        // The log may have caught up meanwhile.
-        ahead = 0;
-        next = times.following(due, Date.now());
+        timer.finished(due);
       }
     });
   }
@@ -258,16 +250,9 @@ export class Coordinator {
   }
 }
 
-/** Without what tells its lives apart. */
-const nodeOf = (holder: string): string => holder.replace(/\/[^/]*$/, '');
-
 const aborted = (signal: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     whenAborted(signal, resolve);
   });
-
-const untilTime = async (time: number, signal: AbortSignal): Promise<void> => {
-  for (let left = time - Date.now(); left > 0; left = time - Date.now()) await pause(Math.min(left, LOOK_AT_CLOCK), signal);
-};
 
 const wordsOf = (error: Error | undefined): string => oneLine(error?.message ?? 'it was told to');

@@ -8,8 +8,9 @@ export {
   type Standby,
   type TurnOptions,
 } from './coordinator.js';
+export { FirstLockTable as LockTable } from './first-lock-table.js';
 export { type AcquireOptions, type Early, type Grant, LockClient, type LockClientOptions } from './lock-client.js';
-export { type LineCommand, type LineResult, lockTable, type Next } from './lock-lines.js';
-export { type Held, type LockCommand, type LockResult, LockTable } from './lock-table.js';
+export type { Held, LineCommand, LineResult, LockCommand, LockResult, Next } from './lock-commands.js';
+export { lockTable } from './lock-table-part.js';
 export { forNodeCron, type RunCoordinator } from './node-cron.js';
 export { type JobTurn, LeaseLostError, type Turn } from './tenure.js';

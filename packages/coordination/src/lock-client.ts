@@ -1,7 +1,6 @@
 import { RefusedError, type ReplicatedClient, UnknownOutcomeError } from '@synod/core';
 import { type Answer, Commands, type Patience } from './commands.js';
-import type { LineCommand, LineResult } from './lock-lines.js';
-import type { Held, LockCommand, LockResult } from './lock-table.js';
+import type { Acquire, Held, LineCommand, LineResult, LockCommand, LockResult } from './lock-commands.js';
 import type { Moment } from './moment.js';
 import { type LineClient, type Place, Places, type Turn, untilNextLook } from './places.js';
 import { pause, unlessAborted } from './signals.js';
@@ -10,7 +9,7 @@ import { pause, unlessAborted } from './signals.js';
 export interface Grant {
   readonly lock: string;
   readonly token: number;
-  /** Until then, by `performance.now()`, nobody else can have it, unless several nodes started again just after their clocks were set ahead. */
+  /** Until then, by `performance.now()`, nobody else can have it. */
   readonly until: number;
 }
 
@@ -24,6 +23,8 @@ export interface AcquireOptions {
   readonly signal?: AbortSignal | undefined;
   /** Told who has the lock, whenever this caller finds it taken. */
   readonly heldBy?: (holder: string) => void;
+  /** Called if the run of a job is refused because the run at `latest` is recorded as done, which is in the future by this clock. */
+  readonly superseded?: (latest: number) => void;
 }
 
 /** The run of a job is due in `left` ms by the time of the log, which is behind the clock of who asked. */
@@ -39,12 +40,13 @@ export interface LockClientOptions {
   readonly waiting?: (why: string) => void;
 }
 
-/** The part of a lease that lasts for certain: log time runs up to an eighth faster than a clock, and two clocks differ by up to 5 % each. */
+/**
+ * The part of a lease on which its holder relies. Two clocks drift by up to 5 % each, and versions 1 and 2 of the rules measure in log time, which runs up to
+ * an eighth faster.
+ */
 export const CERTAIN = 0.8;
 /** ms that a place in line lasts: as long as the lease within these bounds. Whoever dies in line holds up the others no longer. */
 const PLACE = { least: 5_000, most: 10_000 };
-
-type Acquire = Extract<LockCommand, { do: 'acquire' }>;
 
 /**
  * Locks for one holder, whose name nobody else has. A lease says when others may have the lock, not that its holder is alone: it may
@@ -87,7 +89,7 @@ export class LockClient {
   /** The same for a run of the job, named by the time at which it is due. Undefined, too, if it is done. */
   acquireRun(lock: string, run: number, options: AcquireOptions): Promise<Grant | Early | undefined> {
     const { holder } = this;
-    return this.#acquire({ do: 'acquire', lock, holder, lease: options.lease, run }, options);
+    return this.#acquire({ do: 'acquire', lock, holder, lease: options.lease, run, now: Date.now() }, options);
   }
 
   /** From now on `lease` ms; undefined if it is held no more. */
@@ -115,7 +117,7 @@ export class LockClient {
 
   async #acquire(
     command: Acquire,
-    { lease, patience = Number.POSITIVE_INFINITY, signal, heldBy }: AcquireOptions,
+    { lease, patience = Number.POSITIVE_INFINITY, signal, heldBy, superseded }: AcquireOptions,
   ): Promise<Grant | Early | undefined> {
     const { lock, run } = command;
     const end = performance.now() + patience;
@@ -125,6 +127,7 @@ export class LockClient {
       signal?.throwIfAborted();
       const { result, since } = await this.#unlessAborted(asked, end, signal);
       if (result.is === 'waiting' || result.is === 'taken') heldBy?.(result.by);
+      if (result.is === 'done' && result.latest !== undefined) superseded?.(result.latest);
       let grant: Grant | undefined;
       if (result.is === 'granted') grant = { lock, token: result.token, until: certainly(lease, since) };
       else if (result.is === 'waiting') {
@@ -254,7 +257,7 @@ export class LockClient {
   }
 }
 
-/** Until when, by `performance.now()`, something lasts that was granted for `ms` of log time, and not before `since`. */
+/** Until when, by `performance.now()`, something lasts that was granted for `ms`, and not before `since`. */
 const certainly = (ms: number, since: Moment): number => performance.now() + ms * CERTAIN - since.ago;
 
 /** ms: a longer timer would end at once. */

@@ -1,37 +1,8 @@
-import { type At, msgpack, type StateMachine, type StateMachinePart, stateMachine } from '@synod/core';
+import { type At, msgpack, type StateMachine } from '@synod/core';
 import { Ends } from './ends.js';
-import { checkLease, checkLock, contents as firstContents, type Held, type LockCommand, type LockResult, LockTable } from './lock-table.js';
-
-type Acquire = Extract<LockCommand, { do: 'acquire' }>;
-
-/** Times in ms. */
-export type LineCommand =
-  | LockCommand
-  /** `place`: if others have the lock, it waits in line, and has its place for so long unless it says `stay`. `LockTable` gives it no place. */
-  | (Acquire & { readonly place: number })
-  /** Keeps these places for as long again. */
-  | { readonly do: 'stay'; readonly places: readonly (readonly [lock: string, places: readonly number[]])[] }
-  /** Gives up a place, unless its turn has come. */
-  | { readonly do: 'leave'; readonly lock: string; readonly place: number };
-
-/** Whose turn it is now. */
-export interface Next {
-  readonly holder: string;
-  readonly place: number;
-  readonly token: number;
-}
-
-/** What a command on a lock with a line returns. */
-export type LineResult =
-  | LockResult
-  | { readonly is: 'released'; readonly next?: Next }
-  /** In line: `by` has the lock. */
-  | { readonly is: 'waiting'; readonly place: number; readonly by: string }
-  /** `granted`: the turn of these places has come. `gone`: they are in no line. All others stay. */
-  | { readonly is: 'staying'; readonly granted: readonly (readonly [place: number, token: number])[]; readonly gone: readonly number[] }
-  | { readonly is: 'left' }
-  /** Whoever leaves has had his turn: he is to release the lock. */
-  | { readonly is: 'holding'; readonly token: number };
+import { type FirstLockTable, contents as firstContents } from './first-lock-table.js';
+import { type Acquire, checkCommand, type Held, type LineCommand, type LineResult, type Next } from './lock-commands.js';
+import { tokenFloorAfterRestore } from './tokens.js';
 
 /** Somebody in line. */
 interface Place {
@@ -53,7 +24,7 @@ const KEPT = 7 * 86_400_000;
 const PIECE = 500;
 
 /**
- * Who holds which lock, and who waits for it in which order: the second version of the rules of `LockTable`.
+ * Who holds which lock, and who waits for it in which order: version 2 of the rules. Existing logs replay under them, so they must not change.
  *
  * Whoever waits has a place, which ends like a lease unless he says that he is there. When it is his turn, the place becomes the lock, for as long as the
  * place had left: so who has died in line holds up the others no longer than until then, however many locks it waited for. A lock that is free has no line.
@@ -108,13 +79,7 @@ export class LockLines implements StateMachine<LineCommand, LineResult, string, 
   }
 
   validate(command: LineCommand): void {
-    if (command.do === 'stay') {
-      for (const [lock] of command.places) checkLock(lock);
-      return;
-    }
-    checkLock(command.lock);
-    if (command.do === 'acquire' || command.do === 'renew') checkLease(command.lease);
-    if ('place' in command && command.do === 'acquire') checkLease(command.place, 'the time of a place');
+    checkCommand(command);
   }
 
   /** As in the first version. */
@@ -147,8 +112,12 @@ export class LockLines implements StateMachine<LineCommand, LineResult, string, 
     }
   }
 
+  onClusterRestore(): void {
+    this.#count = tokenFloorAfterRestore(this.#count);
+  }
+
   /** Goes on from the state of the first version. */
-  follow(table: LockTable): void {
+  follow(table: FirstLockTable): void {
     for (const piece of table.snapshot()) {
       const [tokens, held, done] = firstContents.decode(piece);
       this.#count = tokens;
@@ -241,16 +210,6 @@ export class LockLines implements StateMachine<LineCommand, LineResult, string, 
   }
 }
 
-const contents =
+/** A piece of a snapshot of version 2. */
+export const contents =
   msgpack<[count: number, held: readonly HeldLock[], places: readonly Place[], done: readonly (readonly [job: string, run: number])[]]>();
-
-/**
- * The locks as what a group replicates: `group('locks', multiPaxos(), lockTable())`. Its lines begin once all nodes know them, so it may take the place of
- * `stateMachine(() => new LockTable())` one node after the other.
- */
-export const lockTable = (): StateMachinePart<LineCommand, LineResult, string, Held | null> =>
-  stateMachine(() => new LockLines(), {
-    version: 2,
-    before: stateMachine(() => new LockTable()),
-    migrate: (before, now) => now.follow(before as LockTable),
-  });

@@ -1,137 +1,237 @@
 import { type At, msgpack, type StateMachine } from '@synod/core';
-import { Ends } from './ends.js';
+import { type CompletedRun, CompletedRuns } from './completed-runs.js';
+import { type ExpireCommand, type ExpireResult, type LEASES, type Lease, LeaseQueue, type LeaseSummary } from './lease-queue.js';
+import { type Acquire, checkCommand, type Held, type LineCommand, type LineResult, type Next } from './lock-commands.js';
+import { type LockLines, contents as secondContents } from './lock-lines.js';
+import { tokenFloorAfterRestore } from './tokens.js';
 
-/** Times in ms. `lease`: how long the lock is held if it is not renewed, by the time of the log. */
-export type LockCommand =
-  /** `run`: only if that run of a job, named by the time at which it is due, is not done yet. */
-  | { readonly do: 'acquire'; readonly lock: string; readonly holder: string; readonly lease: number; readonly run?: number }
-  | { readonly do: 'renew'; readonly lock: string; readonly token: number; readonly lease: number }
-  /** `run`: it is done, and so are all that were due before. */
-  | { readonly do: 'release'; readonly lock: string; readonly token: number; readonly run?: number };
-
-/** What a command on a lock returns. */
-export type LockResult =
-  | { readonly is: 'granted'; readonly token: number }
-  /** Somebody has it, for `left` ms more unless it is renewed. */
-  | { readonly is: 'taken'; readonly by: string; readonly left: number }
-  /** The run is due in `left` ms: the caller's clock is fast. */
-  | { readonly is: 'early'; readonly left: number }
-  | { readonly is: 'done' | 'renewed' | 'released' }
-  /** The lease is over, or the lock was released: who asks does not hold it any more. */
-  | { readonly is: 'lost' };
-
-/** A grant of a lock that is not over. */
-export interface Held {
+/** A grant, or a place in line. */
+interface Claim extends Lease {
+  readonly lock: string;
   readonly holder: string;
-  /** The fencing token: above that of every earlier grant, of whichever lock. */
-  readonly token: number;
-  /** The log time at which it is over. */
+  /** The log time at which the lease is expected to end. Nothing ends because of it. */
   readonly until: number;
-  /** How many others wait in line. Absent where no line is kept, as in `LockTable`. */
-  readonly waiting?: number;
-  /** The place in line that its holder had, if any. */
+  /** Absent while it waits. */
+  readonly token?: number;
+  /** Its number in line, if it waits or has waited. */
   readonly place?: number;
+  readonly run?: number;
 }
 
-const LONGEST_NAME = 256;
-const LONGEST_LEASE = 86_400_000;
+type Grant = Claim & { readonly token: number };
+type Place = Claim & { readonly place: number };
 
-/** Throws `RangeError`. */
-export const checkLock = (lock: unknown): void => {
-  if (typeof lock === 'string' && lock !== '' && lock.length <= LONGEST_NAME) return;
-  throw new RangeError(`the lock is ${JSON.stringify(lock)}; allowed is a text of 1 to ${LONGEST_NAME} characters`);
-};
+/** Entries of each kind in a piece of a snapshot. */
+const PIECE = 500;
 
-/** Throws `RangeError`. */
-export const checkLease = (lease: number, what = 'the lease'): void => {
-  if (Number.isInteger(lease) && lease >= 1 && lease <= LONGEST_LEASE) return;
-  throw new RangeError(`${what} is ${lease} ms; allowed is a whole number from 1 to ${LONGEST_LEASE}, which is a day`);
-};
+const contents =
+  msgpack<
+    [count: number, revision: number, isMigrating: boolean, claims: readonly Claim[], runs: readonly (readonly [string, CompletedRun])[]]
+  >();
 
 /**
- * Who holds which lock, and up to which run each job is done: the first version of the rules. Logs hold commands that were executed by them, so they stay
- * as they are; what is new belongs to `LockLines`. A lease ends when the log says so, at the same point at every replica; nobody's
- * clock is asked. One count of grants serves all locks, so a lock that nobody holds takes no room.
+ * Who holds which lock, and who waits for it in which order: version 3 of the rules, the current one. (The package exports version 1 under this name, for
+ * programs that replicate it directly.)
+ *
+ * Time ends no lease here. A lease ends by an `expire` command, with which a node states that it has measured the full length (`LeaseMonitor`).
+ *
+ * A place in line has a lease too. When its turn comes, the place becomes the grant and keeps that lease, so waiters that have died delay the others by one
+ * lease at most. A free lock has no line. One counter numbers grants and places.
  */
-export class LockTable implements StateMachine<LockCommand, LockResult, string, Held | null> {
-  #held = new Map<string, Held>();
-  /** By job, when the newest run that is done was due. */
-  #done = new Map<string, number>();
-  #tokens = 0;
-  readonly #ends = new Ends();
+export class LockTable
+  implements StateMachine<LineCommand | ExpireCommand, LineResult | ExpireResult, string | typeof LEASES, Held | null | LeaseSummary>
+{
+  #held = new Map<string, Grant>();
+  /** By lock, the places by number, in order. */
+  #lines = new Map<string, Map<number, Place>>();
+  #leases = new LeaseQueue<Claim>();
+  #runs = new CompletedRuns();
+  #count = 0;
+  #revision = 0;
+  /** Grants of version 2 still lack their length, which follows from the log time of the next slot. */
+  #isMigrating = false;
 
-  apply(command: LockCommand, { time }: At): LockResult {
+  apply(command: LineCommand | ExpireCommand, { time }: At): LineResult | ExpireResult {
+    this.#runs.prune(time);
+    if (command.do === 'acquire') return this.#acquire(command, time);
+    if (command.do === 'stay') return this.#stay(command.places, time);
+    if (command.do === 'expire') return this.#expire(command);
     const held = this.#held.get(command.lock);
-    if (command.do === 'acquire') return this.#acquire(command, held, time);
+    if (command.do === 'leave') return this.#leave(command, held);
     if (held === undefined || held.token !== command.token) return { is: 'lost' };
-    if (command.do === 'release') {
-      this.#free(held, command.lock);
-      if (command.run !== undefined) this.#done.set(command.lock, command.run);
-      return { is: 'released' };
+    if (command.do === 'renew') {
+      this.#renew(held, command.lease, time);
+      return { is: 'renewed' };
     }
-    this.#hold(command.lock, { ...held, until: time + command.lease });
-    return { is: 'renewed' };
+    if (command.run !== undefined) this.#runs.complete(command.lock, command.run, held.holder, time);
+    const next = this.#free(held);
+    return next === undefined ? { is: 'released' } : { is: 'released', next };
   }
 
-  query(lock: string): Held | null {
-    return this.#held.get(lock) ?? null;
+  query(lock: string): Held | null;
+  query(query: typeof LEASES): LeaseSummary;
+  query(query: string | typeof LEASES): Held | null | LeaseSummary {
+    if (typeof query !== 'string') return this.#isMigrating ? [] : this.#leases.summary;
+    const held = this.#held.get(query);
+    if (held === undefined) return null;
+    const { holder, token, until, place } = held;
+    return { holder, token, until, waiting: this.#lines.get(query)?.size ?? 0, ...(place !== undefined && { place }) };
   }
 
-  /** The log has a tick when the next lease ends, if nothing else happens then. */
   deadline(): number | undefined {
-    return this.#ends.first?.until;
+    return this.#isMigrating ? 0 : undefined;
   }
 
   advance(time: number): void {
-    for (let end = this.#ends.first; end !== undefined && end.until <= time; end = this.#ends.first)
-      this.#free({ token: end.number }, end.lock);
+    if (!this.#isMigrating) return;
+    this.#isMigrating = false;
+    for (const held of [...this.#held.values()]) this.#renew(held, Math.max(1, held.until - time), time);
   }
 
-  validate(command: LockCommand): void {
-    checkLock(command.lock);
-    if (command.do !== 'release') checkLease(command.lease);
+  validate(command: LineCommand | ExpireCommand): void {
+    if (command.do !== 'expire') checkCommand(command);
   }
 
-  /** Whoever has a lock keeps it while memory is short, and can give it back. */
-  removes(command: LockCommand): boolean {
+  /** While memory is short, holders can still renew and release, and leases still end. */
+  removes(command: LineCommand | ExpireCommand): boolean {
     return command.do !== 'acquire';
   }
 
   snapshot(): Iterable<Uint8Array> {
-    return [contents.encode([this.#tokens, [...this.#held], [...this.#done]])];
+    const head = [this.#count, this.#revision, this.#isMigrating] as const;
+    const claims = [...this.#held.values(), ...[...this.#lines.values()].flatMap((line) => [...line.values()])];
+    const runs = this.#runs.entries;
+    return (function* () {
+      for (let from = 0; from === 0 || from < Math.max(claims.length, runs.length); from += PIECE)
+        yield contents.encode([...head, claims.slice(from, from + PIECE), runs.slice(from, from + PIECE)]);
+    })();
   }
 
   restore(pieces: Iterable<Uint8Array>): void {
-    for (const piece of pieces) {
-      const [tokens, held, done] = contents.decode(piece);
-      this.#tokens = tokens;
-      this.#held = new Map();
-      this.#ends.clear();
-      for (const [lock, grant] of held) this.#hold(lock, grant);
-      this.#done = new Map(done);
+    const decoded = Array.from(pieces, (piece) => contents.decode(piece));
+    for (const [count, revision, isMigrating] of decoded) [this.#count, this.#revision, this.#isMigrating] = [count, revision, isMigrating];
+    this.#held = new Map();
+    this.#lines = new Map();
+    this.#leases = new LeaseQueue();
+    this.#runs = new CompletedRuns(decoded.flatMap(([, , , , runs]) => runs));
+    const claims = decoded.flatMap(([, , , claims]) => claims);
+    for (const claim of claims) this.#store(claim);
+    for (const claim of claims.sort(byRevision)) this.#leases.add(claim);
+  }
+
+  onClusterRestore(): void {
+    this.#count = tokenFloorAfterRestore(this.#count);
+  }
+
+  /** Takes over the state of version 2. */
+  migrate(before: LockLines): void {
+    const decoded = Array.from(before.snapshot(), (piece) => secondContents.decode(piece));
+    for (const [count, held, places] of decoded) {
+      this.#count = count;
+      for (const grant of held) this.#begin(grant, 0, grant.until);
+      for (const { number, lasts, ...place } of places) this.#begin({ ...place, place: number }, lasts, place.until);
     }
+    this.#runs = new CompletedRuns(decoded.flatMap(([, , , done]) => done).map(([job, run]) => [job, { run, at: run }]));
+    this.#isMigrating = this.#held.size > 0;
   }
 
-  #acquire({ lock, holder, lease, run }: Extract<LockCommand, { do: 'acquire' }>, held: Held | undefined, time: number): LockResult {
-    if (run !== undefined && run <= (this.#done.get(lock) ?? Number.NEGATIVE_INFINITY)) return { is: 'done' };
-    // A clock that is a year ahead would otherwise end the job for a year.
-    if (run !== undefined && run > time) return { is: 'early', left: run - time };
-    if (held !== undefined) return { is: 'taken', by: held.holder, left: held.until - time };
-    const token = ++this.#tokens;
-    this.#hold(lock, { holder, token, until: time + lease });
-    return { is: 'granted', token };
+  #acquire(command: Acquire & { readonly place?: number }, time: number): LineResult {
+    const { lock, holder, lease, run, place: lasts } = command;
+    const held = this.#held.get(lock);
+    if (run !== undefined) {
+      const latest = this.#runs.reconcile(command, held !== undefined);
+      if (this.#runs.isDone(lock, run)) return { is: 'done', ...(latest !== undefined && { latest }) };
+      // One clock that is ahead must not complete the runs of the future.
+      if (run > time) return { is: 'early', left: run - time };
+    }
+    if (held === undefined) {
+      const token = ++this.#count;
+      this.#begin({ lock, holder, token }, lease, time + lease);
+      return { is: 'granted', token };
+    }
+    if (lasts === undefined) return { is: 'taken', by: held.holder, left: Math.max(0, held.until - time) };
+    const place = ++this.#count;
+    this.#begin({ lock, holder, place, ...(run !== undefined && { run }) }, lasts, time + lasts);
+    return { is: 'waiting', place, by: held.holder };
   }
 
-  #hold(lock: string, held: Held): void {
-    this.#held.set(lock, held);
-    this.#ends.set({ until: held.until, number: held.token, lock });
+  #stay(places: Extract<LineCommand, { do: 'stay' }>['places'], time: number): LineResult {
+    const granted: [number, number][] = [];
+    const gone: number[] = [];
+    for (const [lock, numbers] of places) {
+      const held = this.#held.get(lock);
+      for (const number of numbers) {
+        const place = this.#lines.get(lock)?.get(number);
+        if (place !== undefined) this.#renew(place, place.length, time);
+        else if (held?.place === number) granted.push([number, held.token]);
+        else gone.push(number);
+      }
+    }
+    return { is: 'staying', granted, gone };
   }
 
-  #free({ token }: Pick<Held, 'token'>, lock: string): void {
+  #leave({ lock, place: number }: Extract<LineCommand, { do: 'leave' }>, held: Grant | undefined): LineResult {
+    if (held?.place === number) return { is: 'holding', token: held.token };
+    const place = this.#lines.get(lock)?.get(number);
+    if (place !== undefined) this.#dropPlace(place);
+    return { is: 'left' };
+  }
+
+  /** Places end first, so that no lock goes to a waiter whose lease ends with the same command. */
+  #expire({ elapsed }: ExpireCommand): ExpireResult {
+    const ended = new Set(elapsed.flatMap(([length, revision]) => this.#leases.upTo(length, revision)));
+    for (const claim of ended) if (!isGrant(claim)) this.#dropPlace(claim as Place);
+    return { is: 'expired', next: [...ended].filter(isGrant).flatMap((grant) => this.#free(grant) ?? []) };
+  }
+
+  /** Gives the lock to the first in line whose run is not done, if there is one. */
+  #free(grant: Grant): Next | undefined {
+    const { lock } = grant;
     this.#held.delete(lock);
-    this.#ends.delete(token);
+    this.#leases.delete(grant);
+    for (const place of this.#lines.get(lock)?.values() ?? []) {
+      if (place.run !== undefined && this.#runs.isDone(lock, place.run)) {
+        this.#dropPlace(place);
+        continue;
+      }
+      this.#dequeue(place);
+      const next = { ...place, token: ++this.#count };
+      this.#held.set(lock, next);
+      this.#leases.replace(next);
+      return { holder: next.holder, place: next.place, token: next.token };
+    }
+    return undefined;
+  }
+
+  #begin(fields: Omit<Claim, keyof Lease | 'until'>, length: number, until: number): void {
+    const claim = { ...fields, length, until, revision: ++this.#revision };
+    this.#store(claim);
+    this.#leases.add(claim);
+  }
+
+  #renew(claim: Claim, length: number, time: number): void {
+    this.#leases.delete(claim);
+    this.#begin(claim, length, time + length);
+  }
+
+  #store(claim: Claim): void {
+    if (isGrant(claim)) return void this.#held.set(claim.lock, claim);
+    const place = claim as Place;
+    this.#lines.set(place.lock, (this.#lines.get(place.lock) ?? new Map<number, Place>()).set(place.place, place));
+  }
+
+  #dropPlace(place: Place): void {
+    this.#dequeue(place);
+    this.#leases.delete(place);
+  }
+
+  #dequeue({ lock, place }: Place): void {
+    const line = this.#lines.get(lock);
+    line?.delete(place);
+    if (line?.size === 0) this.#lines.delete(lock);
   }
 }
 
-/** What a snapshot of a `LockTable` holds. */
-export const contents = msgpack<[tokens: number, held: [lock: string, held: Held][], done: [job: string, run: number][]]>();
+const isGrant = (claim: Claim): claim is Grant => claim.token !== undefined;
+
+const byRevision = (a: Lease, b: Lease): number => a.revision - b.revision;

@@ -1,6 +1,6 @@
 import { type Change, type ChangedState, type LogClient, RefusedError, type ReplicatedClient, UnknownOutcomeError } from '@synod/core';
-import type { LineCommand, LineResult } from './lock-lines.js';
-import type { Held } from './lock-table.js';
+import type { ExpireCommand, ExpireResult } from './lease-queue.js';
+import type { Held, LineCommand, LineResult, Next } from './lock-commands.js';
 import { Moment } from './moment.js';
 import { pause } from './signals.js';
 
@@ -21,12 +21,14 @@ export interface Place {
 /** What became of a place: the lock, held for what is left of its time; or the run is done; or it is in no line any more. */
 export type Turn = { readonly is: 'granted'; readonly token: number } | { readonly is: 'done' | 'gone' };
 
+type TableChange = Change<LineCommand | ExpireCommand, LineResult | ExpireResult> | ChangedState;
+
 interface Waiting extends Place {
   resolve(turn: Turn): void;
   reject(error: unknown): void;
 }
 
-/** ms between two looks at locks that others hold. Changes tell whose turn it is, but not if a lease ends, nor before they can be followed. */
+/** ms between two looks at locks that others hold. Changes report whose turn it is, but may be unavailable. */
 const LOOK_AGAIN = { least: 50, most: 1_000 };
 /** ms until the next look, after so many. */
 export const untilNextLook = (looks: number): number => Math.min(LOOK_AGAIN.most, LOOK_AGAIN.least * 2 ** looks);
@@ -153,7 +155,7 @@ export class Places {
     const changes = this.client.changes({ begin: 'now' });
     this.#changes = changes;
     const hear = async (): Promise<void> => {
-      for await (const change of changes) this.#hear(change as Change<LineCommand, LineResult> | ChangedState);
+      for await (const change of changes) this.#hear(change as TableChange);
     };
     // Without them it looks, and begins anew.
     void hear()
@@ -161,13 +163,17 @@ export class Places {
       .finally(() => (this.#changes = undefined));
   }
 
-  #hear({ command, result, time }: Change<LineCommand, LineResult> | ChangedState): void {
+  #hear({ command, result, time }: TableChange): void {
     this.#ahead = time - performance.now();
+    if (result?.is === 'expired') for (const next of result.next) this.#handedTo(next);
     if (command?.do !== 'release' || result?.is !== 'released') return;
-    const next = 'next' in result ? result.next : undefined;
-    if (next?.holder === this.holder) this.#turn(next.place, { is: 'granted', token: next.token });
+    if ('next' in result && result.next !== undefined) this.#handedTo(result.next);
     const { lock, run: done } = command;
     if (done !== undefined) this.#end({ is: 'done' }, (place) => place.lock === lock && place.run !== undefined && place.run <= done);
+  }
+
+  #handedTo({ holder, place, token }: Next): void {
+    if (holder === this.holder) this.#turn(place, { is: 'granted', token });
   }
 
   #end(turn: Turn, which: (place: Place) => boolean): void {

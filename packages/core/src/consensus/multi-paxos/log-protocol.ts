@@ -256,7 +256,7 @@ const wired = (
       Roster.of(placement),
       (electorate) => picks?.(electorate) ?? picksOf(placement.quorum, electorate),
       replicaOf(machine, options),
-      (query) => machine.query(query),
+      machine,
       options.changedReplay,
     ),
 });

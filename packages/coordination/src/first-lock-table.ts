@@ -1,0 +1,95 @@
+import { type At, msgpack, type StateMachine } from '@synod/core';
+import { Ends } from './ends.js';
+import { checkLease, checkLock, type Held, type LockCommand, type LockResult } from './lock-commands.js';
+import { tokenFloorAfterRestore } from './tokens.js';
+
+/**
+ * Version 1 of the rules, exported as `LockTable`. Existing logs replay under them, so they must not change: leases end by log time, and the names of
+ * jobs are never forgotten. New programs use `lockTable()`.
+ */
+export class FirstLockTable implements StateMachine<LockCommand, LockResult, string, Held | null> {
+  #held = new Map<string, Held>();
+  /** By job, when the newest run that is done was due. */
+  #done = new Map<string, number>();
+  #tokens = 0;
+  readonly #ends = new Ends();
+
+  apply(command: LockCommand, { time }: At): LockResult {
+    const held = this.#held.get(command.lock);
+    if (command.do === 'acquire') return this.#acquire(command, held, time);
+    if (held === undefined || held.token !== command.token) return { is: 'lost' };
+    if (command.do === 'release') {
+      this.#free(held, command.lock);
+      if (command.run !== undefined) this.#done.set(command.lock, command.run);
+      return { is: 'released' };
+    }
+    this.#hold(command.lock, { ...held, until: time + command.lease });
+    return { is: 'renewed' };
+  }
+
+  query(lock: string): Held | null {
+    return this.#held.get(lock) ?? null;
+  }
+
+  /** The log has a tick when the next lease ends, if nothing else happens then. */
+  deadline(): number | undefined {
+    return this.#ends.first?.until;
+  }
+
+  advance(time: number): void {
+    for (let end = this.#ends.first; end !== undefined && end.until <= time; end = this.#ends.first)
+      this.#free({ token: end.number }, end.lock);
+  }
+
+  validate(command: LockCommand): void {
+    checkLock(command.lock);
+    if (command.do !== 'release') checkLease(command.lease);
+  }
+
+  /** Whoever has a lock keeps it while memory is short, and can give it back. */
+  removes(command: LockCommand): boolean {
+    return command.do !== 'acquire';
+  }
+
+  snapshot(): Iterable<Uint8Array> {
+    return [contents.encode([this.#tokens, [...this.#held], [...this.#done]])];
+  }
+
+  restore(pieces: Iterable<Uint8Array>): void {
+    for (const piece of pieces) {
+      const [tokens, held, done] = contents.decode(piece);
+      this.#tokens = tokens;
+      this.#held = new Map();
+      this.#ends.clear();
+      for (const [lock, grant] of held) this.#hold(lock, grant);
+      this.#done = new Map(done);
+    }
+  }
+
+  onClusterRestore(): void {
+    this.#tokens = tokenFloorAfterRestore(this.#tokens);
+  }
+
+  #acquire({ lock, holder, lease, run }: Extract<LockCommand, { do: 'acquire' }>, held: Held | undefined, time: number): LockResult {
+    if (run !== undefined && run <= (this.#done.get(lock) ?? Number.NEGATIVE_INFINITY)) return { is: 'done' };
+    // A clock that is a year ahead would otherwise end the job for a year.
+    if (run !== undefined && run > time) return { is: 'early', left: run - time };
+    if (held !== undefined) return { is: 'taken', by: held.holder, left: held.until - time };
+    const token = ++this.#tokens;
+    this.#hold(lock, { holder, token, until: time + lease });
+    return { is: 'granted', token };
+  }
+
+  #hold(lock: string, held: Held): void {
+    this.#held.set(lock, held);
+    this.#ends.set({ until: held.until, number: held.token, lock });
+  }
+
+  #free({ token }: Pick<Held, 'token'>, lock: string): void {
+    this.#held.delete(lock);
+    this.#ends.delete(token);
+  }
+}
+
+/** What a snapshot of version 1 holds. */
+export const contents = msgpack<[tokens: number, held: [lock: string, held: Held][], done: [job: string, run: number][]]>();

@@ -1,0 +1,43 @@
+import { NODE_IDENTITY, SCHEDULER, StateMachinePart, stateMachine } from '@synod/core';
+import { type ClientPort, PROTOCOL } from '@synod/core/consensus';
+import { FirstLockTable } from './first-lock-table.js';
+import { LeaseMonitor, type MonitorClient } from './lease-monitor.js';
+import type { Held, LineCommand, LineResult } from './lock-commands.js';
+import { LockLines } from './lock-lines.js';
+import { LockTable } from './lock-table.js';
+
+/**
+ * The locks as the state machine of a group: `group('locks', multiPaxos(), lockTable())`. The newest rules begin once all nodes know them, so it can
+ * replace `stateMachine(() => new LockTable())` one node at a time. Each member that can submit commands also runs a `LeaseMonitor`.
+ */
+export const lockTable = (): StateMachinePart<LineCommand, LineResult, string, Held | null> => {
+  const second = stateMachine(() => new LockLines(), {
+    version: 2,
+    before: stateMachine(() => new FirstLockTable()),
+    migrate: (before, now) => now.follow(before as FirstLockTable),
+  });
+  const third = stateMachine(() => new LockTable(), {
+    version: 3,
+    before: second,
+    migrate: (before, now) => now.migrate(before as LockLines),
+  });
+  return new StateMachinePart((options) => {
+    options.onActivation(PROTOCOL, (context, protocol) => {
+      const { self, topology, joins } = context.get(NODE_IDENTITY);
+      // If only client nodes can submit commands, they must measure.
+      const measures = joins === true || topology.plays(self, protocol.entry) || topology.playing(protocol.entry).length === 0;
+      // A restore resolves the protocol without a scheduler, and creates no client.
+      const scheduler = context.get(SCHEDULER, { optional: true });
+      if (!measures || scheduler === undefined) return protocol;
+      const client = (port: ClientPort): unknown => {
+        const created = protocol.client(port);
+        const monitor = new LeaseMonitor(created as MonitorClient, scheduler);
+        port.replies$.subscribe({ complete: () => monitor.stop() });
+        port.onStart?.(() => monitor.start());
+        return created;
+      };
+      return Object.create(protocol, { client: { value: client, enumerable: true } });
+    });
+    return third.load(options);
+  });
+};
