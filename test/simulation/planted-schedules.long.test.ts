@@ -57,6 +57,12 @@ const until = (moment: string, within: number, node?: string): Step => ({ do: 'u
 const restore = (nodes: string): Step => ({ do: 'restore', nodes: [...nodes] });
 const deaf = (to: string): NarrowLink => ({ from: '*', to, frames: 0, beyond: 'lost', role: 'learner' });
 
+/** Votes come 8 s late to a majority of five, whose log time falls behind. Only one of its acceptors is in the next majority. */
+const TWO_MAJORITIES: readonly Step[] = [
+  ...[stand('a'), ask('a'), pass(50), hear('abc', lost('b', '*'), lost('c', '*'), held('a', 'b'), held('a', 'c')), ask('a'), pass(8000)],
+  ...[release('a', '*'), pass(50), hear('abc'), stand('b'), ask('b', 12), pass(50), hear('cde'), stand('d'), ask('d', 12), pass(50)],
+];
+
 /** A single caller. */
 const alone = (node: string, deadline = 30_000): Extract<Step, { do: 'ask' }> => ({
   ...{ do: 'ask', node, what: 'command', times: 1, apart: 0 },
@@ -254,6 +260,16 @@ const SCHEDULES: readonly (readonly [bug: string, rule: string, protocol: string
       ],
     ],
     ['latest-clock-counts', 'LogTimeAsSpecified', 'multi-paxos', 3, 1, [clocks(600_000, 'b'), ...restart('b'), stand('b')]],
+    ['newest-voters-outvoted', 'LogTimeAsSpecified', 'multi-paxos', 5, 1, TWO_MAJORITIES],
+    [
+      'lease-ends-by-log-time',
+      'LeaseKept',
+      'multi-paxos-locks',
+      3,
+      1,
+      [ask('a', 12), pass(50), clocks(600_000, 'abc'), ...restart('abc'), pass(1500), ask('a', 12)],
+    ],
+    ['two-lock-holders', 'LogTimeAsSpecified', 'multi-paxos-locks', 5, 1, TWO_MAJORITIES],
     [
       'ahead-forgotten',
       'LogTimeAsSpecified',

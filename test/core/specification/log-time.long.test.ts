@@ -9,6 +9,8 @@ const world = (atC: number, fault?: LogTimeWorld['fault']): LogTimeWorld => ({
 const jumpsBack = world(0, { at: 'c', is: 'jumps', by: -OFF });
 const standsStill = world(0, { at: 'c', is: 'stands still', by: OFF });
 
+const lateAmongFive: LogTimeWorld = { clocks: { a: 0, b: 0, c: 0, d: 0, e: 0 }, quorum: 3, tick: 2, most: 1, late: true, crashing: [] };
+
 /** The clock of one acceptor. */
 const WORLDS: readonly (readonly [clock: string, world: LogTimeWorld])[] = [
   ['is right', world(0)],
@@ -24,10 +26,15 @@ test.each(WORLDS)('if the clock of one acceptor %s, log time ends no lease early
   expect(explore(logTimeSpecification(one), logTimeWorld(one))).toEqual({ states: expect.any(Number), exhaustive: true, dangers: [] });
 });
 
+test('among five acceptors, log time ends no lease early if votes come late', () => {
+  const explored = explore(logTimeSpecification(lateAmongFive), logTimeWorld(lateAmongFive));
+  expect(explored).toEqual({ states: expect.any(Number), exhaustive: true, dangers: [] });
+});
+
 test.each(rulesOf(logTimeSpecification(jumpsBack)))(
   'without the rule of %s that %s, it does, or is wrong with right clocks',
   (action, rule) => {
-    const one = rule.startsWith('new entries') ? standsStill : jumpsBack;
+    const one = rule.startsWith('new entries') ? standsStill : rule.includes('voter of the last entry') ? lateAmongFive : jumpsBack;
     expect(explore(without(logTimeSpecification(one), action, rule), logTimeWorld(one)).violation).toBeDefined();
   },
 );

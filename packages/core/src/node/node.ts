@@ -118,7 +118,7 @@ export interface Node {
   handOver(options?: HandOverOptions): Promise<ReadonlyMap<string, string>>;
   /**
    * Says that the clocks of the nodes are right: log time, which follows them only slowly, goes forward to their median at once. Everything that was
-   * to end in between by log time ends then: leases, locks, keys that expire, deadlines. Call it at the node that leads, after machines were
+   * to end in between by log time ends then: keys that expire, deadlines. Call it at the node that leads, after machines were
    * suspended or clocks were set forward. Resolves with the groups, each with the ms by which log time went forward: 0 where it was right, or
    * ahead, since it never goes back. Protocols without log time have nothing to set, and are left out.
    *

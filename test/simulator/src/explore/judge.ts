@@ -4,7 +4,6 @@ import { endsWithItsNode } from './ends-with-its-node.js';
 import { formatAsAsked } from './format-as-asked.js';
 import { isOneList, sequentialRead } from './glances.js';
 import { LateHosts } from './late-hosts.js';
-import { leaseKept } from './lease-kept.js';
 import { LogTimeSteady } from './log-time-steady.js';
 import { Restless } from './restless.js';
 import type { Step } from './step.js';
@@ -34,7 +33,7 @@ export class Judge {
     const isHeld = (node: string): boolean => scene().world.network.holding.some(([from]) => from === node);
     this.#logTime = new LogTimeSteady(now, () => subject.topology.nodes.map((id) => scene().world.host(id).clocks.day));
     this.#restless = new Restless(() => ({ made: scene().clients.operations.length, open: scene().clients.pending }));
-    this.#lateHosts = new LateHosts((node) => subject.topology.plays(node, 'proposer'));
+    this.#lateHosts = new LateHosts(now, (node) => subject.topology.plays(node, 'proposer'));
     this.invariants = [
       this.#lateHosts.invariant,
       ...subject.invariants.filter(({ name }) => !SAMPLED.includes(name)),
@@ -43,7 +42,6 @@ export class Judge {
       ...(subject.ownTimes ? [] : [this.#logTime.invariant]),
       ...(isOneList(subject) ? [sequentialRead] : []),
       ...(subject.workload.settledBy === 'read after its node' ? [endsWithItsNode(now, isHeld)] : []),
-      leaseKept(() => this.#logTime.jumpedAt),
       formatAsAsked(() => this.isUpgraded),
     ];
   }
@@ -61,6 +59,6 @@ export class Judge {
   comes(step: Step): void {
     if (step.do === 'clock') this.#logTime.misled(step.nodes);
     else if (step.do === 'lose disk' || step.do === 'put back') this.#logTime.misled([step.node]);
-    else if (step.do === 'slow') this.#lateHosts.slowed(step.ms);
+    else if (step.do === 'slow') this.#lateHosts.slowed(step.node, step.ms);
   }
 }

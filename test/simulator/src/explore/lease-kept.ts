@@ -1,32 +1,36 @@
 import type { Invariant } from '@synod/core/simulation';
 
-/** The part of a lease on which its holder relies: log time gains up to an eighth on clocks, and two of these differ a little. */
+/** The part of a lease on which its holder relies. */
 const CERTAIN = 0.8;
 
-interface Given {
-  readonly to: string;
-  readonly at: number;
+interface Hold {
+  readonly by: string;
+  readonly token: number | undefined;
   readonly until: number;
 }
 
 /**
- * LeaseKept: who was given something for a while has it alone for that while, counted from when he asked. `jumpedAt`: when log time may last have jumped,
- * since so many clocks were set wrong, ms.
+ * LeaseKept: mutual exclusion of locks, in real time. A caller holds a lock from the answer that grants or renews it until `CERTAIN` of the lease has passed
+ * since the request. No two holds with different tokens overlap, whatever wall clocks and log time do.
  */
-export const leaseKept = (jumpedAt: () => number): Invariant => ({
+export const leaseKept: Invariant = {
   name: 'LeaseKept',
   watch: (report) => {
-    const given = new Map<string, Given>();
+    const holds = new Map<string, Hold>();
     return {
       traces: [],
       answered: ({ id, key = '', arg, invokedAt, answeredAt = 0, outcome, result }) => {
-        if (outcome !== 'done' || (result as { readonly is?: string } | undefined)?.is !== 'granted') return;
-        const before = given.get(key);
-        const until = invokedAt + CERTAIN * (arg as { readonly lease: number }).lease;
-        if (before !== undefined && before.at > jumpedAt() && answeredAt < before.until)
-          report(`${id} was given ${key} at ${answeredAt} ms, which ${before.to} was given until ${before.until} ms`);
-        if (until > answeredAt) given.set(key, { to: id, at: answeredAt, until });
+        const answer = result as { readonly is?: string; readonly token?: number } | undefined;
+        if (outcome !== 'done' || (answer?.is !== 'granted' && answer?.is !== 'renewed')) return;
+        const { lease, token = answer.token } = arg as { readonly lease: number; readonly token?: number };
+        const until = invokedAt + CERTAIN * lease;
+        if (until <= answeredAt) return;
+        const before = holds.get(key);
+        const isRenewal = answer.is === 'renewed' && before?.token === token;
+        if (before !== undefined && !isRenewal && answeredAt < before.until)
+          report(`${id} was given ${key} at ${answeredAt} ms, which ${before.by} was given until ${before.until} ms`);
+        if (until > (before?.until ?? 0)) holds.set(key, { by: id, token, until });
       },
     };
   },
-});
+};

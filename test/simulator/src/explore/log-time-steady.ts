@@ -1,100 +1,85 @@
 import { type Ballot, ballotName, type Entry, lowerMedian } from '@synod/core/consensus';
 import type { Invariant } from '@synod/core/simulation';
+import { logTimeSpecification, MAX_TIME_FAULTS } from '@synod/core/specification';
 import type { TracedEvent } from '@synod/core/tracing';
 
-/** ms by which right clocks may differ, and log time with them. */
-const NEAR = 5000;
-/** By this part of real time, log time may gain on it or lose to it, to follow clocks that were set. */
-const FOLLOWS = 1 / 8;
-/** ms after which a vote is on disk. */
-const DURABLE = 10;
+/** The resolution of the check: correct wall clocks differ by up to 4 s in a walk, and log time with them. */
+const TOLERANCE_MS = 5000;
+/** By this part of real time, log time may gain on it or lose to it. */
+const MAX_SLEW = 1 / 8;
+/** After this long a vote is on disk. */
+const DURABLE_MS = 10;
+
+const { invariants } = logTimeSpecification({ clocks: {}, quorum: 0, tick: 1, most: MAX_SLEW });
 
 type Entries = { readonly entries?: readonly Entry[] };
 type Heard = TracedEvent & Entries & { readonly ballot?: Ballot; readonly message?: Entries };
 
 /** How far log time was ahead, and when. */
-interface Seen {
+interface Offset {
   readonly at: number;
   readonly ahead: number;
 }
 
+/** How far log time may have moved from `since` by `at`. */
+const slackAt = (at: number, since: Offset): number => TOLERANCE_MS + MAX_SLEW * (at - since.at);
+
 /**
- * LogTimeSteady: log time follows clocks slowly that are set, also if nodes start again, and however long they were down. If it was ahead, leases would end
- * while their holders rely on them; if it was behind, all deadlines would be late.
+ * LogTimeSteady: the invariants of `logTimeSpecification`, evaluated in real time at every proposal. This class only translates events into the state of
+ * the specification, and counts faults to know whether its assumption holds. For one walk.
  */
 export class LogTimeSteady {
-  /** Those whose clocks were set since they voted last: they cannot know by how much. */
-  readonly #misled = new Set<string>();
+  /** Acceptors with a wrong clock: it was set since their last durable vote, so they cannot know by how much. */
+  readonly #wrongClocks = new Set<string>();
+  /** Acceptors whose last vote was late. */
+  readonly #lateVoters = new Set<string>();
+  #hasLateVotes = false;
   readonly #votedAt = new Map<string, number>();
-  /** When each log time was heard of first. */
+  /** When each log time was first seen. */
   readonly #proposedAt = new Map<number, number>();
-  /** The log times at which leaders have proposed. */
+  /** The log times that leaders have sent. */
   readonly #ofLeaders = new Set<number>();
-  /** Those whose last vote was late, as the specification calls it: one of them can hold log time back. */
-  readonly #late = new Set<string>();
-  /** The most by which log time was ahead of real time. */
-  #most: Seen | undefined;
-  /** The least by which it was ahead of the clocks, since these were set. */
-  #least: Seen | undefined;
-  /** The highest round in which a new entry was proposed. */
+  /** The chosen entry that bounds log time most, against real time: `latest` in the specification. */
+  #earliestChosen: Offset | undefined;
+  /** The lowest offset of log time against the wall clocks since they were set. */
+  #lowest: Offset | undefined;
+  /** The highest round with a new entry: the specification has only that leader. */
   #round = 0;
+  /** When the assumption last failed. Entries from before bound nothing. */
+  #restartedAt = Number.NEGATIVE_INFINITY;
+  /** The largest offset of most wall clocks against real time, or of log time when the assumption failed. */
+  #clocksAhead = 0;
 
-  /** `now`: real time, ms. `clocks`: what they show now, ms since 1970. They may be behind real time: some stand still at times. */
+  /** `now`: real time, ms. `clocks`: the wall clocks, ms since 1970. */
   constructor(
     private readonly now: () => number,
     private readonly clocks: () => readonly number[],
   ) {}
 
-  /** The most by which most clocks, or log time because of them, were ahead of real time, ms. As far ahead it may still be, since it does not go back. */
-  #clocksAhead = 0;
-  /** When log time may last have jumped because so many clocks were set that nobody could know better, ms. */
-  jumpedAt = Number.NEGATIVE_INFINITY;
-
-  /** Their clocks were set, or the data from which they knew how wrong these are has gone. */
+  /** Their clocks were set, or they lost the record of how wrong these are. */
   misled(nodes: Iterable<string>): void {
-    for (const node of nodes) this.#misled.add(node);
-    this.#look();
-    this.#least = undefined;
+    for (const node of nodes) this.#wrongClocks.add(node);
+    this.#readClocks();
+    this.#lowest = undefined;
   }
 
-  /** Returns what is wrong, in words. */
+  /** Returns the violation, in words. */
   heard({ event, node, role, at, ballot, entries, message }: Heard): string | undefined {
     if (event === 'send' && role === 'leader') for (const { time } of message?.entries ?? []) this.#ofLeaders.add(time);
-    if (event === 'crash' && at - (this.#votedAt.get(node) ?? Number.NEGATIVE_INFINITY) < DURABLE) this.#misled.add(node);
+    if (event === 'crash' && at - (this.#votedAt.get(node) ?? Number.NEGATIVE_INFINITY) < DURABLE_MS) this.#wrongClocks.add(node);
     if (ballot === undefined || entries === undefined) return undefined;
-    // What is proposed again tells an old time. All steps of a round of Fast Paxos have the same proposals.
-    const proposedAt = ballotName({ node: ballot.node, round: ballot.round });
-    const entry = entries.findLast(({ firstBallot }) => firstBallot === proposedAt);
+    // An entry that is proposed again has an old time. All steps of a round of Fast Paxos have the same proposals.
+    const name = ballotName({ node: ballot.node, round: ballot.round });
+    const entry = entries.findLast(({ firstBallot }) => firstBallot === name);
     if (entry === undefined) return undefined;
-    const { time, until = Number.POSITIVE_INFINITY } = entry;
-    // Nobody traces what a proposer sends to all acceptors, so the first vote tells when that was.
-    if (!this.#proposedAt.has(time)) this.#proposedAt.set(time, at);
-    if (event === 'vote') {
-      const age = at - (this.#proposedAt.get(time) ?? at);
-      // What a proposer sends to the acceptors gets no vote after its last moment, so such a vote excuses nothing.
-      if (!this.#ofLeaders.has(time) && time + age > until + NEAR / 2) return undefined;
-      this.#misled.delete(node);
-      this.#votedAt.set(node, at);
-      if (age > NEAR / 2) this.#late.add(node);
-      else this.#late.delete(node);
-    }
-    if (event !== 'propose') return undefined;
-    const gained = this.#gained({ at, ahead: time - at });
-    this.#round = Math.max(this.#round, ballot.round);
-    // A leader that was replaced while it rested has followed the clocks all that time, and its successor has not. It gets nothing chosen any more.
-    const lost = ballot.round < this.#round ? 0 : this.#lost({ at, ahead: time - this.#median });
-    // The lower median leaves one out.
-    if (this.#misled.size > 1) {
-      this.jumpedAt = at;
-      this.#clocksAhead = Math.max(this.#clocksAhead, time - at);
-      return undefined;
-    }
-    const [ahead, behind] = [gained, lost].map((ms) => `${Math.round(ms / 1000)} s`);
-    if (gained > 0) return `${node} proposes at a log time that has jumped ahead by ${ahead}`;
-    // One acceptor that does not know better can hold log time back.
-    return lost > 0 && this.#late.size + this.#misled.size === 0
-      ? `${node} proposes at a log time that has fallen behind the clocks by ${behind}`
-      : undefined;
+    // What a proposer sends to all acceptors is not traced, so the first vote stands for it.
+    const proposedAt = this.#proposedAt.get(entry.time) ?? at;
+    this.#proposedAt.set(entry.time, proposedAt);
+    if (event === 'vote') this.#vote(node, at, at - proposedAt, entry);
+    if (event === 'choose' && this.#ofLeaders.has(entry.time)) this.#choose({ at: proposedAt, ahead: entry.time - proposedAt });
+    if (event !== 'propose' || ballot.round < this.#round) return undefined;
+    this.#round = ballot.round;
+    return this.#propose(node, at, entry.time);
   }
 
   /** No command is executed at a time that most clocks have not reached yet, whatever the protocol. */
@@ -102,36 +87,61 @@ export class LogTimeSteady {
     name: 'LogTimeSteady',
     watch: (report) => ({
       traces: [],
-      booted: () => this.#look(),
+      booted: () => this.#readClocks(),
       applied: ({ node, op, time }) => {
-        this.#look();
+        this.#readClocks();
         const early = time - this.now() - this.#clocksAhead;
-        if (early > NEAR && this.#misled.size < 2)
+        if (early > TOLERANCE_MS && this.#wrongClocks.size <= MAX_TIME_FAULTS)
           report(`${node} executes ${op} at a time that will come only in ${Math.round(early / 1000)} s`);
       },
     }),
   };
 
+  #vote(node: string, at: number, age: number, { time, until = Number.POSITIVE_INFINITY }: Entry): void {
+    // Acceptors must refuse a proposer's entry after its deadline, so such a vote is no fault of the network.
+    if (!this.#ofLeaders.has(time) && time + age > until + TOLERANCE_MS / 2) return;
+    this.#wrongClocks.delete(node);
+    this.#votedAt.set(node, at);
+    if (age > TOLERANCE_MS / 2) this.#lateVoters.add(node);
+    else this.#lateVoters.delete(node);
+    this.#hasLateVotes ||= this.#lateVoters.size > 0;
+  }
+
+  #choose(chosen: Offset): void {
+    if (chosen.at < this.#restartedAt) return;
+    const bound = ({ at, ahead }: Offset): number => ahead - MAX_SLEW * at;
+    if (this.#earliestChosen === undefined || bound(chosen) < bound(this.#earliestChosen)) this.#earliestChosen = chosen;
+  }
+
+  #propose(node: string, at: number, time: number): string | undefined {
+    const current = { at, ahead: time - this.#median };
+    const lowest = this.#lowest ?? current;
+    if (current.ahead <= lowest.ahead) this.#lowest = current;
+    if (this.#wrongClocks.size + Number(this.#hasLateVotes) > MAX_TIME_FAULTS) {
+      this.#earliestChosen = undefined;
+      this.#restartedAt = at;
+      this.#clocksAhead = Math.max(this.#clocksAhead, time - at);
+      return undefined;
+    }
+    // In the specification, times are offsets, and 0 is right.
+    const behind = lowest.ahead - current.ahead;
+    const offset = behind > slackAt(at, lowest) ? -behind : 0;
+    const chosen = this.#earliestChosen;
+    const room = chosen === undefined ? Number.POSITIVE_INFINITY : chosen.ahead + slackAt(at, chosen) - (time - at);
+    const state = {
+      ...{ acceptors: {}, leader: { at: node, time: offset }, last: Number.NEGATIVE_INFINITY, latest: offset + room },
+      areRight: this.#wrongClocks.size + this.#lateVoters.size === 0,
+    };
+    const [broken] = Object.entries(invariants).find(([, holds]) => !holds(state)) ?? [];
+    const by = room < 0 ? `${Math.round(-room)} ms too late` : `${Math.round(behind)} ms behind the clocks`;
+    return broken && `${node} proposes at a log time that is ${by}, against the invariant "${broken}"`;
+  }
+
   get #median(): number {
     return lowerMedian(this.clocks()) ?? 0;
   }
 
-  #look(): void {
+  #readClocks(): void {
     this.#clocksAhead = Math.max(this.#clocksAhead, this.#median - this.now());
   }
-
-  /** ms more than it may have gained; 0 if it has not. */
-  #gained(now: Seen): number {
-    const most = this.#most ?? now;
-    if (now.ahead >= most.ahead) this.#most = now;
-    return tooMuch(now.ahead - most.ahead, now.at - most.at);
-  }
-
-  #lost(now: Seen): number {
-    const least = this.#least ?? now;
-    if (now.ahead <= least.ahead) this.#least = now;
-    return tooMuch(least.ahead - now.ahead, now.at - least.at);
-  }
 }
-
-const tooMuch = (by: number, within: number): number => (by > NEAR + FOLLOWS * within ? by : 0);

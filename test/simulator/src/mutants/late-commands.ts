@@ -1,4 +1,16 @@
-import type { Mutant } from './mutant.js';
+import type { Mutant, Piece } from './mutant.js';
+
+const MEDIAN_OF_ALL: Piece = {
+  file: 'packages/core/src/consensus/multi-paxos/time/start-time.ts',
+  find: 'return Math.min(median, ',
+  replace: 'return median; Math.min(',
+};
+
+const EXPIRES_BY_LOG_TIME: Piece = {
+  file: 'packages/coordination/src/lock-table.ts',
+  find: 'this.#runs.prune(time);',
+  replace: 'for (const held of [...this.#held.values()]) if (held.until <= time) this.#free(held);',
+};
 
 /*
  * No mutants, since no invariant can tell; `test/core/consensus/late-commands.test.ts` does:
@@ -82,10 +94,30 @@ export const lateCommandMutants: readonly Mutant[] = [
   },
   {
     name: 'latest-clock-counts',
-    file: 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.ts',
-    find: 'lowerMedian([...this.#complete].flatMap((voter) => this.#times.get(voter) ?? []))',
-    replace: '[...this.#complete].flatMap((voter) => this.#times.get(voter) ?? []).sort((a, b) => a - b).at(-1)',
+    file: 'packages/core/src/consensus/multi-paxos/time/start-time.ts',
+    find: 'return Math.min(median, ',
+    replace: 'return Math.max(...estimates.map(({ time }) => time), ',
     breaks: 'a new leader begins at the lower median of what acceptors reckon, so that one wrong clock sets nothing ahead',
+  },
+  {
+    name: 'newest-voters-outvoted',
+    ...MEDIAN_OF_ALL,
+    breaks: 'a new leader starts no later than the estimate of a voter of the last entry',
+    nodes: 5,
+  },
+  {
+    name: 'lease-ends-by-log-time',
+    ...EXPIRES_BY_LOG_TIME,
+    breaks: 'a lease ends only when a node has measured its full length',
+    protocol: 'multi-paxos-locks',
+  },
+  {
+    name: 'two-lock-holders',
+    ...EXPIRES_BY_LOG_TIME,
+    also: MEDIAN_OF_ALL,
+    breaks: 'a lock has one holder, even if votes come late and the majority changes',
+    protocol: 'multi-paxos-locks',
+    nodes: 5,
   },
   {
     name: 'ahead-forgotten',

@@ -1,32 +1,38 @@
-import { type LockCommand, type LockResult, LockTable } from '@synod/coordination';
-import { group, multiPaxos, type ReplicatedClient, stateMachine, type Topology } from '@synod/core';
+import { type LineCommand, type LineResult, lockTable } from '@synod/coordination';
+import { group, multiPaxos, type ReplicatedClient, type Topology } from '@synod/core';
 import { boundedQueues, multiPaxosInvariants, type Subject } from '@synod/core/simulation';
 import { multiPaxosPhrases } from '@synod/core/tracing';
 import { logStorage } from '@synod/storage-file/log';
+import { leaseKept } from '../explore/lease-kept.js';
 import { OUTSIDE, SMALL_LOG, small } from './common.js';
 
-/** How long locks are held, ms. */
-const LEASES = [1000, 10_000, 60_000] as const;
+/** The locks, and the lease of each in ms. */
+const LOCKS = [
+  ['x', 1000],
+  ['y', 10_000],
+  ['z', 60_000],
+] as const;
+/** Renewals guess their token, so that the workload has no state. */
+const MAX_GUESSED_TOKEN = 8;
 
-/** Locks that callers are given for a while, and keep for as long. */
-export const locksOn = (placed: Topology): Subject<ReplicatedClient<LockCommand, LockResult>> => ({
+/** Locks that callers acquire and renew, and never release. */
+export const locksOn = (placed: Topology): Subject<ReplicatedClient<LineCommand, LineResult>> => ({
   topology: placed,
-  group: () =>
-    group(
-      'locks',
-      multiPaxos(small(placed)),
-      stateMachine(() => new LockTable()),
-    ),
+  group: () => group('locks', multiPaxos(small(placed)), lockTable()),
   storage: ({ disk }) => logStorage({ disk, ...SMALL_LOG }),
   workload: {
-    next: (random, id) => ({ op: 'acquire', key: random.pick(['x', 'y']), arg: { holder: id, lease: random.pick(LEASES) } }),
-    ask: (client, { key, arg }, deadline) =>
-      client.submit$({ do: 'acquire', lock: key, ...(arg as { readonly holder: string; readonly lease: number }) } as LockCommand, {
-        deadline,
-      }),
-    probe: (id) => ({ op: 'acquire', key: 'x', arg: { holder: id, lease: LEASES[1] } }),
+    next: (random, holder) => {
+      const [key, lease] = random.pick(LOCKS);
+      return random.chance(750)
+        ? { op: 'acquire', key, arg: { holder, lease } }
+        : { op: 'renew', key, arg: { token: random.between(1, MAX_GUESSED_TOKEN), lease } };
+    },
+    ask: (client, { op, key, arg }, deadline) => client.submit$({ do: op, lock: key, ...(arg as object) } as LineCommand, { deadline }),
+    probe: (holder) => ({ op: 'acquire', key: 'y', arg: { holder, lease: 10_000 } }),
   },
   phrasebook: multiPaxosPhrases,
-  invariants: [boundedQueues(), ...multiPaxosInvariants({ topology: placed, settings: small(placed) })],
+  invariants: [leaseKept, boundedQueues(), ...multiPaxosInvariants({ topology: placed, settings: small(placed) })],
+  // The only assumption of a lease.
+  mostDrift: 50,
   clientNodes: OUTSIDE,
 });

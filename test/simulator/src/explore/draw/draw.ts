@@ -9,7 +9,7 @@ import { askedAgain, comesTwice, lateAnswers, lateNews, lateWords, oneKindLate }
 import { links, release } from './links.js';
 import { goesOnWithout, otherPrograms, outage } from './operators.js';
 import { type Act, leadersIn, one, oneWhoMayLead, someNode, type View, weighted } from './sight.js';
-import { latePromises, oldRequest, oneWrongClock, rightClocks, timeFallsBack, wrongClocks } from './time.js';
+import { latePromises, oldRequest, oneWrongClock, rightClocks, timeFallsBack, twoMajorities, wrongClocks } from './time.js';
 import { ask, members, pass, wish } from './wishes.js';
 
 /** Something goes wrong at the very moment when a node does what is seldom seen. */
@@ -88,6 +88,7 @@ export const drawSteps = (from: View): readonly Step[] => {
     [4, wrongClocks],
     [nodes.length > 2 ? 6 : 0, oneWrongClock],
     [nodes.length > 1 ? 5 : 0, timeFallsBack],
+    [nodes.length > 4 && view.leaders.length > 0 ? 15 : 0, twoMajorities],
     // If it is the only one that may lead, nobody can tell it the time.
     [now.length > 2 && elects ? 6 : 0, oldRequest],
     [nodes.length > 2 && view.leaders.length > 0 ? 10 : 0, latePromises],

@@ -121,3 +121,32 @@ export const latePromises: Act = (view) => {
     { do: 'ask', node, what: 'other', times: 1, apart: 0, deadline: 300 },
   ];
 };
+
+/** Votes come late to one majority, whose log time falls behind. Then another majority forms, which shares only one acceptor with it. */
+export const twoMajorities: Act = (view) => {
+  const { random, nodes, leaders } = view;
+  const leader = random.pick(leaders);
+  const others = random.shuffle(nodes.filter((node) => node !== leader));
+  const half = Math.floor(nodes.length / 2);
+  const [late, away] = [others.slice(0, half), others.slice(half)];
+  const [second, third] = [late[0] as string, away[0] as string];
+  const stalled = late.flatMap((node) => [
+    { from: leader, to: node, frames: 0, beyond: 'held' } as const,
+    { from: node, to: ALL, frames: 0, beyond: 'lost' } as const,
+  ]);
+  const lead = (node: string, among: readonly string[]): readonly Step[] => [
+    { do: 'hear', among: [[...among]], but: [] },
+    { do: 'stand', node, silence: 500, unheard: false },
+    { do: 'ask', node, what: 'command', times: 3, apart: 1, deadline: 2000 },
+    { do: 'pass', ms: 50 },
+  ];
+  return [
+    { do: 'hear', among: [[leader, ...late]], but: stalled },
+    command(leader, 2000),
+    { do: 'pass', ms: random.pick([1000, 8000]) },
+    { do: 'release', from: leader, to: ALL, again: false },
+    { do: 'pass', ms: 50 },
+    ...lead(second, [leader, ...late]),
+    ...lead(third, [late.at(-1) as string, ...away]),
+  ];
+};

@@ -6,7 +6,7 @@ import { Follower } from '../../../specification/follow.js';
 import { type Ballot, ballotName, compareBallots, compareSteps, NO_BALLOT, type Step } from '../../ballot.js';
 import type { AcceptorEvidence } from '../../invariants/acceptor-evidence.js';
 import type { Invariant, Observer, ReadClocks, Report } from '../../invariants/observer.js';
-import type { ConsensusEvent, LeadEvent, ProposeEvent, VoteEvent } from '../../trace-events.js';
+import type { ChooseEvent, ConsensusEvent, LeadEvent, ProposeEvent, VoteEvent } from '../../trace-events.js';
 import { type Acceptor, logTimeSpecification, type State } from '../specification/log-time-specification.js';
 
 /**
@@ -57,6 +57,14 @@ interface Vote {
   readonly isKept: boolean;
 }
 
+/** Where an entry was first proposed. */
+interface Position {
+  readonly ballot: Ballot;
+  readonly slot: number;
+}
+
+const isBefore = (a: Position, b: Position): boolean => (compareBallots(a.ballot, b.ballot) || a.slot - b.slot) < 0;
+
 class Known {
   /** The newest entry that it has voted for in this life, of those that tell the log time. */
   voted: Reading | undefined;
@@ -67,6 +75,8 @@ class Known {
   latest = 0;
   /** The slot after all that it has voted for at its last ballot. */
   end = { ballot: '', slot: 0 };
+  /** The newest vote from which it took a log time, in any life. */
+  source: Position | undefined;
 }
 
 /** A promise: what log time was then, by what this acceptor knew; and when it was, by the clocks of both. */
@@ -78,6 +88,7 @@ interface Promised {
 
 interface Reign {
   readonly by: readonly string[];
+  readonly current: readonly string[];
   /** The latest time of a chosen entry when it began; and when that was, by its clock. */
   readonly last: number;
   readonly steady: number;
@@ -96,6 +107,8 @@ class LogTimes implements Observer {
   readonly #reigns = new Map<string, Reign>();
   /** The latest time of a chosen entry. */
   #last = 0;
+  /** The newest entry that was chosen at the ballot of its proposal. */
+  #newest: Position | undefined;
   /** The highest ballot that has led. */
   #highest: Ballot = NO_BALLOT;
   #isBelieved = false;
@@ -130,7 +143,13 @@ class LogTimes implements Observer {
     if (last === undefined || !last.isKept) return;
     // The record comes before the vote, which may be lost without it. What is not there now may be there again in the next life.
     const recorded = known.votes.find((vote, i) => i > at && Math.abs(vote.ahead - ahead) <= 1) ?? last;
-    const acceptor = { isUp: true, day: -recorded.ahead, log: 0, ahead: near(recorded.ahead, ahead - NOTABLE, ahead + NOTABLE) };
+    const acceptor = {
+      isUp: true,
+      day: -recorded.ahead,
+      log: 0,
+      ahead: near(recorded.ahead, ahead - NOTABLE, ahead + NOTABLE),
+      isCurrent: true,
+    };
     this.#judge(node, 'vote', { by: [node], time: 0, learns: true, saves: false }, stateOf({ [node]: acceptor }, 0, 0));
   }
 
@@ -146,8 +165,24 @@ class LogTimes implements Observer {
       case 'vote':
         return this.#vote(node, event);
       case 'choose':
-        for (const { time } of event.entries) this.#last = Math.max(this.#last, time);
+        return this.#choose(event);
     }
+  }
+
+  #choose({ ballot, first, entries }: ChooseEvent): void {
+    for (const { time } of entries) this.#last = Math.max(this.#last, time);
+    const at = entries.findLastIndex(({ firstBallot }) => firstBallot === ballotName(ballot));
+    const chosen = { ballot, slot: first + at };
+    if (at >= 0 && (this.#newest === undefined || isBefore(this.#newest, chosen))) this.#newest = chosen;
+  }
+
+  /** Those of these acceptors that have voted for the newest chosen entry or a later one; all, if none has, as after a change of members. */
+  #current(acceptors: readonly string[]): readonly string[] {
+    const current = acceptors.filter((at) => {
+      const { source } = this.#knownOf(at);
+      return source !== undefined && this.#newest !== undefined && !isBefore(source, this.#newest);
+    });
+    return current.length > 0 ? current : acceptors;
   }
 
   #knownOf(node: string): Known {
@@ -167,6 +202,7 @@ class LogTimes implements Observer {
     if (entry === undefined) return;
     const { steady, day } = this.clocksOf(node);
     known.voted = { time: entry.time, steady };
+    known.source = { ballot, slot: first + entries.lastIndexOf(entry) };
     const isKept = known.votes.at(-1)?.isKept === true || entries.some(isOfKeptFormat);
     known.votes.push({ ballot, slot: first, ahead: entry.time - day, isKept });
     if (known.votes.length > 2 * MOST_VOTES) known.votes = known.votes.slice(-MOST_VOTES);
@@ -188,7 +224,7 @@ class LogTimes implements Observer {
     if (compareBallots(ballot, this.#highest) < 0) return;
     this.#highest = ballot;
     this.#reigns.set(ballotName(ballot), {
-      ...{ by: acceptors, last: this.#last, steady: this.clocksOf(node).steady },
+      ...{ by: acceptors, current: this.#current(acceptors), last: this.#last, steady: this.clocksOf(node).steady },
       ...{ next: 0, base: undefined },
     });
   }
@@ -207,7 +243,7 @@ class LogTimes implements Observer {
   }
 
   /** The leader has begun a while ago, perhaps, and log time has gone on since then. */
-  #begin(node: string, ballot: Ballot, { by, last: least, steady }: Reign, now: Reading): void {
+  #begin(node: string, ballot: Ballot, { by, current, last: least, steady }: Reign, now: Reading): void {
     const promises = this.#promises.get(ballotName(ballot));
     const since = now.steady - steady;
     const most = since * (1 + 1 / TICK) + ROUNDED;
@@ -218,7 +254,7 @@ class LogTimes implements Observer {
       // It was told later than that, perhaps, and was under way since then.
       const passed = this.clocksOf(at).steady - promised.acceptor + steady - promised.leader;
       const log = near(now.time, promised.log + since * (1 - 1 / TICK) - ROUNDED, promised.log + passed + most);
-      acceptors[at] = { isUp: true, day: 0, log, ahead: 0 };
+      acceptors[at] = { isUp: true, day: 0, log, ahead: 0, isCurrent: current.includes(at) };
     }
     const found = Math.max(least, ...by.map((at) => this.#knownOf(at).latest));
     const last = near(now.time, least, found + most);
@@ -236,7 +272,7 @@ class LogTimes implements Observer {
     const passed = now.steady - base.steady;
     const gained = now.time - base.time - passed;
     const time = near(0, gained - ROUNDED, gained + ROUNDED) * (TICK / Math.max(passed, 1 / TICK));
-    const acceptor = { isUp: true, day: time, log: 0, ahead: 0 };
+    const acceptor = { isUp: true, day: time, log: 0, ahead: 0, isCurrent: true };
     this.#judge(node, 'pass', { time }, { ...stateOf({ [node]: acceptor }, 0, 0), leader: { at: node, time: 0 } });
   }
 

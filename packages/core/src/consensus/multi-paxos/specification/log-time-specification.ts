@@ -10,6 +10,8 @@ export interface Acceptor {
   readonly log: number;
   /** On its disk: by how much log time was ahead of its time of day when it voted. */
   readonly ahead: number;
+  /** It has taken its log time from the last chosen entry, or from a later one. */
+  readonly isCurrent: boolean;
 }
 
 /** All objects in it are frozen, but for the record. */
@@ -61,6 +63,9 @@ export interface LogTimes {
   readonly most: number;
 }
 
+/** The invariants hold under this many faults at a time. Each wrong clock is one; late votes together are one. */
+export const MAX_TIME_FAULTS = 1;
+
 const { freeze } = Object;
 
 export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] as Acceptor;
@@ -73,8 +78,8 @@ export const dayOf = ({ acceptors }: State): number =>
   lowerMedian(Object.values(acceptors).flatMap(({ isUp, day }) => (isUp ? [day] : []))) as number;
 
 /**
- * Log time: state machines end leases by it. It goes on from leader to leader even if one clock is wrong, and nodes start again, or all at once.
- * (`RULES.md` §4.6)
+ * Log time: state machines expire keys by it, which are called leases here. It continues from leader to leader, however often nodes restart, under
+ * `MAX_TIME_FAULTS`. (`RULES.md` §4.6)
  *
  * Here `ahead` is written at every change. An acceptor may leave out small ones: after a restart, it is wrong by as much.
  */
@@ -89,7 +94,9 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
   return {
     name: 'log time',
     begin: () => ({
-      acceptors: Object.fromEntries(Object.entries(clocks).map(([at, day]) => [at, freeze({ isUp: true, day, log: 0, ahead: -day })])),
+      acceptors: Object.fromEntries(
+        Object.entries(clocks).map(([at, day]) => [at, freeze({ isUp: true, day, log: 0, ahead: -day, isCurrent: true })]),
+      ),
       ...{ leader: undefined, last: 0, latest: 0, areRight: Object.values(clocks).every((day) => day === 0) },
     }),
 
@@ -154,7 +161,10 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
           'they are a quorum': (_, { by }) => by.length >= quorum,
           'from the last entry on': ({ last }, { time }) => time >= last,
           'no later than the lower median of what they tell': (state, { by, time }) => time <= Math.max(state.last, toldBy(state, by)),
-          'no earlier than the lower median of what they tell': (state, { by, time }) => time >= toldBy(state, by),
+          // Every quorum has one, but it may be a minority there. The others do not know whether log time has fallen back since they voted.
+          'no later than the estimate of a voter of the last entry': (state, { by, time }) =>
+            time <= state.last || by.some((at) => acceptorOf(state, at).isCurrent && time <= acceptorOf(state, at).log),
+          'no earlier than the lowest estimate': (state, { by, time }) => by.some((at) => time >= acceptorOf(state, at).log),
         },
         does: (state, { at, time }) => {
           state.leader = freeze({ at, time });
@@ -172,8 +182,10 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
         },
         does: (state, { by, time, learns, saves, isLate }) => {
           if (isLate === true) state.areRight = false;
-          for (const at of by) if (learns) change(state, at, { log: time, ...(saves && { ahead: time - acceptorOf(state, at).day }) });
+          for (const at of by)
+            if (learns) change(state, at, { log: time, isCurrent: true, ...(saves && { ahead: time - acceptorOf(state, at).day }) });
           if (by.length < quorum || time !== state.leader?.time) return;
+          for (const at of Object.keys(state.acceptors)) change(state, at, { isCurrent: by.includes(at) });
           state.last = time;
           state.latest = Math.min(state.latest, time);
         },

@@ -1,6 +1,6 @@
 import type { World } from '../../../specification/explore.js';
 import { subsetsOf } from '../../../specification/subsets.js';
-import { acceptorOf, dayOf, type LogTimes, type State, type Steps, toldBy } from './log-time-specification.js';
+import { type Acceptor, acceptorOf, dayOf, type LogTimes, type State, type Steps, toldBy } from './log-time-specification.js';
 
 /** What there is in a small world of clocks. */
 export interface LogTimeWorld extends LogTimes {
@@ -8,18 +8,55 @@ export interface LogTimeWorld extends LogTimes {
   readonly fault?: { readonly at: string; readonly is: 'jumps' | 'stands still'; readonly by: number } | undefined;
   /** One entry may be under way for a tick. */
   readonly late?: boolean;
+  /** The acceptors that may crash; by default all. Fewer keep a world of five small. */
+  readonly crashing?: readonly string[];
 }
 
 /** A small world in which clocks disagree. */
-export const logTimeWorld = ({ clocks, quorum, tick, most, fault, late = false }: LogTimeWorld): World<State, Steps> => {
+export const logTimeWorld = ({ clocks, quorum, tick, most, fault, late = false, crashing }: LogTimeWorld): World<State, Steps> => {
   const acceptors = Object.keys(clocks);
   const up = (state: State): readonly string[] => acceptors.filter((at) => acceptorOf(state, at).isUp);
   const off = Math.max(tick, ...Object.values(clocks).map(Math.abs), Math.abs(fault?.by ?? 0));
   const groups = subsetsOf(acceptors);
-  const here = (state: State, ...sizes: readonly number[]) =>
-    groups.filter((by) => sizes.includes(by.length) && by.every((at) => acceptorOf(state, at).isUp));
+  /** Acceptors that differ only in their names, so that one order of them stands for all. */
+  const alike = acceptors.filter((at) => at !== fault?.at && clocks[at] === 0 && (crashing === undefined || !crashing.includes(at)));
+  const keyOf = (state: State, at: string): string => {
+    const { isUp, day, log, ahead, isCurrent } = acceptorOf(state, at);
+    return `${isUp} ${day} ${log} ${ahead} ${isCurrent} ${crashing === undefined && state.leader?.at === at}`;
+  };
+  /** The sets of running acceptors with one of these sizes, without those that mirror another. */
+  const here = (state: State, ...sizes: readonly number[]) => {
+    const twins = alike.slice(1).flatMap((at, i) => (keyOf(state, at) === keyOf(state, alike[i] as string) ? [[alike[i], at]] : []));
+    const isMirror = (by: readonly string[]): boolean =>
+      twins.some(([first = '', second = '']) => by.includes(second) && !by.includes(first));
+    return groups.filter((by) => sizes.includes(by.length) && by.every((at) => acceptorOf(state, at).isUp) && !isMirror(by));
+  };
+  /** Who leads matters only if it can crash, or its clock can stand still. */
+  const candidates = (state: State): readonly string[] =>
+    up(state).filter((at) => crashing === undefined || !alike.includes(at) || at === alike[0]);
 
   const isAheadOf = (state: State, by: readonly string[], time: number): boolean => by.some((at) => acceptorOf(state, at).log > time);
+
+  /**
+   * Counts more acceptors as current, which only allows more steps: those that agree with a current one, and all where the lower median of a quorum is
+   * its lowest estimate.
+   */
+  const merged = (state: State): State => {
+    const known = alike.map((at) => acceptorOf(state, at)).filter(({ isCurrent }) => isCurrent);
+    const marked = (one: Acceptor): Acceptor =>
+      !one.isCurrent && (quorum <= 2 || known.some(({ log }) => log === one.log)) ? Object.freeze({ ...one, isCurrent: true }) : one;
+    return { ...state, acceptors: Object.fromEntries(acceptors.map((at) => [at, marked(acceptorOf(state, at))])) };
+  };
+  const sorted = (state: State): State => {
+    const { leader } = state;
+    const order = [...alike].sort((a, b) => (keyOf(state, a) < keyOf(state, b) ? -1 : 1));
+    const leads = leader && (crashing !== undefined && alike.includes(leader.at) ? alike[0] : alike[order.indexOf(leader.at)]);
+    return {
+      ...state,
+      acceptors: Object.fromEntries(acceptors.map((at) => [at, acceptorOf(state, order[alike.indexOf(at)] ?? at)])),
+      leader: leader && Object.freeze({ ...leader, at: leads ?? leader.at }),
+    };
+  };
 
   return {
     tries: {
@@ -34,7 +71,10 @@ export const logTimeWorld = ({ clocks, quorum, tick, most, fault, late = false }
         });
       },
       set: (state) => (fault?.is === 'jumps' && acceptorOf(state, fault.at).day === 0 ? [{ at: fault.at, day: fault.by }] : []),
-      crash: (state) => up(state).map((at) => ({ at })),
+      crash: (state) =>
+        up(state)
+          .filter((at) => crashing?.includes(at) ?? true)
+          .map((at) => ({ at })),
       start: (state) =>
         acceptors
           .filter((at) => !acceptorOf(state, at).isUp)
@@ -45,8 +85,8 @@ export const logTimeWorld = ({ clocks, quorum, tick, most, fault, late = false }
       lead: (state) =>
         here(state, quorum - 1, quorum).flatMap((by) => {
           const told = by.map((one) => acceptorOf(state, one).log);
-          const times = new Set([Math.max(state.last, toldBy(state, by)), toldBy(state, by), Math.max(...told), state.last]);
-          return up(state).flatMap((at) => [...times].map((time) => ({ at, by, time })));
+          const times = new Set([Math.max(state.last, toldBy(state, by)), toldBy(state, by), state.last, ...told]);
+          return candidates(state).flatMap((at) => [...times].map((time) => ({ at, by, time })));
         }),
       vote: (state) => {
         const { leader, last } = state;
@@ -61,7 +101,7 @@ export const logTimeWorld = ({ clocks, quorum, tick, most, fault, late = false }
     },
     // What is long ago makes no difference any more.
     representative: (state) => ({
-      ...state,
+      ...sorted(merged(state)),
       last: Math.max(state.last, -3 * off),
       latest: Math.min(state.latest, 3 * off),
     }),

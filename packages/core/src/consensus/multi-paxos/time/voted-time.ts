@@ -1,8 +1,9 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Entry } from '../../../replication/entry.js';
-import { type Ballot, ballotName } from '../../ballot.js';
+import { type Entry, EntryType } from '../../../replication/entry.js';
+import { type Ballot, ballotName, NO_BALLOT } from '../../ballot.js';
 import { type AcceptorState, aheadRecord, keepsAhead } from '../acceptor/acceptor-log.js';
+import type { TimeSource } from '../messages/leader.js';
 
 /** ms by which log time and the time of day must change against each other to be recorded. */
 const NOTABLE = 250;
@@ -12,12 +13,20 @@ export class VotedTime {
   /** Log time less this node's monotonic clock; undefined before the first vote of this life. */
   #counted: number | undefined;
   #last = 0;
+  #source: TimeSource | undefined;
 
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'wallClock'>,
     private readonly effects: Effects,
     private readonly state: AcceptorState,
-  ) {}
+  ) {
+    this.#source = recoveredSource(state);
+  }
+
+  /** The vote from which `now` counts; undefined if a restart has lost that. */
+  get source(): TimeSource | undefined {
+    return this.#source;
+  }
 
   /** What log time should be now: it has gone on since the last vote; before the first of this life, as the time of day has. */
   get now(): number {
@@ -39,10 +48,12 @@ export class VotedTime {
     // vote: old entries tell no log time
     // What was proposed before is old, and so is what comes again, or late.
     const end = this.state.log.endAt(ballot);
-    const entry = entries.findLast(({ firstBallot }, i) => firstBallot === ballotName(ballot) && first + i >= end);
+    const at = entries.findLastIndex(({ firstBallot }, i) => firstBallot === ballotName(ballot) && first + i >= end);
+    const entry = entries[at];
     if (entry === undefined) return;
     // vote: new entries tell the log time, even an earlier one than they had reckoned
     this.#last = entry.time;
+    this.#source = { ballot, end: first + at + 1 };
     this.#counted = entry.time - this.context.now();
     if (!keeps) return;
     const ahead = Math.round(entry.time - this.context.wallClock());
@@ -52,3 +63,16 @@ export class VotedTime {
     this.effects.persist(aheadRecord(ahead));
   }
 }
+
+const NO_SOURCE: TimeSource = { ballot: NO_BALLOT, end: 0 };
+
+/** The newest vote on disk is the source if it carried a log time. Earlier votes may have been replaced or truncated, so they prove nothing. */
+const recoveredSource = ({ log, promised }: AcceptorState): TimeSource | undefined => {
+  if (log.size === 0 && log.truncatedBelow === 0) return NO_SOURCE;
+  const end = log.endAt(promised);
+  const entry = log.get(end - 1)?.entry;
+  if (entry === undefined) return undefined;
+  // A log of format 1 has no entries from which acceptors count.
+  if (entry.firstBallot === undefined && entry.type === EntryType.Batch) return NO_SOURCE;
+  return entry.firstBallot === ballotName(promised) ? { ballot: promised, end } : undefined;
+};

@@ -1,0 +1,32 @@
+import { compareBallots } from '../../ballot.js';
+import { lowerMedian } from '../../log-clock.js';
+import type { TimeSource } from '../messages/leader.js';
+
+/** The log time by one acceptor, and the vote from which it counts, if that is known. */
+export interface TimeEstimate {
+  readonly time: number;
+  readonly source: TimeSource | undefined;
+}
+
+const compareSources = (a: TimeSource, b: TimeSource): number => compareBallots(a.ballot, b.ballot) || a.end - b.end;
+
+/**
+ * The log time at which a new leader starts, from the estimates of a phase-1 quorum; undefined if there are none. (`RULES.md` §4.6)
+ *
+ * Log time may have fallen back while most of the quorum was away. Only the voters of the newest entry know that, so the others must not outvote them.
+ * An acceptor without a source may be one of these voters.
+ */
+export const startTime = (estimates: readonly TimeEstimate[]): number | undefined => {
+  // lead: no later than the lower median of what they tell
+  const median = lowerMedian(estimates.map(({ time }) => time));
+  if (median === undefined) return undefined;
+  const newest = estimates
+    .flatMap(({ source }) => source ?? [])
+    .sort(compareSources)
+    .at(-1);
+  const voters = estimates.filter(({ source }) => source !== undefined && newest !== undefined && compareSources(source, newest) === 0);
+  const unknown = estimates.filter(({ source }) => source === undefined);
+  // lead: no later than the estimate of a voter of the last entry
+  // lead: no earlier than the lowest estimate
+  return Math.min(median, lowerMedian(voters.map(({ time }) => time)) ?? median, ...unknown.map(({ time }) => time));
+};
