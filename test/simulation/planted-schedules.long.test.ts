@@ -260,7 +260,7 @@ const SCHEDULES: readonly (readonly [bug: string, rule: string, protocol: string
       ],
     ],
     ['latest-clock-counts', 'LogTimeAsSpecified', 'multi-paxos', 3, 1, [clocks(600_000, 'b'), ...restart('b'), stand('b')]],
-    ['newest-voters-outvoted', 'LogTimeAsSpecified', 'multi-paxos', 5, 1, TWO_MAJORITIES],
+    ['newest-voters-outvoted', 'LogTimeSteady', 'multi-paxos', 5, 1, TWO_MAJORITIES],
     [
       'lease-ends-by-log-time',
       'LeaseKept',
@@ -269,7 +269,7 @@ const SCHEDULES: readonly (readonly [bug: string, rule: string, protocol: string
       1,
       [ask('a', 12), pass(50), clocks(600_000, 'abc'), ...restart('abc'), pass(1500), ask('a', 12)],
     ],
-    ['two-lock-holders', 'LogTimeAsSpecified', 'multi-paxos-locks', 5, 1, TWO_MAJORITIES],
+    ['two-lock-holders', 'LogTimeSteady', 'multi-paxos-locks', 5, 1, TWO_MAJORITIES],
     [
       'ahead-forgotten',
       'LogTimeAsSpecified',
