@@ -39,13 +39,13 @@ describe('a lease in a cluster', () => {
   test('lasts its full length if log time jumps by an hour', () => {
     const cluster = new VirtualCluster();
     cluster.submit('a', acquire('first'));
-    const before = cluster.status('a')!.logTime!;
+    const before = Number(cluster.status('a')?.logTime);
     cluster.clockOffset = HOUR;
     for (const name of cluster.names) cluster.stop(name);
     for (const name of cluster.names) cluster.start(name);
     cluster.run(LEASE - 1000);
     expect(cluster.submit('b', acquire('second'))).toMatchObject({ is: 'taken', by: 'first' });
-    expect(cluster.status('b')!.logTime! - before).toBeGreaterThan(HOUR);
+    expect(Number(cluster.status('b')?.logTime) - before).toBeGreaterThan(HOUR);
     cluster.run(5000);
     expect(cluster.submit('b', acquire('second'))).toMatchObject({ is: 'granted' });
   });

@@ -256,8 +256,9 @@ const wired = (
       Roster.of(placement),
       (electorate) => picks?.(electorate) ?? picksOf(placement.quorum, electorate),
       replicaOf(machine, options),
-      machine,
+      (query) => machine.query(query),
       options.changedReplay,
+      () => machine.onClusterRestore?.(),
     ),
 });
 
