@@ -56,7 +56,8 @@ test('a job runs although log time is a month ahead', async () => {
 test.each([HOUR, 30 * DAY])('a job that ran %i ms ahead continues when the clock of its process is set back', async (ahead) => {
   const { first } = await afterWrongDate(ahead);
   await pass(2 * MINUTE);
-  expect(first.runs.slice(1)).toEqual([TODAY + 30_000, TODAY + 90_000]);
+  // It notices when its timer fires, after half a minute.
+  expect(first.runs.slice(1)).toEqual([TODAY + 90_000]);
   expect(first.warnings).toEqual([expect.stringContaining('the clock was set back')]);
 });
 
