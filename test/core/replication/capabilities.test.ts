@@ -19,6 +19,7 @@ const complete = (): Required<StateMachine> => ({
   takeWriteDigest: () => 42,
   deadline: () => 5,
   advance: () => {},
+  onClusterRestore: () => {},
   resultsAreOwn: true,
   codecs: {},
 });

@@ -45,6 +45,7 @@ export class Clients {
   readonly #whole = new Map<Partitioned<unknown>, PartitionedClient>();
   /** Messages from roles to the clients of this node, by the client's address. */
   readonly #replies = new Map<Address, Subject<Message>>();
+  readonly #onStart: (() => void)[] = [];
 
   constructor(
     private readonly identity: NodeIdentity,
@@ -109,6 +110,7 @@ export class Clients {
   join(system: ActorSystem): void {
     for (const [address, replies$] of this.#replies) system.addCaller(address, (message) => replies$.next(message));
     this.#catalog.join(system);
+    for (const work of this.#onStart.splice(0)) work();
   }
 
   /** The node has stopped or failed: nobody answers any more. */
@@ -129,6 +131,7 @@ export class Clients {
     this.#replies.set(from, replies$);
     return protocol.client({
       replies$,
+      onStart: (work) => void this.#onStart.push(work),
       meter: this.node.meterOf(group.name),
       now: () => this.scheduler.now(),
       logs: () => this.node.clusterIdentities().map((cluster) => `${cluster}/${group.name}`),

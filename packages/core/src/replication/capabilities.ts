@@ -11,6 +11,7 @@ const KINDS = {
   onDisk: 'state',
   versions: 'state',
   restoring: 'state',
+  onClusterRestore: 'state',
   undo: 'state',
   digest: 'state',
   takeWriteDigest: 'state',

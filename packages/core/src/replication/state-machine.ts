@@ -94,6 +94,11 @@ export interface StateMachine<Command = unknown, Result = unknown, Query = unkno
    */
   restoring?(): Restoring;
   /**
+   * Called once by `restoreNode`, on the state from which the new cluster begins. The old cluster may have run on after the backup, so advance here
+   * every counter that must never repeat. It runs on one machine only, and may read the clock.
+   */
+  onClusterRestore?(): void;
+  /**
    * For protocols that execute commands before it is decided which, such as Speculative Paxos. Called just before `apply` of this command.
    * Returns what takes it back: a function that brings the state to exactly what it is now. That is called once at most, when all later
    * commands have been taken back, and never after `restore`.

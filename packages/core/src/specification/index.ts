@@ -24,7 +24,7 @@ export {
   type Times as LateCommandTimes,
 } from '../consensus/multi-paxos/specification/late-commands-specification.js';
 export { type LateCommandsWorld, lateCommandsWorld } from '../consensus/multi-paxos/specification/late-commands-world.js';
-export { type LogTimes, logTimeSpecification } from '../consensus/multi-paxos/specification/log-time-specification.js';
+export { type LogTimes, logTimeSpecification, MAX_TIME_FAULTS } from '../consensus/multi-paxos/specification/log-time-specification.js';
 export { type LogTimeWorld, logTimeWorld } from '../consensus/multi-paxos/specification/log-time-world.js';
 export {
   type State as SnapshotState,

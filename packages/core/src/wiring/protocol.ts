@@ -168,6 +168,8 @@ export interface ClientPort {
    * run.
    */
   soon(work: () => void): void;
+  /** Calls `work` when the node starts its roles, for a client with timers of its own. A client is also created for a node that never starts. */
+  onStart?(work: () => void): void;
   /** For what callers asked, and what became of it. */
   readonly meter?: Meter;
   /** ms on the clock that the roles of this node see. */
