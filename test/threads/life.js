@@ -20,14 +20,15 @@ const start = (self, count) =>
 const nodes = await Promise.all(names.map((self, i) => start(self, Number(counts[i]))));
 const [first, second, third] = nodes;
 
-const totals = await Promise.all(CUSTOMERS.map((customer) => first.of(orders).submit(customer, { customer, add: 1 })));
-await second.of(notes).add('a life');
-const all = await third.of(notes).all();
+const PATIENT = { deadline: 100_000 };
+const totals = await Promise.all(CUSTOMERS.map((customer) => first.of(orders).submit(customer, { customer, add: 1 }, PATIENT)));
+await second.of(notes).add('a life', PATIENT);
+const all = await third.of(notes).all(undefined, PATIENT);
 let backup = 0;
 for await (const { length } of first.backup()) backup += length;
 const leads = (node) => Object.entries(node.status().groups).flatMap(([group, { leader }]) => (leader === node.id ? [group] : []));
 const led = leads(first);
-const handedOver = led.length === 0 ? new Map() : await first.handOver({ groups: led });
+const handedOver = led.length === 0 ? new Map() : await first.handOver({ groups: led, ...PATIENT });
 const measured = first.measures().durations.some(({ name }) => name === 'turn');
 console.log(
   JSON.stringify({

@@ -37,6 +37,11 @@ test('nodes with and without threads are one cluster, and each may have another 
   expect(await life(0, 3, 2)).toEqual(found(2));
 });
 
+test('a program may be the module of its own threads', async () => {
+  const program = fileURLToPath(new URL('self-starting.js', import.meta.url));
+  expect((await promisify(execFile)(process.execPath, [program])).stdout).toBe('worker\n');
+});
+
 describe('what is no module of groups is refused, with the way to name one', () => {
   const WAY = "give new URL('./groups.js', import.meta.url), or require.resolve('./groups')";
   test.each([

@@ -1,3 +1,3 @@
 /** `@synod/threads`: runs the groups of a node in threads. */
 
-export { threads } from './threads.js';
+export { type ThreadsOptions, threads } from './threads.js';

@@ -1,16 +1,27 @@
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
-import { ConfigurationError, type Part, THREADS, type ThreadPort, type Threads } from '@synod/core';
+import { ConfigurationError, type Part, SCHEDULER, THREADS, type ThreadPort, type Threads } from '@synod/core';
 import { ContainerModule } from 'inversify';
-import { defer, Observable } from 'rxjs';
+import { defer, Observable, of, type SchedulerLike, timeout } from 'rxjs';
 import { thisMoment } from './clock.js';
+import { importExports } from './import-exports.js';
 import type { Start } from './worker.js';
 
 const WORKER = new URL('./worker.js', import.meta.url);
 /** More than any machine has processors. */
 const MOST = 1024;
+const DEFAULT_TIMEOUT_MS = 30_000;
+const MIN_TIMEOUT_MS = 1000;
+/** A thread cannot be terminated inside a native call. The node stops without it after this long. */
+const TERMINATE_TIMEOUT_MS = 5000;
+
+/** The options of `threads`. */
+export interface ThreadsOptions {
+  /** A thread that is blocked for this many ms fails the node (`THREAD_HUNG`). The default is 30,000; `Infinity` never fails it. */
+  readonly timeout?: number;
+}
 
 /**
  * Runs groups of the node in so many threads, each with its own event loop, so that the node uses more than one processor. `module`: the one that exports
@@ -19,18 +30,49 @@ const MOST = 1024;
  *
  * The number may be another at each start, and on each node. Throws `ConfigurationError` (`BAD_OPTION`).
  */
-export const threads = (count: number, module: URL | string): Part => {
+export const threads = (count: number, module: URL | string, options: ThreadsOptions = {}): Part => {
   if (!Number.isInteger(count) || count < 1 || count > MOST)
     throw new ConfigurationError('BAD_OPTION', `threads(…) was given ${String(count)} threads; allowed are 1 to ${MOST}`);
   const url = urlOf(module);
+  const timeout = timeoutOf(options);
   if (!isMainThread && (workerData as Partial<Start> | null)?.module === url)
     throw new ConfigurationError(
       'BAD_OPTION',
       `the module of threads(…), ${url}, starts the node itself: each thread would start it again. Put the groups in a module of their own`,
     );
   return new ContainerModule(({ bind }) => {
-    bind(THREADS).toConstantValue({ count, open: () => opened(url) } satisfies Threads);
+    const create = (scheduler: SchedulerLike): Threads => {
+      checkClock(scheduler);
+      return { count, timeout, exports: () => importExports(url), open: () => opened(url) };
+    };
+    bind(THREADS).toResolvedValue(create, [SCHEDULER]).inSingletonScope();
   });
+};
+
+const timeoutOf = (options: ThreadsOptions): number => {
+  const { timeout = DEFAULT_TIMEOUT_MS, ...others } = options ?? {};
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined)
+    throw new ConfigurationError('BAD_OPTION', `threads(…) has no option "${unknown}"; its only option is "timeout"`);
+  if (typeof timeout === 'number' && timeout >= MIN_TIMEOUT_MS) return timeout;
+  throw new ConfigurationError('BAD_OPTION', `"timeout" of threads(…) is ${String(timeout)}; give at least ${MIN_TIMEOUT_MS} ms`);
+};
+
+/** Workers compare times with the main thread, and can reproduce only its `performance.now()`. */
+const checkClock = (scheduler: SchedulerLike): void => {
+  const [before, now, after] = [performance.now(), scheduler.now(), performance.now()];
+  if (now < before - 1 || now > after + 1)
+    throw new ConfigurationError(
+      'OVERLAPPING_PARTS',
+      'threads(…) cannot share a SCHEDULER whose clock is not performance.now(); leave one of them out. For virtual time, use simulatedThreads(…)',
+    );
+};
+
+/** The program's arguments. A module that is also the program may start the node if `argv[1]` names it, so it sees the worker's script there. */
+const argvFor = (module: string): readonly string[] => {
+  const isModule = (path: string): boolean =>
+    module.startsWith('file:') && existsSync(path) && realpathSync(path) === realpathSync(fileURLToPath(module));
+  return process.argv.map((word, i) => (i === 1 && isModule(word) ? fileURLToPath(WORKER) : word));
 };
 
 const urlOf = (module: URL | string): string => {
@@ -49,7 +91,8 @@ const urlOf = (module: URL | string): string => {
 };
 
 const opened = (module: string): ThreadPort => {
-  const worker = new Worker(WORKER, { workerData: { module, moment: thisMoment() } satisfies Start, name: 'synod groups' });
+  const start: Start = { module, moment: thisMoment(), argv: argvFor(module) };
+  const worker = new Worker(WORKER, { workerData: start, name: 'synod groups' });
   let isClosed = false;
   return {
     post: (message, owned) => worker.postMessage(message, [...new Set(owned)] as ArrayBuffer[]),
@@ -64,6 +107,6 @@ const opened = (module: string): ThreadPort => {
       defer(() => {
         isClosed = true;
         return worker.terminate();
-      }),
+      }).pipe(timeout({ first: TERMINATE_TIMEOUT_MS, with: () => of(worker.unref()) })),
   };
 };

@@ -85,7 +85,7 @@ export const assemble = (
     ),
     keptIdentity(recovered),
   );
-  threads?.place(identity, groups, addresses);
+  threads?.place(identity, wired, addresses, scope);
   claimReplicas(
     scope,
     identity,
@@ -114,7 +114,7 @@ export const assemble = (
       meterOf: (group) => counters.of(group),
       turned: (ms) => counters.duration('turn', ms),
       position: recovered.position,
-      outbox,
+      outbox: threads?.withHeartbeatGate(outbox) ?? outbox,
       random: get(container, RANDOM),
       logger,
       wallClock: () => wallClock.now(),
@@ -153,7 +153,22 @@ export const assemble = (
   if (threads !== undefined) {
     const inner = codecOf(identity, addresses, groups, [NODES_WIRE, PULSES_WIRE], NO_INTRODUCTIONS);
     const first = new FirstSent<Sent>(clusterIdentity);
-    const node = { self, system, addresses, codec, inner, transport, journal: shared, counters, pulses, traffic, first, tracer, logger };
+    const node = {
+      self,
+      system,
+      addresses,
+      codec,
+      inner,
+      transport,
+      journal: shared,
+      counters,
+      pulses,
+      traffic,
+      first,
+      tracer,
+      logger,
+      wallClock,
+    };
     clusterIdentity.told = () => {
       outbox.sendAgain();
       threads.sendAgain(node);

@@ -19,7 +19,7 @@ export interface Known {
 /** The state of a group, by what its roles on this node show. */
 export const statusOf = (resolved: ResolvedGroup, known: Known): GroupStatus => {
   const gauges = gaugesOf(resolved, known);
-  const { obstacle: _, unformed: __, ...status } = resolved.protocol.status(gauges);
+  const { obstacle: _, unformed: __, stalled: ___, ...status } = resolved.protocol.status(gauges);
   const obstacle = obstacleIn(resolved, gauges, known);
   const lackedBy = known.lackedBy?.get(resolved.group.name);
   return {
@@ -52,5 +52,9 @@ const gaugesOf = ({ group, protocol }: ResolvedGroup, { identity, addresses, sys
   return gauges;
 };
 
+/** Set for the roles of a blocked worker thread, whose other gauges are outdated. */
+const stallIn = (gauges: Gauges): string | undefined =>
+  Object.values(gauges).find(({ stalled }) => stalled !== undefined)?.stalled as string | undefined;
+
 const obstacleIn = ({ group, protocol }: ResolvedGroup, gauges: Gauges, { identity, traffic, lackedBy }: Known): string | undefined =>
-  obstacleOf(identity, (protocol.brief ?? protocol.status)(gauges), traffic, traffic.unheard, lackedBy?.get(group.name));
+  stallIn(gauges) ?? obstacleOf(identity, (protocol.brief ?? protocol.status)(gauges), traffic, traffic.unheard, lackedBy?.get(group.name));

@@ -2,11 +2,9 @@ import {
   catchError,
   concat,
   defer,
-  from,
-  Observable,
+  type Observable,
   ReplaySubject,
   type SchedulerLike,
-  Subject,
   type Subscription,
   takeUntil,
   throwError,
@@ -15,35 +13,29 @@ import {
 import type { RoleGauges } from '../../actor/actor.js';
 import { type Address, type AddressBook, EVERY_NODE } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
-import { storageFailure } from '../../actor/gate.js';
 import type { Logger } from '../../actor/logger.js';
 import type { ActorSystem } from '../../actor/system.js';
 import type { TracedEvent, Tracer } from '../../actor/tracer.js';
-import { errorFrom } from '../../errors.js';
+import { errorFrom, SynodError } from '../../errors.js';
 import type { FrameCodec } from '../../transport/frame.js';
 import type { Transport } from '../../transport/transport.js';
+import type { WallClock } from '../../wiring/tokens.js';
 import type { Counters } from '../counters.js';
 import type { FirstSent } from '../identity/first-messages.js';
+import { listOf } from '../leading-node.js';
 import type { Pulses } from '../pulses/pulses.js';
 import type { Traffic } from '../traffic.js';
-import type {
-  Answer,
-  Beginning,
-  FromThread,
-  Measured,
-  Question,
-  Records,
-  Shown,
-  Surroundings,
-  ThreadLoad,
-  Told,
-  ToThread,
-} from './messages.js';
+import type { Beginning, FromThread, Measured, Question, Surroundings, ThreadLoad, Told, ToThread } from './messages.js';
 import { pack, unpack } from './packed.js';
 import { Parcel } from './parcel.js';
-import { envelopeOf, errorOf, plainMessage } from './plain.js';
+import { envelopeOf, errorOf, plainAddress, plainMessage } from './plain.js';
 import type { ThreadPort } from './port.js';
-import type { JournalWriter, SharedJournal } from './shared-journal.js';
+import type { SharedJournal } from './shared-journal.js';
+import { Watchdog } from './watchdog.js';
+import { WorkerGauges } from './worker-gauges.js';
+import { WorkerInbox } from './worker-inbox.js';
+import { WorkerRequests } from './worker-requests.js';
+import { WorkerWriter } from './worker-writer.js';
 
 /** What the threads of a node have to do with the rest of it. */
 export interface NodeOfThreads {
@@ -63,6 +55,7 @@ export interface NodeOfThreads {
   readonly first: FirstSent<Sent>;
   readonly tracer: Tracer;
   readonly logger: Logger;
+  readonly wallClock: WallClock;
 }
 
 /** A frame, and the node that it is for. */
@@ -82,44 +75,43 @@ export const sendFrame = (
 
 /** A SCHEDULER delay: when all sockets that can be read have been. */
 const NEXT_ROUND = 0.001;
-/** So many messages may wait until a thread has heard the last ones. */
-const MOST_WAITING = 65_536;
-
-/** A thread that has not finished its teardown within this time is terminated anyway. */
+/** A node that is stopping waits this long for a blocked thread, and this long for a thread's teardown. */
 const CLOSE_TIMEOUT_MS = 10_000;
 
 /** A thread that runs groups of this node, as the rest of the node sees it. */
 export class GroupThread {
   readonly #parcel: Parcel<ToThread>;
   readonly #subscription: Subscription;
-  readonly #answers$ = new Subject<Answer>();
-  readonly #gauges = new Map<Address, RoleGauges>();
-  /** By the number of its place, what has come of a checkpoint. */
-  readonly #pieces = new Map<number, Uint8Array[]>();
-  /** Places in the log, by the number under which the thread knows them. */
-  readonly #places = new Map<number, number>();
+  readonly #inbox = new WorkerInbox();
+  readonly #gauges = new WorkerGauges((actor) => this.#parcel.add('compute', plainAddress(actor)));
+  readonly #requests: WorkerRequests;
+  readonly #watchdog: Watchdog | undefined;
   readonly #watched = new Set<string>();
-  /** From other nodes, by sender, in order. */
-  #incoming: { readonly from: string; readonly messages: Uint8Array[] }[] = [];
-  #envelopes: Envelope[] = [];
+  readonly #closed$ = new ReplaySubject<never>();
   #node: NodeOfThreads | undefined;
-  #writer: JournalWriter | undefined;
-  #waiting = 0;
+  #writer: WorkerWriter | undefined;
+  #groups: readonly string[] = [];
   #needsClose = false;
   #hasEnded = false;
-  readonly #closed$ = new ReplaySubject<never>();
-  #asked = 0;
   load: ThreadLoad = { handled: 0, queued: 0, isShort: false };
 
-  /** `loaded` is called with the names of the groups that it could run, `ready` when its actors have their data. */
+  /** `timeoutMs`: as `Threads.timeout`. `loaded` is called with the names of the groups that it could run, `ready` when its actors have their data. */
   constructor(
     private readonly port: ThreadPort,
     private readonly scheduler: SchedulerLike,
+    timeoutMs: number | undefined,
     private readonly loaded: (groups: readonly string[]) => void,
     private readonly ready: () => void,
     private readonly failed: (error: Error) => void,
   ) {
     this.#parcel = new Parcel(port, scheduler, NEXT_ROUND, (next, owned) => this.#seal(next, owned), true);
+    this.#requests = new WorkerRequests(scheduler, (question) => this.#parcel.add('questions', question));
+    if (timeoutMs !== undefined)
+      this.#watchdog = new Watchdog(scheduler, timeoutMs, {
+        ping: () => void this.#parcel.next,
+        stalled: () => this.#leaveIfHung(),
+        expired: (ms) => failed(new SynodError('THREAD_HUNG', `${this.#name} has been blocked for ${ms / 1000} s. ${HUNG_REMEDY}`)),
+      });
     this.#subscription = port.messages$.subscribe({
       next: (message) => this.#hear(message as FromThread),
       error: (error) => {
@@ -131,38 +123,44 @@ export class GroupThread {
 
   begin(node: NodeOfThreads, beginning: Beginning): void {
     this.#node = node;
-    this.#writer = node.journal.writer();
+    this.#groups = [...beginning.groups.keys()];
+    this.#writer = new WorkerWriter(node.journal, this.#parcel, this.failed);
     this.#parcel.next.begin = beginning;
     this.surround();
   }
 
+  /** The watchdog starts only here, because loading the module and the data may take any time. */
   run(): void {
     this.#parcel.next.run = true;
+    this.#watchdog?.start();
   }
 
   /** A message to a role there, from one here. */
   send(envelope: Envelope): void {
-    if (!this.#node?.inner.carries(envelope)) return this.#parcel.add('local', plainMessage(envelope));
-    this.#waiting++;
-    this.#envelopes.push(envelope);
-    void this.#parcel.next;
+    const isEncodable = this.#node?.inner.carries(envelope);
+    this.#inbox.addLocal(isEncodable ? envelope : undefined);
+    if (isEncodable) void this.#parcel.next;
+    else this.#parcel.add('local', plainMessage(envelope));
   }
 
   /** A message to a role there, from another node. */
   handOn(from: string, message: Uint8Array): void {
-    this.#waiting++;
-    const last = this.#incoming.at(-1);
-    if (last?.from === from) last.messages.push(message);
-    else this.#incoming.push({ from, messages: [message] });
-    void this.#parcel.next;
+    // A view would keep its whole frame in memory for as long as the stall lasts.
+    if (this.#inbox.addRemote(from, this.isStalled ? new Uint8Array(message) : message)) void this.#parcel.next;
+    else this.#node?.counters.count('messages.dropped');
   }
 
   get isFull(): boolean {
-    return this.#waiting > MOST_WAITING;
+    return this.#inbox.isFull;
+  }
+
+  get isStalled(): boolean {
+    return this.#watchdog?.isStalled ?? false;
   }
 
   gauges(actor: Address): Readonly<RoleGauges> {
-    return this.#gauges.get(actor) ?? {};
+    const gauges = this.#gauges.of(actor);
+    return this.isStalled ? { ...gauges, stalled: `${this.#name} is blocked` } : gauges;
   }
 
   /** Tells it what is known of other nodes now. */
@@ -178,29 +176,19 @@ export class GroupThread {
 
   /** Emits once it has answered. */
   ask$(what: Question['what'], options: object): Observable<unknown> {
-    return new Observable((subscriber) => {
-      const id = this.#asked++;
-      subscriber.add(
-        this.#answers$.subscribe((answer) => {
-          if (answer.id !== id) return;
-          if (answer.error !== undefined) return subscriber.error(errorOf(answer.error));
-          subscriber.next(answer.value);
-          subscriber.complete();
-        }),
-      );
-      this.#parcel.add('questions', { id, what, options });
-    });
+    return defer(() => this.#requests.ask$(what, options));
   }
 
   /** Lets the thread tear down its actors and services, then terminates it. */
   end(): ReturnType<ThreadPort['close']> {
     this.#hasEnded = true;
-    this.#answers$.complete();
+    this.#watchdog?.stop();
+    this.#requests.close();
     const terminate = (): ReturnType<ThreadPort['close']> => {
       this.#subscription.unsubscribe();
       return this.port.close();
     };
-    if (!this.#needsClose) return terminate();
+    if (!this.#needsClose || this.#watchdog?.isHungFor(CLOSE_TIMEOUT_MS)) return terminate();
     this.port.post({ close: true } satisfies ToThread, []);
     return concat(
       this.#closed$.pipe(
@@ -216,20 +204,22 @@ export class GroupThread {
     );
   }
 
+  get #name(): string {
+    return this.#groups.length === 0 ? 'a worker thread' : `the worker thread of ${listOf(this.#groups)}`;
+  }
+
+  #leaveIfHung(): void {
+    if (!this.#watchdog?.isHungFor(CLOSE_TIMEOUT_MS) || !this.#requests.isLeaving) return;
+    this.#node?.logger.warn(`${this.#name} is blocked, so the node stops without its final snapshots`);
+    this.#requests.abandonLeave();
+  }
+
   #seal(next: { -readonly [Field in keyof ToThread]?: ToThread[Field] }, owned: ArrayBufferLike[]): void {
-    this.#waiting = 0;
     const node = this.#node;
     if (node === undefined) return;
-    const frames = this.#incoming.splice(0).map(({ from, messages }) => node.inner.handedOn(from, messages));
-    const envelopes = this.#envelopes.splice(0);
-    if (envelopes.length > 0)
-      node.inner.encode(
-        node.self,
-        envelopes,
-        Number.POSITIVE_INFINITY,
-        (frame) => frames.push(frame),
-        () => {},
-      );
+    const offset = offsetOf(node.wallClock);
+    if (offset !== 0) next.clockOffset = offset;
+    const frames = this.#inbox.drain(node.self, node.inner);
     if (frames.length === 0) return;
     next.frames = pack(frames);
     owned.push(next.frames.bytes.buffer);
@@ -238,18 +228,23 @@ export class GroupThread {
   #hear(message: FromThread): void {
     const { groups, isReady, heard = 0, failure, answers = [] } = message;
     if (message.isClosed) return failure === undefined ? this.#closed$.complete() : this.#closed$.error(errorOf(failure));
-    if (this.#hasEnded) return;
+    const node = this.#node;
+    // Deactivation handlers may log.
+    if (this.#hasEnded) {
+      for (const told of message.told ?? []) if (told.kind === 'log') node?.logger[told.level](told.message, told.details);
+      return;
+    }
+    this.#watchdog?.reset(message.isInBulkWork === true);
     if (message.needsClose) this.#needsClose = true;
     if (heard > 0) this.#parcel.heard();
     if (failure !== undefined) return this.failed(errorOf(failure));
     if (groups !== undefined) this.loaded(groups);
-    const node = this.#node;
     if (node === undefined) return;
     // What it traced comes before what others can know of it.
     this.#tell(message, node);
-    this.#write(message, node);
+    this.#writer?.write(message);
     this.#deliver(message, node);
-    for (const answer of answers) this.#answers$.next(answer);
+    for (const answer of answers) this.#requests.settle(answer);
     if (isReady) this.ready();
   }
 
@@ -273,37 +268,13 @@ export class GroupThread {
     for (const each of local) system.take(envelopeOf(addresses, each));
   }
 
-  #write({ places = [], records = [], pieces = [] }: FromThread, { journal }: NodeOfThreads): void {
-    const writer = this.#writer as JournalWriter;
-    // First: the records that come with them are later.
-    for (const [place, covers] of places) this.#places.set(place, writer.placeOf(covers));
-    for (const each of records)
-      writer.append(recordsOf(each)).subscribe({
-        error: (error) => this.failed(storageFailure('append to', error)),
-        complete: () => {
-          const { next } = this.#parcel;
-          next.durable = (next.durable ?? 0) + 1;
-        },
-      });
-    for (const { role, place, bytes, isLast } of pieces) {
-      const state = this.#pieces.get(place) ?? [];
-      this.#pieces.set(place, state);
-      state.push(...unpack(bytes));
-      if (!isLast) continue;
-      const at = this.#places.get(place) as number;
-      for (const known of [this.#pieces, this.#places]) known.delete(place);
-      from(journal.checkpoint(role, at, state)).subscribe({
-        error: (error) => this.failed(storageFailure('write a checkpoint to', error)),
-        complete: () => this.#parcel.add('saved', role),
-      });
-    }
-  }
-
-  #tell({ told = [], gauges = [], measured = [], watched = [], isBusy, load }: FromThread, node: NodeOfThreads): void {
+  #tell({ told = [], gauges = [], computed = [], measured = [], watched = [], isBusy, load }: FromThread, node: NodeOfThreads): void {
     for (const each of told) this.#say(each, node);
-    for (const shown of gauges) this.#gauges.set(node.addresses.of(...shown.actor), gaugesOf(shown));
+    for (const shown of gauges) this.#gauges.update(node.addresses.of(...shown.actor), shown);
+    for (const { actor, results } of computed) this.#gauges.setResults(node.addresses.of(...actor), results);
     for (const each of measured) count(each, node.counters);
     if (isBusy) node.pulses.watch();
+    if (load !== undefined && load.handled !== this.load.handled) this.#gauges.invalidate();
     if (load !== undefined) this.load = load;
     if (watched.length === 0) return;
     for (const each of watched) this.#watched.add(each);
@@ -317,13 +288,12 @@ export class GroupThread {
   }
 }
 
-const recordsOf = ({ roles, of, bytes }: Records) =>
-  unpack(bytes).map((record, i) => ({ role: roles[of[i] as number] as string, bytes: record }));
+const HUNG_REMEDY = 'Look for a command or read that never returns. If it is only slow, raise "timeout" of threads(…)';
 
-/** What was a function there is one here, too. */
-const gaugesOf = ({ gauges, returned }: Shown): RoleGauges => {
-  const functions = Object.entries(returned).map(([name, value]) => [name, () => value]);
-  return { ...gauges, ...Object.fromEntries(functions) };
+/** ms by which the clock is ahead of `Date.now()`. Exactly 0 for the system clock, even if it advances between the calls. */
+const offsetOf = (clock: WallClock): number => {
+  const [before, now, after] = [Date.now(), clock.now(), Date.now()];
+  return before <= now && now <= after ? 0 : now - after;
 };
 
 const count = ({ group, kind, name, values }: Measured, counters: Counters): void => {

@@ -1,28 +1,61 @@
-import { type Observable, ReplaySubject, type SchedulerLike } from 'rxjs';
+import {
+  catchError,
+  concat,
+  defer,
+  EMPTY,
+  ignoreElements,
+  type Observable,
+  type ObservableInput,
+  ReplaySubject,
+  type SchedulerLike,
+  takeUntil,
+  tap,
+  throwError,
+  timer,
+} from 'rxjs';
 import type { RecoveredRole, RoleGauges } from '../../actor/actor.js';
 import type { Address, AddressBook } from '../../actor/address.js';
 import type { Elsewhere } from '../../actor/elsewhere.js';
 import type { Envelope } from '../../actor/envelope.js';
+import type { Outbox } from '../../actor/system.js';
 import type { Recovered } from '../../storage/storage.js';
 import type { HandOn } from '../../transport/frame.js';
-import type { NodeIdentity } from '../../wiring/tokens.js';
+import type { Scope } from '../../wiring/scope.js';
+import { LOGGER, type NodeIdentity } from '../../wiring/tokens.js';
 import { closeAll$ } from '../close-all.js';
-import { type ResolvedGroup, rolesApart, takesPart } from '../parts.js';
+import { listOf } from '../leading-node.js';
+import { get, type ResolvedGroup, rolesApart, takesPart, type WiredGroup } from '../parts.js';
+import { PULSES } from '../pulses/messages.js';
 import { GroupThread, type NodeOfThreads, sendFrame } from './group-thread.js';
 import type { Beginning, Question } from './messages.js';
 import { pack, unpack } from './packed.js';
+import { planPlacement, type Selection } from './placement.js';
 import { plainIdentity } from './plain.js';
-import type { Threads } from './port.js';
+import type { ModuleExports, Threads } from './port.js';
+import { signatureOf } from './worker-deployment.js';
+
+/**
+ * How long this thread's import of the module may take after the workers have finished theirs. It never finishes if the module itself awaits the start of
+ * the node, behind a check for the main thread.
+ */
+const IMPORT_GRACE_MS = 1000;
 
 /** The threads that run groups of a node. Its callers, sockets and disk stay in this one, and so do the roles that take requests of callers. */
 export class GroupThreads implements Elsewhere {
   readonly #threads: readonly GroupThread[];
   readonly #of = new Map<Address, GroupThread>();
-  readonly #groups = new Map<GroupThread, string[]>();
+  /** The entry roles, in this thread, of the groups that a worker runs. */
+  readonly #entries = new Map<Address, GroupThread>();
+  /** By thread, its groups and their signatures. */
+  readonly #groups = new Map<GroupThread, Map<string, string>>();
   readonly #loaded$ = new ReplaySubject<never>();
   readonly #ready$ = new ReplaySubject<never>();
-  /** Those that the threads could run. */
-  #known: readonly string[] = [];
+  readonly #isMonitored: boolean;
+  /** The names of the groups that the threads have found in the module. */
+  #known: ReadonlySet<string> = new Set();
+  #exports: ModuleExports | undefined;
+  #selection: Selection | undefined;
+  #hasSeveralGroups = false;
   #addresses: AddressBook | undefined;
   #self = '';
 
@@ -31,15 +64,26 @@ export class GroupThreads implements Elsewhere {
     let loading = threads.count;
     let waking = threads.count;
     const loaded = (groups: readonly string[]): void => {
-      this.#known = groups;
-      if (--loading === 0) this.#loaded$.complete();
+      this.#known = new Set(groups);
+      if (--loading > 0) return;
+      if (threads.exports === undefined) return this.#loaded$.complete();
+      // If the import fails or does not finish, groups are matched by name.
+      defer(() => threads.exports?.() ?? EMPTY)
+        .pipe(
+          tap((exports) => (this.#exports = exports)),
+          takeUntil(timer(IMPORT_GRACE_MS, scheduler)),
+          catchError(() => EMPTY),
+          ignoreElements(),
+        )
+        .subscribe(this.#loaded$);
     };
     const ready = (): void => {
       if (--waking === 0) this.#ready$.complete();
     };
+    this.#isMonitored = threads.timeout !== undefined;
     this.#threads = Array.from(
       { length: threads.count },
-      (_, index) => new GroupThread(threads.open(index), scheduler, loaded, ready, failed),
+      (_, index) => new GroupThread(threads.open(index), scheduler, threads.timeout, loaded, ready, failed),
     );
   }
 
@@ -54,16 +98,37 @@ export class GroupThreads implements Elsewhere {
   }
 
   /** Decides which thread runs which group. */
-  place(identity: NodeIdentity, groups: readonly ResolvedGroup[], addresses: AddressBook): void {
-    this.#self = identity.self;
+  place(identity: NodeIdentity, groups: readonly WiredGroup[], addresses: AddressBook, scope: Scope): void {
+    const { self } = identity;
+    this.#self = self;
     this.#addresses = addresses;
+    this.#hasSeveralGroups = groups.length > 1;
+    const plan = planPlacement(this.#exports, this.#known, scope, groups);
+    this.#selection = plan.selection;
     if (!takesPart(identity)) return;
-    const moved = groups.filter(({ group }) => this.#known.includes(group.name));
-    for (const [i, { group, protocol }] of moved.entries()) {
+    const movable = new Set(plan.movable);
+    for (const [i, wired] of groups.filter((each) => movable.has(each)).entries()) {
+      const { group, protocol } = wired;
       const thread = this.#threads[i % this.#threads.length] as GroupThread;
-      this.#groups.set(thread, [...(this.#groups.get(thread) ?? []), group.name]);
-      for (const { name } of rolesApart(identity, protocol)) this.#of.set(addresses.of(identity.self, group.name, name), thread);
+      this.#groups.set(thread, (this.#groups.get(thread) ?? new Map()).set(group.name, signatureOf(wired)));
+      this.#entries.set(addresses.of(self, group.name, protocol.entry), thread);
+      for (const { name } of rolesApart(identity, protocol)) this.#of.set(addresses.of(self, group.name, name), thread);
     }
+    const kept = groups.filter((each) => this.#known.has(each.group.name) && !movable.has(each)).map(({ group }) => group.name);
+    if (kept.length > 0)
+      get(scope.container, LOGGER).warn(
+        `the main thread runs ${listOf(kept)}, although the module of threads(…) exports that name. Give the node the exported object itself, not a copy from a bundle, and export all groups that follow each other's members`,
+      );
+  }
+
+  /** Drops the node's heartbeats while a worker is blocked. Otherwise idle groups would keep a leader that cannot serve. */
+  withHeartbeatGate(outbox: Outbox): Outbox {
+    return {
+      push: (envelope) => {
+        if (envelope.from.group !== PULSES || !this.#threads.some(({ isStalled }) => isStalled)) outbox.push(envelope);
+      },
+      flush: () => outbox.flush(),
+    };
   }
 
   /** Gives each thread its data. */
@@ -72,7 +137,11 @@ export class GroupThreads implements Elsewhere {
     for (const thread of this.#threads) {
       const beginning: Beginning = {
         identity: plainIdentity(identity),
-        groups: this.#groups.get(thread) ?? [],
+        groups: this.#groups.get(thread) ?? new Map(),
+        hasSeveralGroups: this.#hasSeveralGroups,
+        exports: this.#selection?.exports,
+        withheld: this.#selection?.withheld ?? [],
+        isMonitored: this.#isMonitored,
         generation: recovered.generation,
         position: recovered.position,
         roles: this.#dataFor(thread, recovered),
@@ -113,7 +182,7 @@ export class GroupThreads implements Elsewhere {
   }
 
   isFull(address: Address): boolean {
-    return this.#of.get(address)?.isFull ?? false;
+    return (this.#of.get(address) ?? this.#entries.get(address))?.isFull ?? false;
   }
 
   send(envelope: Envelope): void {
@@ -135,24 +204,37 @@ export class GroupThreads implements Elsewhere {
 
   /** Whether a thread runs that group. */
   runs({ group }: ResolvedGroup): boolean {
-    return [...this.#groups.values()].some((names) => names.includes(group.name));
+    return [...this.#groups.values()].some((names) => names.has(group.name));
   }
 
   /** Asks each thread that runs one of these groups, by default all. */
   asks(what: Question['what'], options: { readonly groups?: readonly string[] }): readonly Observable<unknown>[] {
     return [...this.#groups].flatMap(([thread, names]) => {
-      const groups = names.filter((name) => options.groups?.includes(name) ?? true);
+      const groups = [...names.keys()].filter((name) => options.groups?.includes(name) ?? true);
       if (groups.length === 0) return [];
       return [thread.ask$(what, options.groups === undefined ? options : { ...options, groups })];
     });
   }
 
-  end$(): Observable<never> {
-    return closeAll$(...this.#threads.map((thread) => () => thread.end()));
+  /** Ends all threads, and only then closes the storage: its lock protects the files of their state machines. */
+  end$(closeStorage: () => ObservableInput<unknown> = () => EMPTY): Observable<never> {
+    const storage$ = closeAll$(closeStorage);
+    const threads$ = closeAll$(...this.#threads.map((thread) => () => thread.end()));
+    return concat(
+      threads$.pipe(
+        catchError((error) =>
+          concat(
+            storage$,
+            throwError(() => error),
+          ),
+        ),
+      ),
+      storage$,
+    );
   }
 
   #dataFor(thread: GroupThread, { roles }: Recovered): ReadonlyMap<string, RecoveredRole> {
-    const names = new Set(this.#groups.get(thread));
+    const names = new Set(this.#groups.get(thread)?.keys());
     const found = [...roles].filter(([role]) => names.has(role.slice(0, role.indexOf('/'))));
     return new Map(
       found.map(([role, { checkpoint, records }]) => [role, { ...(checkpoint && { checkpoint: own(checkpoint) }), records: own(records) }]),

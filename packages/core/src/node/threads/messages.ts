@@ -26,11 +26,25 @@ export interface PlainIdentity {
   readonly changed?: readonly string[] | undefined;
 }
 
+/** A service identifier that is a string or a registered symbol. */
+export interface PlainToken {
+  readonly key: string;
+  readonly isSymbol: boolean;
+}
+
 /** All that a thread needs to make its actors. */
 export interface Beginning {
   readonly identity: PlainIdentity;
-  /** Whose actors it is to run. */
-  readonly groups: readonly string[];
+  /** The groups whose actors it runs, each with its `signatureOf` in the main thread. */
+  readonly groups: ReadonlyMap<string, string>;
+  /** Whether the node has more than one group, in any thread. */
+  readonly hasSeveralGroups: boolean;
+  /** The names of the exports to load. Undefined: all that contain groups. */
+  readonly exports: readonly string[] | undefined;
+  /** Tokens that only the main thread has a binding for. */
+  readonly withheld: readonly PlainToken[];
+  /** Whether a watchdog monitors it. */
+  readonly isMonitored: boolean;
   readonly generation: string;
   /** Of the next record in the log. */
   readonly position: number;
@@ -58,6 +72,8 @@ export interface Question {
   readonly id: number;
   readonly what: 'handOver' | 'believeClocks' | 'skip' | 'leave';
   readonly options: object;
+  /** On the clock of the node. After it, the caller has already received an error. */
+  readonly expiresAt?: number | undefined;
 }
 
 export interface ToThread {
@@ -74,6 +90,10 @@ export interface ToThread {
   readonly saved?: readonly string[];
   readonly surroundings?: Surroundings;
   readonly questions?: readonly Question[];
+  /** Actors whose function gauges are requested. */
+  readonly compute?: readonly PlainAddress[];
+  /** ms by which the node's wall clock is ahead of `Date.now()`. Absent if it is not. */
+  readonly clockOffset?: number;
 }
 
 /** An error of Synod, or another. */
@@ -126,8 +146,14 @@ export interface Measured {
 export interface Shown {
   readonly actor: PlainAddress;
   readonly gauges: RoleGauges;
-  /** What its functions return that need nothing. */
-  readonly returned: Readonly<Record<string, unknown>>;
+  /** The names of the gauges that are functions without parameters. */
+  readonly functions: readonly string[];
+}
+
+/** The results of an actor's function gauges. */
+export interface Computed {
+  readonly actor: PlainAddress;
+  readonly results: Readonly<Record<string, unknown>>;
 }
 
 /** How much a thread has to do. */
@@ -158,6 +184,9 @@ export interface FromThread {
   readonly pieces?: readonly Pieces[];
   readonly told?: readonly Told[];
   readonly gauges?: readonly Shown[];
+  readonly computed?: readonly Computed[];
+  /** A snapshot, restore or migration starts or has ended. Sent in a message of its own. */
+  readonly isInBulkWork?: boolean;
   readonly measured?: readonly Measured[];
   /** The nodes whose pulses it wants to know. */
   readonly watched?: readonly string[];

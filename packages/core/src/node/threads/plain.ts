@@ -38,6 +38,23 @@ export const identityOf = ({ nodes, quorumsAtFirst, changed, ...identity }: Plai
   ...(changed !== undefined && { changed }),
 });
 
+/** The details of a log line, in a form that `postMessage` accepts. */
+export const plainDetails = (details: object | undefined): object | undefined => {
+  try {
+    return structuredClone(details);
+  } catch {
+    return Object.fromEntries(Object.entries(details ?? {}).map(([name, value]) => [name, cloneOrText(value)]));
+  }
+};
+
+const cloneOrText = (value: unknown): unknown => {
+  try {
+    return structuredClone(value);
+  } catch {
+    return `[${typeof value} in a worker thread]`;
+  }
+};
+
 /** How many causes of causes are told. */
 const MOST_CAUSES = 5;
 

@@ -11,11 +11,18 @@ export interface ThreadPort {
   close(): ObservableInput<unknown>;
 }
 
+/** The exports of the module that workers import, by name. */
+export type ModuleExports = ReadonlyMap<string, unknown>;
+
 /** Where a node runs its groups besides. */
 export interface Threads {
   readonly count: number;
   /** Whether what decorates the actors of the node does so in the threads, too. */
   readonly decorates?: boolean;
+  /** A thread that is blocked for this many ms fails the node. Without it, threads are not monitored. */
+  readonly timeout?: number;
+  /** The exports that the threads pass to `runGroups`, as this thread sees them. Without it, groups are matched by name. */
+  exports?(): ObservableInput<ModuleExports>;
   /** Starts one, which calls `runGroups`. */
   open(index: number): ThreadPort;
 }

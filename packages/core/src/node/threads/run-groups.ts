@@ -1,50 +1,55 @@
-import { Container, ContainerModule } from 'inversify';
-import { lastValueFrom, NEVER, type Observable, type SchedulerLike } from 'rxjs';
+import type { ContainerModule } from 'inversify';
+import { lastValueFrom, type Observable, type SchedulerLike } from 'rxjs';
 import type { Logger } from '../../actor/logger.js';
 import { Tracer } from '../../actor/tracer.js';
 import { errorFrom } from '../../errors.js';
-import type { Storage } from '../../storage/storage.js';
-import type { Transport } from '../../transport/transport.js';
-import { GROUP } from '../../wiring/group.js';
 import { groupsIn } from '../../wiring/group-like.js';
-import { loadParts } from '../../wiring/load-parts.js';
 import { parentAmong } from '../../wiring/parent-container.js';
-import { Scope } from '../../wiring/scope.js';
+import type { Scope } from '../../wiring/scope.js';
 import { type Mode, runAsync, runSync, type Steps } from '../../wiring/steps.js';
-import { LOGGER, MEMORY, type Memory, RANDOM, SCHEDULER, STORAGE, TRANSPORT, WALL_CLOCK } from '../../wiring/tokens.js';
+import { LOGGER, MEMORY, type Memory, RANDOM, WALL_CLOCK } from '../../wiring/tokens.js';
 import { believeClocks$ } from '../believe-clocks.js';
-import { claimReplicas } from '../final-groups.js';
 import { handOver$, leave$ } from '../hand-over.js';
-import { deploymentOf, get, groupsOf, nodeScopeOf, rolesApart } from '../parts.js';
-import { preload } from '../resolve.js';
+import { get, nodeScopeOf } from '../parts.js';
 import { skipInThread$ } from '../skip.js';
+import { BulkWork } from './bulk-work.js';
 import type { Beginning, FromThread, Question, ToThread } from './messages.js';
 import { OtherNodes } from './other-nodes.js';
 import { pack, unpack } from './packed.js';
 import { Parcel } from './parcel.js';
-import { envelopeOf, identityOf, plainAddress, plainError, plainMessage } from './plain.js';
-import type { ThreadPort } from './port.js';
-import { Measuring, Showing } from './telling.js';
+import { isPart } from './placement.js';
+import { envelopeOf, identityOf, plainAddress, plainDetails, plainError, plainMessage } from './plain.js';
+import type { ModuleExports, ThreadPort } from './port.js';
+import { computeGauges, Measuring, Showing } from './telling.js';
 import { ThreadActors } from './thread-actors.js';
 import { ThreadJournal } from './thread-journal.js';
+import { wireWorker } from './worker-deployment.js';
 
-/** ms from the end of a turn until its thread tells what its actors show and have measured. */
-const TELLS_AFTER = 50;
+/** The minimum time from the end of a turn until the thread reports gauges and metrics. */
+const REPORT_DELAY_MS = 50;
+const MAX_REPORT_DELAY_MS = 1000;
+/** With many groups the delay grows, so that reporting takes at most this share of the thread's time. */
+const MAX_REPORT_SHARE = 0.05;
 
-/** The exports of a module that its threads need: parts that contain groups, and `parentContainer(…)`. */
+/** The exports of a module that contain groups, and `parentContainer(…)`. */
 export const groupsAmong = (exported: readonly unknown[]): readonly ContainerModule[] =>
-  [...new Set(exported)].filter((found): found is ContainerModule => {
-    if (typeof (found as Partial<ContainerModule> | null | undefined)?.load !== 'function' || found instanceof Container) return false;
-    return parentAmong([found]) !== undefined || groupsIn(found as ContainerModule).length > 0;
-  });
+  [...new Set(exported)].filter(isPart).filter((part) => parentAmong([part]) !== undefined || groupsIn(part).length > 0);
+
+/** A list of parts, all of which are loaded; or the exports of a module, of which the main thread selects. */
+type WorkerParts = readonly ContainerModule[] | ModuleExports;
 
 /**
- * Runs groups of a node in this thread. `parts`: the groups, as `startNode` was given them; which of them are meant, and their data, come from the other
- * side. `scheduler`: on the clock of the node. `mode`: `async` supports async bindings and deactivation; virtual time needs `sync`.
+ * Runs groups of a node in this thread. The main thread names the groups, and sends their data. `scheduler`: on the clock of the node. `mode`: `async`
+ * supports async bindings and deactivation; virtual time needs `sync`.
  */
-export const runGroups = (port: ThreadPort, scheduler: SchedulerLike, parts: readonly ContainerModule[], mode: Mode = 'sync'): void => {
+export const runGroups = (port: ThreadPort, scheduler: SchedulerLike, parts: WorkerParts, mode: Mode = 'sync'): void => {
   const thread = new GroupThread(port, scheduler, parts, mode);
   port.messages$.subscribe((message) => thread.hear(message as ToThread));
+};
+
+const partsOf = (parts: WorkerParts, names?: readonly string[]): readonly ContainerModule[] => {
+  if (!('get' in parts)) return parts;
+  return names === undefined ? groupsAmong([...parts.values()]) : names.map((name) => parts.get(name)).filter(isPart);
 };
 
 class GroupThread {
@@ -58,29 +63,36 @@ class GroupThread {
   #actors: ThreadActors | undefined;
   #scope: Scope | undefined;
   #wiring: Promise<void> | undefined;
+  #bulkWork: BulkWork | undefined;
+  #clockOffsetMs = 0;
+  #reportDelayMs = REPORT_DELAY_MS;
   #heard = 0;
   #willTell = false;
 
   constructor(
     private readonly port: ThreadPort,
     private readonly scheduler: SchedulerLike,
-    private readonly parts: readonly ContainerModule[],
+    private readonly parts: WorkerParts,
     private readonly mode: Mode,
   ) {
     this.#parcel = new Parcel(port, scheduler, 0, (next, owned) => this.#seal(next, owned));
     this.#others = new OtherNodes(this.#parcel, () => scheduler.now());
-    this.#journal = new ThreadJournal(this.#parcel, scheduler, () => this.#others.freeBytes);
+    this.#journal = new ThreadJournal(
+      this.#parcel,
+      scheduler,
+      () => this.#others.freeBytes,
+      (work) => (this.#bulkWork === undefined ? work() : this.#bulkWork.run(work)),
+    );
     this.#try(() => {
-      const scope = new Scope();
-      const { container } = scope;
-      runSync(loadParts(scope, 'the threads', parts));
-      this.#parcel.next.groups = container.isBound(GROUP) ? container.getAll(GROUP).map(({ name }) => name) : [];
+      this.#parcel.next.groups = partsOf(parts).flatMap((part) => groupsIn(part).map(({ name }) => name));
     });
   }
 
-  hear({ close, begin, run, frames, local = [], durable, saved = [], surroundings, questions = [] }: ToThread): void {
+  hear(message: ToThread): void {
+    const { close, begin, run, frames, local = [], durable, saved = [], surroundings, questions = [], compute = [] } = message;
     if (close) return void this.#close();
     this.#heard++;
+    this.#clockOffsetMs = message.clockOffset ?? 0;
     // Whatever comes of it, the other side must know.
     void this.#parcel.next;
     this.#try(() => {
@@ -96,6 +108,8 @@ class GroupThread {
       if (durable !== undefined) this.#journal.durable(durable);
       for (const role of saved) this.#journal.saved(role);
       for (const question of questions) void this.#answer(question, actors);
+      for (const actor of compute.map((plain) => actors.addresses.of(...plain)))
+        this.#parcel.add('computed', computeGauges(actor, actors.system.gauges(actor)));
     });
   }
 
@@ -109,18 +123,15 @@ class GroupThread {
 
   *#begin(beginning: Beginning): Steps<void> {
     const identity = identityOf(beginning.identity);
-    const scope = nodeScopeOf(this.parts);
+    const parts = partsOf(this.parts, beginning.exports);
+    const scope = nodeScopeOf(parts);
     this.#scope = scope;
-    const { container } = yield* deploymentOf(scope, this.mode, identity, [...this.parts, this.#surroundings(beginning)]);
-    const groups = yield* groupsOf(scope, identity);
-    const own = groups.filter(({ group }) => beginning.groups.includes(group.name));
-    claimReplicas(scope, identity, own);
-    for (const { container, protocol } of own)
-      yield* preload(
-        container,
-        rolesApart(identity, protocol).map(({ actor }) => actor),
-      );
     const { scheduler } = this;
+    const { container } = scope;
+    const relayed = { scheduler, logger: this.#logger, wallClock: { now: () => Date.now() + this.#clockOffsetMs } };
+    const groups = yield* wireWorker(scope, this.mode, identity, parts, beginning, relayed);
+    if (beginning.isMonitored) this.#bulkWork = new BulkWork(this.port);
+    for (const { group, machine } of groups) if (machine && beginning.groups.has(group.name)) this.#bulkWork?.instrument(machine);
     const tracer = new Tracer(identity.self, beginning.tracing, () => scheduler.now());
     if (tracer.rules) tracer.events$.subscribe((event) => this.#parcel.add('told', { kind: 'trace', event: { ...event } }));
     const wallClock = get(container, WALL_CLOCK);
@@ -154,24 +165,11 @@ class GroupThread {
     this.#parcel.next.isReady = true;
   }
 
-  /** What the groups may ask for besides their own parts. */
-  #surroundings({ capabilities, stateDirectory }: Beginning): ContainerModule {
-    const transport: Partial<Transport> = { capabilities, inbound$: NEVER, status$: NEVER };
-    // The main thread has already refused a durable storage without a directory, if a state machine needs one.
-    const storage: Partial<Storage> = { stateDirectory, capabilities: { durable: stateDirectory !== undefined } };
-    return new ContainerModule(({ bind, isBound }) => {
-      bind(TRANSPORT).toConstantValue(transport as Transport);
-      bind(STORAGE).toConstantValue(storage as Storage);
-      bind(SCHEDULER).toConstantValue(this.scheduler);
-      if (!isBound(LOGGER)) bind(LOGGER).toConstantValue(this.#logger);
-    });
-  }
-
   get #logger(): Logger {
     const say =
       (level: keyof Logger): Logger['info'] =>
       (message, details) =>
-        this.#parcel.add('told', { kind: 'log', level, message, details });
+        this.#parcel.add('told', { kind: 'log', level, message, details: plainDetails(details) });
     return { debug: say('debug'), info: say('info'), warn: say('warn'), error: say('error') };
   }
 
@@ -182,14 +180,18 @@ class GroupThread {
     this.scheduler.schedule(() => {
       this.#willTell = false;
       this.#try(() => this.#tell());
-    }, TELLS_AFTER);
+    }, this.#reportDelayMs);
   }
 
   #tell(): void {
     const { next } = this.#parcel;
+    const begun = this.scheduler.now();
     const actors = this.#actors;
-    if (actors !== undefined) next.gauges = this.#showing.changed(actors.actors, (actor) => actors.system.gauges(actor));
-    next.measured = this.#measuring.taken();
+    // An earlier report may be in the same message.
+    if (actors !== undefined)
+      next.gauges = [...(next.gauges ?? []), ...this.#showing.changed(actors.actors, (actor) => actors.system.gauges(actor))];
+    next.measured = [...(next.measured ?? []), ...this.#measuring.taken()];
+    this.#reportDelayMs = Math.min(Math.max(REPORT_DELAY_MS, (this.scheduler.now() - begun) / MAX_REPORT_SHARE), MAX_REPORT_DELAY_MS);
     const { handled = 0, queued = 0 } = actors?.system ?? {};
     next.load = { handled, queued, isShort: this.#memory?.isShort(this.scheduler.now()) ?? false };
   }
@@ -207,16 +209,17 @@ class GroupThread {
     this.#heard = 0;
   }
 
-  async #answer({ id, what, options }: Question, { leading }: ThreadActors): Promise<void> {
-    const answer$: Observable<unknown> = { handOver: handOver$, believeClocks: believeClocks$, skip: skipInThread$, leave: leave$ }[what](
-      leading,
-      options,
-    );
+  async #answer({ id, what, options, expiresAt = Number.POSITIVE_INFINITY }: Question, { leading }: ThreadActors): Promise<void> {
+    if (this.scheduler.now() >= expiresAt) return;
+    const ask$ = { handOver: handOver$, believeClocks: believeClocks$, skip: skipInThread$, leave: leave$ }[what];
+    const answer$: Observable<unknown> = ask$(leading, options);
     try {
       this.#parcel.add('answers', { id, value: await lastValueFrom(answer$, { defaultValue: undefined }) });
     } catch (error) {
       this.#parcel.add('answers', { id, error: plainError(errorFrom(error)) });
     }
+    // The caller may read the status as soon as it has the answer.
+    this.#try(() => this.#tell());
   }
 
   #try(work: () => void): void {

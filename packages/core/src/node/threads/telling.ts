@@ -1,7 +1,7 @@
 import type { RoleGauges } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Meter } from '../../actor/meter.js';
-import type { Measured, Shown } from './messages.js';
+import type { Computed, Measured, Shown } from './messages.js';
 import { plainAddress } from './plain.js';
 
 /** What a thread has measured, until it tells it. */
@@ -47,7 +47,7 @@ export class Showing {
     for (const actor of actors) {
       const now = shownBy(actor, gaugesOf(actor));
       const before = this.#shown.get(actor);
-      if (before !== undefined && isSame(before.gauges, now.gauges) && isSame(before.returned, now.returned)) continue;
+      if (before !== undefined && isSame(before.gauges, now.gauges) && before.functions.join() === now.functions.join()) continue;
       this.#shown.set(actor, now);
       changed.push(now);
     }
@@ -55,15 +55,22 @@ export class Showing {
   }
 }
 
-/** Functions that take something are for who asks in this thread. */
+/** Functions are not called here, since they may be expensive. One with parameters can only be called in this thread. */
 const shownBy = (actor: Address, all: Readonly<RoleGauges>): Shown => {
   const gauges: RoleGauges = {};
-  const returned: Record<string, unknown> = {};
+  const functions: string[] = [];
   for (const [name, value] of Object.entries(all)) {
     if (typeof value !== 'function') gauges[name] = value;
-    else if (value.length === 0) returned[name] = value();
+    else if (value.length === 0) functions.push(name);
   }
-  return { actor: plainAddress(actor), gauges, returned };
+  return { actor: plainAddress(actor), gauges, functions };
+};
+
+/** Calls the gauges that are functions without parameters. */
+export const computeGauges = (actor: Address, all: Readonly<RoleGauges>): Computed => {
+  const results: Record<string, unknown> = {};
+  for (const [name, value] of Object.entries(all)) if (typeof value === 'function' && value.length === 0) results[name] = value();
+  return { actor: plainAddress(actor), results };
 };
 
 const isSame = (a: Readonly<Record<string, unknown>>, b: Readonly<Record<string, unknown>>): boolean => {

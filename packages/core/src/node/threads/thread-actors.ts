@@ -76,7 +76,7 @@ export class ThreadActors {
     const parts = { ...given, node: self, generation, position, addresses, broadcasts, elsewhere: this.#elsewhere() };
     const system = new ActorSystem({ ...parts, outbox: outboxOf(capabilities.maxFrameBytes - INTRODUCTION) }, failed);
     this.system = system;
-    const wired = all.filter(({ group }) => groups.includes(group.name));
+    const wired = all.filter(({ group }) => groups.has(group.name));
     const leaderOf: LeadingNode['leaderOf'] = ({ group, protocol }) => {
       const gauges = rolesOn(identity, protocol).map(({ name }) => [name, system.gauges(addresses.of(self, group.name, name))]);
       return (protocol.brief ?? protocol.status)(Object.fromEntries(gauges)).leader as string | undefined;

@@ -18,6 +18,8 @@ export class ThreadJournal implements Journal {
     private readonly parcel: Parcel<FromThread>,
     private readonly scheduler: SchedulerLike,
     readonly freeBytes: () => number,
+    /** Runs work that reads the state. */
+    private readonly inBulk: (work: () => void) => void,
   ) {}
 
   append(records: readonly JournalRecord[]): Observable<never> {
@@ -55,12 +57,12 @@ export class ThreadJournal implements Journal {
           const isLast = next.done === true;
           this.parcel.add('pieces', { role, place, bytes, isLast });
           this.parcel.own(bytes.bytes.buffer);
-          if (!isLast) subscriber.add(this.scheduler.schedule(read, 1));
+          if (!isLast) subscriber.add(this.scheduler.schedule(() => this.inBulk(read), 1));
         } catch (error) {
           subscriber.error(error);
         }
       };
-      read();
+      this.inBulk(read);
     });
   }
 

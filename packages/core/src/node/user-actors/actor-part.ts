@@ -36,7 +36,7 @@ export interface ActorDefinition {
   readonly backOff: { readonly min: number; readonly max: number };
 }
 
-const USER_ACTOR = Symbol.for('@synod/core/user-actor') as ServiceIdentifier<ActorDefinition>;
+export const USER_ACTOR = Symbol.for('@synod/core/user-actor') as ServiceIdentifier<ActorDefinition>;
 
 /** Returns the user actors among the parts of a node. Throws `ConfigurationError` (`OVERLAPPING_PARTS`). */
 export const actorsIn = (container: Container): readonly ActorDefinition[] => {

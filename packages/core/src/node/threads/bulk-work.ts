@@ -1,0 +1,45 @@
+import type { Restoring, StateMachine } from '../../replication/state-machine.js';
+import type { FromThread } from './messages.js';
+import type { ThreadPort } from './port.js';
+
+/** Announces calls whose duration grows with the size of the state, so that the watchdog does not mistake them for a hang. */
+export class BulkWork {
+  #depth = 0;
+
+  constructor(private readonly port: ThreadPort) {}
+
+  /** Posts directly: a batched message would leave only after the work. */
+  run<T>(work: () => T): T {
+    if (this.#depth++ === 0) this.port.post({ isInBulkWork: true } satisfies FromThread, []);
+    try {
+      return work();
+    } finally {
+      if (--this.#depth === 0) this.port.post({ isInBulkWork: false } satisfies FromThread, []);
+    }
+  }
+
+  /** Instruments the machine in place, because other code recognizes machines by identity. */
+  instrument(machine: StateMachine): void {
+    this.#wrap(machine, 'snapshot');
+    this.#wrap(machine, 'restore');
+    this.#wrap(machine.onDisk, 'checkpoint');
+    this.#wrap(machine.versions, 'switchTo');
+    this.#wrap(machine.versions, 'tryNewest');
+    const restoring = machine.restoring?.bind(machine);
+    if (restoring === undefined) return;
+    replace(machine, 'restoring', (): Restoring => {
+      const inner = restoring();
+      return { add: (piece) => inner.add(piece), finish: () => this.run(() => inner.finish()) };
+    });
+  }
+
+  #wrap<Target extends object>(target: Target | undefined, name: keyof Target): void {
+    const method = target?.[name];
+    if (target !== undefined && typeof method === 'function')
+      replace(target, name, (...args: unknown[]) => this.run(() => method.apply(target, args)));
+  }
+}
+
+/** Does nothing to a frozen object. */
+const replace = (target: object, name: PropertyKey, value: unknown): void =>
+  void Reflect.defineProperty(target, name, { value, configurable: true, writable: true });

@@ -1,0 +1,75 @@
+import type { SchedulerLike, Subscription } from 'rxjs';
+
+const TICK_MS = 1000;
+/** The first silent tick sends a ping, so the second one means that the ping has no answer. */
+const STALLED_AFTER_TICKS = 2;
+/** A snapshot, restore or migration may block a worker this many times longer than anything else. */
+const BULK_WORK_FACTOR = 20;
+
+/** What a watchdog does to its worker. */
+export interface WatchdogActions {
+  ping(): void;
+  /** Called at each tick at which the worker is stalled. */
+  stalled(): void;
+  /** Called once. */
+  expired(silentMs: number): void;
+}
+
+/**
+ * Detects a worker whose event loop is blocked. Silence is counted in ticks that fired on time, not read from a clock: while the whole process is paused
+ * or starved of CPU, the worker is not at fault.
+ */
+export class Watchdog {
+  #silentTicks = 0;
+  #isInBulkWork = false;
+  #hasExpired = false;
+  #timer: Subscription | undefined;
+
+  constructor(
+    private readonly scheduler: SchedulerLike,
+    private readonly timeoutMs: number,
+    private readonly actions: WatchdogActions,
+  ) {}
+
+  start(): void {
+    const due = this.scheduler.now() + TICK_MS;
+    this.#timer = this.scheduler.schedule(() => {
+      this.start();
+      if (this.scheduler.now() - due < TICK_MS) this.#tick();
+      else this.actions.ping();
+    }, TICK_MS);
+  }
+
+  stop(): void {
+    this.#timer?.unsubscribe();
+  }
+
+  /** A message has arrived from the worker. `isInBulkWork`: it announces a snapshot, restore or migration. */
+  reset(isInBulkWork: boolean): void {
+    this.#silentTicks = 0;
+    this.#isInBulkWork = isInBulkWork;
+  }
+
+  get isStalled(): boolean {
+    return this.#silentTicks >= STALLED_AFTER_TICKS;
+  }
+
+  /** Whether the worker has been blocked for this long by anything but bulk work, or has exceeded its timeout. */
+  isHungFor(ms: number): boolean {
+    return this.#hasExpired || (!this.#isInBulkWork && this.#silentMs >= ms);
+  }
+
+  /** A lower bound: the worker may have been idle until the first ping. */
+  get #silentMs(): number {
+    return (this.#silentTicks - 1) * TICK_MS;
+  }
+
+  #tick(): void {
+    this.#silentTicks++;
+    if (!this.isStalled) return this.actions.ping();
+    if (this.#silentMs < this.timeoutMs * (this.#isInBulkWork ? BULK_WORK_FACTOR : 1)) return this.actions.stalled();
+    this.#hasExpired = true;
+    this.stop();
+    this.actions.expired(this.#silentMs);
+  }
+}

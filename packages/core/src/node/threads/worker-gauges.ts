@@ -1,0 +1,42 @@
+import type { RoleGauges } from '../../actor/actor.js';
+import type { Address } from '../../actor/address.js';
+import type { Computed, Shown } from './messages.js';
+
+/**
+ * The main thread's copy of the gauges of a worker's actors. A gauge that is a function may be expensive, such as a digest of the state. The worker
+ * evaluates it only on request: a call here returns the previous result, and requests a new one.
+ */
+export class WorkerGauges {
+  readonly #gauges = new Map<Address, RoleGauges>();
+  readonly #results = new Map<Address, Computed['results']>();
+  /** Actors whose functions were requested since the worker last handled a message. */
+  readonly #requested = new Set<Address>();
+
+  constructor(private readonly request: (actor: Address) => void) {}
+
+  of(actor: Address): Readonly<RoleGauges> {
+    return this.#gauges.get(actor) ?? {};
+  }
+
+  update(actor: Address, { gauges, functions }: Shown): void {
+    const stubs = functions.map((name) => [name, () => this.#call(actor, name)]);
+    this.#gauges.set(actor, { ...gauges, ...Object.fromEntries(stubs) });
+  }
+
+  setResults(actor: Address, results: Computed['results']): void {
+    this.#results.set(actor, results);
+  }
+
+  /** The worker has handled messages, so the results may be outdated. */
+  invalidate(): void {
+    this.#requested.clear();
+  }
+
+  #call(actor: Address, name: string): unknown {
+    if (!this.#requested.has(actor)) {
+      this.#requested.add(actor);
+      this.request(actor);
+    }
+    return this.#results.get(actor)?.[name];
+  }
+}

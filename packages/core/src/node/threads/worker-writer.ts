@@ -1,0 +1,51 @@
+import { from } from 'rxjs';
+import { storageFailure } from '../../actor/gate.js';
+import type { FromThread, Records, ToThread } from './messages.js';
+import { unpack } from './packed.js';
+import type { Parcel } from './parcel.js';
+import type { JournalWriter, SharedJournal } from './shared-journal.js';
+
+/** Writes the records and checkpoints of one worker to the node's log, and acknowledges them. */
+export class WorkerWriter {
+  readonly #writer: JournalWriter;
+  /** By the number of its place, the pieces of a checkpoint that have arrived. */
+  readonly #pieces = new Map<number, Uint8Array[]>();
+  /** Places in the log, by the number under which the worker knows them. */
+  readonly #places = new Map<number, number>();
+
+  constructor(
+    private readonly journal: SharedJournal,
+    private readonly parcel: Parcel<ToThread>,
+    private readonly failed: (error: Error) => void,
+  ) {
+    this.#writer = journal.writer();
+  }
+
+  write({ places = [], records = [], pieces = [] }: FromThread): void {
+    // Places come first: the records in the same message are later.
+    for (const [place, covers] of places) this.#places.set(place, this.#writer.placeOf(covers));
+    for (const each of records)
+      this.#writer.append(recordsOf(each)).subscribe({
+        error: (error) => this.failed(storageFailure('append to', error)),
+        complete: () => {
+          const { next } = this.parcel;
+          next.durable = (next.durable ?? 0) + 1;
+        },
+      });
+    for (const { role, place, bytes, isLast } of pieces) {
+      const state = this.#pieces.get(place) ?? [];
+      this.#pieces.set(place, state);
+      for (const piece of unpack(bytes)) state.push(piece);
+      if (!isLast) continue;
+      const at = this.#places.get(place) as number;
+      for (const known of [this.#pieces, this.#places]) known.delete(place);
+      from(this.journal.checkpoint(role, at, state)).subscribe({
+        error: (error) => this.failed(storageFailure('write a checkpoint to', error)),
+        complete: () => this.parcel.add('saved', role),
+      });
+    }
+  }
+}
+
+const recordsOf = ({ roles, of, bytes }: Records) =>
+  unpack(bytes).map((record, i) => ({ role: roles[of[i] as number] as string, bytes: record }));
