@@ -108,8 +108,14 @@ export const needRoles = (topology: Pick<Topology, 'playing'>, roles: readonly s
       throw new ConfigurationError('MISSING_ROLE', `no node of the topology plays the role ${name}, and ${protocol} needs one at least`);
 };
 
-/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if a state machine waits for moments of log time, which this protocol does not have. */
-export const refuseDeadlines = ({ deadline }: Pick<StateMachine, 'deadline'>, protocol: string): void => {
+/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if a state machine has deadlines or versions, which need log time and log formats. */
+export const refuseDeadlines = ({ deadline, versions }: Pick<StateMachine, 'deadline' | 'versions'>, protocol: string): void => {
+  // A machine with versions always has `deadline`, whether or not any version does.
+  if (deadline !== undefined && versions !== undefined)
+    throw new ConfigurationError(
+      'BAD_STATE_MACHINE',
+      `the state machine has versions, and ${protocol} cannot switch between them; use multiPaxos() or fastPaxos() for it`,
+    );
   if (deadline !== undefined)
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',

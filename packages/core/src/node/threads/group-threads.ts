@@ -63,19 +63,20 @@ export class GroupThreads implements Elsewhere {
   constructor(threads: Threads, scheduler: SchedulerLike, failed: (error: Error) => void) {
     let loading = threads.count;
     let waking = threads.count;
+    // If the import fails or does not finish, groups are matched by name.
+    const imported$ = new ReplaySubject<never>();
+    defer(() => threads.exports?.() ?? EMPTY)
+      .pipe(
+        tap((exports) => (this.#exports = exports)),
+        catchError(() => EMPTY),
+        ignoreElements(),
+      )
+      .subscribe(imported$);
     const loaded = (groups: readonly string[]): void => {
       this.#known = new Set(groups);
       if (--loading > 0) return;
-      if (threads.exports === undefined) return this.#loaded$.complete();
-      // If the import fails or does not finish, groups are matched by name.
-      defer(() => threads.exports?.() ?? EMPTY)
-        .pipe(
-          tap((exports) => (this.#exports = exports)),
-          takeUntil(timer(IMPORT_GRACE_MS, scheduler)),
-          catchError(() => EMPTY),
-          ignoreElements(),
-        )
-        .subscribe(this.#loaded$);
+      if (threads.exports === undefined) this.#loaded$.complete();
+      else imported$.pipe(takeUntil(timer(IMPORT_GRACE_MS, scheduler))).subscribe(this.#loaded$);
     };
     const ready = (): void => {
       if (--waking === 0) this.#ready$.complete();

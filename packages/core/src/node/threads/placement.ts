@@ -12,7 +12,17 @@ import type { PlainToken } from './messages.js';
 import { type ModuleExports, THREADS } from './port.js';
 
 /** A part without groups that binds one of these belongs to the main thread, even if the module exports it. */
-const MAIN_THREAD_ONLY: readonly ServiceIdentifier[] = [TRANSPORT, STORAGE, THREADS, SERVICE, CERTIFICATES, SCHEDULER, LOGGER, METRICS, USER_ACTOR];
+const MAIN_THREAD_ONLY: readonly ServiceIdentifier[] = [
+  TRANSPORT,
+  STORAGE,
+  THREADS,
+  SERVICE,
+  CERTIFICATES,
+  SCHEDULER,
+  LOGGER,
+  METRICS,
+  USER_ACTOR,
+];
 /** A worker has its own equivalent of these, or relays to the main thread. */
 const PROVIDED_IN_WORKERS: readonly ServiceIdentifier[] = [...MAIN_THREAD_ONLY, TRACING, WALL_CLOCK, RANDOM, MEMORY, GROUP, PARTITIONED];
 

@@ -1,0 +1,180 @@
+import { join } from 'node:path';
+import type { Coordination } from '@synod/coordination';
+import {
+  actor,
+  clock,
+  colocated,
+  type Group,
+  type JoinOptions,
+  type LogClient,
+  logger,
+  MemoryNetwork,
+  MemoryStorage,
+  memoryStorage,
+  memoryTransport,
+  meter,
+  type NodeOptions,
+  type Part,
+  type Partitioned,
+  type PartitionedClient,
+  type QueryOptions,
+  type RegisterClient,
+  type RunningNode,
+  random,
+  type SubmitOptions,
+  service,
+  startNode,
+  tracing,
+} from '@synod/core';
+import { encrypted } from '@synod/encryption';
+import { operator, recorder } from '@synod/operator';
+import type { Sqlite } from '@synod/sqlite';
+import { fileStorage } from '@synod/storage-file';
+import { levelStorage } from '@synod/storage-level';
+import { threads } from '@synod/threads';
+import { map } from 'rxjs';
+import { exportOf } from '../support/thread-module.js';
+import type { Row } from './rows.js';
+
+export interface Payment {
+  readonly id: number;
+  readonly amount: number;
+}
+export type Ledger = Group<LogClient<Payment, number, 'total' | 'time', number>>;
+
+interface Groups extends Readonly<Record<`${Row['protocol']} ${Row['state']} ${1 | 2}`, Ledger>> {
+  readonly parent: Part;
+  readonly orders: Partitioned<PartitionedClient<Payment, number, 'total', number>>;
+  readonly cells: Group<RegisterClient<string>>;
+  readonly locks: Coordination;
+  readonly shop: Sqlite<{
+    book(seat: string, options: SubmitOptions): Promise<number>;
+    count(argument: undefined, options: QueryOptions): Promise<number>;
+  }>;
+}
+
+const MODULE = new URL('groups.js', import.meta.url);
+export const GROUPS = await exportOf<Groups>(MODULE, 'default');
+
+export const KEYS = { current: 'k', keys: { k: new Uint8Array(32).fill(7) } };
+/** The clocks of all nodes are ten years ahead. */
+export const CLOCK_OFFSET_MS = 10 * 365 * 24 * 3_600_000;
+/** Only a call that hangs reaches this deadline. */
+export const PATIENT = { deadline: 180_000 };
+
+export const echo = actor<{ kind: 'ping' }, { kind: 'pong' }>({
+  name: 'echo',
+  behavior: (mailbox$) => mailbox$.pipe(map(({ from }) => ({ effect: 'send' as const, to: from, message: { kind: 'pong' as const } }))),
+});
+
+/** What the parts of a node have observed since its last start. */
+export class Observed {
+  readonly log: string[] = [];
+  readonly metrics = new Set<string>();
+  readonly service: string[] = [];
+  operatorUrl = '';
+}
+
+/** The nodes of one row, in this process. Each has every kind of part that a node accepts. */
+export class Cluster {
+  readonly nodes = new Map<string, RunningNode>();
+  readonly observed = new Map<string, Observed>();
+  readonly founders: readonly string[];
+  version: 1 | 2 = 1;
+  /** The total that the ledger must have. */
+  total = 0;
+  #payments = 0;
+  readonly #network = new MemoryNetwork();
+  readonly #memories = new Map<string, MemoryStorage>();
+
+  constructor(
+    readonly row: Row,
+    private readonly directory: string,
+  ) {
+    this.founders = [...'abcde'.slice(0, row.nodes)];
+  }
+
+  get ledger(): Ledger {
+    return GROUPS[`${this.row.protocol} ${this.row.state} ${this.version}`];
+  }
+
+  /** The groups that have a log, besides the ledger. */
+  get otherLogs() {
+    return this.row.groups === 'one' ? [] : [GROUPS.orders, GROUPS.locks, GROUPS.shop];
+  }
+
+  node(name: string): RunningNode {
+    return this.nodes.get(name) as RunningNode;
+  }
+
+  /** In a row with threads, b is the only founder that has them: a cluster may mix both kinds, and each worker costs a load of all modules. */
+  hasThreads(name: string): boolean {
+    return this.row.threads && (name === 'b' || !this.founders.includes(name));
+  }
+
+  storageOf(name: string): Part {
+    const directory = join(this.directory, name);
+    const memory = this.#memories.get(name) ?? new MemoryStorage();
+    this.#memories.set(name, memory);
+    const plain = { file: () => fileStorage({ directory }), level: () => levelStorage({ directory }), memory: () => memoryStorage(memory) };
+    return this.row.encryption ? encrypted(plain[this.row.storage](), KEYS) : plain[this.row.storage]();
+  }
+
+  async start(self: string, options: NodeOptions | JoinOptions = { self, cluster: colocated(this.founders) }): Promise<RunningNode> {
+    const observed = new Observed();
+    this.observed.set(self, observed);
+    const log = (line: string): void => void observed.log.push(line);
+    const note = (event: string) => async (): Promise<unknown> => observed.service.push(event);
+    const node = await startNode(
+      options,
+      memoryTransport(this.#network),
+      this.storageOf(self),
+      this.ledger,
+      ...this.otherLogs,
+      ...(this.row.groups === 'one' ? [] : [GROUPS.cells]),
+      ...(this.hasThreads(self) ? [threads(1, MODULE, { timeout: PATIENT.deadline })] : []),
+      GROUPS.parent,
+      echo,
+      logger({ debug: () => {}, info: log, warn: log, error: log }),
+      clock(() => Date.now() + CLOCK_OFFSET_MS),
+      random(Math.random),
+      meter({ count: (name) => observed.metrics.add(name), duration: (name) => observed.metrics.add(name) }),
+      tracing('rules'),
+      service(() => ({ start: note('start'), leave: note('leave'), stop: note('stop') })),
+      operator({ listen: '127.0.0.1:0', listening: (url) => (observed.operatorUrl = url) }),
+      recorder(),
+    );
+    this.nodes.set(self, node);
+    return node;
+  }
+
+  /** Waits for every start before it throws, so that `stopAll` finds all nodes that did start. */
+  async startAll(): Promise<void> {
+    for (const result of await Promise.allSettled(this.founders.map((name) => this.start(name))))
+      if (result.status === 'rejected') throw result.reason;
+  }
+
+  async stop(name: string): Promise<void> {
+    const node = this.node(name);
+    this.nodes.delete(name);
+    await node.stop();
+  }
+
+  async stopAll(): Promise<void> {
+    await Promise.all([...this.nodes.keys()].map((name) => this.stop(name)));
+  }
+
+  /** Pays 1 through a node, and resolves with the new total. */
+  pay(name: string): Promise<number> {
+    this.total += this.version === 1 ? 1 : 100;
+    return this.node(name)
+      .of(this.ledger)
+      .submit({ id: this.#payments++, amount: 1 }, PATIENT);
+  }
+
+  read(name: string, options?: QueryOptions): Promise<number> {
+    return this.node(name)
+      .of(this.ledger)
+      .query('total', { ...PATIENT, ...options });
+  }
+}
