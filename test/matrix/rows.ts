@@ -36,9 +36,9 @@ export const ROWS: readonly Row[] = [
   row('fastPaxos', 'file', 'memory', true, true, 'several', 3),
   row('fastPaxos', 'level', 'memory', true, false, 'one', 3),
   row('fastPaxos', 'memory', 'disk', false, false, 'one', 5),
-  row('epaxos', 'file', 'disk', true, false, 'several', 5),
-  row('epaxos', 'level', 'memory', false, false, 'one', 3),
-  row('speculativePaxos', 'file', 'memory', false, false, 'one', 3),
+  row('epaxos', 'file', 'disk', true, false, 'several', 3),
+  row('epaxos', 'level', 'memory', false, false, 'one', 5),
+  row('speculativePaxos', 'file', 'memory', false, false, 'one', 5),
   row('speculativePaxos', 'level', 'memory', true, true, 'one', 5),
   row('speculativePaxos', 'memory', 'memory', false, false, 'several', 3),
 ];

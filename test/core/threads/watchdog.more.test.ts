@@ -1,6 +1,7 @@
 import { group, MemoryStorage, memoryStorage, multiPaxos, type RunningNode, type StateMachine, stateMachine } from '@synod/core';
 import { whyNotReady } from '@synod/operator';
 import { describe, expect, test } from 'vitest';
+import { isLong } from '../../support/histories.js';
 import { FakeWorker, TIMEOUT_MS, VirtualCluster } from './virtual-cluster.js';
 
 /** A group that counts its commands. `hooks` are called by its state machines. */
@@ -66,7 +67,7 @@ describe('a blocked worker', () => {
     expect(await cluster.settle(b.of(counter).submit(null))).toBe(3);
   });
 
-  test('is sent a bounded number of bytes, and catches up afterwards', async () => {
+  test.runIf(isLong)('is sent a bounded number of bytes, and catches up afterwards', async () => {
     const { counter, worker, cluster, a, b } = await threeNodes();
     worker.block();
     for (let i = 0; i < 60; i++) await cluster.settle(a.of(counter).submit(new Uint8Array(900_000)));
