@@ -1,4 +1,4 @@
-import type { ProtocolPart, ReplicatedClient, StateMachinePart } from '@synod/core';
+import { ConfigurationError, type ProtocolPart, type ReplicatedClient, type StateMachinePart } from '@synod/core';
 import {
   admitted,
   CallClient,
@@ -37,6 +37,11 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
     },
     protocol({ quorum }, { commandBytes }, actors, replicated) {
       refuseDeadlines(replicated, 'Speculative Paxos');
+      if (replicated.onDisk !== undefined)
+        throw new ConfigurationError(
+          'BAD_STATE_MACHINE',
+          'the state machine has onDisk, and after a crash Speculative Paxos could not roll back the commands in its files. Use multiPaxos() or fastPaxos() for it',
+        );
       return {
         name: 'speculative-paxos/1',
         entry: 'proposer',

@@ -403,8 +403,7 @@ export class ComposedNode implements Node {
     this.#own.reports.tell(failure === undefined ? { event: 'stopped' } : { event: 'failed', reason: failure.message });
     const closed$ = closeAll$(
       () => this.#own.transport.stop(),
-      () => this.#threads?.end$() ?? EMPTY,
-      () => this.#own.storage.close(),
+      () => this.#threads?.end$(() => this.#own.storage.close()) ?? this.#own.storage.close(),
       () => this.#own.services.stop$(),
     );
     this.deployment.scope.closeAfter$(closed$).subscribe(this.#stopped$);

@@ -22,7 +22,7 @@ export interface Restoring {
  * Keep the files in the directory that the factory receives: `stateMachine(({ directory }) => new Ledger(directory))`.
  *
  * `restore` then gets that after a restart, and may find the state further on than it was. Commands of slots that are in it come again, and must have the results
- * that they had, and no second effect. If the state is gone, or older, `restore` throws `StateLostError`, and it is fetched from another node.
+ * that they had, and no second effect. If the state is gone, or older, `restore` throws `StorageError` (`STATE_LOST`), and it is fetched from another node.
  */
 export interface StateOnDisk {
   /**

@@ -1,6 +1,6 @@
 import type { ContainerModuleLoadOptions, Newable, ResolutionContext, ServiceIdentifier } from 'inversify';
 import { ConfigurationError } from '../errors.js';
-import { wrapMachine } from '../replication/capabilities.js';
+import { wrapMachine, wrapOnDisk } from '../replication/capabilities.js';
 import { deferredMachine } from '../replication/deferred-machine.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import { heldBy, type Version, VersionedMachine } from '../replication/versions.js';
@@ -106,7 +106,11 @@ const replicaOnDisk = (chain: MachineChain, owner: MachineOwner, template: State
       'BAD_STATE_MACHINE',
       `the state machine of group ${owner.name} needs a directory, and the storage of this node provides none, so its files would be lost at a restart. Use fileStorage({ … }) without encrypted(…), which does not encrypt these files`,
     );
-  return deferredMachine(template, () => build(chain, owner, new MachineInstances(owner, { purpose: 'the replica', stateDirectory })));
+  const open = (): StateMachine => build(chain, owner, new MachineInstances(owner, { purpose: 'the replica', stateDirectory }));
+  const replica = deferredMachine(template, open);
+  if (stateDirectory !== undefined || template.onDisk === undefined) return replica;
+  // The temporary directory is deleted when the node stops, and the storage may outlive it. So a checkpoint must contain the whole state.
+  return wrapMachine(() => replica, { onDisk: wrapOnDisk(() => replica, { checkpoint: () => replica.snapshot() }) });
 };
 
 /** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if a source returns the same instance twice. */

@@ -27,6 +27,8 @@ type BindingSyntax = Partial<BoundServiceSyntax> & { inSingletonScope?(): unknow
  */
 export class Scope {
   readonly container: Container;
+  /** The loaded modules in order, each with the tokens that it has bound. */
+  readonly modules = new Map<ContainerModule, ServiceIdentifier[]>();
   readonly #parent: Scope | undefined;
   /** The application's container, if it is the direct parent. */
   readonly #application: Container | undefined;
@@ -71,9 +73,11 @@ export class Scope {
   /** Loads a module, and records its bindings. Returns a promise only if the module is async. */
   load(module: ContainerModule): void | Promise<void> {
     let loading: void | Promise<void> | undefined;
+    const tokens: ServiceIdentifier[] = [];
+    this.modules.set(module, tokens);
     this.container.load(
       new ContainerModule((options) => {
-        loading = module.load(this.#tracking(options));
+        loading = module.load(this.#tracking(options, tokens));
       }),
     );
     return loading === undefined ? undefined : Promise.resolve(loading);
@@ -152,12 +156,16 @@ export class Scope {
     });
   }
 
-  #tracking(options: ContainerModuleLoadOptions): ContainerModuleLoadOptions {
+  #tracking(options: ContainerModuleLoadOptions, tokens: ServiceIdentifier[]): ContainerModuleLoadOptions {
+    const observed = <Syntax extends object>(id: ServiceIdentifier, syntax: Syntax): Syntax => {
+      tokens.push(id);
+      return this.#observed(id, syntax);
+    };
     return {
       ...options,
-      bind: (id) => this.#observed(id, options.bind(id)),
-      rebind: (id) => this.#observed(id, options.rebind(id)),
-      rebindAsync: async (id) => this.#observed(id, await options.rebindAsync(id)),
+      bind: (id) => observed(id, options.bind(id)),
+      rebind: (id) => observed(id, options.rebind(id)),
+      rebindAsync: async (id) => observed(id, await options.rebindAsync(id)),
       onDeactivation: (id, handler) => {
         this.#trackLifecycle();
         options.onDeactivation(id, handler);
