@@ -19,11 +19,25 @@ test('a query that looks for what is not there fails at once, and nothing is cop
   expect(copies()).toBe(0);
 });
 
-test.each([
-  ['clones a part', (state: { users: object }) => structuredClone(state.users), { ada: { name: 'Ada' } }],
-  ['calls a method of Map by itself', (state: { seen: Map<string, number> }) => Map.prototype.get.call(state.seen, 'ada'), 1],
-])('a query that %s, which no view allows, is given a copy', (_, query, answer) => {
-  const { run, copies } = asked(query as never);
-  expect(run()).toEqual(answer);
-  expect(copies()).toBe(1);
+test('a query that calls a method of Map by itself, which no view allows, is given a copy', () => {
+  const { run, copies } = asked(({ seen }) => Map.prototype.get.call(seen, 'ada'));
+  expect([run(), copies()]).toEqual([1, 1]);
+});
+
+test('structuredClone copies only its argument, and the query may change the clone', () => {
+  const native = structuredClone;
+  const { run, copies } = asked(({ users, seen }) => {
+    const clones = [structuredClone(users), structuredClone({ all: Object.values(users), seen })] as const;
+    clones[1].seen.set('bob', 2);
+    return [...clones, seen.size];
+  });
+  const seen = new Map(Object.entries({ ada: 1, bob: 2 }));
+  expect(run()).toEqual([{ ada: { name: 'Ada' } }, { all: [{ name: 'Ada' }], seen }, 1]);
+  expect([copies(), structuredClone]).toEqual([0, native]);
+});
+
+test('structuredClone still refuses a function', () => {
+  const native = structuredClone;
+  expect(asked(({ users }) => structuredClone([users, () => 1])).run).toThrow(/could not be cloned/);
+  expect(structuredClone).toBe(native);
 });

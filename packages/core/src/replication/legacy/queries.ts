@@ -1,3 +1,4 @@
+import { copied } from '../copied-data.js';
 import type { Tell } from '../held-state.js';
 import { isDevelopment } from '../values/warnings.js';
 import { ViewToRead } from './view-to-read.js';
@@ -15,7 +16,7 @@ export class Queries {
     const view = this.#view;
     view.begin();
     try {
-      const answer = view.originalOf(query(state.shown(view)));
+      const answer = view.originalOf(withCloneOf(view, () => query(state.shown(view))));
       if (!view.wasRefused) return answer;
     } catch (error) {
       if (!view.wasRefused && !needsNoView(error)) throw error;
@@ -29,8 +30,30 @@ export class Queries {
   }
 }
 
+const globals = globalThis as unknown as { structuredClone: (value: unknown, options?: unknown) => unknown };
+
+/** Lets `structuredClone` accept views while `run` executes. Otherwise a query that clones one entry would copy the whole state each time. */
+const withCloneOf = <Answer>(view: ViewToRead, run: () => Answer): Answer => {
+  const outer = globals.structuredClone;
+  globals.structuredClone = (value, options) => {
+    try {
+      return outer(view.originalOf(value), options);
+    } catch (error) {
+      // The views are inside an object that the query has created.
+      const { copy, lost, instance } = copied(value);
+      if (lost !== undefined || instance !== undefined) throw error;
+      return outer(copy, options);
+    }
+  };
+  try {
+    return run();
+  } finally {
+    globals.structuredClone = outer;
+  }
+};
+
 /**
- * Whether the query did what cannot be done with a view, such as `structuredClone`. Any other error is its own, and a copy of the whole state would only
+ * Whether the query did what cannot be done with a view, such as `Map.prototype.get.call`. Any other error is its own, and a copy of the whole state would only
  * lead to it again: most often it has looked for something that is not there.
  */
 const needsNoView = (error: unknown): boolean =>
