@@ -179,6 +179,8 @@ export class Log {
 
   /** A state that is chosen, for another acceptor. */
   freeze(): FrozenLog {
+    // In format 8 a pending snapshot shares dates and bytes with the value, and does not notice when an undo writes to them.
+    if (this.isUpgraded) this.#toSave = undefined;
     return this.#execution.freezeChosen(this.#chosen, this.history);
   }
 
