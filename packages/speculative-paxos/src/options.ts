@@ -27,7 +27,10 @@ export interface SpeculativePaxosOptions {
   readonly logBytes: number;
   /** What a node does if replaying its log gives other results than the first execution. */
   readonly changedReplay: 'refuse' | 'accept';
-  /** `never` keeps a replicated value in format 7, which earlier releases can run, unless it has been upgraded already. */
+  /**
+   * `never` keeps a replicated value in format 7, which earlier releases can run, unless it has been upgraded already. It is the default
+   * for a value with `undo`.
+   */
   readonly upgrade: 'automatic' | 'never';
 }
 

@@ -32,8 +32,12 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
     options: (maxFrameBytes: number, { members }: Placement) => fitted(checked, maxFrameBytes, members.length),
     roles: {
       proposer: (context, effects, placement, options) => new Proposer(context, effects, placement, options),
-      acceptor: (context, effects, placement, options, replicated) =>
-        admitted<AcceptorMessage>(new Acceptor(context, effects, placement, options, replicated, codecsOf(replicated))),
+      acceptor: (context, effects, placement, options, replicated) => {
+        // An `undo` that finds objects by identity would diverge silently in format 8, so its author must ask for the switch.
+        const upgrade = settings.upgrade ?? (replicated.undo === undefined ? options.upgrade : 'never');
+        const acceptor = new Acceptor(context, effects, placement, { ...options, upgrade }, replicated, codecsOf(replicated));
+        return admitted<AcceptorMessage>(acceptor);
+      },
     },
     protocol({ quorum }, { commandBytes }, actors, replicated) {
       refuseDeadlines(replicated, 'Speculative Paxos');

@@ -128,6 +128,21 @@ test.each(WITHOUT_FORMATS)('under %s, a new value has format 8 from its first co
   }
 });
 
+test.each([
+  [{}, 7],
+  [{ upgrade: 'automatic' }, 8],
+] as const)('under speculativePaxos with the options %j, a value with undo is in format %i', async (settings, format) => {
+  const list = state({
+    initial: [] as string[],
+    apply: (items, item: string) => items.push(item),
+    undo: (items) => () => void items.pop(),
+  });
+  const program = group('value', speculativePaxos(list, settings));
+  const node = await deployed(['a']).start('a', program);
+  for (const item of ['x', 'y']) await node.of(program).submit(item);
+  expect(formatOf(node)).toBe(format);
+});
+
 describe.each(WITHOUT_FORMATS)('under %s', (_, programOf) => {
   test('a value is upgraded when the last member supports it, and earlier commands replay by the earlier rules', async () => {
     const [earlier, program] = [programOf(machine(), { upgrade: 'never' }), programOf(machine())];
