@@ -33,6 +33,15 @@ test('both ways to restore a snapshot report a gap', () => {
   expect(gap).toHaveBeenCalledTimes(2);
 });
 
+test('a copy of the state machine does not replace the replica as the source of counts', () => {
+  const channel = new PeerChannel();
+  const replica = new ObservedMachine(undefined, channel);
+  new ObservedMachine(undefined, channel);
+  const message: PeerMessage = { type: 'subscriptions', node: 'b', run: 'r', sequence: 1, sync: true, payload: ['channels', 'news', '1'] };
+  replica.apply(encodePeerMessage(message, RULES_2_FORMAT), { index: 0, time: 1 });
+  expect(channel.countedNodes()).toMatchObject([{ node: 'b', run: 'r' }]);
+});
+
 test('the counts of a node are void while it is down, and after it has restarted', () => {
   const table = new PeerTable();
   const announce = (run: string, sequence: number, ...payload: readonly string[]) =>

@@ -71,15 +71,19 @@ export class PeerChannel {
 
 /** The state machine of the store, reporting to a `PeerChannel`. */
 export class ObservedMachine extends KeyValueMachine {
+  readonly #countedNodes = (): readonly Origin[] => this.databases.subscribers.active();
+
   constructor(
     audience: Audience | undefined,
     private readonly channel: PeerChannel,
   ) {
     super(audience);
-    channel.countedNodes = () => this.databases.subscribers.active();
+    channel.countedNodes = this.#countedNodes;
   }
 
   override apply(requests: Requests, at: At): readonly Reply[] {
+    // Core also creates short-lived copies, for example to try a skip. The channel must not keep one.
+    this.channel.countedNodes = this.#countedNodes;
     const replies = super.apply(requests, at);
     const message = decodePeerMessage(requests);
     if (message !== undefined) this.channel.messages$.next(message);
