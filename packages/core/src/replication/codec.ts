@@ -9,6 +9,8 @@ export interface Codec<T> {
   /** Whoever calls it refuses more than `most` bytes. So a value that has more may be refused here, before all of it is encoded. */
   encode(value: T, most?: number): Uint8Array;
   decode(bytes: Uint8Array): T;
+  /** A command as text, for logs and `synod why`. By default they show its fields. */
+  describe?(value: T): string;
   /** Encodes many values as one, if the codec can do that faster than one by one. */
   readonly batch?: BatchCodec<T>;
   /** Present if some encodings may only be used from log format 8 on. */

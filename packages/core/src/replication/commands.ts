@@ -1,9 +1,10 @@
+import { oneLine } from '../text/one-line.js';
 import { type Outcome, oneByOneResults, togetherResults } from './batch.js';
 import type { BatchCodec, Codec } from './codec.js';
 import { isNotPlain } from './copied-data.js';
 import { TRACKED_FORMAT } from './entry.js';
 import { outcomeWithin, sizeOfOutcome } from './exact-answers.js';
-import { shortText } from './first-difference.js';
+import { shortened, shortText } from './first-difference.js';
 import { fitting } from './fitting.js';
 import { MachineHistory } from './machine-history.js';
 import type { At, StateMachine, StateMachineCodecs } from './state-machine.js';
@@ -126,7 +127,7 @@ export class Commands {
       if ('threw' in done) {
         const { command, cause } = done.threw;
         if (this.machine.onDisk !== undefined) throw stateNotKept(at.index, cause);
-        const found = { ...done.threw, what: shortText(commands[command], MOST_TOLD) };
+        const found = { ...done.threw, what: this.textOf(commands[command]) };
         rollBack(found);
         threw.push(found);
         without.set(command, threwOutcome(at, command));
@@ -160,10 +161,23 @@ export class Commands {
     try {
       const commands = this.batches.commands.decodeAll(payload);
       const one = commands.length === 1 ? 0 : command;
-      return shortText(one === undefined ? commands : commands[one], MOST_TOLD);
+      if (one !== undefined) return this.textOf(commands[one]);
+      if (this.codecs.command.describe === undefined) return shortText(commands, MOST_TOLD);
+      return shortened(`[${commands.map((each) => this.textOf(each)).join(', ')}]`, MOST_TOLD);
     } catch {
       return `${payload.length} bytes`;
     }
+  }
+
+  /** One decoded command as text, shortened. */
+  textOf(command: unknown, maxCharacters = MOST_TOLD): string {
+    try {
+      const text = this.codecs.command.describe?.(command);
+      if (text !== undefined) return shortened(oneLine(text), maxCharacters);
+    } catch {
+      // A faulty `describe` must not replace the error that is being reported.
+    }
+    return shortText(command, maxCharacters);
   }
 
   /** `isSought`: whether the command is sought that puts something into the state that no snapshot keeps. */

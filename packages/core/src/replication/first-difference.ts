@@ -120,7 +120,7 @@ const differ = (path: string, one: unknown, other: unknown): Difference => ({ pa
 /** Data in words, shortened to so many characters, in one line. */
 export const shortText = (part: unknown, most = MOST_TOLD): string => shortened(oneLine(textOf(part, { left: MOST_SHOWN })), most);
 
-const shortened = (text: string, most = MOST_TOLD): string => (text.length > most ? `${text.slice(0, most)}…` : text);
+export const shortened = (text: string, most = MOST_TOLD): string => (text.length > most ? `${text.slice(0, most)}…` : text);
 
 /** `budget`: how many parts are still to be looked at. */
 const textOf = (part: unknown, budget: { left: number }): string => {

@@ -120,7 +120,7 @@ export class Replica extends LogState {
   /** Each command of a batch as text, shortened. A batch that cannot be decoded counts as one command. */
   describeEach(payload: Uint8Array): readonly string[] {
     try {
-      return this.batches.commands.decodeAll(payload).map((command) => shortText(command, MAX_COMMAND_CHARACTERS));
+      return this.batches.commands.decodeAll(payload).map((command) => this.#commands.textOf(command, MAX_COMMAND_CHARACTERS));
     } catch {
       return [this.describe(payload)];
     }

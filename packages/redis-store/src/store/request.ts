@@ -62,6 +62,7 @@ export const requestsCodec: Codec<Requests> = {
     return writer.bytes;
   },
   decode: (bytes) => whole(bytes, readRequests),
+  describe: (requests) => requests.slice(0, MAX_DESCRIBED).map(requestText).join('; '),
   // Each tells where it ends, so a batch is its count and one after the other.
   batch: {
     join: joined,
@@ -69,6 +70,19 @@ export const requestsCodec: Codec<Requests> = {
     decodeAll: (bytes) => whole(bytes, (reader) => list(reader, readRequests)),
   },
 };
+
+/** Requests, calls and arguments beyond this many would not fit into a message anyway. */
+const MAX_DESCRIBED = 50;
+const MAX_DESCRIBED_CHARACTERS = 100;
+
+const wordText = (word: string): string =>
+  JSON.stringify(word.length > MAX_DESCRIBED_CHARACTERS ? `${word.slice(0, MAX_DESCRIBED_CHARACTERS)}…` : word);
+
+const callText = ({ command, args, database = 0 }: Call): string =>
+  [...(database === 0 ? [] : [`(db ${database})`]), command.name, ...args.slice(0, MAX_DESCRIBED).map(wordText)].join(' ');
+
+const requestText = (request: Request): string =>
+  'command' in request ? callText(request) : ['MULTI', ...request.transaction.slice(0, MAX_DESCRIBED).map(callText), 'EXEC'].join('; ');
 
 const readRequests = (reader: Reader): Requests => {
   const format = reader.u8();
