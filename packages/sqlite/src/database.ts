@@ -1,10 +1,14 @@
 import { extendDigest } from '@synod/core/consensus';
 import type { Db } from './calls.js';
+import { digestOf, statementDigest } from './digest.js';
 import { type Connection, connect, type Statement } from './driver.js';
 import { guard } from './guards.js';
+import { Metadata } from './metadata.js';
 import { changeInCall, changeTables, rereadTables } from './migration.js';
 import { Progress } from './progress.js';
+import { MAX_RECURSION_STEPS, RecursionLimit } from './recursion-limit.js';
 import { isTrouble } from './result-codes.js';
+import { RowChecksum } from './row-checksum.js';
 import { answerTheSame, type Moment } from './same-everywhere.js';
 import { shapeOf, textOf } from './shape.js';
 import { prepareForCall } from './shared-transaction.js';
@@ -44,6 +48,11 @@ export class Database {
   /** Whether calls were answered that are not committed yet. */
   #hasBegun = false;
   #schemaChanges = 0;
+  readonly #metadata: Metadata;
+  readonly #recursion: RecursionLimit;
+  readonly #rows: RowChecksum;
+  /** Whether the rules of log format 8 apply: rows are checksummed instead of statements, and recursion is limited. */
+  #isFormat8: boolean;
 
   /** `schema`: makes the tables of a new one. Throws what SQLite throws. */
   constructor(at: string | Uint8Array, schema: string, moment: () => Moment) {
@@ -52,7 +61,10 @@ export class Database {
     try {
       db.pragma('journal_mode = WAL');
       db.pragma('synchronous = NORMAL');
-      db.pragma('temp_store = MEMORY');
+      // Statement journals and sorts grow with the table. An encrypted database is in memory, and must not spill plaintext.
+      db.pragma(`temp_store = ${typeof at === 'string' && at !== ':memory:' ? 'FILE' : 'MEMORY'}`);
+      this.#recursion = new RecursionLimit(db);
+      this.#rows = new RowChecksum(db);
       answerTheSame(db, moment);
       db.exec('CREATE TEMP TABLE _synod_zero (id INTEGER PRIMARY KEY)');
       if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = '_synod'").get() === undefined)
@@ -63,6 +75,9 @@ export class Database {
       else guard(db);
       const { version, digest, made } = db.prepare('SELECT * FROM _synod').get() as Readonly<Record<'version' | 'digest' | 'made', number>>;
       this.isOfAnotherSchema = made !== textOf(schema);
+      this.#metadata = new Metadata(db);
+      this.#isFormat8 = this.#metadata.get('format') !== undefined;
+      if (this.#isFormat8) this.#rows.watchTables();
       this.progress = new Progress(db);
       this.#digest = digest;
       this.#version = version;
@@ -88,11 +103,19 @@ export class Database {
   /** Called after each commit. */
   committed: () => void = () => {};
 
+  /** Called before it is closed. */
+  closing: () => void = () => {};
+
   /** Called once it is closed. */
   closed: () => void = () => {};
 
   get version(): number {
     return this.#version;
+  }
+
+  /** The newest version that the log has switched to while its migration failed; 0 if there is none. */
+  get failedVersion(): number {
+    return this.#metadata.get<number>('failedVersion') ?? 0;
   }
 
   get bytes(): number {
@@ -102,9 +125,11 @@ export class Database {
   /** Statements are kept, and prepared once. */
   readonly #prepared = (sql: string): Prepared => {
     if (this.trouble !== undefined) throw this.trouble;
+    this.#recursion.remaining = MAX_RECURSION_STEPS;
+    this.#rows.take();
     let prepared = this.#statements.get(sql);
     if (prepared === undefined) {
-      prepared = new Prepared(prepareForCall(this.#db, sql), sql);
+      prepared = new Prepared(prepareForCall(this.#db, sql, this.#isFormat8), sql);
       // Whoever writes values into SQL has a new one each time.
       if (this.#statements.size >= MOST_STATEMENTS) this.#statements.clear();
       this.#statements.set(sql, prepared);
@@ -115,18 +140,51 @@ export class Database {
   readonly #toRead: Access = { prepared: this.#prepared, taken: (sql) => this.#statements.delete(sql) };
   readonly #toWrite: Access = {
     prepared: this.#prepared,
-    wrote: (digest) => {
-      this.#digest = extendDigest(this.#digest, digest);
+    wrote: ({ digest: text }, values, how, result) => {
+      if (!this.#isFormat8) this.#digest = extendDigest(this.#digest, statementDigest(text, values, how, result));
+      else this.#checksumWrite(values, how === 'run' && (result as ReturnType<Statement['run']>).changes > 0);
     },
-    changing: (run) => {
-      this.#schemaChanges++;
-      this.#statements.clear();
-      return changeInCall(this.#db, run);
-    },
+    changing: (sql, run) => this.#changeSchema(sql, run),
     threw: (error) => {
       if (!this.#db.inTransaction || isTrouble(error)) this.#giveUp(error);
     },
   };
+
+  #checksumWrite(values: readonly unknown[], hasChanges: boolean): void {
+    // Virtual tables have no triggers.
+    const digest = this.#rows.take() || (hasChanges ? digestOf(values) : 0);
+    if (digest !== 0) this.#digest = extendDigest(this.#digest, digest);
+  }
+
+  #changeSchema<T>(sql: string, run: () => T): T {
+    this.#schemaChanges++;
+    this.#statements.clear();
+    if (!this.#isFormat8) return changeInCall(this.#db, run);
+    try {
+      this.#rows.unwatchTables(sql);
+      const result = changeInCall(this.#db, run);
+      this.#rows.add(shapeOf(this.#db));
+      return result;
+    } finally {
+      this.#rows.watchTables();
+    }
+  }
+
+  /** Applies the rules of log format 8 from the next call on. */
+  useFormat8(): void {
+    if (this.#isFormat8) return;
+    this.#check();
+    try {
+      this.#begin();
+      this.#metadata.set('format', 8);
+      this.#rows.watchTables();
+    } catch (error) {
+      this.#giveUp(error);
+      throw error;
+    }
+    this.#statements.clear();
+    this.#isFormat8 = true;
+  }
 
   /** Runs a read of the user. */
   read<T>(run: (db: Db) => T): T {
@@ -164,12 +222,15 @@ export class Database {
     }
   }
 
+  #begin(): void {
+    if (this.#hasBegun) return;
+    this.#takeBack();
+    this.#own.begin.run();
+    this.#hasBegun = true;
+  }
+
   #execute(slot: number, run: (db: Db) => Uint8Array, thrown: (error: unknown) => Uint8Array): Uint8Array {
-    if (!this.#hasBegun) {
-      this.#takeBack();
-      this.#own.begin.run();
-      this.#hasBegun = true;
-    }
+    this.#begin();
     const [digest, schemaChanges] = [this.#digest, this.#schemaChanges];
     let result: Uint8Array;
     this.#own.mark.run();
@@ -222,6 +283,19 @@ export class Database {
     this.progress.pass(slot);
   }
 
+  /** Records that the switch to this version failed at this slot, so that no later slot attempts it again. */
+  abandonVersion(version: number, slot: number): void {
+    try {
+      this.#begin();
+      this.#metadata.set('failedVersion', version);
+    } catch (error) {
+      this.#giveUp(error);
+      throw error;
+    }
+    this.progress.pass(slot);
+    this.commit();
+  }
+
   /** Throws what these migrations throw, and leaves all as it was. Either all of them turn foreign keys off, or none. */
   tryOut(sql: readonly string[]): void {
     this.#changeTables(sql, () => 'ROLLBACK');
@@ -230,8 +304,13 @@ export class Database {
   #changeTables(sql: readonly string[], end: () => 'COMMIT' | 'ROLLBACK'): void {
     this.commit();
     this.#takeBack();
+    this.#rows.unwatchTables(sql.join());
     this.#own.zero.run();
-    changeTables(this.#db, sql, 'migrate', end);
+    try {
+      changeTables(this.#db, sql, 'migrate', end);
+    } finally {
+      if (this.#isFormat8) this.#rows.watchTables();
+    }
   }
 
   /** Commits, and writes no more until a thread has given it back. */
@@ -269,6 +348,7 @@ export class Database {
 
   close(): void {
     this.#takeBack();
+    this.closing();
     this.#db.close();
     this.closed();
   }

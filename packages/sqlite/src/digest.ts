@@ -13,3 +13,10 @@ export const digestOf = (value: unknown): number => {
   if (typeof value !== 'object' || value === null) return digestText(String(value));
   return Object.values(value).reduce((digest: number, part) => extendDigest(digest, digestOf(part)), 0);
 };
+
+/** The digest of a write before log format 8: of the statement's text, its values and its result. */
+export const statementDigest = (text: number, values: readonly unknown[], how: 'run' | 'rows', result: unknown): number => {
+  const run = result as { readonly changes: number; readonly lastInsertRowid: number | bigint };
+  const outcome = how === 'run' ? extendDigest(run.changes, Number(run.lastInsertRowid)) : digestOf(result);
+  return extendDigest(extendDigest(text, digestOf(values)), outcome);
+};

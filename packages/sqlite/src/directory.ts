@@ -7,6 +7,7 @@ import { NewFile, UNFINISHED } from './new-file.js';
 import { OpenFile } from './open-file.js';
 import { Pages } from './pages.js';
 import { CHECKPOINT, type Opening, type Place, type Taken } from './place.js';
+import { isOlderThanWal, WalBase } from './wal-base.js';
 import { WalMover } from './wal-mover.js';
 
 const NAME = /^(\d+)\.sqlite/;
@@ -39,6 +40,8 @@ export class Directory implements Place {
   readonly onDisk = {
     checkpoint: (db: Database): Uint8Array => {
       db.commit();
+      // The log is truncated up to this checkpoint.
+      (this.#files.get(db) as OpenFile).checkLinked();
       this.#named = { number: this.#number, next: db.progress.reached };
       this.#synced = Promise.all([this.#synced, (this.#files.get(db) as OpenFile).sync()]).then(() => {});
       this.#synced.catch(() => {});
@@ -119,6 +122,7 @@ export class Directory implements Place {
     this.#number = number;
     const path = this.#nameOf(number);
     if (!existsSync(path)) throw lost(path, 'is missing');
+    if (isOlderThanWal(path)) throw lost(path, 'is an older copy than its WAL');
     let db: Database;
     try {
       db = this.#open(number, how);
@@ -154,8 +158,18 @@ export class Directory implements Place {
     const file = new OpenFile(path, written);
     this.#files.set(db, file);
     const mover = new WalMover(file, db);
-    db.committed = () => mover.committed();
-    db.closed = () => mover.close(() => file.release());
+    const base = new WalBase(file);
+    db.committed = () => {
+      file.checkLinked();
+      base.committed();
+      mover.committed();
+    };
+    db.closing = file.releaseLocks;
+    db.closed = () =>
+      mover.close(() => {
+        file.release();
+        base.closed();
+      });
     this.#number = number;
     return db;
   }

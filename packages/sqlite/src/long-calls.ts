@@ -19,7 +19,7 @@ export class LongCalls {
       if (now - began > LONG && now - (this.#toldAt.get(name) ?? Number.NEGATIVE_INFINITY) > QUIET) {
         this.#toldAt.set(name, now);
         this.tell(
-          `${name} took ${Math.round(now - began)} ms, in which this node did nothing else: from ${LONG} ms on, another may be elected. Do it in several calls${name.startsWith('read.') ? ', or read the file in a worker' : ''}, or see whether an index is missing`,
+          `${name} took ${Math.round(now - began)} ms, in which this node did nothing else: from ${LONG} ms on, another may be elected. Do it in several calls${name.startsWith('read.') ? ' or in a read-only transaction' : ''}, or see whether an index is missing`,
         );
       }
     }

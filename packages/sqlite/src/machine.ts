@@ -1,6 +1,7 @@
 import { type At, type MachineVersions, type Restoring, type StateMachine, type StateOnDisk, StorageError } from '@synod/core';
 import { checkKnown, contextOf } from '@synod/core/consensus';
 import { type Db, EncodedReply, encodeReply, type NamedCall, type Reply, type Rules, replyCodec } from './calls.js';
+import { commandCodec, provesFormat8 } from './command-codec.js';
 import type { Database } from './database.js';
 import { versionOfSqlite } from './driver.js';
 import { LongCalls } from './long-calls.js';
@@ -16,6 +17,9 @@ const WORDED_BY_NODE = [TypeError, RangeError, ReferenceError, SyntaxError, URIE
 const NOT_MADE_AGAIN =
   'this program has another "schema" than the one by which the database was made, and the tables stay as they are. To change them, leave it as it was, and add a version with "migrate"';
 
+const RETRY_MIGRATION =
+  'Leave that "migrate" unchanged and repair the rows. Then deploy a further version, whose "migrate" may be empty: it runs both';
+
 /** ms for which calls share a transaction: each costs as much as several calls. Whoever reads the file sees them so much later. */
 const COMMIT_EVERY = 10;
 
@@ -26,7 +30,7 @@ const isIterator = (value: unknown): boolean => typeof (value as Partial<Iterato
 
 /** A database as a state machine: each command is a transaction, executed at every node. */
 export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Reply, NamedCall, unknown>, MachineVersions {
-  readonly codecs = { result: replyCodec };
+  readonly codecs = { command: commandCodec<NamedCall>(), result: replyCodec };
   readonly resultsAreOwn = true;
   readonly versions = this;
   readonly onDisk: StateOnDisk | undefined;
@@ -38,6 +42,8 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   #moment: Moment = BEFORE_THE_LOG;
   #commit: NodeJS.Timeout | undefined;
   readonly #long: LongCalls;
+  /** The database on which the trial of the newest version has succeeded. */
+  #triedOn: Database | undefined;
 
   /** `rules`: all versions, the first one first. `tell`: an operator. */
   constructor(
@@ -84,7 +90,19 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     return (this.#isClosed ? this.#db?.version : this.#open.version) ?? 1;
   }
 
+  /** Rows that were written after the trial can make a migration fail. It then fails on every replica, and the previous version stays active. */
   switchTo(newest: number, at: At): void {
+    if (newest <= this.#open.failedVersion) return;
+    try {
+      this.#migrate(newest, at);
+    } catch (error) {
+      if (error instanceof StorageError) throw error;
+      this.#open.abandonVersion(newest, at.index);
+      this.tell(`${(error as Error).message}. Version ${this.inForce} stays active. ${RETRY_MIGRATION}`);
+    }
+  }
+
+  #migrate(newest: number, at: At): void {
     for (const { migrate, version } of this.#steps(newest)) {
       this.#moment = contextOf(at, version);
       try {
@@ -97,9 +115,19 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     }
   }
 
-  /** Foreign keys cannot be turned off in the middle of a transaction. Where that is needed, the trial takes several, and so a copy. */
+  /** A trial blocks the node for as long as the migration does, so one that has succeeded is not repeated. */
   tryNewest(): void {
     const { version } = this.rules.at(-1) as Rules;
+    const db = this.#open;
+    if (version <= db.failedVersion) throw new Error(`the switch to version ${version} has failed. ${RETRY_MIGRATION}`);
+    if (this.#triedOn === db) return;
+    this.#try(version);
+    // An empty database may be about to receive the log.
+    if (db.progress.next > 0) this.#triedOn = db;
+  }
+
+  /** Foreign keys cannot be turned off in the middle of a transaction. Where that is needed, the trial takes several, and so a copy. */
+  #try(version: number): void {
     const steps = this.#steps(version).map(({ migrate }) => migrate);
     this.#moment = hereAndNow();
     if (new Set(steps.map(turnsKeysOff)).size <= 1) return this.#open.tryOut(steps);
@@ -110,7 +138,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     const copy = new SqliteMachine(this.rules, new MemoryPlace(), () => {});
     try {
       copy.restore(this.snapshot());
-      copy.switchTo(version, { index: this.#open.progress.next, time: Date.now() });
+      copy.#migrate(version, { index: this.#open.progress.next, time: Date.now() });
     } finally {
       copy.#close();
     }
@@ -138,6 +166,7 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
       if (told !== undefined) return new EncodedReply(told);
       throw new StorageError('STATE_LOST', `the database is at slot ${db.progress.next}, and does not know what came of slot ${at.index}`);
     }
+    if (provesFormat8(call)) db.useFormat8();
     const context = contextOf(at, db.progress.countIn(at.index));
     this.#moment = context;
     const result = db.call(

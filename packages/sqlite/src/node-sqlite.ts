@@ -33,6 +33,8 @@ interface Module {
   readonly constants: Readonly<Record<string, number>>;
 }
 
+/** The newest of the methods that are used. Version numbers do not imply them: Node 24.16 has all, and Node 25 does not. */
+const REQUIRED_METHODS = ['function', 'setAuthorizer', 'serialize', 'deserialize'];
 /** What a statement does that only reads. */
 const READS = ['SELECT', 'READ', 'FUNCTION', 'RECURSIVE'];
 /** They come to triggers and tables of this package, too, and do them no harm: `DROP TABLE` drops those that guard its rowids. */
@@ -48,10 +50,8 @@ interface Seen {
   reads: boolean;
 }
 
-/** Node's own SQLite behaves as `better-sqlite3` does: a cluster may have both for a while. Undefined before Node 24.16, where it lacks a part. */
+/** Node's own SQLite behaves as `better-sqlite3` does: a cluster may have both for a while. Undefined if this Node lacks a required feature. */
 export const nodeSqlite = (): Driver | undefined => {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  if (major < 24 || (major === 24 && minor < 16)) return undefined;
   let module: Module;
   try {
     module = createRequire(import.meta.url)('node:sqlite') as Module;
@@ -59,6 +59,7 @@ export const nodeSqlite = (): Driver | undefined => {
     // This Node was built without it.
     return undefined;
   }
+  if (!REQUIRED_METHODS.every((name) => name in module.DatabaseSync.prototype)) return undefined;
   const { constants } = module;
   const actions = new Map(
     Object.entries(constants)

@@ -1,6 +1,8 @@
 import { close, closeSync, fdatasync, fstatSync, fsync, open, openSync, readSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { StorageError } from '@synod/core';
+import { holdOpenLocks } from './file-locks.js';
 import type { NewFile } from './new-file.js';
 
 /** Under Plug'n'Play of yarn, file handles of `node:fs/promises` cannot sync. */
@@ -50,6 +52,8 @@ export class OpenFile {
   readonly #use: Use;
   /** Whether the file itself is durable, and its name. For the rest SQLite sees to it. */
   #isThere = false;
+  /** Call it before the last connection closes, so that SQLite can merge and remove the WAL. */
+  readonly releaseLocks: () => void;
 
   /** `written`: what SQLite found there, if that came from another node. */
   constructor(
@@ -65,6 +69,16 @@ export class OpenFile {
     uses.set(this.#key, this.#use);
     this.#use.descriptors.push(this.file, this.wal, this.#index);
     this.use();
+    this.releaseLocks = holdOpenLocks(this.file, this.#index);
+  }
+
+  /** Throws if the database or its WAL was deleted or replaced: further commits would be gone after a restart. */
+  checkLinked(): void {
+    if (fstatSync(this.file).nlink > 0 && fstatSync(this.wal).nlink > 0) return;
+    throw new StorageError(
+      'STATE_NOT_KEPT',
+      `${this.path} or its WAL was deleted while in use. An SQLite tool does that after this process has opened and closed the file elsewhere, for example to copy it. Restart the node: it recovers from its log`,
+    );
   }
 
   /** Read where SQLite shares it with other processes: to ask it means to wait for the disk. */

@@ -18,6 +18,8 @@ export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"
 
 export const isEmpty = (sql: string): boolean => !/[^\s;]/.test(bareOf(sql));
 
+export const isSchemaChange = (sql: string): boolean => /^[\s;]*(create|drop|alter|analyze|reindex)\b/i.test(bareOf(sql));
+
 const isPlain = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'number' || value === null || ArrayBuffer.isView(value);
 

@@ -12,7 +12,7 @@ export const textOf = (sql: string): number =>
 
 const COLUMNS = `
   SELECT t.name || ' ' || c.name || ' ' || upper(c.type) || ' ' || c."notnull" || ' ' || c.pk
-  FROM sqlite_schema t, pragma_table_xinfo(t.name) c WHERE t.type = 'table' ORDER BY t.name, c.cid`;
+  FROM sqlite_schema t, pragma_table_xinfo(t.name) c WHERE t.type = 'table' AND t.name <> '_synod_metadata' ORDER BY t.name, c.cid`;
 const OTHERS = "SELECT type || ' ' || name FROM sqlite_schema WHERE type <> 'table' ORDER BY type, name";
 
 /** A digest of what tables, indexes, views and triggers there are, however the SQL was written that made them. */

@@ -1,5 +1,6 @@
 import type { Connection, Statement } from './driver.js';
-import { bareOf, uncommented } from './parameters.js';
+import { bareOf, isSchemaChange, uncommented } from './parameters.js';
+import { withRecursionLimit } from './recursion-limit.js';
 
 /** Calls share a transaction, and are answered before it is committed. So none may end it, or make its commit fail. */
 const HARMS = [
@@ -27,13 +28,14 @@ const QUOTED_TEMP = /^.temp.$/i;
 const NOT_DATA = /\b(_synod|pragma_)/i;
 
 /** Throws what a call may not do. */
-export const prepareForCall = (db: Connection, sql: string): Statement => {
+export const prepareForCall = (db: Connection, sql: string, limitsRecursion: boolean): Statement => {
   if (NOT_YOURS.test(bareOf(sql, QUOTED_TEMP))) throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
   if (NOT_DATA.test(uncommented(sql))) throw new Error(`not allowed here, since _synod and pragma_… may differ between nodes: ${sql}`);
   const harm = harmIn(sql);
   if (harm !== undefined) throw new Error(`this statement ${harm}: ${sql}`);
+  const text = limitsRecursion && !isSchemaChange(sql) ? withRecursionLimit(sql) : sql;
   try {
-    return db.prepareForCall?.(sql) ?? db.prepare(sql);
+    return db.prepareForCall?.(text) ?? db.prepare(text);
   } catch (cause) {
     throw cause instanceof RangeError ? new Error(`prepare takes one statement, and this is none, or several: ${sql}`, { cause }) : cause;
   }

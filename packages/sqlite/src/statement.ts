@@ -1,8 +1,7 @@
-import { digestText, extendDigest } from '@synod/core/consensus';
+import { digestText } from '@synod/core/consensus';
 import type { Db } from './calls.js';
-import { digestOf } from './digest.js';
 import type { Statement } from './driver.js';
-import { bareOf, Placeholders } from './parameters.js';
+import { isSchemaChange, Placeholders } from './parameters.js';
 
 type Rows = 'objects' | 'raw' | 'pluck';
 
@@ -23,7 +22,7 @@ export class Prepared {
     this.placeholders = new Placeholders(sql);
     this.digest = digestText(sql);
     this.reader = statement.reader;
-    this.changesSchema = /^[\s;]*(create|drop|alter|analyze|reindex)\b/i.test(bareOf(sql));
+    this.changesSchema = isSchemaChange(sql);
     // What has nothing to do now, by IF EXISTS, may have later.
     this.readonly = statement.readonly && !this.changesSchema;
   }
@@ -45,13 +44,10 @@ export class Prepared {
 /** What a function of the user works on. */
 export interface Access {
   prepared(sql: string): Prepared;
-  /**
-   * Absent in a read. It is told a digest of what a statement was given, and of what came of it: SQLite does the same with the same, so replicas that were told
-   * the same have the same rows, without that anybody looks at them.
-   */
-  readonly wrote?: (digest: number) => void;
+  /** Absent in a read. Called after each statement that may have written. `result`: what `run` returned, or rows. */
+  readonly wrote?: (prepared: Prepared, values: readonly unknown[], how: 'run' | 'rows', result: unknown) => void;
   /** Absent in a read. It runs a statement that changes tables. */
-  readonly changing?: (run: () => unknown) => unknown;
+  readonly changing?: (sql: string, run: () => unknown) => unknown;
   /** The statement for this SQL is busy with rows that are still to come: whoever asks for it next needs another. */
   readonly taken?: (sql: string) => void;
   /** Is told what a statement throws, before the function of the user may catch it. */
@@ -155,12 +151,11 @@ class CallStatement implements Statement {
     const { access } = call(this.sql);
     try {
       const run = (): unknown => prepared.as(this.#rows, this.#hasBigInts)[how](...values);
-      const result = prepared.changesSchema ? access.changing?.(run) : run();
+      const result = prepared.changesSchema ? access.changing?.(this.sql, run) : run();
       if (this.readonly) return result;
       // Drivers would tell of an earlier statement, or of rows that SQLite writes for itself.
       if (prepared.changesSchema) Object.assign(result as object, { changes: 0 });
-      const outcome = how === 'run' ? digestOfRun(result as ReturnType<Statement['run']>) : digestOf(result);
-      access.wrote?.(extendDigest(extendDigest(prepared.digest, digestOf(values)), outcome));
+      access.wrote?.(prepared, values, how === 'run' ? how : 'rows', result);
       return result;
     } catch (error) {
       access.threw?.(error);
@@ -168,8 +163,6 @@ class CallStatement implements Statement {
     }
   }
 }
-
-const digestOfRun = ({ changes, lastInsertRowid }: ReturnType<Statement['run']>): number => extendDigest(changes, Number(lastInsertRowid));
 
 const absent = (name: string, instead: string) => (): never => {
   throw new Error(`there is no db.${name}() here: ${instead}`);

@@ -142,7 +142,10 @@ test('an operator is told once of a call that holds up its node, and how to mend
   const machine = new SqliteMachine([rules], new MemoryPlace(), (message) => said.push(message));
   for (const index of [0, 1]) machine.apply(['long', 201], { index, time: 0 });
   machine.query(['long', 201]);
-  expect(said).toEqual([expect.stringMatching(/^write\.long took \d+ ms.*several calls/), expect.stringMatching(/^read\.long.*worker/)]);
+  expect(said).toEqual([
+    expect.stringMatching(/^write\.long took \d+ ms.*several calls/),
+    expect.stringMatching(/^read\.long.*read-only transaction/),
+  ]);
 });
 
 const [LARGEST, LIMIT] = [`${2n ** 63n - 1n}`, `${2n ** 63n - 2n ** 32n}`];

@@ -1,7 +1,9 @@
 import type { RunningNode } from '@synod/core';
-import { sqlite } from '@synod/sqlite';
+import { type Db, sqlite } from '@synod/sqlite';
 import { firstValueFrom } from 'rxjs';
 import { beforeAll, expect, test } from 'vitest';
+import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
+import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
 import { nodesWith } from './cluster.js';
 import { buildDriver } from './driver.js';
 
@@ -48,4 +50,17 @@ test('a node whose schema differs stops, and one that only wrote it otherwise do
   await (nodes[0] as RunningNode).of(same).add('pen');
   await expect(failure).resolves.toMatchObject({ code: 'ANSWERED_ALONE' });
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'failed']);
+});
+
+test('replicas compare the stored values, and not the text of statements', () => {
+  const digestAfter = (sql: string): string => {
+    const write = { add: (db: Db) => db.prepare(sql).run().changes };
+    const machine = new SqliteMachine([{ ...same.versions[0], write }], new MemoryPlace(), () => {});
+    const { batch } = machine.codecs.command;
+    for (const call of batch?.decodeAll(batch.encodeAll([['add']])) ?? []) machine.apply(call, { index: 0, time: 0 });
+    return machine.digest();
+  };
+  const digest = digestAfter("INSERT INTO items VALUES (1, 'pen')");
+  expect(digestAfter("insert into items (name)\n  values ('p' || 'en')")).toBe(digest);
+  expect(digestAfter("INSERT INTO items VALUES (1, 'ink')")).not.toBe(digest);
 });

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Database } from '../../../packages/sqlite/dist/database.js';
@@ -13,6 +13,9 @@ import { execute, moment } from './execute.js';
 beforeAll(buildDriver, 600_000);
 
 const HOW = ['CREATE TABLE items (slot INTEGER)', moment] as const;
+
+/** A tool that believes it has the last connection removes the WAL. */
+const TOOL = `const loaded = require(process.argv[1]); const db = new (loaded.DatabaseSync ?? loaded)(process.argv[2]); db.exec('SELECT * FROM items'); db.close()`;
 
 const write = (db: Database, slot: number): void => execute(db, slot, (tables) => tables.prepare('INSERT INTO items VALUES (?)').run(slot));
 
@@ -157,9 +160,7 @@ test('what a last life in this process closes late leaves the locks of the next 
   onTestFinished(() => db.close());
   write(db, 0);
   before.close();
-  // A tool that takes itself for the last one removes the WAL.
-  const tool = `const loaded = require(process.argv[1]); const db = new (loaded.DatabaseSync ?? loaded)(process.argv[2]); db.exec('SELECT * FROM items'); db.close()`;
-  execFileSync(process.execPath, ['-e', tool, driverModule(), file]);
+  execFileSync(process.execPath, ['-e', TOOL, driverModule(), file]);
   expect(existsSync(`${file}-wal`)).toBe(true);
 });
 
@@ -178,4 +179,45 @@ test('a database that is too new for the program is left closed', async () => {
   const machine = new SqliteMachine([{ version: 1, migrate: HOW[0], write: {}, read: {} }], new Directory(path), () => {});
   expect(() => machine.restore([checkpoint])).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));
   expect(readdirSync(path)).toEqual(['1.sqlite']);
+});
+
+test.runIf(process.platform === 'linux')('a copy made in this process does not let a tool delete the WAL', async () => {
+  const path = await directory();
+  const file = join(path, '1.sqlite');
+  const db = new Directory(path).begin(...HOW);
+  onTestFinished(() => db.close());
+  write(db, 0);
+  for (const suffix of ['', '-wal', '-shm']) readFileSync(file + suffix);
+  execFileSync(process.execPath, ['-e', TOOL, driverModule(), file]);
+  expect(existsSync(`${file}-wal`)).toBe(true);
+  write(db, 1);
+});
+
+test('a deleted WAL is noticed before the log is truncated, and at the next commit', async () => {
+  const path = await directory();
+  const place = new Directory(path);
+  const db = place.begin(...HOW);
+  onTestFinished(() => db.close());
+  write(db, 0);
+  rmSync(join(path, '1.sqlite-wal'));
+  expect(() => place.onDisk.checkpoint(db)).toThrow('was deleted while in use');
+  expect(() => write(db, 1)).toThrow('was deleted while in use');
+});
+
+test('an old file beside a newer WAL counts as lost, and the right one does not', async () => {
+  const { path, file, checkpoint } = await ended();
+  const yesterday = readFileSync(file);
+  const second = open(new Directory(path), [checkpoint]);
+  write(second, 300);
+  second.close();
+  const third = open(new Directory(path), [checkpoint]);
+  onTestFinished(() => third.close());
+  write(third, 301);
+  const [crashed, restored] = [await directory(), await directory()];
+  for (const copy of [crashed, restored]) cpSync(path, copy, { recursive: true });
+  writeFileSync(join(restored, '1.sqlite'), yesterday);
+  expect(() => open(new Directory(restored), [checkpoint])).toThrow('is an older copy than its WAL');
+  const db = open(new Directory(crashed), [checkpoint]);
+  onTestFinished(() => db.close());
+  expect(db.progress.next).toBe(302);
 });

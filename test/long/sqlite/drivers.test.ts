@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, expect, test } from 'vitest';
 import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { nodeSqlite } from '../../../packages/sqlite/dist/node-sqlite.js';
 import { buildDriver } from './driver.js';
 import { databaseSuites } from './suites.js';
 import { transcript } from './transcript.js';
 
 const run = promisify(execFile);
 const urlOf = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href);
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-const hasAll = major > 24 || (major === 24 && minor >= 16);
+const hasAll = nodeSqlite() !== undefined;
 /** A Node with all that is used of its SQLite. */
 let node = process.execPath;
 

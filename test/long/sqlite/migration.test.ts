@@ -170,7 +170,8 @@ test('in a trial, keys that one version defers are checked at once in the next, 
   const versions = migrations.map((migrate, i) => ({ version: i + 2, migrate, ...functions }));
   const machine = new SqliteMachine([...before.versions, ...versions], new MemoryPlace(), () => {});
   expect(() => machine.tryNewest()).toThrow('FOREIGN KEY');
-  expect(() => machine.switchTo(3, { index: 0, time: 0 })).toThrow('from version 2 to 3: FOREIGN KEY');
+  machine.switchTo(3, { index: 0, time: 0 });
+  expect(machine.inForce).toBe(2);
 });
 
 test.each(['a trial', 'a call that throws'])('queries are planned as at other nodes after an ANALYZE in %s', (where) => {
@@ -194,4 +195,33 @@ test.each(['a trial', 'a call that throws'])('queries are planned as at other no
   expect(machine.query(['any'])).toBe(1);
   machine.switchTo(2, { index: 2, time: 0 });
   expect(machine.query(['any'])).toBe(9);
+});
+
+test('a migration that later rows have broken leaves the old version active, until a further version repeats it', () => {
+  const write = { ...functions.write, clear: (db: Db) => db.prepare('DELETE FROM orders').run().changes };
+  const first = { ...before.versions[0], write };
+  const second = { ...first, version: 2, migrate: 'CREATE UNIQUE INDEX one_each ON orders (user)' };
+  const said: string[] = [];
+  const machine = new SqliteMachine([first, second], new MemoryPlace(), (message) => said.push(message));
+  machine.tryNewest();
+  machine.apply(['order', 1], { index: 0, time: 0 });
+  machine.switchTo(2, { index: 1, time: 0 });
+  expect([machine.inForce, said]).toEqual([1, [expect.stringMatching(/UNIQUE.*Version 1 stays active/)]]);
+  machine.apply(['clear'], { index: 2, time: 0 });
+
+  const next = new SqliteMachine([first, second, { ...first, version: 3, migrate: '' }], new MemoryPlace(), () => {});
+  next.restore(machine.snapshot());
+  // A new leader repeats the version, while the programs of the nodes may differ.
+  next.switchTo(2, { index: 3, time: 0 });
+  expect(next.inForce).toBe(1);
+  next.switchTo(3, { index: 4, time: 0 });
+  expect(next.inForce).toBe(3);
+});
+
+test('a trial that has succeeded is not repeated', () => {
+  const machine = machineWith('CREATE UNIQUE INDEX one_each ON orders (user)');
+  machine.apply(['order', 9], { index: 0, time: 0 });
+  machine.tryNewest();
+  machine.apply(['order', 1], { index: 1, time: 0 });
+  expect(() => machine.tryNewest()).not.toThrow();
 });
