@@ -17,11 +17,20 @@ import {
   ZMQ,
 } from './snippets.js';
 
-/** A shop that books a seat, whatever builds its SQL. */
-const USES_SHOP = `const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), shop);
-await node.of(shop).book({ seat: '12A', who: 'ada' });
-export const told = await node.of(shop).all();
-await node.stop();`;
+/** A node with a table of seats, for an ORM. */
+const SHOP_WITH_SEATS = `import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';
+import { sqliteDatabase } from '@synod/sqlite';
+import { buildDriver } from '../../long/sqlite/driver.js';
+buildDriver();
+const shop = sqliteDatabase();
+const node = await startNode({ self: 'a', cluster: colocated(['a']) }, memoryTransport(new MemoryNetwork()), memoryStorage(), shop);
+await node.of(shop).execute('CREATE TABLE seats (seat TEXT PRIMARY KEY, who TEXT NOT NULL)');`;
+
+const ORM_PROGRAM: Program = {
+  before: SHOP_WITH_SEATS,
+  after: 'await node.stop();\nexport const told = all;',
+  tells: [{ seat: '12A', who: 'ada' }],
+};
 
 export const README_PROGRAMS: Readonly<Record<string, readonly Program[]>> = {
   'packages/operator/README.md': [
@@ -100,50 +109,23 @@ export const told = removed[0];`,
         'process.argv[2]': "'a'",
         "colocated(['a', 'b', 'c'])": "colocated(['a'])",
         'directory: `./data/': 'directory: place.directory + `/',
-        "console.log('booked:', ": 'told.push(',
-        "console.log('12A is of', ": 'told.push(',
+        "console.log('12A belongs to', ": 'told.push(',
       },
       after: 'await node.stop();\nawait place.remove();',
-      tells: [true, 'a'],
+      tells: ['a'],
     },
-    {
-      before: [
-        "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
-        "import { type Db, sqlite } from '@synod/sqlite';",
-        "import { buildDriver } from '../../long/sqlite/driver.js';",
-        'buildDriver();',
-      ].join('\n'),
-      after: USES_SHOP,
-      tells: [{ seat: '12A', who: 'ada' }],
-    },
-    {
-      before: [
-        "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
-        "import { type Db, sqlite } from '@synod/sqlite';",
-        "import { buildDriver } from '../../long/sqlite/driver.js';",
-        'buildDriver();',
-      ].join('\n'),
-      after: USES_SHOP,
-      tells: [{ seat: '12A', who: 'ada' }],
-    },
-    {
-      before: [
-        "import { sqlite } from '@synod/sqlite';",
-        "const shop = sqlite({ schema: 'CREATE TABLE seats (seat TEXT PRIMARY KEY)', write: {}, read: {} });",
-      ].join('\n'),
-      after: 'export const told = next.versions.length;',
-      tells: 2,
-    },
+    ORM_PROGRAM,
+    ORM_PROGRAM,
     {
       before: [
         "import { writeFileSync } from 'node:fs';",
         "import { colocated, MemoryNetwork, memoryStorage, memoryTransport, startNode } from '@synod/core';",
-        "import { sqlite } from '@synod/sqlite';",
+        "import { sqliteDatabase } from '@synod/sqlite';",
         "import { fileStorage } from '@synod/storage-file';",
         "import { buildDriver } from '../../long/sqlite/driver.js';",
         "import { places } from '../../docs/places.js';",
         'buildDriver();',
-        "const shop = sqlite({ schema: 'CREATE TABLE seats (seat TEXT PRIMARY KEY)', write: {}, read: {} });",
+        'const shop = sqliteDatabase();',
         'const place = await places();',
         "const cluster = colocated(['a']);",
         "const node = await startNode({ self: 'a', cluster }, memoryTransport(new MemoryNetwork()), memoryStorage(), shop);",

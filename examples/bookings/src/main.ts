@@ -4,7 +4,7 @@ import { colocated, isCallError, startNode } from '@synod/core';
 import { TransactionError } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { tcpTransport } from '@synod/transport-tcp';
-import { first, shop } from './shop.js';
+import { allSeats, book, cancel, MIGRATIONS, migrate, shop } from './shop.js';
 
 const HELP = `One node of a booking service. Say which: a, b, c
 
@@ -32,34 +32,43 @@ if (values.help || !NODES.includes(self)) {
 
 const addresses = (values.peers ?? '127.0.0.1:7501,127.0.0.1:7502,127.0.0.1:7503').split(',');
 const peers = Object.fromEntries(NODES.map((id, i) => [id, addresses[i] ?? '']));
-const version = values.first ? first : shop;
 const node = await startNode(
   { self, name: 'bookings', cluster: colocated(NODES) },
   tcpTransport({ listen: peers[self] as string, peers }),
   fileStorage({ directory: `${values.data ?? '.synod/bookings'}/${self}` }),
-  version,
+  shop,
 );
 node.failure$.subscribe((error) => {
   console.error(error);
   process.exit(1);
 });
 
+const db = node.of(shop);
+
+/** The migration needs a majority, so it is repeated until the other nodes have started. */
+const migrated = (): Promise<void> =>
+  migrate(db, values.first ? MIGRATIONS.slice(0, 1) : MIGRATIONS).catch((error: unknown) => {
+    if (!['UNAVAILABLE', 'UNKNOWN_OUTCOME', 'SQLITE_BUSY', 'SQLITE_ABORT'].includes((error as { code: string }).code)) throw error;
+    return migrated();
+  });
+await migrated();
+
 const answer = async ({ method, url = '/' }: IncomingMessage): Promise<readonly [status: number, body: unknown]> => {
   const { pathname, searchParams } = new URL(url, 'http://shop');
   const [seat, who] = [decodeURIComponent(pathname.slice(1)), searchParams.get('who') ?? ''];
-  if (method === 'GET' && seat === '') return [200, await node.of(version).all()];
+  if (method === 'GET' && seat === '') return [200, await allSeats(db)];
   if (who === '') return [400, 'say who: /12A?who=ada'];
   if (method === 'PUT') {
-    const taken = await node.of(version).book({ seat, who });
+    const taken = await book(db, seat, who);
     return [taken.who === who ? 200 : 409, taken];
   }
-  if (method === 'DELETE' && !values.first) return [(await node.of(shop).cancel({ seat, who })) ? 200 : 404, seat];
+  if (method === 'DELETE' && !values.first) return [(await cancel(db, seat, who)) ? 200 : 404, seat];
   return [405, 'there are GET, PUT and DELETE'];
 };
 
 /** 409: the database refused it. 504: nobody knows whether it happened, so look. 503: it did not, so ask another node. */
 const statusOf = (error: unknown): number => {
-  if (error instanceof TransactionError) return 409;
+  if (error instanceof TransactionError) return error.code.startsWith('SQLITE_CONSTRAINT') ? 409 : 503;
   if (!isCallError(error)) return 500;
   return error.code === 'UNKNOWN_OUTCOME' ? 504 : 503;
 };

@@ -1,4 +1,4 @@
-import { sqlite } from '@synod/sqlite';
+import { type SqlClient, sqliteDatabase } from '@synod/sqlite';
 
 interface Seat {
   readonly seat: string;
@@ -6,37 +6,36 @@ interface Seat {
   readonly at: string;
 }
 
-/** The first version. Its rules stay in the program until all nodes know the next one. */
-export const first = sqlite({
-  name: 'bookings',
-  schema: `CREATE TABLE seats (seat TEXT PRIMARY KEY, who TEXT NOT NULL, at TEXT NOT NULL DEFAULT CURRENT_TIMESTAMP)`,
-  write: {
-    /** Returns who has the seat now. */
-    book: (db, { seat, who }: { seat: string; who: string }) => {
-      db.prepare('INSERT INTO seats (seat, who) VALUES (?, ?) ON CONFLICT DO NOTHING').run(seat, who);
-      return db.prepare<[string], Seat>('SELECT * FROM seats WHERE seat = ?').get(seat) as Seat;
-    },
-  },
-  read: {
-    all: (db) => db.prepare<[], Seat>('SELECT * FROM seats ORDER BY seat').all(),
-  },
-});
+export const shop = sqliteDatabase({ name: 'bookings' });
 
-/** Nobody has more than four seats: the rule stands in the database, and holds for whatever writes to it. */
-export const shop = sqlite({
-  version: 2,
-  before: first,
-  migrate: `
-    CREATE INDEX seats_by_who ON seats (who);
-    CREATE TRIGGER four_seats BEFORE INSERT ON seats WHEN (SELECT count(*) FROM seats WHERE who = new.who) >= 4
-    BEGIN SELECT RAISE(ABORT, 'nobody may have more than four seats'); END`,
-  write: {
-    ...first.write,
-    cancel: (db, { seat, who }: { seat: string; who: string }) =>
-      db.prepare('DELETE FROM seats WHERE seat = ? AND who = ?').run(seat, who).changes === 1,
-  },
-  read: {
-    ...first.read,
-    of: (db, who: string) => db.prepare<[string], Seat>('SELECT * FROM seats WHERE who = ? ORDER BY seat').all(who),
-  },
-});
+export const MIGRATIONS = [
+  ['CREATE TABLE seats (seat TEXT PRIMARY KEY, who TEXT NOT NULL, at TEXT NOT NULL DEFAULT CURRENT_TIMESTAMP)'],
+  // The limit is in the database, so it also binds nodes that still run the first version.
+  [
+    'CREATE INDEX seats_by_who ON seats (who)',
+    `CREATE TRIGGER four_seats BEFORE INSERT ON seats WHEN (SELECT count(*) FROM seats WHERE who = new.who) >= 4
+     BEGIN SELECT RAISE(ABORT, 'nobody may have more than four seats'); END`,
+  ],
+];
+
+/** Checks and sets the version in one transaction, so nodes that start together migrate once. */
+export const migrate = (db: SqlClient, migrations: readonly (readonly string[])[]): Promise<void> =>
+  db.transaction(async (tx) => {
+    const { rows } = await tx.execute<{ user_version: number }>('PRAGMA user_version');
+    const pending = migrations.slice(rows[0]?.user_version);
+    for (const sql of pending.flat()) await tx.execute(sql);
+    if (pending.length > 0) await tx.execute(`PRAGMA user_version = ${migrations.length}`);
+  });
+
+/** Returns who has the seat afterwards. */
+export const book = (db: SqlClient, seat: string, who: string): Promise<Seat> =>
+  db.transaction(async (tx) => {
+    const [taken] = (await tx.execute<Seat>('SELECT * FROM seats WHERE seat = ?', [seat])).rows;
+    return taken ?? ((await tx.execute<Seat>('INSERT INTO seats (seat, who) VALUES (?, ?) RETURNING *', [seat, who])).rows[0] as Seat);
+  });
+
+export const cancel = async (db: SqlClient, seat: string, who: string): Promise<boolean> =>
+  (await db.execute('DELETE FROM seats WHERE seat = ? AND who = ?', [seat, who])).rowsAffected === 1;
+
+export const allSeats = async (db: SqlClient): Promise<readonly Seat[]> =>
+  (await db.execute<Seat>('SELECT * FROM seats ORDER BY seat')).rows;

@@ -18,6 +18,9 @@ export interface Rules {
   readonly read: Readonly<Record<string, Read>>;
 }
 
+/** The rules of a program that only runs statements. It accepts a database of any version. */
+export const NO_FUNCTIONS: readonly [Rules] = [{ version: 1, migrate: '', write: {}, read: {} }];
+
 export type NamedCall = readonly [name: string, argument?: unknown];
 
 /** What a call came to: the same at every node. */
@@ -38,8 +41,8 @@ export const replyCodec: Codec<EncodedReply | Reply> = {
 };
 
 /**
- * The function of a write threw, so all that it did was undone. `code`: SQLite's, such as `SQLITE_CONSTRAINT_UNIQUE`, that of your own error, or
- * `THREW` if it has none.
+ * A statement or a transaction failed, and has no effect. `code` is SQLite's, such as `SQLITE_CONSTRAINT_UNIQUE`. If the function of a named
+ * write threw, it is the code of that error, or `THREW` if it has none.
  */
 export class TransactionError extends SynodError {
   override readonly name = 'TransactionError';

@@ -1,10 +1,10 @@
-import type { Codec } from '@synod/core';
+import { type Codec, RefusedError } from '@synod/core';
 import { plainData } from '@synod/core/consensus';
 
 /*
  * Log format 8 changes how commands are executed: replicas checksum rows instead of statements, and limit recursion. All replicas must switch
  * at the same slot, and a state machine does not see the format. So clients prefix commands with a byte that begins no MessagePack value.
- * Under an older format every replica refuses such a command, and the client sends it again without the prefix.
+ * Under an older format every replica refuses such a command, and the client sends a named call again without the prefix.
  */
 
 const FORMAT_8_MARK = 0xc1;
@@ -33,7 +33,7 @@ export const commandCodec = <Command extends object>(): Codec<Command> => {
   let refusedAt = Number.NEGATIVE_INFINITY;
   const encode = (command: Command, maxBytes?: number): Uint8Array => {
     const bytes = plain.encode(command, maxBytes);
-    return performance.now() - refusedAt < UNMARKED_MS ? bytes : marked(bytes);
+    return Array.isArray(command) && performance.now() - refusedAt < UNMARKED_MS ? bytes : marked(bytes);
   };
   const join = (encoded: readonly Uint8Array[]): Uint8Array =>
     encoded.some(isMarked) ? marked(batch.join(encoded.map(unmarked))) : batch.join(encoded);
@@ -53,6 +53,11 @@ export const commandCodec = <Command extends object>(): Codec<Command> => {
       codec: plain as Codec<unknown>,
       cannotHold: isMarked,
       downgrade: (bytes) => {
+        if (!Array.isArray(plain.decode(unmarked(bytes))))
+          throw new RefusedError(
+            'OLD_NODES',
+            'statements need log format 8. Run this version of Synod on every node, then call node.of(database.group).upgrade(). Nothing was written',
+          );
         refusedAt = performance.now();
         return unmarked(bytes);
       },

@@ -1,6 +1,7 @@
 import { extendDigest } from '@synod/core/consensus';
 import type { Db } from './calls.js';
 import { digestOf, statementDigest } from './digest.js';
+import { DraftSavepoints } from './draft-savepoints.js';
 import { type Connection, connect, type Statement } from './driver.js';
 import { guard } from './guards.js';
 import { Metadata } from './metadata.js';
@@ -13,6 +14,7 @@ import { answerTheSame, type Moment } from './same-everywhere.js';
 import { shapeOf, textOf } from './shape.js';
 import { prepareForCall } from './shared-transaction.js';
 import { type Access, Prepared, withAccess } from './statement.js';
+import { INITIAL_TURN, type TurnState } from './statements/turn.js';
 
 const MOST_STATEMENTS = 1000;
 
@@ -20,6 +22,14 @@ const OWN_TABLES = `
   CREATE TABLE _synod (id INTEGER PRIMARY KEY CHECK (id = 0), next INTEGER NOT NULL, version INTEGER NOT NULL, knows INTEGER NOT NULL, digest INTEGER NOT NULL, made INTEGER NOT NULL, come INTEGER NOT NULL);
   CREATE TABLE _synod_results (first INTEGER PRIMARY KEY, results BLOB NOT NULL);
   INSERT INTO _synod VALUES (0, 0, 1, 0, 0, 0, 0);`;
+
+export interface GuardedStatement {
+  readonly sql: string;
+  readonly isSchemaChange: boolean;
+  readonly values: readonly unknown[];
+  readonly moment: Moment;
+  readonly maxSteps: number;
+}
 
 const ownStatements = (db: Connection) => {
   const own = (sql: string): Statement => db.prepare(sql);
@@ -47,7 +57,12 @@ export class Database {
   #digest: number;
   /** Whether calls were answered that are not committed yet. */
   #hasBegun = false;
-  #schemaChanges = 0;
+  #schemaEpoch = 0;
+  #storedTurn: TurnState;
+  #hasKeysOff = false;
+  #defersKeys = false;
+  /** Of the statement that `runStatement` is running. */
+  #moment: Moment | undefined;
   readonly #metadata: Metadata;
   readonly #recursion: RecursionLimit;
   readonly #rows: RowChecksum;
@@ -58,14 +73,15 @@ export class Database {
   constructor(at: string | Uint8Array, schema: string, moment: () => Moment) {
     const db = connect(at);
     this.#db = db;
+    this.path = typeof at === 'string' && at !== ':memory:' ? at : undefined;
     try {
       db.pragma('journal_mode = WAL');
       db.pragma('synchronous = NORMAL');
       // Statement journals and sorts grow with the table. An encrypted database is in memory, and must not spill plaintext.
-      db.pragma(`temp_store = ${typeof at === 'string' && at !== ':memory:' ? 'FILE' : 'MEMORY'}`);
+      db.pragma(`temp_store = ${this.path === undefined ? 'MEMORY' : 'FILE'}`);
       this.#recursion = new RecursionLimit(db);
       this.#rows = new RowChecksum(db);
-      answerTheSame(db, moment);
+      answerTheSame(db, () => this.#moment ?? moment());
       db.exec('CREATE TEMP TABLE _synod_zero (id INTEGER PRIMARY KEY)');
       if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = '_synod'").get() === undefined)
         changeTables(db, [OWN_TABLES, schema], 'schema', () => {
@@ -78,6 +94,8 @@ export class Database {
       this.#metadata = new Metadata(db);
       this.#isFormat8 = this.#metadata.get('format') !== undefined;
       if (this.#isFormat8) this.#rows.watchTables();
+      this.turn = this.#storedTurn = this.#metadata.get<TurnState>('turn') ?? INITIAL_TURN;
+      this.drafts = new DraftSavepoints(db, this);
       this.progress = new Progress(db);
       this.#digest = digest;
       this.#version = version;
@@ -93,6 +111,15 @@ export class Database {
   readonly isOfAnotherSchema: boolean;
 
   readonly progress: Progress;
+
+  /** Undefined if it is in memory. */
+  readonly path: string | undefined;
+
+  /** Changes that are only tried. Every other use of the connection rolls them back first. */
+  readonly drafts: DraftSavepoints;
+
+  /** Stored with the next commit. */
+  turn: TurnState;
 
   /** 1 while a thread has the database to itself. That sets it to 0 again, and notifies. */
   readonly lent = new Int32Array(new SharedArrayBuffer(4));
@@ -116,6 +143,25 @@ export class Database {
   /** The newest version that the log has switched to while its migration failed; 0 if there is none. */
   get failedVersion(): number {
     return this.#metadata.get<number>('failedVersion') ?? 0;
+  }
+
+  /** Grows with every write and migration, once there is an entry of statements. */
+  get base(): number {
+    return this.turn.writes + this.#version;
+  }
+
+  /** Changes whenever the schema may have. */
+  get schemaEpoch(): number {
+    return this.#schemaEpoch;
+  }
+
+  get connection(): Pick<Connection, 'prepare'> {
+    return this.#db;
+  }
+
+  /** True from `turnKeysOff` until the next commit. */
+  get hasKeysOff(): boolean {
+    return this.#hasKeysOff;
   }
 
   get bytes(): number {
@@ -157,17 +203,75 @@ export class Database {
   }
 
   #changeSchema<T>(sql: string, run: () => T): T {
-    this.#schemaChanges++;
-    this.#statements.clear();
+    this.#schemaChanged();
     if (!this.#isFormat8) return changeInCall(this.#db, run);
     try {
       this.#rows.unwatchTables(sql);
       const result = changeInCall(this.#db, run);
-      this.#rows.add(shapeOf(this.#db));
+      // Which tables ANALYZE creates depends on the driver.
+      this.#rows.add(shapeOf(this.#db, (name) => !name.startsWith('sqlite_stat')));
       return result;
     } finally {
       this.#rows.watchTables();
     }
+  }
+
+  #schemaChanged(): void {
+    this.#schemaEpoch++;
+    this.#statements.clear();
+  }
+
+  schemaRolledBack(): void {
+    this.#schemaChanged();
+    rereadTables(this.#db);
+  }
+
+  /** Runs one statement of a read, a draft or an entry, with the guards and the checksum. */
+  runStatement<Result extends { readonly rowsAffected: number }>(statement: GuardedStatement, run: () => Result): Result {
+    this.#recursion.remaining = statement.maxSteps;
+    this.#moment = statement.moment;
+    this.#rows.take();
+    try {
+      const result = statement.isSchemaChange ? this.#changeSchema(statement.sql, run) : run();
+      if (!this.drafts.isOpen) this.#checksumWrite(statement.values, result.rowsAffected > 0);
+      return result;
+    } catch (error) {
+      if (isTrouble(error)) this.#giveUp(error);
+      throw error;
+    } finally {
+      this.#moment = undefined;
+    }
+  }
+
+  /** Makes `last_insert_rowid()` and `changes()` independent of earlier transactions. */
+  resetLastInsert(): void {
+    this.#own.zero.run();
+  }
+
+  deferKeys(isOn: boolean): void {
+    if (isOn !== this.#defersKeys) this.#db.exec(`PRAGMA defer_foreign_keys = ${Number(isOn)}`);
+    this.#defersKeys = isOn;
+  }
+
+  openDraft(owner: object, areKeysOff: boolean): void {
+    this.#check();
+    if (areKeysOff || this.#hasKeysOff) this.commit();
+    this.#takeBack();
+    this.drafts.open(owner, areKeysOff);
+  }
+
+  /** SQLite changes that setting only between transactions. So this commits: call it before the first command of a slot. */
+  turnKeysOff(): void {
+    this.commit();
+    this.#db.pragma('foreign_keys = OFF');
+    this.#hasKeysOff = true;
+  }
+
+  /** Commits, so call it before the first command of a slot. After a crash it may run again, which changes nothing. */
+  vacuum(): void {
+    this.commit();
+    this.#takeBack();
+    this.#db.exec('VACUUM');
   }
 
   /** Applies the rules of log format 8 from the next call on. */
@@ -201,6 +305,11 @@ export class Database {
    * were told that it stands, and what comes next would be committed without it.
    */
   #check(): void {
+    try {
+      this.drafts.close();
+    } catch (error) {
+      this.#giveUp(error);
+    }
     if (this.#hasBegun && !this.#db.inTransaction)
       this.#giveUp(new Error('SQLite has taken back writes, as it does if the disk is full or fails'));
     if (this.trouble !== undefined) throw this.trouble;
@@ -231,7 +340,7 @@ export class Database {
 
   #execute(slot: number, run: (db: Db) => Uint8Array, thrown: (error: unknown) => Uint8Array): Uint8Array {
     this.#begin();
-    const [digest, schemaChanges] = [this.#digest, this.#schemaChanges];
+    const [digest, schemaEpoch] = [this.#digest, this.#schemaEpoch];
     let result: Uint8Array;
     this.#own.mark.run();
     this.#own.zero.run();
@@ -242,10 +351,7 @@ export class Database {
       result = thrown(error);
       this.#own.undo.run();
       this.#digest = digest;
-      if (this.#schemaChanges > schemaChanges) {
-        this.#statements.clear();
-        rereadTables(this.#db);
-      }
+      if (this.#schemaEpoch > schemaEpoch) this.schemaRolledBack();
     }
     this.#check();
     this.#own.release.run();
@@ -258,8 +364,12 @@ export class Database {
     if (!this.#hasBegun) return;
     try {
       this.progress.write(this.progress.next, this.#digest);
+      if (this.turn !== this.#storedTurn) this.#metadata.set('turn', this.turn);
+      this.#storedTurn = this.turn;
       this.#own.commit.run();
       this.#hasBegun = false;
+      if (this.#hasKeysOff) this.#db.pragma('foreign_keys = ON');
+      this.#hasKeysOff = false;
       this.committed();
     } catch (error) {
       this.#giveUp(error);
@@ -277,7 +387,7 @@ export class Database {
       this.progress.write(slot + 1, digest);
       return 'COMMIT';
     });
-    this.#statements.clear();
+    this.#schemaChanged();
     this.#version = version;
     this.#digest = digest;
     this.progress.pass(slot);

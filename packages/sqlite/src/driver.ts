@@ -19,10 +19,15 @@ export interface Statement<Parameters extends unknown[] = unknown[], Row = unkno
   safeIntegers(isOn?: boolean): Statement<Parameters, Row>;
 }
 
+export interface DriverStatement extends Statement {
+  /** Only if it returns rows. */
+  columns(): readonly { readonly name: string }[];
+}
+
 /** What this package uses of `better-sqlite3`. */
 export interface Connection {
   readonly inTransaction: boolean;
-  prepare(sql: string): Statement;
+  prepare(sql: string): DriverStatement;
   /** The same for a statement of the user. Throws if it does what calls may not: only where the driver can tell. */
   prepareForCall?(sql: string): Statement;
   exec(sql: string): unknown;

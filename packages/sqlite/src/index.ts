@@ -1,4 +1,18 @@
 /** `@synod/sqlite`: SQLite, replicated inside your own processes. */
+export { drizzleClient } from './adapters/drizzle.js';
+export { type KyselyModule, kyselyDialect } from './adapters/kysely.js';
 export { type Db, type Read, TransactionError, type Write } from './calls.js';
 export type { Statement } from './driver.js';
 export { type NextSqliteOptions, Sqlite, type SqliteCalls, type SqliteOptions, sqlite } from './sqlite.js';
+export type {
+  ManualSqlTransaction,
+  SqlClient,
+  SqlExecuteOptions,
+  SqlStatement,
+  SqlStatementOptions,
+  SqlStatus,
+  SqlTransaction,
+  SqlTransactionOptions,
+} from './statements/api.js';
+export { SqliteDatabase, type SqliteDatabaseOptions, sqliteDatabase } from './statements/sqlite-database.js';
+export type { SqlArguments, SqlResult, SqlValue } from './statements/values.js';

@@ -1,6 +1,16 @@
-import { type At, type MachineVersions, type Restoring, type StateMachine, type StateOnDisk, StorageError } from '@synod/core';
+import {
+  type At,
+  type MachineVersions,
+  type Restoring,
+  type StateMachine,
+  type StateOnDisk,
+  StoppedError,
+  StorageError,
+} from '@synod/core';
 import { checkKnown, contextOf } from '@synod/core/consensus';
-import { type Db, EncodedReply, encodeReply, type NamedCall, type Reply, type Rules, replyCodec } from './calls.js';
+import { asyncScheduler, type Subscription } from 'rxjs';
+import { type Db, EncodedReply, encodeReply, type NamedCall, NO_FUNCTIONS, type Reply, type Rules, replyCodec } from './calls.js';
+import { type ChangedWrites, changedWriteError } from './changed-writes.js';
 import { commandCodec, provesFormat8 } from './command-codec.js';
 import type { Database } from './database.js';
 import { versionOfSqlite } from './driver.js';
@@ -8,8 +18,11 @@ import { LongCalls } from './long-calls.js';
 import { MemoryPlace } from './memory-place.js';
 import { turnsKeysOff } from './migration.js';
 import type { Place } from './place.js';
-import { isTrouble } from './result-codes.js';
+import { isTrouble, sqliteError } from './result-codes.js';
 import { BEFORE_THE_LOG, hereAndNow, type Moment } from './same-everywhere.js';
+import { applyEntry } from './statements/apply-entry.js';
+import { BARRIER, type Entry } from './statements/entry.js';
+import { LocalReplica, type NodeServices } from './statements/local-replica.js';
 
 /** What JavaScript itself throws is worded differently by each version of Node. */
 const WORDED_BY_NODE = [TypeError, RangeError, ReferenceError, SyntaxError, URIError, EvalError];
@@ -20,7 +33,7 @@ const NOT_MADE_AGAIN =
 const RETRY_MIGRATION =
   'Leave that "migrate" unchanged and repair the rows. Then deploy a further version, whose "migrate" may be empty: it runs both';
 
-/** ms for which calls share a transaction: each costs as much as several calls. Whoever reads the file sees them so much later. */
+/** ms for which entries of statements share a transaction: a commit costs as much as several of them. Whoever reads the file sees them so much later. */
 const COMMIT_EVERY = 10;
 
 /** Bytes of the largest database that is copied into memory for a trial. */
@@ -28,9 +41,13 @@ const MOST_COPIED = 64 * 1024 * 1024;
 
 const isIterator = (value: unknown): boolean => typeof (value as Partial<Iterator<unknown>> | null | undefined)?.next === 'function';
 
-/** A database as a state machine: each command is a transaction, executed at every node. */
-export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Reply, NamedCall, unknown>, MachineVersions {
-  readonly codecs = { command: commandCodec<NamedCall>(), result: replyCodec };
+type Command = NamedCall | Entry;
+
+const isNamed = (command: Command): command is NamedCall => Array.isArray(command);
+
+/** A database as a state machine. A command is an entry of statements, or the call of a named write, which runs on every node. */
+export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply, NamedCall | typeof BARRIER, unknown>, MachineVersions {
+  readonly codecs = { command: commandCodec<Command>(), result: replyCodec };
   readonly resultsAreOwn = true;
   readonly versions = this;
   readonly onDisk: StateOnDisk | undefined;
@@ -40,17 +57,24 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   /** It stays closed: a new database would take the place of the one on disk. */
   #isClosed = false;
   #moment: Moment = BEFORE_THE_LOG;
-  #commit: NodeJS.Timeout | undefined;
+  #commit: Subscription | undefined;
+  #isCommitQueued = false;
   readonly #long: LongCalls;
   /** The database on which the trial of the newest version has succeeded. */
   #triedOn: Database | undefined;
+  readonly #local: LocalReplica | undefined;
+  /** The slot of the last command. */
+  #slot = -1;
 
   /** `rules`: all versions, the first one first. `tell`: an operator. */
   constructor(
     private readonly rules: readonly [Rules, ...Rules[]],
     private readonly place: Place,
     private readonly tell: (message: string) => void,
+    services?: NodeServices,
+    private readonly changed?: ChangedWrites,
   ) {
+    this.#local = services && new LocalReplica(services, () => this.#open);
     this.#long = new LongCalls(tell);
     const { onDisk } = place;
     if (onDisk === undefined) return;
@@ -72,18 +96,18 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   }
 
   get #open(): Database {
-    if (this.#isClosed) throw new Error('the node has ended, and its database is closed');
+    if (this.#isClosed) throw new StoppedError('STOPPED', 'the node has ended, and its database is closed');
     this.#db ??= this.place.begin(this.rules[0].migrate, () => this.#moment);
     return this.#db;
   }
 
   get #inForce(): Rules {
     const { version } = this.#open;
-    return this.rules.find((rules) => rules.version === version) as Rules;
+    return this.rules.find((rules) => rules.version === version) ?? this.rules[0];
   }
 
   get known(): readonly number[] {
-    return this.rules.map(({ version }) => version);
+    return this.rules === NO_FUNCTIONS ? [this.#db?.version ?? 1] : this.rules.map(({ version }) => version);
   }
 
   get inForce(): number {
@@ -144,7 +168,9 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     }
   }
 
-  needs([name]: NamedCall): number {
+  needs(command: Command): number {
+    if (!isNamed(command)) return 1;
+    const [name] = command;
     return this.rules.find(({ write }) => Object.hasOwn(write, name))?.version ?? 1;
   }
 
@@ -152,13 +178,18 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     return this.rules.filter(({ version }) => version > this.inForce && version <= to);
   }
 
-  validate([name]: NamedCall): void {
+  validate(command: Command): void {
+    if (!isNamed(command)) {
+      if (typeof command?.writer !== 'string') throw new TypeError('submit statements through node.of(database), not through its group');
+      return;
+    }
+    const [name] = command;
     const { write } = this.rules.at(-1) as Rules;
     if (!Object.hasOwn(write, name))
       throw new TypeError(`there is no write ${JSON.stringify(name)}; there are ${Object.keys(write).join(', ')}`);
   }
 
-  apply(call: NamedCall, at: At): EncodedReply {
+  apply(command: Command, at: At): EncodedReply {
     const db = this.#open;
     if (db.trouble !== undefined) throw db.trouble;
     if (at.index < db.progress.found) {
@@ -166,16 +197,42 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
       if (told !== undefined) return new EncodedReply(told);
       throw new StorageError('STATE_LOST', `the database is at slot ${db.progress.next}, and does not know what came of slot ${at.index}`);
     }
-    if (provesFormat8(call)) db.useFormat8();
+    if (db.hasKeysOff && at.index !== this.#slot) this.#commitNow();
+    this.#slot = at.index;
+    if (provesFormat8(command) || !isNamed(command)) db.useFormat8();
+    const result = isNamed(command) ? this.#applyCall(db, command, at) : applyEntry(db, command, at);
+    this.#commit ??= (this.#local?.services.scheduler ?? asyncScheduler).schedule(this.#commitLater, COMMIT_EVERY);
+    if (this.#local !== undefined) this.#local.time = at.time;
+    this.#local?.onChange();
+    return new EncodedReply(result);
+  }
+
+  #applyCall(db: Database, call: NamedCall, at: At): Uint8Array {
+    if (this.rules === NO_FUNCTIONS) {
+      db.discard();
+      throw new Error(`the log holds a call of the named write ${JSON.stringify(call[0])}. Pass its database to sqliteDatabase({ from })`);
+    }
     const context = contextOf(at, db.progress.countIn(at.index));
     this.#moment = context;
-    const result = db.call(
+    const isInDoubt = this.changed?.isInDoubt(db.version, call[0], at.time) === true;
+    // Before the caller continues: after a crash, a changed program must find the call in the file, and not execute it differently.
+    if (this.onDisk !== undefined && !this.#isCommitQueued) {
+      this.#isCommitQueued = true;
+      queueMicrotask(this.#commitLater);
+    }
+    // It outdates the drafts of all nodes.
+    if (db.turn.entries > 0) db.turn = { ...db.turn, writes: db.turn.writes + 1, lastWrite: '' };
+    return db.call(
       at.index,
-      (tables) => encodeReply({ value: this.#run(tables, call, context) }),
-      (error) => encodeReply(this.#refusal(call, error)),
+      (tables) => {
+        if (db.hasKeysOff) throw sqliteError('BUSY', 'a migration was being applied; call again');
+        return encodeReply({ value: this.#run(tables, call, context) });
+      },
+      (error) => {
+        if (isInDoubt) throw changedWriteError(call[0], error);
+        return encodeReply(this.#refusal(call, error));
+      },
     );
-    this.#commit ??= setTimeout(this.#commitLater, COMMIT_EVERY);
-    return new EncodedReply(result);
   }
 
   #run(db: Db, [name, argument]: NamedCall, context: ReturnType<typeof contextOf>): unknown {
@@ -212,12 +269,14 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
   }
 
   #commitNow(): void {
-    clearTimeout(this.#commit);
+    this.#commit?.unsubscribe();
     this.#commit = undefined;
+    this.#isCommitQueued = false;
     this.#db?.commit();
   }
 
   readonly #commitLater = (): void => {
+    if (this.#isClosed) return;
     try {
       this.#commitNow();
     } catch {
@@ -225,7 +284,9 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     }
   };
 
-  query([name, argument]: NamedCall): unknown {
+  query(query: NamedCall | typeof BARRIER): unknown {
+    if (query === BARRIER) return this.#local?.id ?? null;
+    const [name, argument] = query;
     const { read, version } = this.#inForce;
     const run = Object.hasOwn(read, name) ? read[name] : undefined;
     if (run === undefined) throw new Error(`version ${version} has no read ${JSON.stringify(name)}`);
@@ -253,14 +314,15 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
         const before = this.#db;
         const db = taken.open(this.rules[0].migrate, () => this.#moment);
         try {
-          checkKnown(this, 'the database', db.version);
+          if (this.rules !== NO_FUNCTIONS) checkKnown(this, 'the database', db.version);
         } catch (error) {
           db.close();
           throw error;
         }
-        if (db.isOfAnotherSchema) this.tell(NOT_MADE_AGAIN);
+        if (db.isOfAnotherSchema && this.rules !== NO_FUNCTIONS) this.tell(NOT_MADE_AGAIN);
         this.#db = db;
         before?.close();
+        this.#local?.onChange();
       },
     };
   }
@@ -270,5 +332,6 @@ export class SqliteMachine implements StateMachine<NamedCall, EncodedReply | Rep
     this.#commitLater();
     this.#isClosed = true;
     this.#db?.close();
+    if (this.#db?.trouble === undefined) this.changed?.closed();
   }
 }

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import type { Connection, Driver, Statement } from './driver.js';
+import type { Connection, Driver, DriverStatement, Statement } from './driver.js';
 import { isEmpty } from './parameters.js';
 import { codeOf } from './result-codes.js';
 
@@ -94,7 +94,7 @@ export const nodeSqlite = (): Driver | undefined => {
       return this.#db.isTransaction;
     }
 
-    prepare(sql: string): Statement {
+    prepare(sql: string): DriverStatement {
       return this.#prepare(sql, false);
     }
 
@@ -104,7 +104,7 @@ export const nodeSqlite = (): Driver | undefined => {
       return this.#prepare(sql, true);
     }
 
-    #prepare(sql: string, isUsers: boolean): Statement {
+    #prepare(sql: string, isUsers: boolean): DriverStatement {
       if (isEmpty(sql)) throw new RangeError('The supplied SQL string contains no statements');
       const seen = { isUsers, isRefused: false, reads: true };
       this.#seen = seen;
@@ -148,7 +148,7 @@ export const nodeSqlite = (): Driver | undefined => {
   };
 };
 
-class NodeStatement implements Statement {
+class NodeStatement implements DriverStatement {
   readonly reader: boolean;
   readonly readonly: boolean;
   readonly #statement: Prepared;
@@ -191,6 +191,10 @@ class NodeStatement implements Statement {
     } finally {
       rows.return?.();
     }
+  }
+
+  columns(): readonly { readonly name: string }[] {
+    return this.#statement.columns();
   }
 
   pluck(isOn = true): this {

@@ -64,8 +64,10 @@ export const codeOf = (result: number): string => {
 };
 
 /** An error of this package, with the code that SQLite has for the same situation. */
-export const sqliteError = (name: 'ERROR' | 'BUSY' | 'INTERRUPT' | 'TOOBIG' | 'MISUSE' | 'ABORT' | 'CONSTRAINT_FOREIGNKEY', message: string): TransactionError =>
-  new TransactionError(`SQLITE_${name}`, message);
+export const sqliteError = (
+  name: 'ERROR' | 'BUSY' | 'INTERRUPT' | 'TOOBIG' | 'MISUSE' | 'ABORT' | 'CONSTRAINT_FOREIGNKEY',
+  message: string,
+): TransactionError => new TransactionError(`SQLITE_${name}`, message);
 
 /** Not those that statements cause at every node alike: by deleting from a full-text index what it never had, or by writing to an R*Tree that they read. */
 const TROUBLE = /^SQLITE_(FULL|IOERR|CORRUPT(?!_VTAB)|NOTADB|BUSY|NOMEM|READONLY|CANTOPEN|PERM|PROTOCOL|INTERNAL)/;

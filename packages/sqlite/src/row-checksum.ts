@@ -65,6 +65,7 @@ export class RowChecksum {
     if (!/\balter\b/i.test(sql)) return;
     const text = withoutQuotes(sql);
     const all = this.db.prepare("SELECT name, tbl_name FROM temp.sqlite_schema WHERE name GLOB '_synod_row_*'").raw().all();
-    for (const [name, table] of all as [string, string][]) if (text.includes(withoutQuotes(table))) this.db.exec(`DROP TRIGGER temp.${name}`);
+    for (const [name, table] of all as [string, string][])
+      if (text.includes(withoutQuotes(table))) this.db.exec(`DROP TRIGGER temp.${name}`);
   }
 }

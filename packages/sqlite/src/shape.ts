@@ -16,7 +16,8 @@ const COLUMNS = `
 const OTHERS = "SELECT type || ' ' || name FROM sqlite_schema WHERE type <> 'table' ORDER BY type, name";
 
 /** A digest of what tables, indexes, views and triggers there are, however the SQL was written that made them. */
-export const shapeOf = (db: Connection): number =>
+export const shapeOf = (db: Connection, includes: (name: string) => boolean = () => true): number =>
   [COLUMNS, OTHERS]
     .flatMap((sql) => db.prepare(sql).pluck().all() as string[])
+    .filter(includes)
     .reduce((digest, text) => extendDigest(digest, digestText(text)), 0);

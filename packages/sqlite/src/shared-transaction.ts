@@ -2,14 +2,18 @@ import type { Connection, Statement } from './driver.js';
 import { bareOf, isSchemaChange, uncommented } from './parameters.js';
 import { withRecursionLimit } from './recursion-limit.js';
 
+const ROLLBACK = /\b((insert|update)\s+or|on\s+conflict)\s+rollback\b|\braise\s*\(\s*rollback\b/i;
+const DEFERRED_KEY = /(?<!\bnot\s+)\bdeferrable\s+initially\s+deferred\b/i;
+
+export const rollbackIn = (sql: string): boolean => ROLLBACK.test(bareOf(sql));
+
+export const hasDeferredKey = (sql: string): boolean => DEFERRED_KEY.test(bareOf(sql));
+
 /** Calls share a transaction, and are answered before it is committed. So none may end it, or make its commit fail. */
 const HARMS = [
+  [ROLLBACK, 'has ROLLBACK, which would take back other calls, too. Write ABORT instead: then the call throws, and nothing of it stays'],
   [
-    /\b((insert|update)\s+or|on\s+conflict)\s+rollback\b|\braise\s*\(\s*rollback\b/i,
-    'has ROLLBACK, which would take back other calls, too. Write ABORT instead: then the call throws, and nothing of it stays',
-  ],
-  [
-    /(?<!\bnot\s+)\bdeferrable\s+initially\s+deferred\b/i,
+    DEFERRED_KEY,
     'has a foreign key that is INITIALLY DEFERRED, and would be checked only after callers have their answers. Leave these words out, and write rows before those that refer to them',
   ],
 ] as const;
@@ -26,6 +30,9 @@ const NOT_YOURS =
 const QUOTED_TEMP = /^.temp.$/i;
 /** Tables of this package, and what tells of the file. */
 const NOT_DATA = /\b(_synod|pragma_)/i;
+
+/** For a statement that writes. */
+export const createsTemporary = (sql: string): boolean => NOT_YOURS.test(bareOf(sql, QUOTED_TEMP));
 
 /** Throws what a call may not do. */
 export const prepareForCall = (db: Connection, sql: string, limitsRecursion: boolean): Statement => {

@@ -1,24 +1,18 @@
 import {
   type Group,
   group,
-  LOGGER,
   type LogClient,
   type MultiPaxosSettings,
   multiPaxos,
   type Node,
   type OffersClient,
   type QueryOptions,
-  StateMachinePart,
   type SubmitOptions,
 } from '@synod/core';
-import { STATE_MACHINE, STATE_MACHINES } from '@synod/core/consensus';
-import { STORAGE } from '@synod/core/storage';
 import { ContainerModule } from 'inversify';
 import { type Db, type EncodedReply, type NamedCall, type Read, type Reply, type Rules, TransactionError, type Write } from './calls.js';
-import { Directory } from './directory.js';
 import { checkOptions } from './given.js';
-import { SqliteMachine } from './machine.js';
-import { MemoryPlace } from './memory-place.js';
+import { machinePart } from './machine-part.js';
 
 type Writes = Readonly<Record<string, Write>>;
 type Reads = Readonly<Record<string, Read>>;
@@ -106,25 +100,6 @@ const resultOf = (reply: Reply): unknown => {
   throw new TransactionError(reply.code, reply.refused);
 };
 
-/** The machine of a node. `rules`: all versions. */
-const machinePart = (
-  name: string,
-  rules: readonly [Rules, ...Rules[]],
-): StateMachinePart<NamedCall, EncodedReply | Reply, NamedCall, unknown> =>
-  new StateMachinePart(({ bind }) => {
-    bind(STATE_MACHINE)
-      .toDynamicValue((context) => {
-        const directory = context.get(STORAGE, { optional: true })?.stateDirectory;
-        const logger = context.get(LOGGER, { optional: true });
-        const tell = (message: string): void => logger?.warn(`group ${name}: ${message}`);
-        const place = directory === undefined ? new MemoryPlace() : new Directory(`${directory}/${name}`, tell);
-        return new SqliteMachine(rules, place, tell) as never;
-      })
-      .inSingletonScope();
-    // Copies, to look into or to try something on.
-    bind(STATE_MACHINES).toConstantValue({ create: () => new SqliteMachine(rules, new MemoryPlace(), () => {}) as never });
-  });
-
 /**
  * An SQLite database that every node keeps on its own disk, and whose transactions are called by their names: `node.of(shop).book({ seat, who })`. Or a later version
  * of one. Throws `ConfigurationError` (`BAD_OPTION`, `BAD_VERSION`).
@@ -147,5 +122,5 @@ export const sqlite = <W, R>(
           versions: [{ version: 1, migrate: options.schema, write, read }] as const,
         };
   const rules = versions as unknown as readonly [Rules, ...Rules[]];
-  return new Sqlite(group(name, multiPaxos(settings), machinePart(name, rules)), rules, settings, write, read);
+  return new Sqlite(group(name, multiPaxos(settings), machinePart(name, rules, settings)), rules, settings, write, read);
 };

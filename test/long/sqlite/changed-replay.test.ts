@@ -5,6 +5,9 @@ import { sqlite } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { ChangedWrites } from '../../../packages/sqlite/dist/changed-writes.js';
+import { Directory } from '../../../packages/sqlite/dist/directory.js';
+import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
 
@@ -50,4 +53,31 @@ test('a changed write that is replayed after a power cut stops the node, and lea
   const fourth = await startNode(...partsOf(previous));
   onTestFinished(() => fourth.stop());
   expect(await fourth.of(previous).total()).toBe(31);
+});
+
+test('after a crash, a write that has become stricter stops the node instead of refusing a call from before', async () => {
+  const [place, crashed] = [await directory(), await directory()];
+  const lenient = paymentsWith(0).versions;
+  const refuse = (): never => {
+    throw new Error('too little');
+  };
+  const strict = [{ ...lenient[0], write: { pay: refuse } }] as const;
+  const machineIn = (path: string, rules: typeof lenient): SqliteMachine => {
+    const machine = new SqliteMachine(rules, new Directory(path), () => {}, undefined, new ChangedWrites(join(path, 'writes.json'), rules));
+    onTestFinished(() => machine.onDisk?.close());
+    return machine;
+  };
+  const before = machineIn(place, lenient);
+  before.apply(['pay', 1], { index: 0, time: 0 });
+  const checkpoint = [...(before.onDisk?.checkpoint() ?? [])];
+  await before.onDisk?.sync?.();
+  cpSync(place, crashed, { recursive: true });
+  before.onDisk?.close();
+  const payIn = (path: string) => () => {
+    const machine = machineIn(path, strict);
+    machine.restore(checkpoint);
+    machine.apply(['pay', 2], { index: 1, time: 1 });
+  };
+  expect(payIn(crashed)).toThrow('write.pay has changed since this node crashed');
+  expect(payIn(place)).not.toThrow();
 });

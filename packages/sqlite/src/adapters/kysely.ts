@@ -1,0 +1,96 @@
+import { quoted } from '../parameters.js';
+import { sqliteError } from '../result-codes.js';
+import type { ManualSqlTransaction, SqlClient, SqlTransactionOptions } from '../statements/api.js';
+import type { SqlValue } from '../statements/values.js';
+
+interface CompiledQuery {
+  readonly sql: string;
+  readonly parameters: readonly unknown[];
+}
+
+interface QueryResult<Row> {
+  readonly rows: Row[];
+  readonly numAffectedRows: bigint;
+  readonly insertId?: bigint;
+}
+
+interface Introspector {
+  getTables(options?: never): Promise<{ readonly name: string }[]>;
+}
+
+/** The classes that the dialect takes from `import * as kysely from 'kysely'`. */
+export interface KyselyModule<Adapter, Compiler, Tables> {
+  readonly SqliteAdapter: new () => Adapter;
+  readonly SqliteQueryCompiler: new () => Compiler;
+  readonly SqliteIntrospector: new (db: never) => Tables;
+}
+
+/** Connections are free: each is only the place of one transaction. */
+class Connection {
+  tx: ManualSqlTransaction | undefined;
+
+  constructor(private readonly db: SqlClient) {}
+
+  async executeQuery<Row>({ sql, parameters }: CompiledQuery): Promise<QueryResult<Row>> {
+    const { rows, rowsAffected, lastInsertRowid } = await (this.tx ?? this.db).execute<Row>(sql, parameters as readonly SqlValue[]);
+    return { rows, numAffectedRows: BigInt(rowsAffected), ...(lastInsertRowid !== undefined && { insertId: BigInt(lastInsertRowid) }) };
+  }
+
+  /** All rows are read at once. */
+  async *streamQuery<Row>(query: CompiledQuery): AsyncIterableIterator<QueryResult<Row>> {
+    yield await this.executeQuery<Row>(query);
+  }
+
+  async end(how: 'commit' | 'rollback'): Promise<void> {
+    const { tx } = this;
+    // Kysely rolls back after a commit has failed.
+    this.tx = undefined;
+    await tx?.[how]();
+  }
+
+  async control(sql: string): Promise<void> {
+    if (this.tx === undefined) throw sqliteError('MISUSE', `this statement needs a transaction: ${sql}`);
+    await this.tx.execute(sql);
+  }
+}
+
+const driverOf = (db: SqlClient, options: SqlTransactionOptions) => ({
+  init: async (): Promise<void> => {},
+  destroy: async (): Promise<void> => {},
+  acquireConnection: async (): Promise<Pick<Connection, 'executeQuery' | 'streamQuery'>> => new Connection(db),
+  releaseConnection: (connection: object): Promise<void> => (connection as Connection).end('rollback'),
+  beginTransaction: async (connection: object, { accessMode }: { readonly accessMode?: string }): Promise<void> => {
+    (connection as Connection).tx = await db.begin({ ...options, readOnly: accessMode === 'read only' });
+  },
+  commitTransaction: (connection: object): Promise<void> => (connection as Connection).end('commit'),
+  rollbackTransaction: (connection: object): Promise<void> => (connection as Connection).end('rollback'),
+  savepoint: (connection: object, name: string): Promise<void> => (connection as Connection).control(`SAVEPOINT ${quoted(name)}`),
+  rollbackToSavepoint: (connection: object, name: string): Promise<void> =>
+    (connection as Connection).control(`ROLLBACK TO ${quoted(name)}`),
+  releaseSavepoint: (connection: object, name: string): Promise<void> => (connection as Connection).control(`RELEASE ${quoted(name)}`),
+});
+
+/**
+ * The database as a dialect: `new Kysely({ dialect: kyselyDialect(kysely, node.of(shop)) })`. `options` apply to each of its transactions:
+ * give the dialect of a `Migrator` `{ foreignKeys: false }`.
+ */
+export const kyselyDialect = <Adapter extends object, Compiler, Tables extends Introspector>(
+  { SqliteAdapter, SqliteQueryCompiler, SqliteIntrospector }: KyselyModule<Adapter, Compiler, Tables>,
+  db: SqlClient,
+  options: Omit<SqlTransactionOptions, 'readOnly'> = {},
+) => ({
+  // With transactional DDL, the migrator checks and migrates in one transaction, so nodes that start together migrate once.
+  createAdapter: (): Adapter =>
+    Object.defineProperties(new SqliteAdapter(), {
+      supportsMultipleConnections: { value: true },
+      supportsTransactionalDdl: { value: true },
+    }),
+  createQueryCompiler: (): Compiler => new SqliteQueryCompiler(),
+  createDriver: () => driverOf(db, options),
+  createIntrospector: (kysely: unknown): Tables => {
+    const introspector = new SqliteIntrospector(kysely as never);
+    const getTables = introspector.getTables.bind(introspector);
+    introspector.getTables = async (given) => (await getTables(given)).filter(({ name }) => !name.startsWith('_synod'));
+    return introspector;
+  },
+});

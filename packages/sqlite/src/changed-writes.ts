@@ -1,0 +1,66 @@
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { digestText } from '@synod/core/consensus';
+import type { Rules } from './calls.js';
+
+/** How far, in log time, another node may have been ahead of this one at a crash. */
+const MAX_LAG_MS = 1000;
+
+type Digests = Readonly<Record<string, number>>;
+
+const readDigests = (path: string): Digests | undefined => {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8')) as Digests;
+  } catch {
+    // The previous process stopped in order, or crashed before its first call.
+    return undefined;
+  }
+};
+
+/**
+ * After a crash, the log holds calls that another node has acknowledged and this one has not executed. If a changed function refuses them on
+ * most nodes, the comparison of replicas stops the one node that has the rows. So a file keeps digests of the functions while a process runs,
+ * and the next process stops instead of refusing such a call.
+ */
+export class ChangedWrites {
+  readonly #own: Digests;
+  readonly #startedAt = Date.now();
+  #previous: Digests | undefined;
+  /** The log time from which calls cannot be from before the crash. */
+  #end: number | undefined;
+  #isRecorded = false;
+
+  constructor(
+    private readonly path: string,
+    rules: readonly Rules[],
+  ) {
+    const entries = rules.flatMap(({ version, write }) =>
+      Object.entries(write).map(([name, run]) => [`${version} ${name}`, digestText(String(run))]),
+    );
+    this.#own = Object.fromEntries(entries) as Digests;
+  }
+
+  /** Call it before each call that the database does not have yet. True if its function has changed since a crash that the call may precede. */
+  isInDoubt(version: number, name: string, time: number): boolean {
+    if (this.#isRecorded) return false;
+    if (this.#end === undefined) this.#previous = readDigests(this.path);
+    this.#end ??= Math.min(this.#startedAt, time + MAX_LAG_MS);
+    const key = `${version} ${name}`;
+    if (this.#previous !== undefined && time < this.#end) return this.#previous[key] !== this.#own[key];
+    mkdirSync(dirname(this.path), { recursive: true });
+    writeFileSync(this.path, JSON.stringify(this.#own));
+    this.#isRecorded = true;
+    return false;
+  }
+
+  /** The database is closed, and has every call that was executed. */
+  closed(): void {
+    if (this.#end !== undefined && existsSync(this.path)) rmSync(this.path);
+  }
+}
+
+export const changedWriteError = (name: string, cause: unknown): Error =>
+  new Error(
+    `write.${name} has changed since this node crashed, and now refuses a call that may have been acknowledged (${(cause as Error)?.message}). Run the previous program once and stop it with node.stop(), or set changedReplay: 'accept' in the settings for one start`,
+    { cause },
+  );

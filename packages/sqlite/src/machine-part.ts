@@ -1,0 +1,36 @@
+import { LOGGER, type MultiPaxosSettings, NODE_IDENTITY, RANDOM, SCHEDULER, StateMachinePart, WALL_CLOCK } from '@synod/core';
+import { STATE_MACHINE, STATE_MACHINES } from '@synod/core/consensus';
+import { STORAGE } from '@synod/core/storage';
+import type { EncodedReply, NamedCall, Reply, Rules } from './calls.js';
+import { ChangedWrites } from './changed-writes.js';
+import { Directory } from './directory.js';
+import { SqliteMachine } from './machine.js';
+import { MemoryPlace } from './memory-place.js';
+
+/** The machine of a node. `rules`: all versions. */
+export const machinePart = (
+  name: string,
+  rules: readonly [Rules, ...Rules[]],
+  { changedReplay }: MultiPaxosSettings,
+): StateMachinePart<NamedCall, EncodedReply | Reply, NamedCall, unknown> =>
+  new StateMachinePart(({ bind }) => {
+    bind(STATE_MACHINE)
+      .toDynamicValue((context) => {
+        const directory = context.get(STORAGE, { optional: true })?.stateDirectory;
+        const logger = context.get(LOGGER, { optional: true });
+        const tell = (message: string): void => logger?.warn(`group ${name}: ${message}`);
+        const place = directory === undefined ? new MemoryPlace() : new Directory(`${directory}/${name}`, tell);
+        const node = context.get(NODE_IDENTITY, { optional: true })?.self;
+        const scheduler = context.get(SCHEDULER, { optional: true });
+        const clock = context.get(WALL_CLOCK, { optional: true });
+        const random = context.get(RANDOM, { optional: true });
+        // Programs that read a backup have no node.
+        const services = node !== undefined && scheduler && clock && random ? { node, scheduler, clock, random } : undefined;
+        const changed =
+          directory === undefined || changedReplay === 'accept' ? undefined : new ChangedWrites(`${directory}/${name}/writes.json`, rules);
+        return new SqliteMachine(rules, place, tell, services, changed) as never;
+      })
+      .inSingletonScope();
+    // Copies, to look into or to try something on.
+    bind(STATE_MACHINES).toConstantValue({ create: () => new SqliteMachine(rules, new MemoryPlace(), () => {}) as never });
+  });

@@ -1,0 +1,240 @@
+import { ConfigurationError, type LogClient, type QueryOptions } from '@synod/core';
+import { sqliteError } from '../result-codes.js';
+import { hereAndNow } from '../same-everywhere.js';
+import type {
+  ManualSqlTransaction,
+  SqlClient,
+  SqlExecuteOptions,
+  SqlStatement,
+  SqlStatementOptions,
+  SqlStatus,
+  SqlTransaction,
+  SqlTransactionOptions,
+} from './api.js';
+import { BARRIER, type Entry } from './entry.js';
+import { Executor, type Request } from './executor.js';
+import { endedError, type Job, timeoutError } from './job.js';
+import { LocalReplica } from './local-replica.js';
+import { planOf } from './plan.js';
+import { SnapshotReader } from './snapshot-reader.js';
+import { LEASE_MS, nodeOf } from './turn.js';
+import { asTransactionError, emptyResult, encodeArguments, type RawResult, type SqlArguments, type SqlResult, withRows } from './values.js';
+import { Writer, type WriterOptions } from './writer.js';
+
+const DEADLINE_MS = 15_000;
+const TIMEOUT_MS = 5000;
+const LONG_TIMEOUT_MS = 60_000;
+/** Of `setTimeout`. */
+const MAX_DELAY_MS = 2 ** 31 - 1;
+
+/** The outcome of `rollback()`. */
+const ROLLED_BACK = Symbol('rolled back');
+
+export type StatementLog = LogClient<Entry, unknown, typeof BARRIER, unknown>;
+
+const requestOf = (sql: string, args: SqlArguments | undefined, { bigints }: SqlStatementOptions = {}): Request => ({
+  sql,
+  values: encodeArguments(args),
+  bigints: bigints === true,
+});
+
+const checkedMs = (name: string, value: number): number => {
+  if (typeof value === 'number' && value > 0 && value <= MAX_DELAY_MS) return value;
+  throw sqliteError('MISUSE', `${name} is ${String(value)}; pass a positive number of ms, up to ${MAX_DELAY_MS}`);
+};
+
+const limitsOf = (options: SqlTransactionOptions): Pick<Job, 'isolation' | 'deadlineMs' | 'timeoutMs' | 'leaseMs'> => {
+  const {
+    deadline = DEADLINE_MS,
+    foreignKeys = true,
+    readOnly = false,
+    timeout = foreignKeys && !readOnly ? TIMEOUT_MS : LONG_TIMEOUT_MS,
+  } = options;
+  const timeoutMs = checkedMs('timeout', timeout);
+  // A long statement blocks the event loop, so its node cannot renew the lease.
+  const leaseMs = timeoutMs > TIMEOUT_MS && !readOnly ? timeoutMs : LEASE_MS;
+  return { isolation: foreignKeys ? null : 'foreign keys off', deadlineMs: checkedMs('deadline', deadline), timeoutMs, leaseMs };
+};
+
+const requireRead = (sql: string): void => {
+  if (planOf(sql).kind !== 'read') throw sqliteError('MISUSE', `a read-only transaction cannot run: ${sql}`);
+};
+
+/** An open transaction, and the outcome of it, which rejects early at a timeout. */
+interface Begun {
+  readonly execute: SqlTransaction['execute'];
+  commit(value: unknown): void;
+  rollback(error: unknown): void;
+  readonly outcome: Promise<unknown>;
+}
+
+/** The promises around the `Writer` and the replica of one node. */
+export class StatementClient implements SqlClient {
+  #writer: Writer | undefined;
+
+  constructor(
+    private readonly node: string,
+    private readonly log: StatementLog,
+    private readonly options: WriterOptions,
+  ) {}
+
+  async execute<Row>(sql: string, args?: SqlArguments, options: SqlExecuteOptions = {}): Promise<SqlResult<Row>> {
+    const { kind } = planOf(sql);
+    const request = requestOf(sql, args, options);
+    if (kind === 'read') return withRows((await this.#read([request], options))[0] as RawResult);
+    if (kind !== 'write' && kind !== 'vacuum' && kind !== 'nothing' && kind !== 'keys off')
+      throw sqliteError('MISUSE', `this statement needs a transaction: ${sql}`);
+    const limits = limitsOf(options);
+    const [result = emptyResult()] = await (kind === 'vacuum'
+      ? this.#write([], { ...limits, isolation: kind })
+      : this.#write([request], limits));
+    return withRows(result);
+  }
+
+  async batch(statements: readonly (string | SqlStatement)[], options: SqlTransactionOptions = {}): Promise<SqlResult[]> {
+    const requests = statements.map((one) => (typeof one === 'string' ? requestOf(one, undefined) : requestOf(one.sql, one.args, one)));
+    const onlyReads = requests.map(({ sql }) => planOf(sql)).every(({ kind }) => kind === 'read');
+    const results = await (onlyReads ? this.#read(requests, options) : this.#write(requests, limitsOf(options)));
+    return results.map((result) => withRows(result));
+  }
+
+  async transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options: SqlTransactionOptions = {}): Promise<T> {
+    const { execute, commit, rollback, outcome } = await this.#begin(options);
+    (async () => run({ execute }))().then(commit, rollback);
+    return outcome as Promise<T>;
+  }
+
+  async begin(options: SqlTransactionOptions = {}): Promise<ManualSqlTransaction> {
+    const { execute, commit, rollback, outcome } = await this.#begin(options);
+    let hasEnded = false;
+    return {
+      execute,
+      commit: async () => {
+        if (hasEnded) throw endedError();
+        hasEnded = true;
+        commit(undefined);
+        await outcome;
+      },
+      rollback: async () => {
+        if (hasEnded) return;
+        hasEnded = true;
+        rollback(ROLLED_BACK);
+        await outcome.catch((error: unknown) => (error === ROLLED_BACK ? undefined : Promise.reject(error)));
+      },
+    };
+  }
+
+  async status(): Promise<SqlStatus> {
+    const { replica } = await this.#barrier({ consistency: 'local' });
+    const { holder, queue } = replica.database().turn;
+    return { holder: holder === null ? undefined : nodeOf(holder), waiting: queue.map(nodeOf) };
+  }
+
+  /** Resolves once the local replica is as current as `consistency` demands. */
+  async #barrier({ consistency = 'linearizable', deadline = DEADLINE_MS }: QueryOptions): Promise<Writer> {
+    const replica = LocalReplica.find(await this.log.query(BARRIER, { consistency, deadline }));
+    if (replica?.services.node !== this.node)
+      throw new ConfigurationError(
+        'BAD_OPTION',
+        `statements run on the replica of their caller, and node ${this.node} has none in this thread. Call a node that is a learner, and do not export the database from the module of threads(…)`,
+      );
+    this.#writer ??= new Writer(this.log, replica, this.options);
+    return this.#writer;
+  }
+
+  #attach(deadline: number): Promise<Writer> {
+    return this.#barrier({ consistency: 'local', deadline });
+  }
+
+  async #read(requests: readonly Request[], options: QueryOptions): Promise<RawResult[]> {
+    const db = (await this.#barrier(options)).replica.database();
+    try {
+      return db.read(() => requests.map((request) => Executor.of(db).run(request, 'read', hereAndNow())));
+    } catch (error) {
+      throw asTransactionError(error);
+    }
+  }
+
+  async #write(requests: readonly Request[], limits: ReturnType<typeof limitsOf>): Promise<RawResult[]> {
+    const writer = this.#writer ?? (await this.#attach(limits.deadlineMs));
+    return new Promise((resolve, reject) =>
+      writer.enqueue({ ...limits, ...repeatable(requests), resolve: resolve as Job['resolve'], reject }),
+    );
+  }
+
+  async #begin(options: SqlTransactionOptions): Promise<Begun> {
+    const limits = limitsOf(options);
+    const { readOnly = false } = options;
+    if (readOnly) {
+      const db = (await this.#barrier({ deadline: limits.deadlineMs })).replica.database();
+      // A database in memory has no WAL, so its readers take the turn.
+      if (db.path !== undefined) {
+        db.commit();
+        return snapshotTransaction(await SnapshotReader.open(db.path), limits.timeoutMs);
+      }
+    }
+    const writer = this.#writer ?? (await this.#attach(limits.deadlineMs));
+    return new Promise((begun, failed) => {
+      const outcome: Promise<unknown> = new Promise((resolve, reject) => {
+        const start: Job['start'] = (session) => {
+          const execute: Begun['execute'] = async (sql, args, given) => {
+            if (readOnly) requireRead(sql);
+            return withRows(session.execute(requestOf(sql, args, given)));
+          };
+          begun({ execute, commit: session.commit, rollback: session.rollback, outcome });
+        };
+        writer.enqueue({ ...limits, isRepeatable: false, start, resolve, reject });
+      });
+      outcome.catch(failed);
+    });
+  }
+}
+
+/** The part of a job that runs these statements, and resolves with their results. */
+const repeatable = (requests: readonly Request[]): Pick<Job, 'isRepeatable' | 'start'> => ({
+  isRepeatable: true,
+  start: (session) => {
+    try {
+      session.commit(requests.map(session.execute));
+    } catch (error) {
+      session.rollback(error);
+    }
+  },
+});
+
+const snapshotTransaction = (reader: SnapshotReader, timeoutMs: number): Begun => {
+  let closedBy: (() => unknown) | undefined;
+  let end: (settle: () => unknown, reason?: () => unknown) => void = () => {};
+  const outcome = new Promise((resolve) => {
+    // An open snapshot keeps the WAL from being reset.
+    const timer = setTimeout(
+      () =>
+        end(
+          () => Promise.reject(timeoutError(timeoutMs)),
+          () => timeoutError(timeoutMs),
+        ),
+      timeoutMs,
+    );
+    end = (settle, reason = endedError) => {
+      if (closedBy !== undefined) return;
+      closedBy = reason;
+      clearTimeout(timer);
+      void reader.close();
+      resolve(settle());
+    };
+  });
+  // The caller of `begin` sees a timeout at its next call.
+  outcome.catch(() => {});
+  return {
+    execute: async (sql, args, options) => {
+      if (closedBy !== undefined) throw closedBy();
+      requireRead(sql);
+      return withRows(
+        await reader.read(requestOf(sql, args, options)).catch((error: unknown) => Promise.reject(asTransactionError(error))),
+      );
+    },
+    commit: (value) => end(() => value),
+    rollback: (error) => end(() => Promise.reject(error)),
+    outcome,
+  };
+};

@@ -1,0 +1,228 @@
+import type { Database } from '../database.js';
+import { sqliteError } from '../result-codes.js';
+import { hasDeferredKey } from '../shared-transaction.js';
+import type { LoggedStatement, LoggedTransaction } from './entry.js';
+import { Executor, momentOf, type Request } from './executor.js';
+import { type Plan, planOf } from './plan.js';
+import { emptyResult, type RawResult } from './values.js';
+
+/** Upper bounds of what the encoding adds. */
+const STATEMENT_OVERHEAD_BYTES = 16;
+const TRANSACTION_OVERHEAD_BYTES = 32;
+
+export const lostTurn = (): Error =>
+  sqliteError(
+    'BUSY',
+    'another write came first, and nothing of this transaction was stored. Run it again. If one of its statements takes a second or more, give it a longer timeout',
+  );
+
+/** A transaction that has ended, and has statements to log. */
+export interface Finished {
+  readonly logged: LoggedTransaction;
+  readonly bytes: number;
+}
+
+interface OpenTransaction {
+  readonly time: number;
+  readonly seed: number;
+  readonly statements: LoggedStatement<string>[];
+  readonly savepoints: { readonly name: string; readonly statements: number }[];
+  readonly texts: Set<string>;
+  bytes: number;
+  /** Whether `PRAGMA defer_foreign_keys` is on, and whether it ever was. */
+  defersAll: boolean;
+  hasDeferredAll: boolean;
+  /** Whether a statement ran while the schema had a deferred key. */
+  sawDeferredKey: boolean;
+}
+
+export interface DraftOptions {
+  readonly areKeysOff: boolean;
+  /** Of one transaction. */
+  readonly maxBytes: number;
+  /** Named writes share a commit without a check of deferred keys. */
+  readonly allowsDeferredKeys: boolean;
+}
+
+/**
+ * Transactions that ran on the local replica and are not in the log yet. Their changes are never committed. The replica rolls them back
+ * whenever it needs its connection, and the draft replays them before its next statement.
+ */
+export class Draft {
+  #base: number;
+  readonly #finished: Finished[] = [];
+  #open: OpenTransaction | undefined;
+  /** The entry in flight, and how many of the finished transactions it holds. */
+  #sent: { readonly id: string; readonly count: number } | undefined;
+  #isLost = false;
+
+  constructor(
+    private readonly database: () => Database,
+    readonly options: DraftOptions,
+  ) {
+    this.#base = database().base;
+  }
+
+  /** The base of the unsent transactions; undefined if another write has come first. */
+  get base(): number | undefined {
+    const db = this.database();
+    if (this.#sent !== undefined && db.base === this.#base + 1 && db.turn.lastWrite === this.#sent.id) {
+      this.#finished.splice(0, this.#sent.count);
+      this.#sent = undefined;
+      this.#base++;
+    }
+    this.#isLost ||= db.base !== this.#base;
+    return this.#isLost ? undefined : this.#base;
+  }
+
+  sent(id: string, count: number): void {
+    if (count > 0) this.#sent = { id, count };
+  }
+
+  /** Its entry was not accepted, or the outcome is unknown. */
+  lose(): void {
+    this.#isLost = true;
+  }
+
+  begin(time: number, seed: number): void {
+    const { db } = this.#resume();
+    const flags = { defersAll: false, hasDeferredAll: false, sawDeferredKey: false };
+    this.#open = { time, seed, statements: [], savepoints: [], texts: new Set(), bytes: TRANSACTION_OVERHEAD_BYTES, ...flags };
+    db.drafts.mark();
+    db.resetLastInsert();
+  }
+
+  execute(request: Request): RawResult {
+    const open = this.#open as OpenTransaction;
+    const plan = planOf(request.sql);
+    const executor = this.#resume();
+    if (plan.kind === 'read') return executor.run(request, 'read', { time: open.time, random: Math.random });
+    if (plan.kind === 'write') return this.#write(executor, open, request);
+    this.#control(executor, open, plan, request.sql);
+    return emptyResult();
+  }
+
+  /** Ends the open transaction; undefined if it wrote nothing. If this throws, the transaction is rolled back. */
+  commit(): Finished | undefined {
+    const open = this.#open as OpenTransaction;
+    try {
+      const executor = this.#resume();
+      const { statements, bytes } = open;
+      if (statements.length > 0 && (this.options.areKeysOff || open.hasDeferredAll)) executor.checkKeys();
+      else if (open.sawDeferredKey) for (const table of executor.deferredTables) executor.checkKeys(table);
+      executor.db.deferKeys(false);
+      executor.db.drafts.release();
+      this.#open = undefined;
+      if (statements.length === 0) return undefined;
+      const finished = { logged: loggedOf(open), bytes };
+      this.#finished.push(finished);
+      return finished;
+    } catch (error) {
+      this.rollback();
+      throw error;
+    }
+  }
+
+  rollback(): void {
+    if (this.#open === undefined) return;
+    this.#open = undefined;
+    const db = this.database();
+    if (db.drafts.undo(this)) db.drafts.release();
+  }
+
+  /** Frees the connection. */
+  suspend(): void {
+    this.database().drafts.close();
+  }
+
+  #write(executor: Executor, open: OpenTransaction, request: Request): RawResult {
+    const { sql, values } = request;
+    const { maxBytes, allowsDeferredKeys } = this.options;
+    const bytes = open.bytes + values.length + STATEMENT_OVERHEAD_BYTES + (open.texts.has(sql) ? 0 : Buffer.byteLength(sql) + 8);
+    if (bytes > maxBytes)
+      throw sqliteError(
+        'TOOBIG',
+        `the statements and values of this transaction need ${bytes} bytes, and the limit is ${maxBytes}. Split it, or raise settings.commandBytes`,
+      );
+    if (!allowsDeferredKeys && hasDeferredKey(sql))
+      throw sqliteError('MISUSE', `named writes cannot check deferred foreign keys. Remove "from" before you run: ${sql}`);
+    try {
+      open.sawDeferredKey ||= executor.deferredTables.length > 0;
+      const result = executor.run(request, 'write', momentOf(open.time, open.seed, open.statements.length));
+      open.statements.push([sql, values]);
+      open.texts.add(sql);
+      open.bytes = bytes;
+      return result;
+    } catch (error) {
+      // The statement is not logged, so nothing of it may stay: no rows of `OR FAIL`, and no `last_insert_rowid()`.
+      this.#restart(executor, open);
+      throw error;
+    }
+  }
+
+  #control(executor: Executor, open: OpenTransaction, plan: Plan, sql: string): void {
+    if (plan.kind === 'vacuum') throw sqliteError('MISUSE', 'VACUUM cannot run in a transaction or a batch; pass it to execute()');
+    // SQLite would ignore it, and the DROP TABLE that usually follows would delete the rows that refer to that table.
+    if (plan.kind === 'keys off' && !this.options.areKeysOff)
+      throw sqliteError('MISUSE', `pass { foreignKeys: false } to transaction() or batch() to run: ${sql}`);
+    if (plan.kind === 'defer keys') {
+      open.defersAll = plan.isOn;
+      open.hasDeferredAll ||= plan.isOn;
+      executor.db.deferKeys(plan.isOn);
+    }
+    if (!('name' in plan)) return;
+    const { savepoints, statements } = open;
+    if (plan.kind === 'savepoint') return void savepoints.push({ name: plan.name, statements: statements.length });
+    const index = savepoints.findLastIndex(({ name }) => name === plan.name);
+    const savepoint = savepoints[index];
+    if (savepoint === undefined) throw sqliteError('ERROR', `no such savepoint: ${plan.name}`);
+    savepoints.length = plan.kind === 'release' ? index : index + 1;
+    if (plan.kind === 'release' || statements.length === savepoint.statements) return;
+    statements.length = savepoint.statements;
+    this.#restart(executor, open);
+  }
+
+  /** Rolls the open transaction back, and replays its statements. */
+  #restart(executor: Executor, open: OpenTransaction): void {
+    if (executor.db.drafts.undo(this)) this.#orLose(() => this.#replayOpen(executor, open));
+  }
+
+  #replayOpen(executor: Executor, open: OpenTransaction): void {
+    executor.replay(loggedOf(open));
+    executor.db.deferKeys(open.defersAll);
+  }
+
+  /** Brings the connection to the state of this draft. */
+  #resume(): Executor {
+    if (this.base === undefined) throw lostTurn();
+    const executor = Executor.of(this.database());
+    const { db } = executor;
+    if (db.drafts.isOpenFor(this)) return executor;
+    db.openDraft(this, this.options.areKeysOff);
+    this.#orLose(() => {
+      for (const { logged } of this.#finished) executor.replay(logged);
+      if (this.#open === undefined) return;
+      db.drafts.mark();
+      this.#replayOpen(executor, this.#open);
+    });
+    return executor;
+  }
+
+  /** A replay that fails here would fail on the replicas too, so it must not reach the log. */
+  #orLose(replay: () => void): void {
+    try {
+      replay();
+    } catch (error) {
+      this.lose();
+      this.suspend();
+      throw error;
+    }
+  }
+}
+
+const loggedOf = ({ time, seed, hasDeferredAll, sawDeferredKey, statements }: OpenTransaction): LoggedTransaction => [
+  time,
+  seed,
+  hasDeferredAll || sawDeferredKey,
+  statements,
+];

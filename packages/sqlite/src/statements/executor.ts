@@ -1,0 +1,112 @@
+import { contextOf } from '@synod/core/consensus';
+import type { Database } from '../database.js';
+import type { DriverStatement } from '../driver.js';
+import { isSchemaChange, Placeholders } from '../parameters.js';
+import { MAX_RECURSION_STEPS, withRecursionLimit } from '../recursion-limit.js';
+import { sqliteError } from '../result-codes.js';
+import type { Moment } from '../same-everywhere.js';
+import { hasDeferredKey } from '../shared-transaction.js';
+import type { LoggedTransaction } from './entry.js';
+import { decodeArguments, type RawResult } from './values.js';
+
+const MAX_CACHED_STATEMENTS = 1000;
+
+interface Compiled {
+  readonly statement: DriverStatement;
+  readonly placeholders: Placeholders;
+  readonly columns: readonly string[];
+  readonly isSchemaChange: boolean;
+}
+
+/** A statement whose arguments are encoded. */
+export interface Request {
+  readonly sql: string;
+  readonly values: Uint8Array;
+  readonly bigints: boolean;
+}
+
+/** Time and randomness of the `nth` writing statement of a transaction. Reads and failed statements do not shift them. */
+export const momentOf = (time: number, seed: number, nth: number): Moment => contextOf({ index: seed, time }, nth);
+
+const executors = new WeakMap<Database, Executor>();
+
+/** Prepares and runs statements on one database. The caller has opened a transaction for those that write. */
+export class Executor {
+  readonly #compiled = new Map<string, Compiled>();
+  #deferredTables: readonly string[] | undefined;
+  #schemaEpoch: number;
+
+  private constructor(readonly db: Database) {
+    this.#schemaEpoch = db.schemaEpoch;
+  }
+
+  static of(db: Database): Executor {
+    let executor = executors.get(db);
+    if (executor === undefined) executors.set(db, (executor = new Executor(db)));
+    return executor;
+  }
+
+  run({ sql, values, bigints }: Request, kind: 'read' | 'write', moment: Moment, maxSteps = MAX_RECURSION_STEPS): RawResult {
+    const { statement, placeholders, columns, isSchemaChange } = this.#compile(sql);
+    const bound = placeholders.fill(decodeArguments(values));
+    statement.safeIntegers(bigints);
+    return this.db.runStatement({ sql, isSchemaChange, values: bound, moment, maxSteps }, (): RawResult => {
+      if (statement.reader) {
+        const rows = statement.all(...bound) as unknown[][];
+        return { columns, values: rows, rowsAffected: kind === 'write' ? rows.length : 0, lastInsertRowid: undefined };
+      }
+      const { changes, lastInsertRowid } = statement.run(...bound);
+      return { columns, values: [], rowsAffected: isSchemaChange || kind === 'read' ? 0 : changes, lastInsertRowid };
+    });
+  }
+
+  /** Executes a transaction that has already succeeded on this state. */
+  replay([time, seed, defersKeys, statements]: LoggedTransaction): void {
+    this.db.resetLastInsert();
+    // Its keys were checked. Turning the pragma off clears SQLite's count of violations, which could otherwise fail the shared commit.
+    if (defersKeys) this.db.deferKeys(true);
+    for (const [nth, [sql, values]] of statements.entries())
+      this.run({ sql, values, bigints: false }, 'write', momentOf(time, seed, nth), Number.POSITIVE_INFINITY);
+    if (defersKeys) this.db.deferKeys(false);
+  }
+
+  /** The tables that have a foreign key which is `INITIALLY DEFERRED`. */
+  get deferredTables(): readonly string[] {
+    this.#followSchema();
+    this.#deferredTables ??= (
+      this.db.connection.prepare("SELECT name, sql FROM sqlite_schema WHERE type = 'table'").raw().all() as string[][]
+    )
+      .filter(([, sql = '']) => hasDeferredKey(sql))
+      .map(([name]) => name as string);
+    return this.#deferredTables;
+  }
+
+  /** Scans one table, or all. SQLite itself checks deferred keys only in a commit. */
+  checkKeys(table?: string): void {
+    const sql = `SELECT "table", parent FROM pragma_foreign_key_check${table === undefined ? '' : '(?)'} LIMIT 1`;
+    const [child, parent] = (this.#compile(sql).statement.get(...(table === undefined ? [] : [table])) ?? []) as string[];
+    if (child !== undefined)
+      throw sqliteError('CONSTRAINT_FOREIGNKEY', `FOREIGN KEY constraint failed: a row of ${child} refers to a missing row of ${parent}`);
+  }
+
+  #followSchema(): void {
+    if (this.#schemaEpoch === this.db.schemaEpoch) return;
+    this.#schemaEpoch = this.db.schemaEpoch;
+    this.#compiled.clear();
+    this.#deferredTables = undefined;
+  }
+
+  #compile(sql: string): Compiled {
+    this.#followSchema();
+    let compiled = this.#compiled.get(sql);
+    if (compiled !== undefined) return compiled;
+    const changesSchema = isSchemaChange(sql);
+    const statement = this.db.connection.prepare(changesSchema ? sql : withRecursionLimit(sql));
+    if (statement.reader) statement.raw();
+    const columns = Object.freeze(statement.reader ? statement.columns().map(({ name }) => name) : []);
+    compiled = { statement, placeholders: new Placeholders(sql), columns, isSchemaChange: changesSchema };
+    if (this.#compiled.size >= MAX_CACHED_STATEMENTS) this.#compiled.clear();
+    this.#compiled.set(sql, compiled);
+    return compiled;
+  }
+}

@@ -1,0 +1,58 @@
+import { connect } from '../driver.js';
+import { bareOf, uncommented } from '../parameters.js';
+
+/** The functions of SQLite 3.50, the oldest supported version, that both drivers have and whose results depend only on the data. */
+const PORTABLE_FUNCTIONS = new Set(
+  `abs acos acosh asin asinh atan atan2 atanh avg bm25 ceil ceiling changes char coalesce concat concat_ws cos cosh count cume_dist
+  current_date current_time current_timestamp date datetime degrees dense_rank exp first_value floor format fts5 fts5_get_locale
+  fts5_insttoken fts5_locale glob group_concat hex highlight if ifnull iif instr json json_array json_array_length json_error_position
+  json_extract json_group_array json_group_object json_insert json_object json_patch json_pretty json_quote json_remove json_replace
+  json_set json_type json_valid jsonb jsonb_array jsonb_extract jsonb_group_array jsonb_group_object jsonb_insert jsonb_object jsonb_patch
+  jsonb_remove jsonb_replace jsonb_set julianday lag last_insert_rowid last_value lead length like likelihood likely ln log log10 log2 lower
+  ltrim match matchinfo max min mod nth_value ntile nullif octet_length offsets percent_rank pi pow power printf quote radians random
+  randomblob rank replace round row_number rtrim sign sin sinh snippet sqrt strftime string_agg substr substring subtype sum tan tanh time
+  timediff total trim trunc typeof unhex unicode unistr unistr_quote unixepoch unlikely upper zeroblob`.split(/\s+/),
+);
+
+/** Tables that describe the file or the connection, or that newer versions have added. */
+const LOCAL_TABLES = /\b(pragma_\w+|dbstat|sqlite_dbpage|sqlite_stmt|sqlite_temp_\w+|sqlite_stat\d|jsonb_each|jsonb_tree)\b/i;
+/** A name before a parenthesis, unless the keyword before it shows that it names a table. */
+const CALL = /(?<!\b(?:into|table|exists|references|view|with|recursive)\s+["`[]?)\b(\w+)["`\]]?\s*\(/gi;
+const STRINGS = /'(?:[^']|'')*'/g;
+const NEWER_SYNTAX = /^[\s;]*(?:alter\s+table\s+\S+?\s*\b(alter|(?:add|drop)\s+(?:constraint|check))\b|(reindex\s+expressions)\b)/i;
+
+let otherFunctions: ReadonlySet<string> | undefined;
+
+/** Asks the driver, so functions of future versions are covered. */
+const nonPortableFunctions = (): ReadonlySet<string> => {
+  if (otherFunctions !== undefined) return otherFunctions;
+  const db = connect(':memory:');
+  const names = db.prepare('SELECT name FROM pragma_function_list').pluck().all() as string[];
+  db.close();
+  otherFunctions = new Set(names.filter((name) => !PORTABLE_FUNCTIONS.has(name)));
+  return otherFunctions;
+};
+
+/** Only `better-sqlite3` is compiled with `LIMIT` for `UPDATE` and `DELETE`. */
+const hasLimitedChange = (bare: string): boolean => {
+  let depth = 0;
+  let verb: string | undefined;
+  for (const [token] of bare.toLowerCase().matchAll(/[()]|(?<![\w$:@])(?:insert|replace|create|update|delete|limit)\b/g)) {
+    if (token === '(') depth++;
+    else if (token === ')') depth--;
+    else if (depth === 0 && token === 'limit') return verb === 'update' || verb === 'delete';
+    else if (depth === 0) verb ??= token;
+  }
+  return false;
+};
+
+/** The part of a writing statement that another node's SQLite may lack or evaluate differently, if there is one. */
+export const nonPortablePartOf = (sql: string): string | undefined => {
+  const code = uncommented(sql).replace(STRINGS, "''");
+  const bare = bareOf(sql);
+  const called = [...code.matchAll(CALL)].find(([, name = '']) => nonPortableFunctions().has(name.toLowerCase()));
+  if (called !== undefined) return `${called[1]}()`;
+  const [, alteration, reindex] = NEWER_SYNTAX.exec(bare) ?? [];
+  if (alteration !== undefined) return `ALTER TABLE … ${alteration.toUpperCase()}`;
+  return reindex ?? LOCAL_TABLES.exec(code)?.[1] ?? (hasLimitedChange(bare) ? 'LIMIT in an UPDATE or DELETE' : undefined);
+};

@@ -1,0 +1,134 @@
+import { Worker } from 'node:worker_threads';
+import { driverModule } from '../driver.js';
+import { Placeholders } from '../parameters.js';
+import { MAX_RECURSION_STEPS, RECURSION_MESSAGE, withRecursionLimit } from '../recursion-limit.js';
+import { codeOf } from '../result-codes.js';
+import type { Request } from './executor.js';
+import { asTransactionError, decodeArguments, type RawResult } from './values.js';
+
+const MAX_THREADS = 2;
+
+/** It loads the same driver as the node: two copies of SQLite in one process do not see each other's locks. */
+const PROGRAM = `
+  const { parentPort, workerData: { module, maxSteps, message } } = require('node:worker_threads');
+  const loaded = require(module);
+  const connections = new Map();
+  let steps = 0;
+  const step = () => {
+    if (++steps > maxSteps) throw Object.assign(new Error(message), { code: 'SQLITE_INTERRUPT' });
+    return 1;
+  };
+  const tasks = {
+    open: (id, path) => {
+      const db = loaded.DatabaseSync ? new loaded.DatabaseSync(path, { readOnly: true }) : new loaded(path, { readonly: true });
+      connections.set(id, db);
+      db.function('_synod_step', step);
+      db.exec('PRAGMA busy_timeout = 5000; BEGIN; SELECT next FROM _synod');
+    },
+    read: (id, sql, values, bigints) => {
+      steps = 0;
+      const statement = connections.get(id).prepare(sql);
+      if (loaded.DatabaseSync) statement.setReturnArrays(true), statement.setReadBigInts(true);
+      else statement.raw().safeIntegers();
+      const rows = statement.all(...values);
+      if (!bigints) for (const row of rows) for (let i = 0; i < row.length; i++) if (typeof row[i] === 'bigint') row[i] = Number(row[i]);
+      return { columns: statement.columns().map(({ name }) => name), rows };
+    },
+    close: (id) => {
+      connections.get(id)?.close();
+      connections.delete(id);
+    },
+  };
+  parentPort.on('message', ([task, ...given]) => {
+    try {
+      parentPort.postMessage({ value: tasks[task](...given) });
+    } catch ({ message, code, errcode }) {
+      parentPort.postMessage({ error: { message, code, errcode } });
+    }
+  });`;
+
+type Answer =
+  | { readonly value: unknown }
+  | { readonly error: { readonly message: string; readonly code?: string; readonly errcode?: number } };
+
+const threads = new Set<ReaderThread>();
+
+/** Answers its tasks in order. It keeps the process alive only while it has some. */
+class ReaderThread {
+  snapshots = 0;
+  readonly #worker: Worker;
+  readonly #pending: ((answer: Answer) => void)[] = [];
+  #failure: Answer | undefined;
+
+  constructor() {
+    const workerData = { module: driverModule(), maxSteps: MAX_RECURSION_STEPS, message: RECURSION_MESSAGE };
+    this.#worker = new Worker(PROGRAM, { eval: true, workerData, execArgv: [] });
+    this.#worker.on('message', (answer: Answer) => {
+      this.#pending.shift()?.(answer);
+      if (this.#pending.length === 0) this.#worker.unref();
+    });
+    this.#worker.on('error', ({ message }) => {
+      threads.delete(this);
+      this.#failure = { error: { message: `the reader thread has failed: ${message}`, code: 'SQLITE_ABORT' } };
+      for (const answer of this.#pending.splice(0)) answer(this.#failure);
+    });
+    threads.add(this);
+  }
+
+  async ask(...task: readonly unknown[]): Promise<unknown> {
+    const answer =
+      this.#failure ??
+      (await new Promise<Answer>((resolve) => {
+        this.#worker.postMessage(task);
+        this.#worker.ref();
+        this.#pending.push(resolve);
+      }));
+    if ('value' in answer) return answer.value;
+    const { message, code, errcode } = answer.error;
+    throw asTransactionError({ message, code: errcode === undefined ? code : codeOf(errcode) });
+  }
+}
+
+const leastBusyThread = (): ReaderThread => {
+  const [least] = [...threads].sort((a, b) => a.snapshots - b.snapshots);
+  return least === undefined || (least.snapshots > 0 && threads.size < MAX_THREADS) ? new ReaderThread() : least;
+};
+
+let snapshots = 0;
+
+/** A WAL snapshot of a database file, read in another thread. */
+export class SnapshotReader {
+  readonly #id = snapshots++;
+  readonly #thread = leastBusyThread();
+
+  private constructor() {
+    this.#thread.snapshots++;
+  }
+
+  static async open(path: string): Promise<SnapshotReader> {
+    const reader = new SnapshotReader();
+    try {
+      await reader.#thread.ask('open', reader.#id, path);
+    } catch (error) {
+      await reader.close();
+      throw error;
+    }
+    return reader;
+  }
+
+  async read({ sql, values, bigints }: Request): Promise<RawResult> {
+    const bound = new Placeholders(sql).fill(decodeArguments(values));
+    const answer = await this.#thread.ask('read', this.#id, withRecursionLimit(sql), bound, bigints);
+    const { columns, rows } = answer as { readonly columns: string[]; readonly rows: unknown[][] };
+    const asBuffer = (value: unknown): unknown =>
+      value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.length) : value;
+    return { columns, values: rows.map((row) => row.map(asBuffer)), rowsAffected: 0, lastInsertRowid: undefined };
+  }
+
+  /** Call it once. */
+  async close(): Promise<void> {
+    // A thread that has failed has no connection left.
+    await this.#thread.ask('close', this.#id).catch(() => {});
+    this.#thread.snapshots--;
+  }
+}

@@ -1,0 +1,80 @@
+import {
+  ConfigurationError,
+  type Group,
+  group,
+  type LogClient,
+  type MultiPaxosSettings,
+  multiPaxos,
+  type Node,
+  type OffersClient,
+} from '@synod/core';
+import { ContainerModule } from 'inversify';
+import { NO_FUNCTIONS } from '../calls.js';
+import { machinePart } from '../machine-part.js';
+import type { Sqlite } from '../sqlite.js';
+import type { SqlClient } from './api.js';
+import { StatementClient, type StatementLog } from './client.js';
+import type { WriterOptions } from './writer.js';
+
+/** The default of the protocol. */
+const COMMAND_BYTES = 1024 * 1024;
+/** What an entry needs besides its transactions. */
+const ENTRY_OVERHEAD_BYTES = 1024;
+
+/** A new database, or one of `sqlite({ write, read })` that keeps its group and its files. */
+export type SqliteDatabaseOptions =
+  | {
+      /** Of its group, and of the directory with its file; by default `sqlite`. */
+      readonly name?: string;
+      readonly settings?: MultiPaxosSettings;
+    }
+  | {
+      /** The newest version of a database with named writes. Its functions replay the calls that the log still holds. */
+      readonly from: Sqlite<unknown>;
+    };
+
+/** A replicated database: a part, and what `node.of` takes. */
+export class SqliteDatabase extends ContainerModule implements OffersClient<SqlClient> {
+  readonly #clients = new WeakMap<Node, SqlClient>();
+  readonly #options: WriterOptions;
+
+  constructor(
+    /** For what concerns the group as a whole, such as `upgrade` or `restoreNode`. */
+    readonly group: Group<LogClient>,
+    { commandBytes = COMMAND_BYTES }: MultiPaxosSettings,
+    hasNamedWrites: boolean,
+  ) {
+    super((options) => group.load(options));
+    this.#options = { maxBytes: commandBytes - ENTRY_OVERHEAD_BYTES, allowsDeferredKeys: !hasNamedWrites };
+  }
+
+  on(node: Node): SqlClient {
+    let client = this.#clients.get(node);
+    if (client === undefined)
+      this.#clients.set(node, (client = new StatementClient(node.id, node.of(this.group) as StatementLog, this.#options)));
+    return client;
+  }
+}
+
+/**
+ * An SQLite database that every node keeps on its own disk: `node.of(shop).execute(sql, args)`. A transaction runs once, on its caller's node,
+ * and the log holds its statements. Throws `ConfigurationError` (`BAD_OPTION`).
+ */
+export const sqliteDatabase = (options: SqliteDatabaseOptions = {}): SqliteDatabase => {
+  const allowed = 'from' in options ? ['from'] : ['name', 'settings'];
+  const unknown = Object.keys(options).find((name) => !allowed.includes(name));
+  if (unknown !== undefined)
+    throw new ConfigurationError('BAD_OPTION', `sqliteDatabase({ … }): ${unknown} is no option here; pass name and settings, or only from`);
+  if ('from' in options) {
+    const { from } = options;
+    if (from?.versions === undefined)
+      throw new ConfigurationError('BAD_OPTION', 'sqliteDatabase({ … }): from is no database; pass what sqlite({ … }) returned');
+    return new SqliteDatabase(from.group as Group<LogClient>, from.settings, true);
+  }
+  const { name = 'sqlite', settings = {} } = options;
+  return new SqliteDatabase(
+    group(name, multiPaxos(settings), machinePart(name, NO_FUNCTIONS, settings)) as Group<LogClient>,
+    settings,
+    false,
+  );
+};

@@ -1,0 +1,70 @@
+/*
+ * Nodes take turns to write. A node runs transactions on its own replica without committing them, and logs the statements with their *base*:
+ * the number of writes that the replica had applied. An entry with another base has no effect anywhere. That rule alone makes transactions
+ * serializable. The turn only avoids conflicts. (Specification: `test/sqlite/turn-specification.ts`)
+ */
+
+/** Log time after which a silent holder loses the turn to a waiting node. */
+export const LEASE_MS = 1000;
+
+/** One life of one node: its name, a space, and a random id. */
+export type WriterId = string;
+
+export const nodeOf = (writer: WriterId): string => writer.slice(0, writer.lastIndexOf(' '));
+
+export interface TurnState {
+  /** Entries that were applied, whether accepted or not. */
+  readonly entries: number;
+  /** Accepted entries that had statements, and calls of named writes since the first entry. */
+  readonly writes: number;
+  /** The `id` of the entry that wrote last. */
+  readonly lastWrite: string;
+  readonly holder: WriterId | null;
+  readonly leaseMs: number;
+  /** In log time. */
+  readonly expiresAt: number;
+  /** Empty if there is no holder. */
+  readonly queue: readonly WriterId[];
+}
+
+export const INITIAL_TURN: TurnState = { entries: 0, writes: 0, lastWrite: '', holder: null, leaseMs: LEASE_MS, expiresAt: 0, queue: [] };
+
+export interface TurnRequest {
+  readonly writer: WriterId;
+  readonly seq: number;
+  /** Null if the entry only concerns the turn. */
+  readonly base: number | null;
+  /** `keep`: take or renew the turn. `requeue`: pass it on, and wait for it again. */
+  readonly next: 'keep' | 'requeue' | 'release';
+  readonly leaseMs: number;
+}
+
+export const entryId = ({ writer, seq }: Pick<TurnRequest, 'writer' | 'seq'>): string => `${writer} ${seq}`;
+
+/** Applies an entry to the turn. `base`: that of the replica; undefined if no entry can be accepted now. */
+export const advanceTurn = (
+  state: TurnState,
+  request: TurnRequest,
+  { base, time, hasWrites }: { readonly base: number | undefined; readonly time: number; readonly hasWrites: boolean },
+): { readonly state: TurnState; readonly isAccepted: boolean } => {
+  const { writer, next } = request;
+  const isEarlierLife = (other: WriterId): boolean => other !== writer && nodeOf(other) === nodeOf(writer);
+  const queue = state.queue.filter((other) => !isEarlierLife(other));
+  let { holder, leaseMs, expiresAt } = state;
+  const grant = (to: WriterId | undefined, ms = LEASE_MS): void => {
+    holder = to ?? null;
+    leaseMs = ms;
+    expiresAt = time + ms;
+  };
+  if (holder !== null && holder !== writer && (time >= expiresAt || isEarlierLife(holder))) grant(queue.shift());
+  const hasTurn = holder === null || holder === writer;
+  // accept: its base is the present one
+  const isAccepted = hasTurn && request.base === base;
+  const mustRetry = request.base !== null && !isAccepted;
+  const keeps = hasTurn && next === 'keep';
+  if (!keeps && (next !== 'release' || mustRetry) && !queue.includes(writer)) queue.push(writer);
+  if (keeps) grant(writer, request.leaseMs);
+  else if (hasTurn) grant(queue.shift());
+  const { writes, lastWrite } = isAccepted && hasWrites ? { writes: state.writes + 1, lastWrite: entryId(request) } : state;
+  return { state: { entries: state.entries + 1, writes, lastWrite, holder, leaseMs, expiresAt, queue }, isAccepted };
+};

@@ -1,0 +1,66 @@
+import { msgpack } from '@synod/core';
+import { TransactionError } from '../calls.js';
+import { sqliteError } from '../result-codes.js';
+
+/** What can be bound. A boolean is stored as 1 or 0, and `undefined` as NULL. */
+export type SqlValue = null | undefined | boolean | number | bigint | string | ArrayBuffer | ArrayBufferView;
+
+/** The values for `?` in order, or those for `:name`, `@name` and `$name` by name. */
+export type SqlArguments = readonly SqlValue[] | Readonly<Record<string, SqlValue>>;
+
+/** The result of one statement. */
+export interface SqlResult<Row = Record<string, unknown>> {
+  readonly columns: readonly string[];
+  /** Each row as an object, by column name. */
+  readonly rows: Row[];
+  /** Each row as an array, in the order of `columns`. */
+  readonly values: unknown[][];
+  readonly rowsAffected: number;
+  /** Of the last insert in this transaction. Undefined for a statement that returns rows. */
+  readonly lastInsertRowid: number | bigint | undefined;
+}
+
+export type RawResult = Omit<SqlResult, 'rows'>;
+
+export const emptyResult = (): RawResult => ({ columns: [], values: [], rowsAffected: 0, lastInsertRowid: undefined });
+
+export const withRows = <Row>({ columns, values, rowsAffected, lastInsertRowid }: RawResult): SqlResult<Row> => {
+  const rows = values.map((row) => {
+    const object: Record<string, unknown> = {};
+    for (let i = 0; i < columns.length; i++) object[columns[i] as string] = row[i];
+    return object as Row;
+  });
+  return { columns, rows, values, rowsAffected, lastInsertRowid };
+};
+
+const normalize = (value: unknown): unknown => {
+  // Decoders treat unpaired surrogates differently.
+  if (typeof value === 'string') return value.replace(/\p{Surrogate}/gu, '\ufffd');
+  if (typeof value === 'number' || value === null) return value;
+  if (value === undefined) return null;
+  if (typeof value === 'boolean') return Number(value);
+  if (typeof value === 'bigint' && BigInt.asIntN(64, value) === value) return value;
+  if (ArrayBuffer.isView(value)) return Buffer.from(value.buffer, value.byteOffset, value.byteLength);
+  if (value instanceof ArrayBuffer) return Buffer.from(value);
+  const kind =
+    value instanceof Date ? 'a Date' : typeof value === 'bigint' ? 'a bigint of more than 64 bits' : `a value of type ${typeof value}`;
+  throw sqliteError('MISUSE', `${kind} cannot be bound; convert it to a number, a string or bytes`);
+};
+
+const codec = msgpack<unknown[]>();
+
+/** A copy of the arguments, so the caller may reuse its buffers. Throws `TransactionError` (`SQLITE_MISUSE`). */
+export const encodeArguments = (args: SqlArguments = []): Uint8Array => {
+  if (Array.isArray(args)) return codec.encode(args.map(normalize));
+  if (typeof args !== 'object' || args === null) throw sqliteError('MISUSE', 'pass the arguments as an array, or as an object by name');
+  return codec.encode([Object.fromEntries(Object.entries(args).map(([name, value]) => [name, normalize(value)]))]);
+};
+
+export const decodeArguments = (bytes: Uint8Array): readonly unknown[] => codec.decode(bytes);
+
+/** Gives errors of both drivers, and of the guards, one class. */
+export const asTransactionError = (error: unknown): TransactionError => {
+  if (error instanceof TransactionError) return error;
+  const { code, message } = error as { readonly code?: unknown; readonly message: string };
+  return new TransactionError(typeof code === 'string' && code.startsWith('SQLITE_') ? code : 'SQLITE_MISUSE', message, { cause: error });
+};

@@ -1,0 +1,285 @@
+import { isCallError, type LogClient, OverloadedError } from '@synod/core';
+import type { Subscription } from 'rxjs';
+import { Draft, type DraftOptions, type Finished, lostTurn } from './draft.js';
+import { type Entry, type EntryResult, packTransactions } from './entry.js';
+import {
+  commitError,
+  deadlineError,
+  type EndedJob,
+  endedError,
+  type Job,
+  type Session,
+  settle,
+  timeoutError,
+  type WaitingJob,
+} from './job.js';
+import type { LocalReplica } from './local-replica.js';
+import { entryId, LEASE_MS } from './turn.js';
+import { asTransactionError } from './values.js';
+
+/** A batch starts no further transaction after this time, or with this many transactions or bytes. */
+const MAX_BATCH = { ms: 20, transactions: 512, bytes: 64 * 1024 };
+const MAX_WAITING = 65_536;
+/** A holder renews its lease, and a waiting node repeats its request, this often. */
+const RENEW_MS = LEASE_MS / 4;
+/** Deadlines are checked this often. */
+const TICK_MS = 50;
+/** Finished transactions wait this long for one that awaits something else. */
+const FLUSH_MS = 2;
+/** The next round of the event loop, in which callers that were just answered have queued their next transactions. */
+const NEXT_ROUND_MS = 0.001;
+/** The deadline of an entry without transactions, and the longest wait for the local replica to apply an answered entry. */
+const CONTROL_DEADLINE_MS = 5000;
+
+export type WriterOptions = Omit<DraftOptions, 'areKeysOff'>;
+
+interface Running {
+  readonly startedAt: number;
+  readonly waiting: WaitingJob;
+  /** Rolls it back, and rejects its job at once. */
+  abort(error: unknown): void;
+}
+
+/** Runs the transactions of one node in order while the node has the turn, and submits them in batches. One entry is in flight at a time. */
+export class Writer {
+  #waiting: WaitingJob[] = [];
+  #running: Running | undefined;
+  #ended: EndedJob[] = [];
+  #draft: Draft | undefined;
+  #batch = { startedAt: 0, bytes: 0 };
+  #seq = 0;
+  #isInFlight = false;
+  /** The last answer: the local replica must have applied as many entries before the next one is built. */
+  #answered = { entries: 0, at: 0 };
+  #sentAt = Number.NEGATIVE_INFINITY;
+  #hasFailed = false;
+  #isStepping = false;
+  #timer: { readonly at: number; readonly subscription: Subscription } | undefined;
+
+  constructor(
+    private readonly log: Pick<LogClient<Entry, unknown>, 'submit$'>,
+    readonly replica: LocalReplica,
+    private readonly options: WriterOptions,
+  ) {
+    replica.onChange = () => this.#wake(NEXT_ROUND_MS);
+  }
+
+  enqueue(job: Job): void {
+    if (this.#waiting.length >= MAX_WAITING) return job.reject(new OverloadedError('too many transactions wait on this node'));
+    this.#waiting.push({ job, expiresAt: this.#now + job.deadlineMs, leaseMs: job.leaseMs });
+    this.#wake(NEXT_ROUND_MS);
+  }
+
+  get #now(): number {
+    return this.replica.services.scheduler.now();
+  }
+
+  #wake(delayMs: number): void {
+    const at = this.#now + delayMs;
+    if (this.#timer !== undefined && this.#timer.at <= at) return;
+    this.#timer?.subscription.unsubscribe();
+    const subscription = this.replica.services.scheduler.schedule(() => {
+      this.#timer = undefined;
+      this.#step(true);
+    }, delayMs);
+    this.#timer = { at, subscription };
+  }
+
+  #step(checksDeadlines: boolean): void {
+    if (this.#isStepping) return;
+    this.#isStepping = true;
+    try {
+      if (checksDeadlines) this.#checkDeadlines();
+      if (this.#isReady) this.#advance();
+    } catch (error) {
+      // The node has stopped, or its database has failed.
+      this.#rejectAll(error);
+    } finally {
+      this.#isStepping = false;
+    }
+    if (this.#running !== undefined && this.#ended.length > 0 && !this.#isInFlight) this.#wake(FLUSH_MS);
+    else if (this.#running !== undefined || this.#waiting.length > 0 || this.#ended.length > 0) this.#wake(TICK_MS);
+  }
+
+  get #isReady(): boolean {
+    if (this.#isInFlight || (this.#hasFailed && this.#now - this.#sentAt < TICK_MS)) return false;
+    if (this.replica.database().turn.entries >= this.#answered.entries) return true;
+    if (this.#now - this.#answered.at < CONTROL_DEADLINE_MS) return false;
+    this.#draft?.lose();
+    this.#answered = { entries: 0, at: 0 };
+    return true;
+  }
+
+  #checkDeadlines(): void {
+    const now = this.#now;
+    const running = this.#running;
+    if (running !== undefined && now - running.startedAt > running.waiting.job.timeoutMs)
+      running.abort(timeoutError(running.waiting.job.timeoutMs));
+    const expired = this.#waiting.filter(({ expiresAt }) => expiresAt <= now);
+    if (expired.length === 0) return;
+    this.#waiting = this.#waiting.filter(({ expiresAt }) => expiresAt > now);
+    const isClusterLive = !this.#hasFailed && now - this.#answered.at < LEASE_MS;
+    for (const { job } of expired) job.reject(deadlineError(job, isClusterLive ? this.replica.database().turn.holder : null));
+  }
+
+  #advance(): void {
+    if (this.#draft !== undefined && this.#draft.base === undefined) this.#dropDraft();
+    while (this.#running === undefined && this.#canStart) this.#start(this.#waiting.shift() as WaitingJob);
+    const running = this.#running;
+    const isRenewalDue = this.#now - this.#sentAt >= RENEW_MS;
+    if (running !== undefined) {
+      if (isRenewalDue || (this.#ended.length > 0 && this.#now - running.startedAt >= FLUSH_MS)) this.#sendBatch();
+      return;
+    }
+    if (this.#ended.length > 0) return this.#sendBatch();
+    this.#dropDraft();
+    const { holder, queue } = this.replica.database().turn;
+    const [next] = this.#waiting;
+    if (next === undefined) {
+      if (holder === this.replica.id) this.#send([], null, 'release', LEASE_MS);
+    } else if (isRenewalDue || !queue.includes(this.replica.id)) this.#send([], null, 'keep', next.leaseMs);
+  }
+
+  get #canStart(): boolean {
+    const [next] = this.#waiting;
+    const { holder, leaseMs, entries } = this.replica.database().turn;
+    // Before the first entry, the base does not count named writes.
+    if (next === undefined || entries === 0) return false;
+    const hasTurn =
+      holder === this.replica.id ? next.leaseMs <= leaseMs : holder === null && next.job.isRepeatable && next.leaseMs <= LEASE_MS;
+    const [first] = this.#ended;
+    if (!hasTurn || first === undefined) return hasTurn;
+    if (first.job.isolation !== null || next.job.isolation !== null) return false;
+    const { startedAt, bytes } = this.#batch;
+    return this.#ended.length < MAX_BATCH.transactions && bytes < MAX_BATCH.bytes && this.#now - startedAt < MAX_BATCH.ms;
+  }
+
+  #start(waiting: WaitingJob): void {
+    const { job } = waiting;
+    const { clock, random } = this.replica.services;
+    const startedAt = this.#now;
+    if (this.#ended.length === 0) {
+      this.#draft = new Draft(this.replica.database, { ...this.options, areKeysOff: job.isolation === 'foreign keys off' });
+      this.#batch = { startedAt, bytes: 0 };
+    }
+    const draft = this.#draft as Draft;
+    let closedBy: (() => unknown) | undefined;
+    const end = (given: EndedJob['outcome']): void => {
+      if (closedBy !== undefined) return;
+      closedBy = endedError;
+      let [outcome, finished]: [EndedJob['outcome'], Finished | undefined] = [given, undefined];
+      try {
+        if ('value' in given) finished = draft.commit();
+        else draft.rollback();
+      } catch (error) {
+        outcome = { error: asTransactionError(error) };
+      }
+      this.#running = undefined;
+      this.#ended.push({ ...waiting, outcome, finished, durationMs: this.#now - startedAt });
+      this.#batch.bytes += finished?.bytes ?? 0;
+      this.#step(false);
+    };
+    const abort = (error: unknown): void => {
+      closedBy = () => error;
+      this.#running = undefined;
+      job.reject(error);
+      draft.rollback();
+    };
+    const session: Session = {
+      execute: (request) => {
+        if (closedBy !== undefined) throw closedBy();
+        try {
+          return draft.execute(request);
+        } catch (error) {
+          throw asTransactionError(error);
+        }
+      },
+      commit: (value) => end({ value }),
+      rollback: (error) => end({ error }),
+    };
+    this.#running = { startedAt, waiting, abort };
+    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), random.uint32());
+    job.start(session);
+  }
+
+  /** Sends as many ended transactions as fit into an entry. Without any, it renews the lease of the running one. */
+  #sendBatch(): void {
+    const draft = this.#draft as Draft;
+    const { base } = draft;
+    if (base === undefined) {
+      this.#dropDraft();
+      return this.#wake(NEXT_ROUND_MS);
+    }
+    let bytes = 0;
+    const maxBytes = Math.min(2 * MAX_BATCH.bytes, this.options.maxBytes);
+    const excess = this.#ended.findIndex(({ finished }, i) => (bytes += finished?.bytes ?? 0) > maxBytes && i > 0);
+    const batch = this.#ended.splice(0, excess < 0 ? this.#ended.length : excess);
+    const continues = this.#running !== undefined || this.#ended.length > 0;
+    // Callers tend to come back at once, and an interactive transaction would need another round to get the turn.
+    const expectsMore =
+      this.#waiting.length > 0 || this.replica.database().turn.queue.length > 0 || batch.some(({ job }) => !job.isRepeatable);
+    if (!continues) draft.suspend();
+    this.#send(batch, base, continues ? 'keep' : expectsMore ? 'requeue' : 'release', this.#running?.waiting.leaseMs ?? LEASE_MS);
+  }
+
+  #send(batch: readonly EndedJob[], base: number | null, next: Entry['next'], leaseMs: number): void {
+    const logged = batch.flatMap(({ finished }) => (finished === undefined ? [] : [finished.logged]));
+    const first = batch[0]?.job.isolation ?? null;
+    const isolation = logged.length > 0 || first === 'vacuum' ? first : null;
+    const entry: Entry = { writer: this.replica.id, seq: ++this.#seq, base, next, leaseMs, isolation, ...packTransactions(logged) };
+    const draft = this.#draft;
+    draft?.sent(entryId(entry), logged.length);
+    const deadline = batch.length === 0 ? CONTROL_DEADLINE_MS : Math.min(...batch.map(({ job }) => job.deadlineMs));
+    this.#isInFlight = true;
+    this.#sentAt = this.#now;
+    this.log.submit$(entry, { deadline }).subscribe({
+      next: (reply) => {
+        const { isAccepted, entries } = (reply as { readonly value: EntryResult }).value;
+        this.#isInFlight = this.#hasFailed = false;
+        this.#answered = { entries, at: this.#now };
+        if (isAccepted) for (const ended of batch) settle(ended);
+        else {
+          draft?.lose();
+          this.#retry(batch);
+        }
+        this.#wake(NEXT_ROUND_MS);
+      },
+      error: (error: unknown) => {
+        this.#isInFlight = false;
+        this.#hasFailed = true;
+        draft?.lose();
+        for (const ended of batch) ended.job.reject(commitError(ended, error));
+        const mayPass = batch.length > 0 || (isCallError(error) && ['UNAVAILABLE', 'UNKNOWN_OUTCOME', 'OVERLOADED'].includes(error.code));
+        if (!mayPass) this.#rejectAll(error);
+        else if (this.#waiting.length > 0 || this.#running !== undefined || this.#ended.length > 0) this.#wake(TICK_MS);
+      },
+    });
+  }
+
+  /** Gives up whatever has run and was not sent. */
+  #dropDraft(): void {
+    this.#running?.abort(lostTurn());
+    this.#retry(this.#ended.splice(0));
+    this.#draft?.suspend();
+    this.#draft = undefined;
+  }
+
+  /** These transactions have no effect. One that outlasted its lease asks for a longer one. */
+  #retry(lost: readonly EndedJob[]): void {
+    const repeated = lost
+      .filter(({ job }) => job.isRepeatable)
+      .map(({ job, expiresAt, leaseMs, durationMs }) => ({ job, expiresAt, leaseMs: Math.max(leaseMs, Math.ceil(4 * durationMs)) }));
+    this.#waiting = [...repeated, ...this.#waiting];
+    for (const { job } of lost) if (!job.isRepeatable) job.reject(lostTurn());
+  }
+
+  #rejectAll(error: unknown): void {
+    for (const { job } of [...this.#ended.splice(0), ...this.#waiting.splice(0)]) job.reject(error);
+    this.#draft?.lose();
+    try {
+      this.#running?.abort(error);
+    } catch {
+      // The job is rejected, and the database that could not roll back is closed or has failed.
+    }
+  }
+}

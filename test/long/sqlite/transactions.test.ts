@@ -1,0 +1,162 @@
+import { join } from 'node:path';
+import { colocated, MemoryNetwork, memoryTransport, type Part, type RunningNode, startNode, topology } from '@synod/core';
+import { type SqlClient, sqlite, sqliteDatabase } from '@synod/sqlite';
+import { fileStorage } from '@synod/storage-file';
+import { firstValueFrom } from 'rxjs';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { connect } from '../../../packages/sqlite/dist/driver.js';
+import { directory } from '../../support/machine.js';
+import { clientsOf, nodesWith, PATIENT } from './cluster.js';
+import { buildDriver } from './driver.js';
+
+beforeAll(buildDriver, 600_000);
+
+const bank = sqliteDatabase();
+const ACCOUNTS = ['CREATE TABLE accounts (id INTEGER PRIMARY KEY, balance INTEGER)', 'INSERT INTO accounts VALUES (0, 0), (1, 0), (2, 0)'];
+const balances = async (db: Pick<SqlClient, 'execute'>) => (await db.execute('SELECT balance FROM accounts ORDER BY id')).values.flat();
+
+const startIn = async (place: string, ...parts: readonly Part[]): Promise<RunningNode> => {
+  const node = await startNode(
+    { self: 'a', cluster: colocated(['a']) },
+    memoryTransport(new MemoryNetwork()),
+    fileStorage({ directory: place }),
+    ...parts,
+  );
+  onTestFinished(() => node.stop());
+  return node;
+};
+
+test('concurrent read-modify-write transactions from three nodes lose no update, and each callback runs once', async () => {
+  const { clients } = await clientsOf(bank);
+  await clients[0].batch(ACCOUNTS, PATIENT);
+  let calls = 0;
+  const increment = (db: SqlClient, i: number) =>
+    db.transaction(async (tx) => {
+      calls++;
+      const [[balance]] = (await tx.execute('SELECT balance FROM accounts WHERE id = 0')).values as [[number]];
+      if (i % 10 === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+      await tx.execute('UPDATE accounts SET balance = ? WHERE id = 0', [balance + 1]);
+      return balance;
+    }, PATIENT);
+  const blind = (db: SqlClient) => db.execute('UPDATE accounts SET balance = balance + 1 WHERE id = 1', [], PATIENT);
+  const work = clients.flatMap((db) => Array.from({ length: 15 }, (_, i) => Promise.all([increment(db, i), blind(db)])));
+  const seen = (await Promise.all(work)).map(([balance]) => balance);
+  expect([calls, new Set(seen).size]).toEqual([45, 45]);
+  for (const db of clients) expect(await balances(db)).toEqual([45, 45, 0]);
+});
+
+test('an open transaction blocks writers and is named, while reads and snapshots proceed', async () => {
+  const [a, b] = (await clientsOf(bank)).clients;
+  await a.batch(ACCOUNTS, PATIENT);
+  const snapshot = await b.begin({ ...PATIENT, readOnly: true });
+  const tx = await a.begin(PATIENT);
+  await tx.execute('UPDATE accounts SET balance = 1');
+  const blocked = b.execute('UPDATE accounts SET balance = balance * 10', [], PATIENT);
+  await expect.poll(() => a.status()).toEqual({ holder: 'a', waiting: ['b'] });
+  expect([await balances(a), await balances(b)]).toEqual([
+    [0, 0, 0],
+    [0, 0, 0],
+  ]);
+  await tx.commit();
+  await blocked;
+  expect([await balances(snapshot), await balances(b)]).toEqual([
+    [0, 0, 0],
+    [10, 10, 10],
+  ]);
+  await snapshot.commit();
+});
+
+test('when the holder stops, its transaction fails and the others proceed', async () => {
+  const { nodes, clients } = await clientsOf(bank);
+  const [a, , c] = clients;
+  await a.batch(ACCOUNTS, PATIENT);
+  const tx = await c.begin({ deadline: PATIENT.deadline });
+  await tx.execute('UPDATE accounts SET balance = 1').catch(() => {});
+  await nodes[2].stop();
+  await expect(tx.commit()).rejects.toMatchObject({ code: expect.stringMatching(/^(STOPPED|SQLITE_ABORT)$/) });
+  await expect(c.execute('DELETE FROM accounts')).rejects.toMatchObject({ code: 'STOPPED' });
+  await a.execute('UPDATE accounts SET balance = balance + 5', [], PATIENT);
+  expect(await balances(a)).toEqual([5, 5, 5]);
+});
+
+test('a replica that stores other values than the majority stops', async () => {
+  const place = await directory();
+  const network = new MemoryNetwork();
+  const ids = ['a', 'b', 'c'];
+  const start = (self: string) =>
+    startNode({ self, cluster: colocated(ids) }, memoryTransport(network), fileStorage({ directory: join(place, self) }), bank);
+  const nodes = await Promise.all(ids.map(start));
+  onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
+  const [a, , c] = nodes as [RunningNode, RunningNode, RunningNode];
+  await a.of(bank).batch(ACCOUNTS, PATIENT);
+  await c.of(bank).transaction(() => {}, { ...PATIENT, readOnly: true });
+  const file = connect(join(place, 'c/state/sqlite/1.sqlite'));
+  file.exec('UPDATE accounts SET balance = 7');
+  file.close();
+  const failure = firstValueFrom(c.failure$);
+  await a.of(bank).execute('UPDATE accounts SET balance = balance + 1', [], PATIENT);
+  expect(await failure).toMatchObject({ code: 'ANSWERED_ALONE' });
+});
+
+const first = sqlite({
+  schema: ACCOUNTS.join(';'),
+  write: { pay: (db) => db.prepare('UPDATE accounts SET balance = balance + 1').run().changes },
+  read: {},
+});
+const named = sqlite({ version: 2, before: first, migrate: 'CREATE INDEX balances ON accounts (balance)', write: first.write, read: {} });
+
+test('a database with named writes moves to statements in place, and then needs no functions', async () => {
+  const place = await directory();
+  const old = await startIn(place, named);
+  await expect.poll(() => old.status().groups.sqlite?.version).toBe(2);
+  await old.of(named).pay(undefined, PATIENT);
+  await old.stop();
+
+  const moved = sqliteDatabase({ from: named });
+  const both = await startIn(place, moved);
+  const tx = await both.of(moved).begin(PATIENT);
+  await tx.execute('UPDATE accounts SET balance = 100');
+  await both.of(named).pay(undefined, PATIENT);
+  await expect(tx.commit()).rejects.toMatchObject({ code: 'SQLITE_BUSY' });
+  await both.of(moved).execute('UPDATE accounts SET balance = balance * 10');
+  await both.stop();
+
+  const db = (await startIn(place, bank)).of(bank);
+  await db.execute('DELETE FROM accounts WHERE id = 2');
+  expect(await balances(db)).toEqual([20, 20]);
+});
+
+test('a node without the functions stops at a named call, instead of skipping it', async () => {
+  const { nodes } = await nodesWith(first, first, bank);
+  const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
+  await nodes[0]?.of(first).pay(undefined, PATIENT);
+  expect((await failure).message).toContain('sqliteDatabase({ from })');
+});
+
+test('a log of an older format takes named writes, and statements only after the upgrade', async () => {
+  const place = await directory();
+  const withFormat = (format: number) => sqlite({ schema: ACCOUNTS.join(';'), write: first.write, read: {}, settings: { format } });
+  const older = withFormat(7);
+  const moved = sqliteDatabase({ from: older });
+  const node = await startIn(place, moved);
+  expect(await Promise.all([1, 2, 3].map(() => node.of(older).pay(undefined, PATIENT)))).toEqual([3, 3, 3]);
+  await expect(node.of(moved).execute('DELETE FROM accounts')).rejects.toMatchObject({ code: 'OLD_NODES' });
+  await node.stop();
+
+  const newer = sqliteDatabase({ from: withFormat(8) });
+  const next = await startIn(place, newer);
+  await next.of(newer.group).upgrade(PATIENT);
+  await next.of(newer).execute('DELETE FROM accounts WHERE id > 0');
+  expect(await balances(next.of(newer))).toEqual([3]);
+});
+
+test('a node without a replica is refused', async () => {
+  const network = new MemoryNetwork();
+  const place = await directory();
+  const cluster = topology({ a: ['proposer', 'leader', 'acceptor', 'learner'], b: ['proposer'] });
+  const nodes = await Promise.all(
+    ['a', 'b'].map((self) => startNode({ self, cluster }, memoryTransport(network), fileStorage({ directory: join(place, self) }), bank)),
+  );
+  onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
+  await expect(nodes[1]?.of(bank).execute('SELECT 1', [], PATIENT)).rejects.toThrow('node b has none');
+});
