@@ -1,35 +1,20 @@
 import { extendDigest } from '@synod/core/consensus';
 import type { Db } from './calls.js';
-import { digestOf, statementDigest } from './digest.js';
-import { DraftSavepoints } from './draft-savepoints.js';
 import { type Connection, connect, type Statement } from './driver.js';
 import { guard } from './guards.js';
 import { Metadata } from './metadata.js';
-import { changeInCall, changeTables, rereadTables } from './migration.js';
+import { changeTables } from './migration.js';
 import { Progress } from './progress.js';
-import { MAX_RECURSION_STEPS, RecursionLimit } from './recursion-limit.js';
-import { isTrouble } from './result-codes.js';
-import { RowChecksum } from './row-checksum.js';
-import { answerTheSame, type Moment } from './same-everywhere.js';
+import type { Moment } from './same-everywhere.js';
 import { shapeOf, textOf } from './shape.js';
-import { prepareForCall } from './shared-transaction.js';
-import { type Access, Prepared, withAccess } from './statement.js';
+import { withAccess } from './statement.js';
+import { StatementRunner } from './statement-runner.js';
 import { INITIAL_TURN, type TurnState } from './statements/turn.js';
-
-const MOST_STATEMENTS = 1000;
 
 const OWN_TABLES = `
   CREATE TABLE _synod (id INTEGER PRIMARY KEY CHECK (id = 0), next INTEGER NOT NULL, version INTEGER NOT NULL, knows INTEGER NOT NULL, digest INTEGER NOT NULL, made INTEGER NOT NULL, come INTEGER NOT NULL);
   CREATE TABLE _synod_results (first INTEGER PRIMARY KEY, results BLOB NOT NULL);
   INSERT INTO _synod VALUES (0, 0, 1, 0, 0, 0, 0);`;
-
-export interface GuardedStatement {
-  readonly sql: string;
-  readonly isSchemaChange: boolean;
-  readonly values: readonly unknown[];
-  readonly moment: Moment;
-  readonly maxSteps: number;
-}
 
 const ownStatements = (db: Connection) => {
   const own = (sql: string): Statement => db.prepare(sql);
@@ -37,8 +22,6 @@ const ownStatements = (db: Connection) => {
     begin: own('BEGIN IMMEDIATE'),
     commit: own('COMMIT'),
     mark: own('SAVEPOINT call'),
-    // Otherwise last_insert_rowid() and changes() would tell of the call before, which a node that has started again did not execute.
-    zero: own('REPLACE INTO temp._synod_zero VALUES (0)'),
     undo: own('ROLLBACK TO call'),
     release: own('RELEASE call'),
     pages: own('PRAGMA page_count').pluck(),
@@ -49,25 +32,13 @@ const ownStatements = (db: Connection) => {
 export class Database {
   readonly #db: Connection;
   readonly #own: ReturnType<typeof ownStatements>;
-  /** They go when tables change: at a node that starts later, one for a table that is gone cannot be prepared. */
-  readonly #statements = new Map<string, Prepared>();
   readonly #pageBytes: number;
   #version: number;
-  /** Of all that was written, in the order of the log. */
-  #digest: number;
   /** Whether calls were answered that are not committed yet. */
   #hasBegun = false;
-  #schemaEpoch = 0;
   #storedTurn: TurnState;
   #hasKeysOff = false;
-  #defersKeys = false;
-  /** Of the statement that `runStatement` is running. */
-  #moment: Moment | undefined;
   readonly #metadata: Metadata;
-  readonly #recursion: RecursionLimit;
-  readonly #rows: RowChecksum;
-  /** Whether the rules of log format 8 apply: rows are checksummed instead of statements, and recursion is limited. */
-  #isFormat8: boolean;
 
   /** `schema`: makes the tables of a new one. Throws what SQLite throws. */
   constructor(at: string | Uint8Array, schema: string, moment: () => Moment) {
@@ -79,10 +50,7 @@ export class Database {
       db.pragma('synchronous = NORMAL');
       // Statement journals and sorts grow with the table. An encrypted database is in memory, and must not spill plaintext.
       db.pragma(`temp_store = ${this.path === undefined ? 'MEMORY' : 'FILE'}`);
-      this.#recursion = new RecursionLimit(db);
-      this.#rows = new RowChecksum(db);
-      answerTheSame(db, () => this.#moment ?? moment());
-      db.exec('CREATE TEMP TABLE _synod_zero (id INTEGER PRIMARY KEY)');
+      this.runner = new StatementRunner(db, moment, { trouble: () => this.trouble, giveUp: (error) => this.#giveUp(error) });
       if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = '_synod'").get() === undefined)
         changeTables(db, [OWN_TABLES, schema], 'schema', () => {
           db.prepare('UPDATE _synod SET digest = ?, made = ?').run(shapeOf(db), textOf(schema));
@@ -92,12 +60,10 @@ export class Database {
       const { version, digest, made } = db.prepare('SELECT * FROM _synod').get() as Readonly<Record<'version' | 'digest' | 'made', number>>;
       this.isOfAnotherSchema = made !== textOf(schema);
       this.#metadata = new Metadata(db);
-      this.#isFormat8 = this.#metadata.get('format') !== undefined;
-      if (this.#isFormat8) this.#rows.watchTables();
+      if (this.#metadata.get('format') !== undefined) this.runner.useFormat8();
       this.turn = this.#storedTurn = this.#metadata.get<TurnState>('turn') ?? INITIAL_TURN;
-      this.drafts = new DraftSavepoints(db, this);
       this.progress = new Progress(db);
-      this.#digest = digest;
+      this.runner.digest = digest;
       this.#version = version;
       this.#own = ownStatements(db);
       this.#pageBytes = db.pragma('page_size', { simple: true }) as number;
@@ -112,11 +78,10 @@ export class Database {
 
   readonly progress: Progress;
 
+  readonly runner: StatementRunner;
+
   /** Undefined if it is in memory. */
   readonly path: string | undefined;
-
-  /** Changes that are only tried. Every other use of the connection rolls them back first. */
-  readonly drafts: DraftSavepoints;
 
   /** Stored with the next commit. */
   turn: TurnState;
@@ -150,15 +115,6 @@ export class Database {
     return this.turn.writes + this.#version;
   }
 
-  /** Changes whenever the schema may have. */
-  get schemaEpoch(): number {
-    return this.#schemaEpoch;
-  }
-
-  get connection(): Pick<Connection, 'prepare'> {
-    return this.#db;
-  }
-
   /** True from `turnKeysOff` until the next commit. */
   get hasKeysOff(): boolean {
     return this.#hasKeysOff;
@@ -168,96 +124,11 @@ export class Database {
     return (this.#own.pages.get() as number) * this.#pageBytes;
   }
 
-  /** Statements are kept, and prepared once. */
-  readonly #prepared = (sql: string): Prepared => {
-    if (this.trouble !== undefined) throw this.trouble;
-    this.#recursion.remaining = MAX_RECURSION_STEPS;
-    this.#rows.take();
-    let prepared = this.#statements.get(sql);
-    if (prepared === undefined) {
-      prepared = new Prepared(prepareForCall(this.#db, sql, this.#isFormat8), sql);
-      // Whoever writes values into SQL has a new one each time.
-      if (this.#statements.size >= MOST_STATEMENTS) this.#statements.clear();
-      this.#statements.set(sql, prepared);
-    }
-    return prepared;
-  };
-
-  readonly #toRead: Access = { prepared: this.#prepared, taken: (sql) => this.#statements.delete(sql) };
-  readonly #toWrite: Access = {
-    prepared: this.#prepared,
-    wrote: ({ digest: text }, values, how, result) => {
-      if (!this.#isFormat8) this.#digest = extendDigest(this.#digest, statementDigest(text, values, how, result));
-      else this.#checksumWrite(values, how === 'run' && (result as ReturnType<Statement['run']>).changes > 0);
-    },
-    changing: (sql, run) => this.#changeSchema(sql, run),
-    threw: (error) => {
-      if (!this.#db.inTransaction || isTrouble(error)) this.#giveUp(error);
-    },
-  };
-
-  #checksumWrite(values: readonly unknown[], hasChanges: boolean): void {
-    // Virtual tables have no triggers.
-    const digest = this.#rows.take() || (hasChanges ? digestOf(values) : 0);
-    if (digest !== 0) this.#digest = extendDigest(this.#digest, digest);
-  }
-
-  #changeSchema<T>(sql: string, run: () => T): T {
-    this.#schemaChanged();
-    if (!this.#isFormat8) return changeInCall(this.#db, run);
-    try {
-      this.#rows.unwatchTables(sql);
-      const result = changeInCall(this.#db, run);
-      // Which tables ANALYZE creates depends on the driver.
-      this.#rows.add(shapeOf(this.#db, (name) => !name.startsWith('sqlite_stat')));
-      return result;
-    } finally {
-      this.#rows.watchTables();
-    }
-  }
-
-  #schemaChanged(): void {
-    this.#schemaEpoch++;
-    this.#statements.clear();
-  }
-
-  schemaRolledBack(): void {
-    this.#schemaChanged();
-    rereadTables(this.#db);
-  }
-
-  /** Runs one statement of a read, a draft or an entry, with the guards and the checksum. */
-  runStatement<Result extends { readonly rowsAffected: number }>(statement: GuardedStatement, run: () => Result): Result {
-    this.#recursion.remaining = statement.maxSteps;
-    this.#moment = statement.moment;
-    this.#rows.take();
-    try {
-      const result = statement.isSchemaChange ? this.#changeSchema(statement.sql, run) : run();
-      if (!this.drafts.isOpen) this.#checksumWrite(statement.values, result.rowsAffected > 0);
-      return result;
-    } catch (error) {
-      if (isTrouble(error)) this.#giveUp(error);
-      throw error;
-    } finally {
-      this.#moment = undefined;
-    }
-  }
-
-  /** Makes `last_insert_rowid()` and `changes()` independent of earlier transactions. */
-  resetLastInsert(): void {
-    this.#own.zero.run();
-  }
-
-  deferKeys(isOn: boolean): void {
-    if (isOn !== this.#defersKeys) this.#db.exec(`PRAGMA defer_foreign_keys = ${Number(isOn)}`);
-    this.#defersKeys = isOn;
-  }
-
   openDraft(owner: object, areKeysOff: boolean): void {
     this.#check();
     if (areKeysOff || this.#hasKeysOff) this.commit();
     this.#takeBack();
-    this.drafts.open(owner, areKeysOff);
+    this.runner.drafts.open(owner, areKeysOff);
   }
 
   /** SQLite changes that setting only between transactions. So this commits: call it before the first command of a slot. */
@@ -276,25 +147,23 @@ export class Database {
 
   /** Applies the rules of log format 8 from the next call on. */
   useFormat8(): void {
-    if (this.#isFormat8) return;
+    if (this.runner.isFormat8) return;
     this.#check();
     try {
       this.#begin();
       this.#metadata.set('format', 8);
-      this.#rows.watchTables();
+      this.runner.useFormat8();
     } catch (error) {
       this.#giveUp(error);
       throw error;
     }
-    this.#statements.clear();
-    this.#isFormat8 = true;
   }
 
   /** Runs a read of the user. */
   read<T>(run: (db: Db) => T): T {
     this.#check();
     try {
-      return withAccess(this.#toRead, run);
+      return withAccess(this.runner.toRead, run);
     } finally {
       this.#check();
     }
@@ -306,7 +175,7 @@ export class Database {
    */
   #check(): void {
     try {
-      this.drafts.close();
+      this.runner.drafts.close();
     } catch (error) {
       this.#giveUp(error);
     }
@@ -317,7 +186,7 @@ export class Database {
 
   /** The same where the same was written; empty while calls come again, and the database is ahead of them. */
   get digest(): string {
-    return this.progress.isAhead ? '' : this.#digest.toString(16);
+    return this.progress.isAhead ? '' : this.runner.digest.toString(16);
   }
 
   /** Executes one call of a slot. If `run` throws, nothing of it stays, and `thrown` gives the result. Throws `trouble`, even if `run` has caught that. */
@@ -340,18 +209,18 @@ export class Database {
 
   #execute(slot: number, run: (db: Db) => Uint8Array, thrown: (error: unknown) => Uint8Array): Uint8Array {
     this.#begin();
-    const [digest, schemaEpoch] = [this.#digest, this.#schemaEpoch];
+    const [digest, schemaEpoch] = [this.runner.digest, this.runner.schemaEpoch];
     let result: Uint8Array;
     this.#own.mark.run();
-    this.#own.zero.run();
+    this.runner.resetLastInsert();
     try {
-      result = withAccess(this.#toWrite, run);
+      result = withAccess(this.runner.toWrite, run);
     } catch (error) {
       this.#check();
       result = thrown(error);
       this.#own.undo.run();
-      this.#digest = digest;
-      if (this.#schemaEpoch > schemaEpoch) this.schemaRolledBack();
+      this.runner.digest = digest;
+      if (this.runner.schemaEpoch > schemaEpoch) this.runner.schemaRolledBack();
     }
     this.#check();
     this.#own.release.run();
@@ -363,7 +232,7 @@ export class Database {
     this.#check();
     if (!this.#hasBegun) return;
     try {
-      this.progress.write(this.progress.next, this.#digest);
+      this.progress.write(this.progress.next, this.runner.digest);
       if (this.turn !== this.#storedTurn) this.#metadata.set('turn', this.turn);
       this.#storedTurn = this.turn;
       this.#own.commit.run();
@@ -381,15 +250,14 @@ export class Database {
   migrate(sql: string, version: number, slot: number): void {
     let digest = 0;
     this.#changeTables([sql], () => {
-      digest = extendDigest(this.#digest, shapeOf(this.#db));
+      digest = extendDigest(this.runner.digest, shapeOf(this.#db));
       this.#db.prepare('UPDATE _synod SET version = ?').run(version);
       // So it is known to be ahead, if the log before that slot comes again.
       this.progress.write(slot + 1, digest);
       return 'COMMIT';
     });
-    this.#schemaChanged();
     this.#version = version;
-    this.#digest = digest;
+    this.runner.digest = digest;
     this.progress.pass(slot);
   }
 
@@ -414,13 +282,8 @@ export class Database {
   #changeTables(sql: readonly string[], end: () => 'COMMIT' | 'ROLLBACK'): void {
     this.commit();
     this.#takeBack();
-    this.#rows.unwatchTables(sql.join());
-    this.#own.zero.run();
-    try {
-      changeTables(this.#db, sql, 'migrate', end);
-    } finally {
-      if (this.#isFormat8) this.#rows.watchTables();
-    }
+    this.runner.resetLastInsert();
+    this.runner.changingTables(sql.join(), () => changeTables(this.#db, sql, 'migrate', end));
   }
 
   /** Commits, and writes no more until a thread has given it back. */

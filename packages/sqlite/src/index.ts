@@ -5,6 +5,7 @@ export { type Db, type Read, TransactionError, type Write } from './calls.js';
 export type { Statement } from './driver.js';
 export { type NextSqliteOptions, Sqlite, type SqliteCalls, type SqliteOptions, sqlite } from './sqlite.js';
 export type {
+  ImportProgress,
   ManualSqlTransaction,
   SqlClient,
   SqlExecuteOptions,

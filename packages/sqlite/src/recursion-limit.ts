@@ -1,3 +1,4 @@
+import type { TransactionError } from './calls.js';
 import type { Connection } from './driver.js';
 import { blanked } from './parameters.js';
 import { sqliteError } from './result-codes.js';
@@ -49,7 +50,11 @@ export const withRecursionLimit = (sql: string): string => {
   return insertions.sort(([a], [b]) => b - a).reduce((text, [at, inserted]) => text.slice(0, at) + inserted + text.slice(at), sql);
 };
 
-export const RECURSION_MESSAGE = `a recursive query took more than ${MAX_RECURSION_STEPS} steps. If the rows form a cycle, use UNION instead of UNION ALL, or limit the depth`;
+export const recursionError = (): TransactionError =>
+  sqliteError(
+    'INTERRUPT',
+    `a recursive query took more than ${MAX_RECURSION_STEPS} steps. If the rows form a cycle, use UNION instead of UNION ALL, or limit the depth`,
+  );
 
 /** Defines `_synod_step()` on a connection. */
 export class RecursionLimit {
@@ -58,7 +63,7 @@ export class RecursionLimit {
 
   constructor(db: Connection) {
     db.function('_synod_step', {}, () => {
-      if (--this.remaining < 0) throw sqliteError('INTERRUPT', RECURSION_MESSAGE);
+      if (--this.remaining < 0) throw recursionError();
       return 1;
     });
   }

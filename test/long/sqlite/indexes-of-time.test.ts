@@ -30,7 +30,10 @@ const databaseOf = (migrate: string, next = '') => {
       machine.apply(['run', sql], at());
       return outcome;
     },
-    migrate: () => machine.switchTo(2, at()),
+    migrate: (): void => {
+      machine.tryNewest();
+      machine.switchTo(2, at());
+    },
     /** As a node that starts later. */
     reopen: (): void => {
       const pieces = [...machine.snapshot()];

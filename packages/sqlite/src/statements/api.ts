@@ -40,6 +40,13 @@ export interface ManualSqlTransaction extends SqlTransaction {
   rollback(): Promise<void>;
 }
 
+/** How far an import has come. `rows` and `totalRows` count all tables. */
+export interface ImportProgress {
+  readonly table: string;
+  readonly rows: number;
+  readonly totalRows: number;
+}
+
 /** Which nodes hold and await the turn to write. */
 export interface SqlStatus {
   readonly holder: string | undefined;
@@ -59,6 +66,8 @@ export interface SqlClient {
   transaction<T>(run: (tx: SqlTransaction) => T | Promise<T>, options?: SqlTransactionOptions): Promise<T>;
   /** For libraries that commit and roll back themselves. */
   begin(options?: SqlTransactionOptions): Promise<ManualSqlTransaction>;
+  /** Copies an SQLite file into this database, which must be empty. Call it on one node, before the application uses the database. */
+  importFile(path: string, options?: { readonly onProgress?: (progress: ImportProgress) => void }): Promise<void>;
   /** As the replica of this node knows it. */
   status(): Promise<SqlStatus>;
 }

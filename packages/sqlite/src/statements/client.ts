@@ -13,6 +13,7 @@ import type {
 } from './api.js';
 import { BARRIER, type Entry } from './entry.js';
 import { Executor, type Request } from './executor.js';
+import { type ImportTarget, importFile } from './import-file.js';
 import { endedError, type Job, timeoutError } from './job.js';
 import { LocalReplica } from './local-replica.js';
 import { planOf } from './plan.js';
@@ -43,7 +44,7 @@ const checkedMs = (name: string, value: number): number => {
   throw sqliteError('MISUSE', `${name} is ${String(value)}; pass a positive number of ms, up to ${MAX_DELAY_MS}`);
 };
 
-const limitsOf = (options: SqlTransactionOptions): Pick<Job, 'isolation' | 'deadlineMs' | 'timeoutMs' | 'leaseMs'> => {
+const limitsOf = (options: SqlTransactionOptions): Pick<Job, 'isolation' | 'skipsKeyCheck' | 'deadlineMs' | 'timeoutMs' | 'leaseMs'> => {
   const {
     deadline = DEADLINE_MS,
     foreignKeys = true,
@@ -122,6 +123,30 @@ export class StatementClient implements SqlClient {
         await outcome.catch((error: unknown) => (error === ROLLED_BACK ? undefined : Promise.reject(error)));
       },
     };
+  }
+
+  async importFile(path: string, { onProgress }: Parameters<SqlClient['importFile']>[1] = {}): Promise<void> {
+    const limits = { ...limitsOf({ foreignKeys: false, timeout: TIMEOUT_MS, deadline: LONG_TIMEOUT_MS }), skipsKeyCheck: true };
+    const write: ImportTarget['write'] = (statements) =>
+      this.#write(
+        statements.map(({ sql, args }) => requestOf(sql, args)),
+        limits,
+      );
+    const writeIfEmpty: ImportTarget['write'] = (statements) =>
+      this.transaction(
+        async (tx) => {
+          const names = (await tx.execute<{ name: string }>('SELECT name FROM sqlite_schema')).rows.map(({ name }) => name);
+          const used = names.find((name) => !/^(_synod|sqlite_)/.test(name));
+          if (used !== undefined) throw sqliteError('MISUSE', `only an empty database can import a file, and this one has ${used}`);
+          for (const { sql } of statements) await tx.execute(sql);
+        },
+        { timeout: LONG_TIMEOUT_MS, deadline: LONG_TIMEOUT_MS },
+      );
+    try {
+      await importFile(path, { write, writeIfEmpty, maxBytes: this.options.maxBytes }, onProgress);
+    } catch (error) {
+      throw /^SQLITE_/.test(String((error as { readonly code?: unknown }).code)) ? asTransactionError(error) : error;
+    }
   }
 
   async status(): Promise<SqlStatus> {

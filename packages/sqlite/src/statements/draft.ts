@@ -38,6 +38,7 @@ interface OpenTransaction {
 
 export interface DraftOptions {
   readonly areKeysOff: boolean;
+  readonly skipsKeyCheck: boolean;
   /** Of one transaction. */
   readonly maxBytes: number;
   /** Named writes share a commit without a check of deferred keys. */
@@ -88,8 +89,8 @@ export class Draft {
     const { db } = this.#resume();
     const flags = { defersAll: false, hasDeferredAll: false, sawDeferredKey: false };
     this.#open = { time, seed, statements: [], savepoints: [], texts: new Set(), bytes: TRANSACTION_OVERHEAD_BYTES, ...flags };
-    db.drafts.mark();
-    db.resetLastInsert();
+    db.runner.drafts.mark();
+    db.runner.resetLastInsert();
   }
 
   execute(request: Request): RawResult {
@@ -108,10 +109,9 @@ export class Draft {
     try {
       const executor = this.#resume();
       const { statements, bytes } = open;
-      if (statements.length > 0 && (this.options.areKeysOff || open.hasDeferredAll)) executor.checkKeys();
-      else if (open.sawDeferredKey) for (const table of executor.deferredTables) executor.checkKeys(table);
-      executor.db.deferKeys(false);
-      executor.db.drafts.release();
+      if (statements.length > 0 && !this.options.skipsKeyCheck) this.#checkKeys(executor, open);
+      executor.db.runner.deferKeys(false);
+      executor.db.runner.drafts.release();
       this.#open = undefined;
       if (statements.length === 0) return undefined;
       const finished = { logged: loggedOf(open), bytes };
@@ -127,12 +127,17 @@ export class Draft {
     if (this.#open === undefined) return;
     this.#open = undefined;
     const db = this.database();
-    if (db.drafts.undo(this)) db.drafts.release();
+    if (db.runner.drafts.undo(this)) db.runner.drafts.release();
   }
 
   /** Frees the connection. */
   suspend(): void {
-    this.database().drafts.close();
+    this.database().runner.drafts.close();
+  }
+
+  #checkKeys(executor: Executor, open: OpenTransaction): void {
+    if (this.options.areKeysOff || open.hasDeferredAll) executor.checkKeys();
+    else if (open.sawDeferredKey) for (const table of executor.deferredTables) executor.checkKeys(table);
   }
 
   #write(executor: Executor, open: OpenTransaction, request: Request): RawResult {
@@ -168,7 +173,7 @@ export class Draft {
     if (plan.kind === 'defer keys') {
       open.defersAll = plan.isOn;
       open.hasDeferredAll ||= plan.isOn;
-      executor.db.deferKeys(plan.isOn);
+      executor.db.runner.deferKeys(plan.isOn);
     }
     if (!('name' in plan)) return;
     const { savepoints, statements } = open;
@@ -184,12 +189,12 @@ export class Draft {
 
   /** Rolls the open transaction back, and replays its statements. */
   #restart(executor: Executor, open: OpenTransaction): void {
-    if (executor.db.drafts.undo(this)) this.#orLose(() => this.#replayOpen(executor, open));
+    if (executor.db.runner.drafts.undo(this)) this.#orLose(() => this.#replayOpen(executor, open));
   }
 
   #replayOpen(executor: Executor, open: OpenTransaction): void {
     executor.replay(loggedOf(open));
-    executor.db.deferKeys(open.defersAll);
+    executor.db.runner.deferKeys(open.defersAll);
   }
 
   /** Brings the connection to the state of this draft. */
@@ -197,12 +202,12 @@ export class Draft {
     if (this.base === undefined) throw lostTurn();
     const executor = Executor.of(this.database());
     const { db } = executor;
-    if (db.drafts.isOpenFor(this)) return executor;
+    if (db.runner.drafts.isOpenFor(this)) return executor;
     db.openDraft(this, this.options.areKeysOff);
     this.#orLose(() => {
       for (const { logged } of this.#finished) executor.replay(logged);
       if (this.#open === undefined) return;
-      db.drafts.mark();
+      db.runner.drafts.mark();
       this.#replayOpen(executor, this.#open);
     });
     return executor;

@@ -37,7 +37,7 @@ export class Executor {
   #schemaEpoch: number;
 
   private constructor(readonly db: Database) {
-    this.#schemaEpoch = db.schemaEpoch;
+    this.#schemaEpoch = db.runner.schemaEpoch;
   }
 
   static of(db: Database): Executor {
@@ -50,7 +50,7 @@ export class Executor {
     const { statement, placeholders, columns, isSchemaChange } = this.#compile(sql);
     const bound = placeholders.fill(decodeArguments(values));
     statement.safeIntegers(bigints);
-    return this.db.runStatement({ sql, isSchemaChange, values: bound, moment, maxSteps }, (): RawResult => {
+    return this.db.runner.run({ sql, isSchemaChange, values: bound, moment, maxSteps }, (): RawResult => {
       if (statement.reader) {
         const rows = statement.all(...bound) as unknown[][];
         return { columns, values: rows, rowsAffected: kind === 'write' ? rows.length : 0, lastInsertRowid: undefined };
@@ -62,19 +62,19 @@ export class Executor {
 
   /** Executes a transaction that has already succeeded on this state. */
   replay([time, seed, defersKeys, statements]: LoggedTransaction): void {
-    this.db.resetLastInsert();
+    this.db.runner.resetLastInsert();
     // Its keys were checked. Turning the pragma off clears SQLite's count of violations, which could otherwise fail the shared commit.
-    if (defersKeys) this.db.deferKeys(true);
+    if (defersKeys) this.db.runner.deferKeys(true);
     for (const [nth, [sql, values]] of statements.entries())
       this.run({ sql, values, bigints: false }, 'write', momentOf(time, seed, nth), Number.POSITIVE_INFINITY);
-    if (defersKeys) this.db.deferKeys(false);
+    if (defersKeys) this.db.runner.deferKeys(false);
   }
 
   /** The tables that have a foreign key which is `INITIALLY DEFERRED`. */
   get deferredTables(): readonly string[] {
     this.#followSchema();
     this.#deferredTables ??= (
-      this.db.connection.prepare("SELECT name, sql FROM sqlite_schema WHERE type = 'table'").raw().all() as string[][]
+      this.db.runner.connection.prepare("SELECT name, sql FROM sqlite_schema WHERE type = 'table'").raw().all() as string[][]
     )
       .filter(([, sql = '']) => hasDeferredKey(sql))
       .map(([name]) => name as string);
@@ -90,8 +90,8 @@ export class Executor {
   }
 
   #followSchema(): void {
-    if (this.#schemaEpoch === this.db.schemaEpoch) return;
-    this.#schemaEpoch = this.db.schemaEpoch;
+    if (this.#schemaEpoch === this.db.runner.schemaEpoch) return;
+    this.#schemaEpoch = this.db.runner.schemaEpoch;
     this.#compiled.clear();
     this.#deferredTables = undefined;
   }
@@ -101,7 +101,7 @@ export class Executor {
     let compiled = this.#compiled.get(sql);
     if (compiled !== undefined) return compiled;
     const changesSchema = isSchemaChange(sql);
-    const statement = this.db.connection.prepare(changesSchema ? sql : withRecursionLimit(sql));
+    const statement = this.db.runner.connection.prepare(changesSchema ? sql : withRecursionLimit(sql));
     if (statement.reader) statement.raw();
     const columns = Object.freeze(statement.reader ? statement.columns().map(({ name }) => name) : []);
     compiled = { statement, placeholders: new Placeholders(sql), columns, isSchemaChange: changesSchema };

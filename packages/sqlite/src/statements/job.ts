@@ -21,6 +21,8 @@ export interface Job {
   /** Whether `start` ends the transaction before it returns, and may be called again if another write came first. */
   readonly isRepeatable: boolean;
   readonly isolation: Isolation | null;
+  /** Only for an import, whose source was checked as a whole. */
+  readonly skipsKeyCheck?: boolean;
   /** Limits the wait for the turn, and then the wait for the commit. */
   readonly deadlineMs: number;
   /** Limits how long the transaction is open. */

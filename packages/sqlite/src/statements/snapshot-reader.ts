@@ -1,8 +1,8 @@
 import { Worker } from 'node:worker_threads';
 import { driverModule } from '../driver.js';
 import { Placeholders } from '../parameters.js';
-import { MAX_RECURSION_STEPS, RECURSION_MESSAGE, withRecursionLimit } from '../recursion-limit.js';
-import { codeOf } from '../result-codes.js';
+import { MAX_RECURSION_STEPS, recursionError, withRecursionLimit } from '../recursion-limit.js';
+import { codeOf, sqliteError } from '../result-codes.js';
 import type { Request } from './executor.js';
 import { asTransactionError, decodeArguments, type RawResult } from './values.js';
 
@@ -10,12 +10,12 @@ const MAX_THREADS = 2;
 
 /** It loads the same driver as the node: two copies of SQLite in one process do not see each other's locks. */
 const PROGRAM = `
-  const { parentPort, workerData: { module, maxSteps, message } } = require('node:worker_threads');
+  const { parentPort, workerData: { module, maxSteps, tooManySteps } } = require('node:worker_threads');
   const loaded = require(module);
   const connections = new Map();
   let steps = 0;
   const step = () => {
-    if (++steps > maxSteps) throw Object.assign(new Error(message), { code: 'SQLITE_INTERRUPT' });
+    if (++steps > maxSteps) throw Object.assign(new Error(), tooManySteps);
     return 1;
   };
   const tasks = {
@@ -61,7 +61,8 @@ class ReaderThread {
   #failure: Answer | undefined;
 
   constructor() {
-    const workerData = { module: driverModule(), maxSteps: MAX_RECURSION_STEPS, message: RECURSION_MESSAGE };
+    const { message, code } = recursionError();
+    const workerData = { module: driverModule(), maxSteps: MAX_RECURSION_STEPS, tooManySteps: { message, code } };
     this.#worker = new Worker(PROGRAM, { eval: true, workerData, execArgv: [] });
     this.#worker.on('message', (answer: Answer) => {
       this.#pending.shift()?.(answer);
@@ -69,7 +70,7 @@ class ReaderThread {
     });
     this.#worker.on('error', ({ message }) => {
       threads.delete(this);
-      this.#failure = { error: { message: `the reader thread has failed: ${message}`, code: 'SQLITE_ABORT' } };
+      this.#failure = { error: sqliteError('ABORT', `the reader thread has failed: ${message}`) };
       for (const answer of this.#pending.splice(0)) answer(this.#failure);
     });
     threads.add(this);

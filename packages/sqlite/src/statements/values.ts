@@ -1,4 +1,4 @@
-import { msgpack } from '@synod/core';
+import { msgpack, SynodError } from '@synod/core';
 import { TransactionError } from '../calls.js';
 import { sqliteError } from '../result-codes.js';
 
@@ -59,8 +59,8 @@ export const encodeArguments = (args: SqlArguments = []): Uint8Array => {
 export const decodeArguments = (bytes: Uint8Array): readonly unknown[] => codec.decode(bytes);
 
 /** Gives errors of both drivers, and of the guards, one class. */
-export const asTransactionError = (error: unknown): TransactionError => {
-  if (error instanceof TransactionError) return error;
+export const asTransactionError = (error: unknown): SynodError => {
+  if (error instanceof SynodError) return error;
   const { code, message } = error as { readonly code?: unknown; readonly message: string };
   return new TransactionError(typeof code === 'string' && code.startsWith('SQLITE_') ? code : 'SQLITE_MISUSE', message, { cause: error });
 };

@@ -31,7 +31,7 @@ const NEXT_ROUND_MS = 0.001;
 /** The deadline of an entry without transactions, and the longest wait for the local replica to apply an answered entry. */
 const CONTROL_DEADLINE_MS = 5000;
 
-export type WriterOptions = Omit<DraftOptions, 'areKeysOff'>;
+export type WriterOptions = Omit<DraftOptions, 'areKeysOff' | 'skipsKeyCheck'>;
 
 interface Running {
   readonly startedAt: number;
@@ -159,7 +159,11 @@ export class Writer {
     const { clock, random } = this.replica.services;
     const startedAt = this.#now;
     if (this.#ended.length === 0) {
-      this.#draft = new Draft(this.replica.database, { ...this.options, areKeysOff: job.isolation === 'foreign keys off' });
+      this.#draft = new Draft(this.replica.database, {
+        ...this.options,
+        areKeysOff: job.isolation === 'foreign keys off',
+        skipsKeyCheck: job.skipsKeyCheck === true,
+      });
       this.#batch = { startedAt, bytes: 0 };
     }
     const draft = this.#draft as Draft;
