@@ -55,7 +55,7 @@ const workload: Workload<StatementLog> = {
     log.query$(BARRIER, { consistency: 'local', deadline }).pipe(
       switchMap((id) => {
         const replica = LocalReplica.find(id) as LocalReplica;
-        const writer = writers.get(replica) ?? new Writer(log, replica, { maxBytes: 100_000, allowsDeferredKeys: true });
+        const writer = writers.get(replica) ?? new Writer(log, replica, { maxBytes: 100_000, hasNamedWrites: false });
         writers.set(replica, writer);
         return new Observable((subscriber) => {
           const start = (session: Session): void => {

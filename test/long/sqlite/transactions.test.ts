@@ -150,6 +150,17 @@ test('a log of an older format takes named writes, and statements only after the
   expect(await balances(next.of(newer))).toEqual([3]);
 });
 
+test('an empty database upgrades a log of an older format by itself', async () => {
+  const place = await directory();
+  const older = sqliteDatabase({ settings: { format: 7 } });
+  const node = await startIn(place, older);
+  await node.of(older).execute('SELECT 1', [], PATIENT);
+  await node.stop();
+  const db = (await startIn(place, bank)).of(bank);
+  await db.batch(ACCOUNTS, PATIENT);
+  expect(await balances(db)).toEqual([0, 0, 0]);
+});
+
 test('a node without a replica is refused', async () => {
   const network = new MemoryNetwork();
   const place = await directory();

@@ -42,7 +42,7 @@ export interface DraftOptions {
   /** Of one transaction. */
   readonly maxBytes: number;
   /** Named writes share a commit without a check of deferred keys. */
-  readonly allowsDeferredKeys: boolean;
+  readonly hasNamedWrites: boolean;
 }
 
 /**
@@ -142,14 +142,14 @@ export class Draft {
 
   #write(executor: Executor, open: OpenTransaction, request: Request): RawResult {
     const { sql, values } = request;
-    const { maxBytes, allowsDeferredKeys } = this.options;
+    const { maxBytes, hasNamedWrites } = this.options;
     const bytes = open.bytes + values.length + STATEMENT_OVERHEAD_BYTES + (open.texts.has(sql) ? 0 : Buffer.byteLength(sql) + 8);
     if (bytes > maxBytes)
       throw sqliteError(
         'TOOBIG',
         `the statements and values of this transaction need ${bytes} bytes, and the limit is ${maxBytes}. Split it, or raise settings.commandBytes`,
       );
-    if (!allowsDeferredKeys && hasDeferredKey(sql))
+    if (hasNamedWrites && hasDeferredKey(sql))
       throw sqliteError('MISUSE', `named writes cannot check deferred foreign keys. Remove "from" before you run: ${sql}`);
     try {
       open.sawDeferredKey ||= executor.deferredTables.length > 0;

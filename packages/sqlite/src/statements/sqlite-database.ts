@@ -45,7 +45,7 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
     hasNamedWrites: boolean,
   ) {
     super((options) => group.load(options));
-    this.#options = { maxBytes: commandBytes - ENTRY_OVERHEAD_BYTES, allowsDeferredKeys: !hasNamedWrites };
+    this.#options = { maxBytes: commandBytes - ENTRY_OVERHEAD_BYTES, hasNamedWrites };
   }
 
   on(node: Node): SqlClient {

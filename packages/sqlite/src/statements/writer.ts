@@ -1,6 +1,6 @@
-import { isCallError, type LogClient, OverloadedError } from '@synod/core';
+import { isCallError, type LogClient, OverloadedError, RefusedError } from '@synod/core';
 import type { Subscription } from 'rxjs';
-import { Draft, type DraftOptions, type Finished, lostTurn } from './draft.js';
+import { Draft, type Finished, lostTurn } from './draft.js';
 import { type Entry, type EntryResult, packTransactions } from './entry.js';
 import {
   commitError,
@@ -31,7 +31,11 @@ const NEXT_ROUND_MS = 0.001;
 /** The deadline of an entry without transactions, and the longest wait for the local replica to apply an answered entry. */
 const CONTROL_DEADLINE_MS = 5000;
 
-export type WriterOptions = Omit<DraftOptions, 'areKeysOff' | 'skipsKeyCheck'>;
+export interface WriterOptions {
+  /** Of one transaction. */
+  readonly maxBytes: number;
+  readonly hasNamedWrites: boolean;
+}
 
 interface Running {
   readonly startedAt: number;
@@ -53,11 +57,13 @@ export class Writer {
   #answered = { entries: 0, at: 0 };
   #sentAt = Number.NEGATIVE_INFINITY;
   #hasFailed = false;
+  /** Why the last entry was refused, while the log is being upgraded. */
+  #formatError: unknown;
   #isStepping = false;
   #timer: { readonly at: number; readonly subscription: Subscription } | undefined;
 
   constructor(
-    private readonly log: Pick<LogClient<Entry, unknown>, 'submit$'>,
+    private readonly log: Pick<LogClient<Entry, unknown>, 'submit$' | 'upgrade'>,
     readonly replica: LocalReplica,
     private readonly options: WriterOptions,
   ) {
@@ -119,7 +125,8 @@ export class Writer {
     if (expired.length === 0) return;
     this.#waiting = this.#waiting.filter(({ expiresAt }) => expiresAt > now);
     const isClusterLive = !this.#hasFailed && now - this.#answered.at < LEASE_MS;
-    for (const { job } of expired) job.reject(deadlineError(job, isClusterLive ? this.replica.database().turn.holder : null));
+    for (const { job } of expired)
+      job.reject(this.#formatError ?? deadlineError(job, isClusterLive ? this.replica.database().turn.holder : null));
   }
 
   #advance(): void {
@@ -240,6 +247,7 @@ export class Writer {
       next: (reply) => {
         const { isAccepted, entries } = (reply as { readonly value: EntryResult }).value;
         this.#isInFlight = this.#hasFailed = false;
+        this.#formatError = undefined;
         this.#answered = { entries, at: this.#now };
         if (isAccepted) for (const ended of batch) settle(ended);
         else {
@@ -253,11 +261,27 @@ export class Writer {
         this.#hasFailed = true;
         draft?.lose();
         for (const ended of batch) ended.job.reject(commitError(ended, error));
-        const mayPass = batch.length > 0 || (isCallError(error) && ['UNAVAILABLE', 'UNKNOWN_OUTCOME', 'OVERLOADED'].includes(error.code));
+        const mayPass =
+          batch.length > 0 ||
+          this.#upgradesAfter(error) ||
+          (isCallError(error) && ['UNAVAILABLE', 'UNKNOWN_OUTCOME', 'OVERLOADED'].includes(error.code));
         if (!mayPass) this.#rejectAll(error);
         else if (this.#waiting.length > 0 || this.#running !== undefined || this.#ended.length > 0) this.#wake(TICK_MS);
       },
     });
+  }
+
+  /**
+   * A new cluster whose start was disturbed may begin with an older log format. Its database is empty, so there is no earlier release to go
+   * back to, and no operator has to decide on the upgrade.
+   */
+  #upgradesAfter(error: unknown): boolean {
+    if (!(error instanceof RefusedError) || error.code !== 'OLD_NODES') return false;
+    if (this.options.hasNamedWrites || this.replica.database().progress.next > 0) return false;
+    this.#formatError = error;
+    // The next entry shows whether it has worked.
+    this.log.upgrade().catch(() => {});
+    return true;
   }
 
   /** Gives up whatever has run and was not sent. */
