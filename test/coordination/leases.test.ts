@@ -9,13 +9,15 @@ import {
   multiPaxos,
   SCHEDULER,
   stateMachine,
+  topology,
 } from '@synod/core';
 import { VirtualScheduler } from '@synod/core/simulation';
 import fc from 'fast-check';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type ExpireCommand, LEASES } from '../../packages/coordination/src/lease-queue.js';
 import { LockLines } from '../../packages/coordination/src/lock-lines.js';
 import { LockTable } from '../../packages/coordination/src/lock-table.js';
+import { MemoryTransport } from '../../packages/core/src/transport/memory-transport.js';
 import { part } from '../core/node/cluster.js';
 import { type LockPart, VirtualCluster } from './virtual-cluster.js';
 
@@ -82,6 +84,33 @@ describe('a lease in a cluster', () => {
     expect(cluster.holder('a')).toBe('first');
     cluster.run(4000);
     expect(cluster.holder('a')).toBe('second');
+  });
+
+  test('ends for a client while the only member with a proposer is down', () => {
+    const cluster = new VirtualCluster(lockTable, topology({ a: ['acceptor'], b: ['leader', 'learner'], c: ['proposer'] }));
+    cluster.start('web');
+    cluster.stop('c');
+    cluster.run(3000);
+    cluster.submit('web', acquire('first'));
+    cluster.run(LEASE - 1000);
+    expect(cluster.holder('web')).toBe('first');
+    cluster.run(2000);
+    expect(cluster.holder('web')).toBeNull();
+  });
+
+  test('is measured without any message while the cluster is idle', () => {
+    const receive = vi.spyOn(MemoryTransport.prototype, 'receive');
+    onTestFinished(() => receive.mockRestore());
+    const idleFrames = (machine: () => LockPart): number => {
+      const cluster = new VirtualCluster(machine);
+      cluster.submit('a', acquire('first', HOUR));
+      cluster.run(5000);
+      receive.mockClear();
+      cluster.run(10_000);
+      return receive.mock.calls.length;
+    };
+    const withoutMonitors = idleFrames(() => stateMachine(() => new FirstLockTable()) as LockPart);
+    expect(idleFrames(lockTable)).toBeLessThan(1.5 * withoutMonitors);
   });
 
   test('needs no timer on a node that is never started', () => {

@@ -14,6 +14,7 @@ import {
   SCHEDULER,
   type StateMachinePart,
   silentLogger,
+  type Topology,
   WALL_CLOCK,
 } from '@synod/core';
 import { SeededRandom, VirtualScheduler } from '@synod/core/simulation';
@@ -34,7 +35,10 @@ export class VirtualCluster {
   readonly #running = new Map<string, ReturnType<VirtualCluster['create']>>();
   #lives = 0;
 
-  constructor(machine: () => LockPart = lockTable) {
+  constructor(
+    machine: () => LockPart = lockTable,
+    private readonly topology: Topology = colocated(NAMES),
+  ) {
     for (const name of NAMES) this.start(name, machine());
     this.run(3000);
   }
@@ -56,7 +60,7 @@ export class VirtualCluster {
       bind(LOGGER).toConstantValue(silentLogger);
     });
     const storage = memoryStorage(this.#storages.get(self));
-    const node = createNode({ self, cluster: colocated(NAMES) }, environment, memoryTransport(this.#network), storage, locks);
+    const node = createNode({ self, cluster: this.topology }, environment, memoryTransport(this.#network), storage, locks);
     return { node, client: () => node.of(locks) };
   }
 

@@ -24,8 +24,10 @@ export const lockTable = (): StateMachinePart<LineCommand, LineResult, string, H
   return new StateMachinePart((options) => {
     options.onActivation(PROTOCOL, (context, protocol) => {
       const { self, topology, joins } = context.get(NODE_IDENTITY);
-      // If only client nodes can submit commands, they must measure.
-      const measures = joins === true || topology.plays(self, protocol.entry) || topology.playing(protocol.entry).length === 0;
+      const submits = (node: string): boolean => topology.plays(node, protocol.entry);
+      // If the group can serve clients while no member that submits commands is up, the clients must measure too.
+      const membersSuffice = topology.nodes.some(submits) && topology.playing('leader').every(submits);
+      const measures = topology.nodes.includes(self) ? submits(self) : joins === true || !membersSuffice;
       // A restore resolves the protocol without a scheduler, and creates no client.
       const scheduler = context.get(SCHEDULER, { optional: true });
       if (!measures || scheduler === undefined) return protocol;
