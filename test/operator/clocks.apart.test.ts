@@ -29,7 +29,7 @@ test('log time that is behind the clocks is shown, and set right once somebody a
   expect([asked.exit, asked.errors]).toEqual([
     2,
     expect.stringMatching(
-      /^synod: Everything in group counters that was to end within the next (1 h|59 min \d+ s) by log time ends at once: leases, locks, keys that expire, deadlines\. By the clocks of a, b and c it is \d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC; make sure that this is right\. With --yes/,
+      /^synod: Everything in group counters that was to end within the next (1 h|59 min \d+ s) by log time ends at once: keys that expire, deadlines of state machines, and locks under rules before version 3\. By the clocks of a, b and c it is \d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC; make sure that this is right\. With --yes/,
     ),
   ]);
   const refused = await answered(['clocks', 'believe', '--at', at()], () => Promise.reject(new Problem(1, 'nothing was changed')));

@@ -56,7 +56,10 @@ export interface ChangesMembers {
 export interface LogClient<Command = unknown, Result = unknown, Query = unknown, Answer = unknown>
   extends ReplicatedClient<Command, Result, Query, Answer>,
     ChangesMembers {
-  /** How much of the log the callers of this node have seen: all that they were told is below it. See `atLeast`. */
+  /**
+   * How much of the log the callers of this node have seen: all that they were told is below it. See `atLeast`. Not a fencing token: after a restore, it
+   * continues from the backup.
+   */
   readonly position: number;
   /**
    * What the group executes, in order and once each, from a position on, also after a restart and at any node:

@@ -3,7 +3,7 @@ import type { Codec } from './codec.js';
 
 /** The place of a command in the log. */
 export interface At {
-  /** The slot, counted from 0. Several commands of one batch share it. */
+  /** The slot, counted from 0. Several commands of one batch share it. Not a fencing token: after a restore, it continues from the backup. */
   readonly index: number;
   /** Log time, ms since 1970: the same at every replica, and never decreasing. The only clock a state machine may read. */
   readonly time: number;

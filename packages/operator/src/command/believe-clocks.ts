@@ -41,7 +41,7 @@ const questionOf = (view: View, behind: readonly SeenLogTime[]): string => {
   const off = clocks.filter(([, ahead]) => ahead !== 0).map(([node]) => node);
   const now = new Date(Date.now() + clockHere(view)).toISOString().replace('T', ' ').replace(/\..*/, ' UTC');
   return [
-    `Everything in ${groupsText(namesOf(behind))} that was to end within the next ${spanText(most)} by log time ends at once: leases, locks, keys that expire, deadlines.`,
+    `Everything in ${groupsText(namesOf(behind))} that was to end within the next ${spanText(most)} by log time ends at once: keys that expire, deadlines of state machines, and locks under rules before version 3.`,
     `By the ${right.length === 1 ? 'clock' : 'clocks'} of ${listed(right)} it is ${now}; make sure that this is right.`,
     ...(off.length > 0 ? [`${listed(off)} ${off.length === 1 ? 'has another time' : 'have other times'}, and must be set.`] : []),
   ].join(' ');

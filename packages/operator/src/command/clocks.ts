@@ -9,7 +9,7 @@ import { spanText, table } from './words.js';
 
 export const clocks: Command = {
   usage: 'clocks [believe]',
-  summary: 'how log time stands to the clocks, by which leases and keys end; sets it right at once',
+  summary: 'how log time stands to the clocks, by which keys expire; sets it right at once',
   help: `Log time follows the clocks of a majority, but slowly: so a clock that jumps ends nothing too early. If all machines were suspended, or all clocks
 set forward, it is behind, and what is to end by it ends late. "believe" says that the clocks are right, and that it is to catch up at once.
 It says first what that will end.

@@ -43,7 +43,7 @@ export class LogTimeSteady {
   #earliestChosen: Offset | undefined;
   /** The lowest offset of log time against the wall clocks since they were set. */
   #lowest: Offset | undefined;
-  /** The highest round with a new entry: the specification has only that leader. */
+  /** The highest round with a new entry: the specification has only that leader. Lower rounds count once a later leader finds their entries. */
   #round = 0;
   /** When the assumption last failed. Entries from before bound nothing. */
   #restartedAt = Number.NEGATIVE_INFINITY;

@@ -1,7 +1,7 @@
 import type { Settle } from '../../calls/settle.js';
 import type { Operation } from '../operation.js';
 
-/** The content of a register. `version` 0: it was never written. */
+/** The content of a register. `version` 0: it was never written. Versions repeat after old data directories are put back, so they are no fencing tokens. */
 export interface Versioned<State = unknown> {
   readonly value: State | undefined;
   readonly version: number;
