@@ -89,6 +89,13 @@ test('a log and a register that follows its members move to a worker only togeth
   expect(await inWorker({ bank, other })).toEqual(['other']);
   expect(await inWorker({ cells, other })).toEqual(['other']);
   expect(await inWorker({ bank, cells })).toEqual(['bank', 'cells']);
-  const unattached = group('cells', register());
-  expect((await start(new FakeWorker({ bank, unattached }), bank, unattached, other)).inWorker()).toEqual(['bank']);
+});
+
+test('a register that names none of several logs may follow any, so they all move to a worker only together', async () => {
+  const [bank, cells] = [bankWith(0), group('cells', register())];
+  const other = replicated({ name: 'other', protocol: multiPaxos(), initial: {}, commands: {}, reads: {} });
+  const inWorker = async (exports: Record<string, Part>) => (await start(new FakeWorker(exports), bank, cells, other)).inWorker();
+  expect(await inWorker({ bank, other })).toEqual([]);
+  expect(await inWorker({ bank, cells })).toEqual([]);
+  expect(await inWorker({ bank, cells, other })).toEqual(['bank', 'cells', 'other']);
 });

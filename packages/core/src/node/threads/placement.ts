@@ -82,9 +82,14 @@ const movableGroups = (groups: readonly ResolvedGroup[], loaded: ReadonlySet<str
   const isLoaded = ({ group }: ResolvedGroup): boolean => loaded.has(group.name);
   const logs = groups.filter(({ protocol }) => protocol.changesMembers === 'by call');
   const followers = groups.filter(({ protocol }) => protocol.changesMembers === 'with another group');
-  // A worker that has only one of several logs would attach these to it.
+  // These name no log, so the configuration of any log may list them. A log that is wired without its follower would leave it behind.
   const unattached = groups.filter(({ protocol }) => protocol.follows !== undefined && protocol.changesMembers === undefined);
-  const pinned = new Set(logs.every(isLoaded) ? [] : unattached);
+  if (unattached.length > 0) {
+    const linked = new Set([...logs, ...followers, ...unattached]);
+    const isComplete = [...linked].every(isLoaded);
+    return groups.filter((each) => isLoaded(each) && (isComplete || !linked.has(each)));
+  }
+  const pinned = new Set<ResolvedGroup>();
   for (const log of followers.length === 0 ? [] : logs) {
     const linked = [log, ...followers.filter(({ protocol }) => (protocol.follows?.group ?? log.group.name) === log.group.name)];
     if (!linked.every(isLoaded)) for (const each of linked) pinned.add(each);
