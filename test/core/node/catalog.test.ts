@@ -202,6 +202,17 @@ describe('a group that runs on some nodes only', () => {
     ]);
   });
 
+  test('does not wait for a newcomer that starts after the change has begun, and does not run it', () => {
+    const { cluster } = withLocal('b', 'c');
+    const change = cluster.begin('a', { add: ['d'] });
+    cluster.run(1000).deploy(['d'], orders);
+    expect(cluster.outcome(change)).toBe('done');
+    expect([cluster.members('b', 'local'), cluster.members('b', 'orders')]).toEqual([
+      ['b', 'c'],
+      ['a', 'b', 'c', 'd'],
+    ]);
+  });
+
   test('does not take in a replaced node that never ran it', () => {
     const { cluster } = withLocal('b', 'c');
     cluster.loseDisk('a').deploy(['a'], orders);

@@ -84,7 +84,10 @@ export class ClusterChange {
     ).plan();
     if (plan.kind === 'fixed') throw fixedMembers(plan.group, plan.reason, [...this.#done]);
     if (plan.kind === 'wait') return this.#wait$(plan.group, plan.reason);
-    const steps = plan.steps.filter(({ group }) => !this.#done.has(group));
+    const remaining = plan.steps.filter(({ group }) => !this.#done.has(group));
+    // The other steps wait for the newcomers, so the next survey has their catalogs.
+    const definite = remaining.filter(({ isTentative }) => !isTentative);
+    const steps = definite.length > 0 ? definite : remaining;
     this.#isDone = steps.length === 0;
     const local = new Set(view.catalog().groups.flatMap(({ name, type, acceptsCalls }) => (type === 'log' && acceptsCalls ? [name] : [])));
     return concat(...steps.map((step) => this.#step$(step, local.has(step.group)))).pipe(

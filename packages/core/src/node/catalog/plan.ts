@@ -9,6 +9,8 @@ export interface Step {
   readonly delegates: readonly string[];
   /** A known reason why it may take long. */
   readonly waitsFor: string | undefined;
+  /** The log runs on a subset of the nodes, and a newcomer has not reported yet whether it runs the log. */
+  readonly isTentative: boolean;
 }
 
 export interface Obstacle {
@@ -92,14 +94,23 @@ export class ChangePlanner {
       changes: this.#changesFor(log),
       delegates: delegates.sort((a, b) => preference(a) - preference(b)),
       waitsFor: lacking.length > 0 ? notInProgram(lacking) : undefined,
+      // Removals keep the order of `#rank`.
+      isTentative:
+        this.changes.remove.length === 0 &&
+        this.#isSubset(log) &&
+        [...this.changes.add, ...this.changes.replace].some((node) => !entry.members.includes(node) && !this.catalogs.has(node)),
     };
+  }
+
+  #isSubset({ entry: { members } }: ClusterGroup): boolean {
+    return this.#members.some((node) => !members.includes(node) && !this.changes.add.includes(node));
   }
 
   /** A group that runs on a subset of the nodes does not take in a node whose program lacks it. */
   #changesFor(group: ClusterGroup): PlainChanges {
     const { changes } = this;
     const { members } = group.entry;
-    const isSubset = this.#members.some((node) => !members.includes(node) && !changes.add.includes(node));
+    const isSubset = this.#isSubset(group);
     const staysOut = (node: string): boolean => isSubset && !members.includes(node) && this.#lacking(group, [node]).length > 0;
     const add = changes.add.filter((node) => !staysOut(node));
     const replace = changes.replace.filter((node) => !staysOut(node));
