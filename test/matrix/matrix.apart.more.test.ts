@@ -19,11 +19,7 @@ test('the rows cover every pair of values that can run', () => {
   expect([...possible].filter((pair) => !covered.has(pair))).toEqual([]);
 });
 
-/** Open defect: in this row the node with threads keeps running after the other nodes have stopped, and the test never ends. The cause is unknown. */
-const hangs = ({ protocol, threads }: Row): boolean => protocol === 'epaxos' && threads;
-for (const row of ROWS.filter(hangs)) test.todo(titleOf(row));
-
-test.each(titled(isLong ? ROWS.filter((row) => !hangs(row)) : QUICK_ROWS))('%s', { timeout: 600_000 }, async (_, row) => {
+test.each(titled(isLong ? ROWS : QUICK_ROWS))('%s', { timeout: 600_000 }, async (_, row) => {
   const cluster = await clusterOf(row);
   await cluster.startAll();
   for (const [name, step] of Object.entries(SUITE))

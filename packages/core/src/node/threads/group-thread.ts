@@ -25,11 +25,12 @@ import type { FirstSent } from '../identity/first-messages.js';
 import { listOf } from '../leading-node.js';
 import type { Pulses } from '../pulses/pulses.js';
 import type { Traffic } from '../traffic.js';
+import { LocalReads } from './local-reads.js';
 import type { Beginning, FromThread, Measured, Question, Surroundings, ThreadLoad, Told, ToThread } from './messages.js';
 import { pack, unpack } from './packed.js';
 import { Parcel } from './parcel.js';
 import { envelopeOf, errorOf, plainAddress, plainMessage } from './plain.js';
-import type { ThreadPort } from './port.js';
+import { reportingErrors, type ThreadPort } from './port.js';
 import type { SharedJournal } from './shared-journal.js';
 import { Watchdog } from './watchdog.js';
 import { WorkerGauges } from './worker-gauges.js';
@@ -85,6 +86,7 @@ export class GroupThread {
   readonly #inbox = new WorkerInbox();
   readonly #gauges = new WorkerGauges((actor) => this.#parcel.add('compute', plainAddress(actor)));
   readonly #requests: WorkerRequests;
+  readonly #reads: LocalReads;
   readonly #watchdog: Watchdog | undefined;
   readonly #watched = new Set<string>();
   readonly #closed$ = new ReplaySubject<never>();
@@ -104,7 +106,10 @@ export class GroupThread {
     private readonly ready: () => void,
     private readonly failed: (error: Error) => void,
   ) {
-    this.#parcel = new Parcel(port, scheduler, NEXT_ROUND, (next, owned) => this.#seal(next, owned), true);
+    this.#parcel = new Parcel(reportingErrors(port, failed), scheduler, NEXT_ROUND, (next, owned) => this.#seal(next, owned), true);
+    this.#reads = new LocalReads(scheduler, ({ from }, message) =>
+      this.#node?.system.take({ from, to: this.#node.addresses.of(from.node, from.group, 'client'), message }),
+    );
     this.#requests = new WorkerRequests(scheduler, (question) => this.#parcel.add('questions', question));
     if (timeoutMs !== undefined)
       this.#watchdog = new Watchdog(scheduler, timeoutMs, {
@@ -140,7 +145,7 @@ export class GroupThread {
     const isEncodable = this.#node?.inner.carries(envelope);
     this.#inbox.addLocal(isEncodable ? envelope : undefined);
     if (isEncodable) void this.#parcel.next;
-    else this.#parcel.add('local', plainMessage(envelope));
+    else this.#parcel.add('local', plainMessage(this.#reads.outbound(envelope)));
   }
 
   /** A message to a role there, from another node. */
@@ -184,6 +189,7 @@ export class GroupThread {
     this.#hasEnded = true;
     this.#watchdog?.stop();
     this.#requests.close();
+    this.#reads.close();
     const terminate = (): ReturnType<ThreadPort['close']> => {
       this.#subscription.unsubscribe();
       return this.port.close();
@@ -265,7 +271,10 @@ export class GroupThread {
         sendFrame(node, sent);
       }
     }
-    for (const each of local) system.take(envelopeOf(addresses, each));
+    for (const each of local) {
+      const envelope = this.#reads.inbound(envelopeOf(addresses, each));
+      if (envelope !== undefined) system.take(envelope);
+    }
   }
 
   #tell({ told = [], gauges = [], computed = [], measured = [], watched = [], isBusy, load }: FromThread, node: NodeOfThreads): void {

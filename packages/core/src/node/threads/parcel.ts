@@ -16,7 +16,7 @@ export class Parcel<Message extends object> {
 
   /** `delay`: as `SCHEDULER` takes it. `sealed` may add to what leaves. `isAnswered`: `heard` will be called for each message. */
   constructor(
-    private readonly port: ThreadPort,
+    private readonly port: Pick<ThreadPort, 'post'>,
     private readonly scheduler: SchedulerLike,
     private readonly delay: number,
     private readonly sealed: (next: Lists<Message>, owned: ArrayBufferLike[]) => void = () => {},

@@ -1,5 +1,6 @@
 import type { ServiceIdentifier } from 'inversify';
 import type { Observable, ObservableInput } from 'rxjs';
+import { errorFrom } from '../../errors.js';
 
 /** The way to another thread. Messages are cloned, arrive in order, and none is lost. */
 export interface ThreadPort {
@@ -10,6 +11,18 @@ export interface ThreadPort {
   /** Ends the other side. */
   close(): ObservableInput<unknown>;
 }
+
+/** Reports a message that cannot be posted to `failed`. The node must end then: the message is lost, and the worker would never acknowledge it. */
+export const reportingErrors = (port: ThreadPort, failed: (error: Error) => void): Pick<ThreadPort, 'post'> => ({
+  post: (message, owned) => {
+    try {
+      port.post(message, owned);
+    } catch (cause) {
+      const remedy = 'Messages between the roles of a node with threads must be plain data';
+      failed(new Error(`could not pass a message to a worker thread: ${errorFrom(cause).message}. ${remedy}`, { cause }));
+    }
+  },
+});
 
 /** The exports of the module that workers import, by name. */
 export type ModuleExports = ReadonlyMap<string, unknown>;
