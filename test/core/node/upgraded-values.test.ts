@@ -134,8 +134,9 @@ test.each([
 ] as const)('under speculativePaxos with the options %j, a value with undo is in format %i', async (settings, format) => {
   const list = state({
     initial: [] as string[],
-    apply: (items, item: string) => items.push(item),
-    undo: (items) => () => void items.pop(),
+    apply: (items: string[], item: string) => items.push(item),
+    undo: (items: string[], _item: string) => () => void items.pop(),
+    read: (items: readonly string[]) => items.length,
   });
   const program = group('value', speculativePaxos(list, settings));
   const node = await deployed(['a']).start('a', program);

@@ -9,7 +9,7 @@ import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
 
 type Machine = SqliteMachine;
-type Place = StateMachinePlace<NamedCall, EncodedReply | Reply, NamedCall, unknown>;
+type Place = StateMachinePlace<Parameters<Machine['apply']>[0], EncodedReply | Reply, NamedCall, unknown>;
 
 const RULES: readonly [Rules] = [
   {

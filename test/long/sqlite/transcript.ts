@@ -88,7 +88,7 @@ export const transcript = (open: typeof connect): readonly string[] => {
   db.function('fails', {}, () => {
     throw new Error('mine');
   });
-  const prepared = (sql: string): Prepared => new Prepared(prepareForCall(db, sql), sql);
+  const prepared = (sql: string): Prepared => new Prepared(prepareForCall(db, sql, true), sql);
   const write = (what: string, run: (db: Db) => unknown): void => say(what, () => withAccess({ prepared, wrote: () => {} }, run));
   for (const [sql, ...values] of CHANGES) write(`run ${sql}`, (db) => [db.prepare(sql).readonly, db.prepare(sql).run(...values)]);
   write('run with bigints', (db) => db.prepare('INSERT INTO t (a) VALUES (13)').safeIntegers().run());
