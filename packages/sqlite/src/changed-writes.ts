@@ -30,9 +30,11 @@ export class ChangedWrites {
   #end: number | undefined;
   #isRecorded = false;
 
+  /** `acceptsChanges`: no call is in doubt, and the digests of the crashed process are replaced. */
   constructor(
     private readonly path: string,
     rules: readonly Rules[],
+    private readonly acceptsChanges = false,
   ) {
     const entries = rules.flatMap(({ version, write }) =>
       Object.entries(write).map(([name, run]) => [`${version} ${name}`, digestText(String(run))]),
@@ -43,7 +45,7 @@ export class ChangedWrites {
   /** Call it before each call that the database does not have yet. True if its function has changed since a crash that the call may precede. */
   isInDoubt(version: number, name: string, time: number): boolean {
     if (this.#isRecorded) return false;
-    if (this.#end === undefined) this.#previous = readDigests(this.path);
+    if (this.#end === undefined && !this.acceptsChanges) this.#previous = readDigests(this.path);
     this.#end ??= Math.min(this.#startedAt, time + MAX_LAG_MS);
     const key = `${version} ${name}`;
     if (this.#previous !== undefined && time < this.#end) return this.#previous[key] !== this.#own[key];
@@ -55,12 +57,12 @@ export class ChangedWrites {
 
   /** The database is closed, and has every call that was executed. */
   closed(): void {
-    if (this.#end !== undefined && existsSync(this.path)) rmSync(this.path);
+    if ((this.#end !== undefined || this.acceptsChanges) && existsSync(this.path)) rmSync(this.path);
   }
 }
 
 export const changedWriteError = (name: string, cause: unknown): Error =>
   new Error(
-    `write.${name} has changed since this node crashed, and now refuses a call that may have been acknowledged (${(cause as Error)?.message}). Run the previous program once and stop it with node.stop(), or set changedReplay: 'accept' in the settings for one start`,
+    `write.${name} has changed since this node crashed, and now refuses a call that may have been acknowledged (${(cause as Error)?.message}). Run the previous program until it has caught up, and stop it with node.stop(). Or, if the function refuses the same calls as before, start once with sqlite({ settings: { changedReplay: 'accept' } })`,
     { cause },
   );

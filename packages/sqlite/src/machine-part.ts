@@ -27,7 +27,7 @@ export const machinePart = (
         // Programs that read a backup have no node.
         const services = node !== undefined && scheduler && clock && random ? { node, scheduler, clock, random } : undefined;
         const changed =
-          directory === undefined || changedReplay === 'accept' ? undefined : new ChangedWrites(`${directory}/${name}/writes.json`, rules);
+          directory === undefined ? undefined : new ChangedWrites(`${directory}/${name}/writes.json`, rules, changedReplay === 'accept');
         return new SqliteMachine(rules, place, tell, services, changed) as never;
       })
       .inSingletonScope();

@@ -56,14 +56,15 @@ test('a changed write that is replayed after a power cut stops the node, and lea
 });
 
 test('after a crash, a write that has become stricter stops the node instead of refusing a call from before', async () => {
-  const [place, crashed] = [await directory(), await directory()];
+  const [place, crashed, accepted] = [await directory(), await directory(), await directory()];
   const lenient = paymentsWith(0).versions;
   const refuse = (): never => {
     throw new Error('too little');
   };
   const strict = [{ ...lenient[0], write: { pay: refuse } }] as const;
-  const machineIn = (path: string, rules: typeof lenient): SqliteMachine => {
-    const machine = new SqliteMachine(rules, new Directory(path), () => {}, undefined, new ChangedWrites(join(path, 'writes.json'), rules));
+  const machineIn = (path: string, rules: typeof lenient, accepts = false): SqliteMachine => {
+    const changed = new ChangedWrites(join(path, 'writes.json'), rules, accepts);
+    const machine = new SqliteMachine(rules, new Directory(path), () => {}, undefined, changed);
     onTestFinished(() => machine.onDisk?.close());
     return machine;
   };
@@ -71,7 +72,7 @@ test('after a crash, a write that has become stricter stops the node instead of 
   before.apply(['pay', 1], { index: 0, time: 0 });
   const checkpoint = [...(before.onDisk?.checkpoint() ?? [])];
   await before.onDisk?.sync?.();
-  cpSync(place, crashed, { recursive: true });
+  for (const copy of [crashed, accepted]) cpSync(place, copy, { recursive: true });
   before.onDisk?.close();
   const payIn = (path: string) => () => {
     const machine = machineIn(path, strict);
@@ -80,4 +81,13 @@ test('after a crash, a write that has become stricter stops the node instead of 
   };
   expect(payIn(crashed)).toThrow('write.pay has changed since this node crashed');
   expect(payIn(place)).not.toThrow();
+
+  // One start with changedReplay: 'accept' is enough.
+  const accepting = machineIn(accepted, strict, true);
+  accepting.restore(checkpoint);
+  accepting.apply(['pay', 2], { index: 1, time: 1 });
+  accepting.onDisk?.close();
+  const next = machineIn(accepted, strict);
+  next.restore(checkpoint);
+  for (const index of [1, 2]) expect(() => next.apply(['pay', 2], { index, time: index })).not.toThrow();
 });
