@@ -7,9 +7,10 @@ import type { EncodedReply, NamedCall, Reply, Rules } from '../../../packages/sq
 import { Directory } from '../../../packages/sqlite/dist/directory.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
+import type { Entry } from '../../../packages/sqlite/dist/statements/entry.js';
 
 type Machine = SqliteMachine;
-type Place = StateMachinePlace<Parameters<Machine['apply']>[0], EncodedReply | Reply, NamedCall, unknown>;
+type Place = StateMachinePlace<NamedCall | Entry, EncodedReply | Reply, NamedCall | null, unknown>;
 
 const RULES: readonly [Rules] = [
   {
@@ -107,7 +108,7 @@ class RealPlace implements Place {
   }
 }
 
-const subject = { commands: COMMANDS, queries: [['all']] as readonly NamedCall[] };
+const subject = { commands: COMMANDS as readonly (NamedCall | Entry)[], queries: [['all']] as readonly (NamedCall | null)[] };
 
 /** The rules of state machines for databases on disk and in memory, whichever driver there is. */
 export const databaseSuites = (runner: TestRunner): void => {
