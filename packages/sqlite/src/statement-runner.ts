@@ -38,6 +38,7 @@ export class StatementRunner {
   readonly #recursion: RecursionLimit;
   readonly #rows: RowChecksum;
   readonly #zero: Statement;
+  readonly #flush: readonly Statement[];
   #isFormat8 = false;
   #schemaEpoch = 0;
   #defersKeys = false;
@@ -54,6 +55,7 @@ export class StatementRunner {
     answerTheSame(db, () => this.#moment ?? moment());
     db.exec('CREATE TEMP TABLE _synod_zero (id INTEGER PRIMARY KEY)');
     this.#zero = db.prepare('REPLACE INTO temp._synod_zero VALUES (0)');
+    this.#flush = [db.prepare('SAVEPOINT flush'), db.prepare('RELEASE flush')];
     this.drafts = new DraftSavepoints(db, this);
   }
 
@@ -113,8 +115,11 @@ export class StatementRunner {
 
   #changeSchema<T>(sql: string, run: () => T): T {
     const result = this.changingTables(sql, () => changeInCall(this.db, run));
+    if (!this.#isFormat8) return result;
+    // The connection keeps statistics that the file no longer has. A restarted node would plan differently, and find rows in another order.
+    if (this.db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_stat1'").get() !== undefined) rereadTables(this.db);
     // Which tables ANALYZE creates depends on the driver.
-    if (this.#isFormat8) this.#rows.add(shapeOf(this.db, (name) => !name.startsWith('sqlite_stat')));
+    this.#rows.add(shapeOf(this.db, (name) => !name.startsWith('sqlite_stat')));
     return result;
   }
 
@@ -154,6 +159,11 @@ export class StatementRunner {
     } finally {
       this.#moment = undefined;
     }
+  }
+
+  /** FTS5 buffers writes until the next savepoint. When it stores them, it can change `last_insert_rowid()` and `changes()`. */
+  flushVirtualTables(): void {
+    for (const statement of this.#flush) statement.run();
   }
 
   /** Makes `last_insert_rowid()` and `changes()` independent of earlier transactions, which a restarted node has not executed. */

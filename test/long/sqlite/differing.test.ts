@@ -2,8 +2,11 @@ import type { RunningNode } from '@synod/core';
 import { type Db, sqlite } from '@synod/sqlite';
 import { firstValueFrom } from 'rxjs';
 import { beforeAll, expect, test } from 'vitest';
+import { NO_FUNCTIONS } from '../../../packages/sqlite/dist/calls.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
+import { packTransactions } from '../../../packages/sqlite/dist/statements/entry.js';
+import { encodeArguments } from '../../../packages/sqlite/dist/statements/values.js';
 import { nodesWith } from './cluster.js';
 import { buildDriver } from './driver.js';
 
@@ -63,4 +66,15 @@ test('replicas compare the stored values, and not the text of statements', () =>
   const digest = digestAfter("INSERT INTO items VALUES (1, 'pen')");
   expect(digestAfter("insert into items (name)\n  values ('p' || 'en')")).toBe(digest);
   expect(digestAfter("INSERT INTO items VALUES (1, 'ink')")).not.toBe(digest);
+});
+
+test('the result of an entry of statements depends on its rows, so busy replicas compare them too', () => {
+  const resultOf = (value: string): Uint8Array => {
+    const statements = ['CREATE TABLE items (name)', `INSERT INTO items VALUES (${value})`].map((sql) => [sql, encodeArguments()] as const);
+    const turn = { writer: 'a 1', seq: 1, base: 1, next: 'release', leaseMs: 1000, isolation: null } as const;
+    const entry = { ...turn, ...packTransactions([[0, new Uint8Array(16), false, statements]]) };
+    return new SqliteMachine(NO_FUNCTIONS, new MemoryPlace(), () => {}).apply(entry, { index: 0, time: 0 }).bytes;
+  };
+  expect(resultOf('1 + 1')).toEqual(resultOf('2'));
+  expect(resultOf('3')).not.toEqual(resultOf('2'));
 });

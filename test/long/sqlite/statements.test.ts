@@ -52,6 +52,28 @@ describe.each(['on disk', 'in memory'])('a database %s', (where) => {
     expect(await names(db)).toEqual(seen);
   });
 
+  test('replays last_insert_rowid() and changes() as the caller saw them, after a neighbour has written to FTS5', async () => {
+    const db = await started('CREATE VIRTUAL TABLE words USING fts5(word)');
+    const [, [, seen]] = await Promise.all([
+      db.execute("INSERT INTO words VALUES ('pen')"),
+      db.batch([
+        'DELETE FROM words WHERE rowid = 9',
+        "INSERT INTO items (name) VALUES (changes() || ' ' || last_insert_rowid()) RETURNING name",
+      ]),
+    ]);
+    expect(await names(db)).toEqual(seen?.values.flat());
+  });
+
+  test('plans by the statistics in the file, as a restarted node does', async () => {
+    const db = await started('CREATE TABLE a (x)', 'CREATE TABLE b (x)', 'INSERT INTO a VALUES (1)', 'INSERT INTO b VALUES (1)');
+    const plan = async (nth: number) => (await db.execute(`EXPLAIN QUERY PLAN SELECT ${nth} FROM a, b WHERE a.x = b.x`)).values;
+    await db.batch(['ANALYZE', 'DELETE FROM a', 'DELETE FROM b', 'ANALYZE']);
+    const before = await plan(1);
+    // A schema change that is rolled back makes the connection read the file again.
+    await expect(db.batch(['CREATE TABLE c (x)', 'CREATE TABLE c (x)'])).rejects.toMatchObject(coded('SQLITE_ERROR'));
+    expect(await plan(2)).toEqual(before);
+  });
+
   test('a failing batch or callback leaves nothing, and does not disturb its neighbours', async () => {
     const db = await started();
     const outcomes = await Promise.allSettled([

@@ -22,7 +22,7 @@ export const applyEntry = (db: Database, entry: Entry, { index, time }: At): Uin
     () => {
       if (isAccepted) for (const transaction of unpackTransactions(entry)) Executor.of(db).replay(transaction);
       db.turn = state;
-      return encodeReply({ value: { isAccepted, entries: state.entries } satisfies EntryResult });
+      return encodeReply({ value: { isAccepted, entries: state.entries, digest: db.runner.digest } satisfies EntryResult });
     },
     (cause) => {
       const advice = 'If the SQLite of this node is older than that of the others, update it';

@@ -2,13 +2,14 @@ import type { Database } from '../database.js';
 import { sqliteError } from '../result-codes.js';
 import { hasDeferredKey } from '../shared-transaction.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
-import { Executor, momentOf, type Request } from './executor.js';
+import { Executor, type Request } from './executor.js';
+import { momentOf } from './moment.js';
 import { type Plan, planOf } from './plan.js';
 import { emptyResult, type RawResult } from './values.js';
 
 /** Upper bounds of what the encoding adds. */
 const STATEMENT_OVERHEAD_BYTES = 16;
-const TRANSACTION_OVERHEAD_BYTES = 32;
+const TRANSACTION_OVERHEAD_BYTES = 48;
 
 export const lostTurn = (): Error =>
   sqliteError(
@@ -24,7 +25,7 @@ export interface Finished {
 
 interface OpenTransaction {
   readonly time: number;
-  readonly seed: number;
+  readonly seed: Uint8Array;
   readonly statements: LoggedStatement<string>[];
   readonly savepoints: { readonly name: string; readonly statements: number }[];
   readonly texts: Set<string>;
@@ -85,7 +86,7 @@ export class Draft {
     this.#isLost = true;
   }
 
-  begin(time: number, seed: number): void {
+  begin(time: number, seed: Uint8Array): void {
     const { db } = this.#resume();
     const flags = { defersAll: false, hasDeferredAll: false, sawDeferredKey: false };
     this.#open = { time, seed, statements: [], savepoints: [], texts: new Set(), bytes: TRANSACTION_OVERHEAD_BYTES, ...flags };

@@ -6,7 +6,7 @@ export type LoggedStatement<Text> = readonly [sql: Text, values: Uint8Array];
 /** `time` and `seed` answer SQL's functions of time and randomness. `defersKeys`: a foreign key may be violated between its statements. */
 export type LoggedTransaction<Text = string> = readonly [
   time: number,
-  seed: number,
+  seed: Uint8Array,
   defersKeys: boolean,
   statements: readonly LoggedStatement<Text>[],
 ];
@@ -26,6 +26,8 @@ export interface EntryResult {
   readonly isAccepted: boolean;
   /** `TurnState.entries` after it. */
   readonly entries: number;
+  /** Of all rows written so far. Replicas compare the results of every slot, but their states only when they pause at the same one. */
+  readonly digest: number;
 }
 
 /** The query that waits until the replica is as current as the caller wants. Its answer is the replica's `WriterId`. */

@@ -1,4 +1,3 @@
-import { contextOf } from '@synod/core/consensus';
 import type { Database } from '../database.js';
 import type { DriverStatement } from '../driver.js';
 import { isSchemaChange, Placeholders } from '../parameters.js';
@@ -7,6 +6,7 @@ import { sqliteError } from '../result-codes.js';
 import type { Moment } from '../same-everywhere.js';
 import { hasDeferredKey } from '../shared-transaction.js';
 import type { LoggedTransaction } from './entry.js';
+import { momentOf } from './moment.js';
 import { decodeArguments, type RawResult } from './values.js';
 
 const MAX_CACHED_STATEMENTS = 1000;
@@ -24,9 +24,6 @@ export interface Request {
   readonly values: Uint8Array;
   readonly bigints: boolean;
 }
-
-/** Time and randomness of the `nth` writing statement of a transaction. Reads and failed statements do not shift them. */
-export const momentOf = (time: number, seed: number, nth: number): Moment => contextOf({ index: seed, time }, nth);
 
 const executors = new WeakMap<Database, Executor>();
 
@@ -62,6 +59,8 @@ export class Executor {
 
   /** Executes a transaction that has already succeeded on this state. */
   replay([time, seed, defersKeys, statements]: LoggedTransaction): void {
+    // Its first execution began with a savepoint, too.
+    this.db.runner.flushVirtualTables();
     this.db.runner.resetLastInsert();
     // Its keys were checked. Turning the pragma off clears SQLite's count of violations, which could otherwise fail the shared commit.
     if (defersKeys) this.db.runner.deferKeys(true);

@@ -14,6 +14,7 @@ import {
   type WaitingJob,
 } from './job.js';
 import type { LocalReplica } from './local-replica.js';
+import { drawSeed } from './moment.js';
 import { entryId, LEASE_MS } from './turn.js';
 import { asTransactionError } from './values.js';
 
@@ -209,7 +210,7 @@ export class Writer {
       rollback: (error) => end({ error }),
     };
     this.#running = { startedAt, waiting, abort };
-    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), random.uint32());
+    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), drawSeed(random));
     job.start(session);
   }
 

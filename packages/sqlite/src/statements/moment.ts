@@ -1,0 +1,37 @@
+import { createCipheriv } from 'node:crypto';
+import type { Random } from '@synod/core';
+import type { Moment } from '../same-everywhere.js';
+
+const SEED_BYTES = 16;
+const NUMBER_BYTES = 6;
+const ZEROS = new Uint8Array(64 * NUMBER_BYTES);
+
+/** Applications use `randomblob(16)` for keys and tokens, so a shorter seed would make them collide, and easy to guess. */
+export const drawSeed = (random: Random): Uint8Array => {
+  const seed = Buffer.alloc(SEED_BYTES);
+  for (let at = 0; at < SEED_BYTES; at += 4) seed.writeUInt32BE(random.uint32(), at);
+  return seed;
+};
+
+/**
+ * Time and randomness of the `nth` writing statement of a transaction. Reads and failed statements do not shift them. The numbers are the
+ * AES-CTR keystream of the seed. Logged statements depend on them, so they must never change.
+ */
+export const momentOf = (time: number, seed: Uint8Array, nth: number): Moment => {
+  let cipher: ReturnType<typeof createCipheriv> | undefined;
+  let stream: Buffer | undefined;
+  let used = 0;
+  return {
+    time,
+    random: () => {
+      if (cipher === undefined) {
+        const counter = Buffer.alloc(16);
+        counter.writeUInt32BE(nth);
+        cipher = createCipheriv('aes-128-ctr', seed, counter);
+      }
+      if (stream === undefined || used === stream.length) [stream, used] = [cipher.update(ZEROS), 0];
+      used += NUMBER_BYTES;
+      return stream.readUIntBE(used - NUMBER_BYTES, NUMBER_BYTES) / 2 ** (8 * NUMBER_BYTES);
+    },
+  };
+};
