@@ -17,7 +17,7 @@ import {
 } from '@synod/core';
 import type { ContainerModule } from 'inversify';
 import { firstValueFrom } from 'rxjs';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 
 type Claim = { readonly kind: string; readonly tenant: string; readonly owner: string };
 
@@ -104,48 +104,55 @@ test('replicas of which none agree with most go on, and an operator is told why 
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
 });
 
-/** `size`: how many scores there are from the beginning. From format 8 on, no query can change the state. */
-const scoreboard = (size: number, stamp: () => unknown = () => 'added', format = 7) =>
-  replicated({
+/**
+ * A program for one node, with `size` initial scores. A query cannot change the value that it is given, so `best` sorts the scores that a command
+ * has leaked. That is possible up to format 7.
+ */
+const scoreboard = (size: number, stamp: () => unknown = () => 'added', format = 7) => {
+  let leaked: { points: number }[] = [];
+  return replicated({
     protocol: multiPaxos({ format }),
     initial: { scores: Array.from({ length: size }, (_, i) => ({ who: `player ${i}`, points: i })), added: 0 },
     commands: {
       add: (value, points: number) => {
         value.added += points;
+        leaked = value.scores;
         return stamp();
       },
       first: (value) => value.scores[0]?.who,
     },
     queries: {
-      best: (value, isSorted: boolean) => (isSorted ? value.scores : value.scores.sort((a, b) => b.points - a.points))[0]?.who,
+      best: () => void leaked.sort((a, b) => b.points - a.points),
       added: (value) => value.added,
     },
   });
+};
 type Scoreboard = ReturnType<typeof scoreboard>;
+
+const scoreboards = async (...settings: Parameters<typeof scoreboard>) => {
+  const programs = [scoreboard(...settings), scoreboard(...settings), scoreboard(...settings)];
+  const { nodes, said } = await deployed(...programs);
+  const at = (i: number) => (nodes[i] as RunningNode).of(programs[i] as Scoreboard);
+  return { nodes, said, at };
+};
 
 const HERE = { consistency: 'sequential' } as const;
 
-/** A query that has changed nothing for long is believed to change nothing, where the state is large and the program in use. */
-const sortAt = async (node: RunningNode | undefined, program: Scoreboard): Promise<void> => {
-  vi.stubEnv('NODE_ENV', 'production');
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const board = (node as RunningNode).of(program);
+const sortAt = async (board: ReturnType<Awaited<ReturnType<typeof scoreboards>>['at']>): Promise<void> => {
   await board.add(1);
-  for (let i = 0; i < 20; i++) await board.best(true, HERE);
   await board.added(undefined, HERE);
-  await board.best(false, HERE);
+  await board.best(undefined, HERE);
 };
 
 test.each([
   ['small enough for a digest', 500, undefined],
   ['too large for a digest', 5000, undefined],
-  ['small, and the log of an older format, where queries get no copy', 10, 6],
+  ['in a log of format 6', 500, 6],
 ])('a node whose state was changed by a query stops, and says so: where the state is %s', async (_, size, format) => {
-  const program = scoreboard(size, undefined, format);
-  const { nodes } = await deployed(program, program, program);
+  const { nodes, at } = await scoreboards(size, undefined, format);
   const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
-  await sortAt(nodes[2], program);
-  await nodes[0]?.of(program).first();
+  await sortAt(at(2));
+  await at(0).first();
   const last = size - 1;
   await expect(failure).resolves.toMatchObject({
     code: 'ANSWERED_ALONE',
@@ -155,16 +162,15 @@ test.each([
       ),
     ),
   });
-  expect(await nodes[0]?.of(program).first()).toBe('player 0');
+  expect(await at(0).first()).toBe('player 0');
 });
 
 test('where queries have changed most nodes, the last one stops, and says that its own state may be the right one', async () => {
-  const program = scoreboard(500);
-  const { nodes } = await deployed(program, program, program);
+  const { nodes, at } = await scoreboards(500);
   const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
-  await sortAt(nodes[0], program);
-  await sortAt(nodes[1], program);
-  await nodes[2]?.of(program).first();
+  await sortAt(at(0));
+  await sortAt(at(1));
+  await at(2).first();
   await expect(failure).resolves.toMatchObject({
     code: 'ANSWERED_ALONE',
     message: expect.stringMatching(
@@ -174,18 +180,16 @@ test('where queries have changed most nodes, the last one stops, and says that i
 });
 
 test('where answers are never the same, the node with another state than most is found all the same', async () => {
-  const program = scoreboard(5000, Math.random);
-  const { nodes } = await deployed(program, program, program);
+  const { nodes, at } = await scoreboards(5000, Math.random);
   const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
-  await sortAt(nodes[2], program);
+  await sortAt(at(2));
   await expect(failure).resolves.toMatchObject({ code: 'ANSWERED_ALONE', message: expect.stringContaining('No command did that') });
   expect(nodes.slice(0, 2).map((node) => node.status().state)).toEqual(['running', 'running']);
 });
 
 test('the same in a log of an older format stops nobody: other versions may have given less of their state than they hold', async () => {
-  const program = scoreboard(5000, Math.random, 6);
-  const { nodes, said } = await deployed(program, program, program);
-  await sortAt(nodes[2], program);
+  const { nodes, said, at } = await scoreboards(5000, Math.random, 6);
+  await sortAt(at(2));
   await expect.poll(() => said.length, { timeout: 60_000 }).toBe(3);
   expect(said.join('\n')).toContain('a, b, c each executed');
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
