@@ -14,10 +14,14 @@ test('the example counts four message delays by Multi-Paxos and two by Fast Paxo
       ?.split('│')
       .map((cell) => cell.trim())
       .slice(2, -1) ?? [];
-  // No message comes early, and while the machine is busy all may come late.
-  for (let times = 0; times < 10 && !(row('Multi-Paxos')[0] === '4' && row('Fast Paxos')[0] === '2'); times++)
-    printed = (await promisify(execFile)(process.execPath, [PROGRAM])).stdout;
   const ms = expect.stringMatching(/^\d+$/);
-  expect(row('Multi-Paxos')).toEqual(['4', ms, ms, "'0 of 9'", '4', 'false', `'{"classic":1}'`]);
-  expect(row('Fast Paxos')).toEqual(['2', ms, ms, expect.stringMatching(/^'[1-9] of 9'$/), '4', 'false', `'{"classic":1,"fast":0}'`]);
+  const printedRows = async () => {
+    printed = (await promisify(execFile)(process.execPath, [PROGRAM])).stdout;
+    return [row('Multi-Paxos'), row('Fast Paxos')];
+  };
+  // The example measures time. A busy machine can only add delays, so one run with the expected counts is enough.
+  await expect.poll(printedRows).toEqual([
+    ['4', ms, ms, "'0 of 9'", '4', 'false', `'{"classic":1}'`],
+    ['2', ms, ms, expect.stringMatching(/^'[1-9] of 9'$/), '4', 'false', `'{"classic":1,"fast":0}'`],
+  ]);
 });

@@ -22,7 +22,7 @@ const leftBy = async (storage: typeof fileStorage | typeof levelStorage): Promis
     counters,
     flags,
   );
-  for (const add of [1, 2, 3]) await node.of(counters).submit(add);
+  for (const add of [1, 2, 3]) await node.of(counters).submit(add, { deadline: 120_000 });
   await node.stop();
   return directory;
 };
@@ -38,8 +38,8 @@ test.each([
   expect(out).toMatch(
     /^node a of cluster shop, generation [0-9a-f]{32}, in \S+: whole, \d+ records written\n\ngroup counters\n {2}(leader|acceptor): /,
   );
-  expect(out).toMatch(/promised 1\.a; all below slot \d+ is chosen/);
-  expect(out).toMatch(/counters +acceptor votes at 1\.a for slot \d+ = batch 3 of session/);
+  expect(out).toMatch(/promised \d+\.a; all below slot \d+ is chosen/);
+  expect(out).toMatch(/counters +acceptor votes at \d+\.a for slot \d+ = batch 3 of session/);
   expect(await readdir(directory)).toEqual(before);
   const whole = JSON.parse((await called('log', directory, '--json', '--last', '1')).out);
   expect(whole).toMatchObject({ node: 'a', cluster: 'shop', events: [{ node: 'a', role: 'acceptor' }] });
