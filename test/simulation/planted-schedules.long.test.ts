@@ -213,7 +213,7 @@ const SCHEDULES: readonly (readonly [bug: string, rule: string, protocol: string
       'AsSpecified',
       'multi-paxos',
       3,
-      1,
+      32,
       [
         ...[stand('a'), ask('a'), pass(400), hear('abc', lost('a', '*', 'accept')), ask('a', 12, 300), stand('a'), ask('a', 12, 300)],
         ...[hear('bc'), stand('b'), pass(12_000), read('b'), hear('abc'), stand('a')],
@@ -411,7 +411,7 @@ const SCHEDULES: readonly (readonly [bug: string, rule: string, protocol: string
       'AsSpecified',
       'multi-paxos-members',
       3,
-      1,
+      2,
       [
         ...[change({ add: 'x' }, 0), until('choose members', 5000)],
         latePromises('b'),
@@ -426,7 +426,7 @@ const SCHEDULES: readonly (readonly [bug: string, rule: string, protocol: string
       'multi-paxos-members',
       3,
       1,
-      [ask('a', 45), pass(1500), { do: 'lose disk', node: 'b', gone: 290 }, change({ replace: 'b' }, 5000)],
+      [ask('a', 45), pass(1500), { do: 'lose disk', node: 'b', gone: 416 }, change({ replace: 'b' }, 5000)],
     ],
   ];
 
