@@ -113,7 +113,7 @@ describe('commands on the pages', () => {
     const script = scripts[name];
     if (script === undefined) throw new Error(`there is no script ${name}; there are ${Object.keys(scripts).join(', ')}`);
     const last = script.split('&&').at(-1) as string;
-    return last.trim().split(' ');
+    return last.replace(/^ *([A-Z_]+=\S+ )*/, '').split(' ');
   };
 
   /** What commands are in a clone. */
