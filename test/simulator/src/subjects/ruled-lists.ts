@@ -18,6 +18,7 @@ import {
   type NodeParts,
   type Subject,
   type Workload,
+  type World,
 } from '@synod/core/simulation';
 import { catchError, map, type Observable } from 'rxjs';
 import { NoPlaceError, RuledList } from '../ruled-list.js';
@@ -61,8 +62,8 @@ const refusing = (answer$: Observable<unknown>): Observable<unknown> =>
   );
 
 /**
- * Programs with such rules. If a majority dies while a command is on its way at which they throw, no node knows whether an earlier program has executed it,
- * so each stops. Then somebody repairs the rules for this command, and starts the nodes again.
+ * Programs with such rules. If a node stops because it throws at a command that another one has executed, the rules are repaired for that command
+ * before the node starts again.
  */
 class Programs {
   readonly #repaired = new Set<string>();
@@ -86,6 +87,26 @@ class Programs {
   };
 }
 
+const OPERATOR_INTERVAL_MS = 1000;
+
+/**
+ * Acts as docs/operate.md instructs: if nodes died before they recorded a throw, they quarantine the command, and the operator skips it. A
+ * quarantine for any other reason is left alone, so it still counts as a lack of progress.
+ */
+const skipThrowingCommands = (world: World): undefined => {
+  const check = (): void => {
+    for (const id of world.up) {
+      const { node, running, paused } = world.host(id);
+      const quarantined = running && !paused ? node?.status().groups.list?.quarantined : undefined;
+      if (quarantined?.threw === undefined) continue;
+      // A refused skip is tried again at the next check.
+      node?.skip({ group: 'list', slot: quarantined.slot }).catch(() => {});
+    }
+    world.scheduler.schedule(check, OPERATOR_INTERVAL_MS);
+  };
+  world.scheduler.schedule(check, OPERATOR_INTERVAL_MS);
+};
+
 const throwing = (placed: Topology, programs: Programs): Subject<ListClient> => {
   const subject = listOn(placed);
   return {
@@ -98,6 +119,7 @@ const throwing = (placed: Topology, programs: Programs): Subject<ListClient> => 
       ),
     workload: programs.workload,
     mayFail: programs.mayFail,
+    operate: skipThrowingCommands,
     coverage: [...(subject.coverage ?? []), commandThrew],
   };
 };
@@ -127,6 +149,9 @@ export const versionedListOn = (placed: Topology): Subject<ListClient> => {
       eventCoverage<ApplyEvent>('next version in force', 'apply', ({ entry, late }) => !late && versionOf(entry) === 2),
     ],
     programs: changing,
-    operate: changing.operate,
+    operate: (world) => {
+      skipThrowingCommands(world);
+      return changing.operate(world);
+    },
   };
 };
