@@ -25,6 +25,8 @@ export interface State {
   latest: number;
   /** No clock was ever wrong, and no vote late. */
   areRight: boolean;
+  /** An entry that only a minority voted for. `isSuperseded`: a later leader has chosen an entry before it. */
+  unchosen?: { readonly time: number; readonly isSuperseded: boolean } | undefined;
 }
 
 type At = { readonly at: string };
@@ -38,7 +40,7 @@ export interface Steps {
   /** `log`: what it now takes log time for. */
   readonly start: At & { readonly log: number };
   /** A node leads by the promises of the acceptors `by`, and goes on from that log time. */
-  readonly lead: At & { readonly by: readonly string[]; readonly time: number };
+  readonly lead: At & { readonly by: readonly string[]; readonly time: number; readonly countsUnchosen?: boolean };
   /**
    * Acceptors vote for an entry of that time, which is an old one if the leader has found it. `learns`: whether that tells them the log time; `saves`: whether
    * it is durable then how far that is ahead. `isLate`: the entry is a new one of the leader, but was long under way.
@@ -49,6 +51,8 @@ export interface Steps {
     readonly learns: boolean;
     readonly saves: boolean;
     readonly isLate?: boolean;
+    /** True if the entry remains unchosen, so that a later leader can find it. */
+    readonly remains?: boolean;
   };
 }
 
@@ -72,6 +76,10 @@ export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => accept
 
 /** What the promises of these tell. */
 export const toldBy = (state: State, by: readonly string[]): number => lowerMedian(by.map((at) => acceptorOf(state, at).log)) as number;
+
+/** The latest time of the entries that a new leader counts. */
+const foundTime = ({ last, unchosen }: State, { countsUnchosen }: Steps['lead']): number =>
+  countsUnchosen && unchosen !== undefined ? Math.max(last, unchosen.time) : last;
 
 /** The time of day, as far as the leader knows it. */
 export const dayOf = ({ acceptors }: State): number =>
@@ -122,6 +130,7 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
         does: (state, { time, stops }) => {
           state.last -= tick;
           state.latest += most;
+          if (state.unchosen !== undefined) state.unchosen = freeze({ ...state.unchosen, time: state.unchosen.time - tick });
           if (state.leader !== undefined && time !== undefined) state.leader = freeze({ ...state.leader, time });
           if (stops === undefined) return;
           const { day, log } = acceptorOf(state, stops);
@@ -160,10 +169,13 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
         when: {
           'they are a quorum': (_, { by }) => by.length >= quorum,
           'from the last entry on': ({ last }, { time }) => time >= last,
-          'no later than the lower median of what they tell': (state, { by, time }) => time <= Math.max(state.last, toldBy(state, by)),
+          'superseded entries carry no log time': ({ unchosen }, { countsUnchosen }) => !countsUnchosen || unchosen?.isSuperseded === false,
+          'no later than the lower median of what they tell': (state, step) =>
+            step.time <= Math.max(foundTime(state, step), toldBy(state, step.by)),
           // Every quorum has one, but it may be a minority there. The others do not know whether log time has fallen back since they voted.
-          'no later than the estimate of a voter of the last entry': (state, { by, time }) =>
-            time <= state.last || by.some((at) => acceptorOf(state, at).isCurrent && time <= acceptorOf(state, at).log),
+          'no later than the estimate of a voter of the last entry': (state, step) =>
+            step.time <= foundTime(state, step) ||
+            step.by.some((at) => acceptorOf(state, at).isCurrent && step.time <= acceptorOf(state, at).log),
           'no earlier than the lowest estimate': (state, { by, time }) => by.some((at) => time >= acceptorOf(state, at).log),
         },
         does: (state, { at, time }) => {
@@ -180,11 +192,15 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
           'how far log time is ahead is durable before they answer, if that has changed': (state, { by, time, learns, saves }) =>
             saves || !learns || by.every((at) => time - acceptorOf(state, at).day === acceptorOf(state, at).ahead),
         },
-        does: (state, { by, time, learns, saves, isLate }) => {
+        does: (state, { by, time, learns, saves, isLate, remains }) => {
           if (isLate === true) state.areRight = false;
           for (const at of by)
             if (learns) change(state, at, { log: time, isCurrent: true, ...(saves && { ahead: time - acceptorOf(state, at).day }) });
+          if (remains === true) state.unchosen = freeze({ time, isSuperseded: false });
           if (by.length < quorum || time !== state.leader?.time) return;
+          // An entry with an earlier time is that of a later leader, which began without the unchosen one.
+          const { unchosen } = state;
+          if (unchosen !== undefined) state.unchosen = time < unchosen.time ? freeze({ ...unchosen, isSuperseded: true }) : undefined;
           for (const at of Object.keys(state.acceptors)) change(state, at, { isCurrent: by.includes(at) });
           state.last = time;
           state.latest = Math.min(state.latest, time);

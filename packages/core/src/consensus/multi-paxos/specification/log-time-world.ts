@@ -10,10 +10,21 @@ export interface LogTimeWorld extends LogTimes {
   readonly late?: boolean;
   /** The acceptors that may crash; by default all. Fewer keep a world of five small. */
   readonly crashing?: readonly string[];
+  /** True if one entry may remain unchosen, so that later leaders can find it. */
+  readonly unchosen?: boolean;
 }
 
 /** A small world in which clocks disagree. */
-export const logTimeWorld = ({ clocks, quorum, tick, most, fault, late = false, crashing }: LogTimeWorld): World<State, Steps> => {
+export const logTimeWorld = ({
+  clocks,
+  quorum,
+  tick,
+  most,
+  fault,
+  late = false,
+  crashing,
+  unchosen = false,
+}: LogTimeWorld): World<State, Steps> => {
   const acceptors = Object.keys(clocks);
   const up = (state: State): readonly string[] => acceptors.filter((at) => acceptorOf(state, at).isUp);
   const off = Math.max(tick, ...Object.values(clocks).map(Math.abs), Math.abs(fault?.by ?? 0));
@@ -86,7 +97,9 @@ export const logTimeWorld = ({ clocks, quorum, tick, most, fault, late = false, 
         here(state, quorum - 1, quorum).flatMap((by) => {
           const told = by.map((one) => acceptorOf(state, one).log);
           const times = new Set([Math.max(state.last, toldBy(state, by)), toldBy(state, by), state.last, ...told]);
-          return candidates(state).flatMap((at) => [...times].map((time) => ({ at, by, time })));
+          const found = state.unchosen && { time: Math.max(state.last, state.unchosen.time, toldBy(state, by)), countsUnchosen: true };
+          const starts = [...[...times].map((time) => ({ time })), ...(found ? [found] : [])];
+          return candidates(state).flatMap((at) => starts.map((start) => ({ at, by, ...start })));
         }),
       vote: (state) => {
         const { leader, last } = state;
@@ -94,6 +107,9 @@ export const logTimeWorld = ({ clocks, quorum, tick, most, fault, late = false, 
         return here(state, quorum - 1, quorum).flatMap((by) => [
           ...[true, false].map((saves) => ({ by, time: leader.time, learns: true, saves })),
           { by, time: last, learns: true, saves: true },
+          ...(unchosen && by.length < quorum && !state.unchosen
+            ? [{ by, time: leader.time, learns: true, saves: true, remains: true }]
+            : []),
           ...(isAheadOf(state, by, leader.time) ? [{ by, time: leader.time, learns: false, saves: false }] : []),
           ...(late && state.areRight && last === leader.time - tick ? [{ by, time: last, learns: true, saves: true, isLate: true }] : []),
         ]);
@@ -104,6 +120,7 @@ export const logTimeWorld = ({ clocks, quorum, tick, most, fault, late = false, 
       ...sorted(merged(state)),
       last: Math.max(state.last, -3 * off),
       latest: Math.min(state.latest, 3 * off),
+      unchosen: state.unchosen && state.unchosen.time >= -off ? state.unchosen : undefined,
     }),
   };
 };
