@@ -132,7 +132,7 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 5 | 4678282 | the same, executed otherwise: an entry that was given up has no effect, whatever its kind. Learners say which data they have |
  * | 6 | db7e722e | barriers that put a version of the state machine in force, and states that say which version they have |
  * | 7 | 209a3f0 | the same, executed otherwise: after a command the state is what a snapshot makes of it, and what none keeps is refused |
- * | 8 | 055e6179 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands |
+ * | 8 | 055e6179 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands; superseded entries do not advance log time |
  *
  * Every version opens the data of all earlier ones. The last barrier says which format the log has, so all replicas switch at one slot. A new log
  * begins with the newest format that its nodes know (`FirstFormat`). An old one keeps its own until somebody calls `upgrade()`, which asks every listed node
@@ -146,6 +146,15 @@ export const NEWEST_FORMAT = TRACKED_FORMAT;
 export const isLowerBallot = (a: string, b: string): boolean => {
   const rounds = Number.parseInt(a, 10) - Number.parseInt(b, 10);
   return rounds < 0 || (rounds === 0 && a < b);
+};
+
+/**
+ * True if a deposed leader proposed the entry, which follows a barrier of `ballot` in the log. The successor began without that entry, possibly at an
+ * earlier log time, so the entry must not advance log time. No-ops that fill gaps name no ballot, and never advance it after a barrier.
+ */
+export const isSuperseded = ({ type, firstBallot }: Entry, ballot: string | undefined): boolean => {
+  if (ballot === undefined || firstBallot === ballot) return false;
+  return firstBallot === undefined ? type === EntryType.Noop : isLowerBallot(firstBallot, ballot);
 };
 
 /** Whether two entries are the same proposal. Only a batch, which has a number in its session, can be proposed twice. */

@@ -7,7 +7,7 @@ import { ChangeLog } from './change-log.js';
 import { lengthPrefixed } from './codec.js';
 import { type CommandBatches, Commands, type Threw } from './commands.js';
 import { type Digest, Digests } from './digests.js';
-import { type Entry, EntryType, EXACT_FORMAT, versionOf } from './entry.js';
+import { type Entry, EntryType, EXACT_FORMAT, isSuperseded, TRACKED_FORMAT, versionOf } from './entry.js';
 import { exactOutcome, isToldByCodec } from './exact-answers.js';
 import { shortText } from './first-difference.js';
 import { type Likeness, likenessOf } from './likeness.js';
@@ -211,7 +211,7 @@ export class Replica extends LogState {
     const rules = this.format >= EXACT_FORMAT ? 'exact' : 'as released';
     this.#commands.history.prepare(rules);
     const before = this.time;
-    this.#advance(index, entry.time);
+    this.#advance(index, this.format >= TRACKED_FORMAT && isSuperseded(entry, this.ballot) ? before : entry.time);
     this.goTo(index + 1, this.time);
     switch (entry.type) {
       case EntryType.Open:

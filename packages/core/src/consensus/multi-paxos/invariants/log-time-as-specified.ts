@@ -1,7 +1,7 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
-import { type Entry, EntryType, EXACT_FORMAT, formatOf } from '../../../replication/entry.js';
+import { type Entry, EntryType, EXACT_FORMAT, formatOf, isSuperseded } from '../../../replication/entry.js';
 import { Follower } from '../../../specification/follow.js';
 import { type Ballot, ballotName, compareBallots, compareSteps, NO_BALLOT, type Step } from '../../ballot.js';
 import type { AcceptorEvidence } from '../../invariants/acceptor-evidence.js';
@@ -105,6 +105,8 @@ class LogTimes implements Observer {
   /** By ballot, and by acceptor. */
   readonly #promises = new Map<string, Map<string, Promised>>();
   readonly #reigns = new Map<string, Reign>();
+  /** By ballot, the lowest slot with a vote for a new entry of that ballot. */
+  readonly #firstSlots = new Map<string, number>();
   /** The latest time of a chosen entry. */
   #last = 0;
   /** The newest entry that was chosen at the ballot of its proposal. */
@@ -170,10 +172,16 @@ class LogTimes implements Observer {
   }
 
   #choose({ ballot, first, entries }: ChooseEvent): void {
-    for (const { time } of entries) this.#last = Math.max(this.#last, time);
+    for (const [i, entry] of entries.entries()) if (!this.#isSuperseded(entry, first + i)) this.#last = Math.max(this.#last, entry.time);
     const at = entries.findLastIndex(({ firstBallot }) => firstBallot === ballotName(ballot));
     const chosen = { ballot, slot: first + at };
     if (at >= 0 && (this.#newest === undefined || isBefore(this.#newest, chosen))) this.#newest = chosen;
+  }
+
+  /** True if a later leader has placed an entry of its own before this one. */
+  #isSuperseded(entry: Entry, slot: number): boolean {
+    for (const [ballot, first] of this.#firstSlots) if (first < slot && isSuperseded(entry, ballot)) return true;
+    return false;
   }
 
   /** Those of these acceptors that have voted for the newest chosen entry or a later one; all, if none has, as after a change of members. */
@@ -200,6 +208,8 @@ class LogTimes implements Observer {
     const entry = entries.findLast(({ firstBallot }, i) => firstBallot === name && first + i >= end);
     known.end = { ballot: name, slot: Math.max(end, first + entries.length) };
     if (entry === undefined) return;
+    const firstOwn = first + entries.findIndex(({ firstBallot }) => firstBallot === name);
+    this.#firstSlots.set(name, Math.min(this.#firstSlots.get(name) ?? firstOwn, firstOwn));
     const { steady, day } = this.clocksOf(node);
     known.voted = { time: entry.time, steady };
     known.source = { ballot, slot: first + entries.lastIndexOf(entry) };

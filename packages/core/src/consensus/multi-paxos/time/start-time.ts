@@ -1,6 +1,7 @@
-import { compareBallots } from '../../ballot.js';
+import { type Entry, EntryType, isSuperseded } from '../../../replication/entry.js';
+import { ballotName, compareBallots } from '../../ballot.js';
 import { lowerMedian } from '../../log-clock.js';
-import type { TimeSource } from '../messages/leader.js';
+import type { LearnerState, TimeSource } from '../messages/leader.js';
 
 /** The log time by one acceptor, and the vote from which it counts, if that is known. */
 export interface TimeEstimate {
@@ -29,4 +30,26 @@ export const startTime = (estimates: readonly TimeEstimate[]): number | undefine
   // lead: no later than the estimate of a voter of the last entry
   // lead: no earlier than the lowest estimate
   return Math.min(median, lowerMedian(voters.map(({ time }) => time)) ?? median, ...unknown.map(({ time }) => time));
+};
+
+/** Returns the ballot of the newest vote below slot `first` from which an acceptor counts log time. */
+export const ballotBelow = (first: number, estimates: readonly TimeEstimate[]): string | undefined => {
+  const below = estimates.flatMap(({ source }) => (source !== undefined && source.end > 0 && source.end <= first ? [source] : []));
+  const newest = below.sort(compareSources).at(-1);
+  return newest && ballotName(newest.ballot);
+};
+
+/**
+ * Returns the log time after the learner's state and the entries that phase 1 found, in slot order. `earlierBallot` stands in for a barrier in a
+ * truncated part of the log, which this node's learner has not executed.
+ */
+export const timeAfter = (learner: Pick<LearnerState, 'time' | 'ballot'>, found: readonly Entry[], earlierBallot?: string): number => {
+  let { time, ballot } = learner;
+  for (const entry of found) {
+    // lead: superseded entries carry no log time
+    if (isSuperseded(entry, ballot) || isSuperseded(entry, earlierBallot)) continue;
+    if (entry.type === EntryType.Barrier) ballot = entry.firstBallot;
+    time = Math.max(time, entry.time);
+  }
+  return time;
 };
