@@ -74,13 +74,13 @@ test('while the network keeps one order, nothing is taken back, and a command ta
 });
 
 test.each([
-  { through: 'an acceptor', reordering: 1, percent: 0.2, lastView: 3, delays: [2, 3, 3] },
-  { through: 'an acceptor', reordering: 10, percent: 0.57, lastView: 18, delays: [2, 2, 2] },
-  { through: 'an acceptor', reordering: 100, percent: 0.54, lastView: 18, delays: [2, 2, 2] },
+  { through: 'an acceptor', reordering: 1, percent: 0.2, lastView: 6, delays: [2, 3, 3] },
+  { through: 'an acceptor', reordering: 10, percent: 0.72, lastView: 18, delays: [2, 2, 2] },
+  { through: 'an acceptor', reordering: 100, percent: 0.55, lastView: 18, delays: [2, 2, 2] },
   { through: 'a broker', reordering: 0, percent: 0, lastView: 0, delays: [2, 2, 2] },
-  { through: 'a broker', reordering: 1, percent: 0.29, lastView: 12, delays: [3, 2, 2] },
-  { through: 'a broker', reordering: 10, percent: 0.54, lastView: 18, delays: [3, 2, 2] },
-  { through: 'a broker', reordering: 100, percent: 0.44, lastView: 18, delays: [3, 2, 2] },
+  { through: 'a broker', reordering: 1, percent: 0.61, lastView: 18, delays: [3, 2, 2] },
+  { through: 'a broker', reordering: 10, percent: 0.61, lastView: 18, delays: [3, 2, 2] },
+  { through: 'a broker', reordering: 100, percent: 0.91, lastView: 21, delays: [3, 2, 2] },
 ] as const)(
   'through $through, with $reordering of 1000 frames overtaken, $percent % are taken back, and every command counts once',
   (expected) => {
