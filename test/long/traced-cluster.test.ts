@@ -10,6 +10,8 @@ import { type Places, places } from '../docs/places.js';
 
 const cluster = colocated(['a', 'b', 'c']);
 const settings = { snapshot: { slots: 20, bytes: 1 << 20 }, tail: 5 };
+/** An election can take longer than the default deadline on a busy machine. */
+const UNHURRIED = { deadline: 120_000 };
 const append = state({
   initial: { all: [] as string[] },
   apply: (value, item: string) => value.all.push(item),
@@ -56,7 +58,7 @@ test('each step of real nodes, over TCP and on disks, is one that the specificat
       [...nodes.values()].map(async ({ self, list }) => {
         for (let i = 0; i < count; i++) {
           const item = `${self} ${done.length} ${i}`;
-          await list.submit(item);
+          await list.submit(item, UNHURRIED);
           done.push(item);
         }
       }),
@@ -69,7 +71,7 @@ test('each step of real nodes, over TCP and on disks, is one that the specificat
   await submit(30);
   nodes.set(leader, await startIn(place, leader, heard));
   await submit(30);
-  expect(new Set(await nodes.get(leader)?.list.query('all'))).toEqual(new Set(done));
+  expect(new Set(await nodes.get(leader)?.list.query('all', UNHURRIED))).toEqual(new Set(done));
   await Promise.all([...nodes.values()].map(({ stop }) => stop()));
   await place.remove();
   expect(wrong).toEqual([]);

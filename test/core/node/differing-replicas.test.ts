@@ -108,7 +108,7 @@ test('replicas of which none agree with most go on, and an operator is told why 
  * A program for one node, with `size` initial scores. A query cannot change the value that it is given, so `best` sorts the scores that a command
  * has leaked. That is possible up to format 7.
  */
-const scoreboard = (size: number, stamp: () => unknown = () => 'added', format = 7) => {
+const scoreboard = (size: number, stamp: (points: number) => unknown = () => 'added', format = 7) => {
   let leaked: { points: number }[] = [];
   return replicated({
     protocol: multiPaxos({ format }),
@@ -117,7 +117,7 @@ const scoreboard = (size: number, stamp: () => unknown = () => 'added', format =
       add: (value, points: number) => {
         value.added += points;
         leaked = value.scores;
-        return stamp();
+        return stamp(points);
       },
       first: (value) => value.scores[0]?.who,
     },
@@ -179,17 +179,22 @@ test('where queries have changed most nodes, the last one stops, and says that i
   });
 });
 
+/** Differing results start a comparison of the states. The command of `sortAt` must not, or the comparison would race with the sort. */
+const randomAboveOne = (points: number): unknown => (points > 1 ? Math.random() : 'added');
+
 test('where answers are never the same, the node with another state than most is found all the same', async () => {
-  const { nodes, at } = await scoreboards(5000, Math.random);
+  const { nodes, at } = await scoreboards(5000, randomAboveOne);
   const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
   await sortAt(at(2));
+  await at(0).add(2);
   await expect(failure).resolves.toMatchObject({ code: 'ANSWERED_ALONE', message: expect.stringContaining('No command did that') });
   expect(nodes.slice(0, 2).map((node) => node.status().state)).toEqual(['running', 'running']);
 });
 
 test('the same in a log of an older format stops nobody: other versions may have given less of their state than they hold', async () => {
-  const { nodes, said, at } = await scoreboards(5000, Math.random, 6);
+  const { nodes, said, at } = await scoreboards(5000, randomAboveOne, 6);
   await sortAt(at(2));
+  await at(0).add(2);
   await expect.poll(() => said.length, { timeout: 60_000 }).toBe(3);
   expect(said.join('\n')).toContain('a, b, c each executed');
   expect(nodes.map((node) => node.status().state)).toEqual(['running', 'running', 'running']);
