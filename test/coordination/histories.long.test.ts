@@ -2,9 +2,12 @@ import { type LineResult, type LockCommand, LockTable } from '@synod/coordinatio
 import { allFaults, processFaults, rough, simulate } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { LockLines } from '../../packages/coordination/src/lock-lines.js';
+import { seeds } from '../support/histories.js';
 import { type LockMachine, lockSubject } from './lock-history.js';
 
-const SEEDS = Array.from({ length: 10 }, (_, i) => i + 1);
+const SEEDS = seeds(4, 4, 10);
+/** A planted bug may take more histories to show. */
+const SEARCH_SEEDS = seeds(10, 10);
 
 describe('locks', () => {
   test.each(SEEDS)('under every fault, one holder at a time, each with a token of its own, above those before (seed %i)', (seed) => {
@@ -32,7 +35,7 @@ describe('locks with lines', () => {
 
 /** The first of some histories that is not passed. */
 const foundBy = (machine: () => LockMachine, inLine = false): string | undefined => {
-  for (const seed of SEEDS) {
+  for (const seed of SEARCH_SEEDS) {
     const { verdict } = simulate({ seed, ...lockSubject(machine, inLine), duration: 4000, faults: processFaults });
     if (verdict.verdict !== 'passed') return verdict.verdict === 'violated' ? verdict.invariant : verdict.verdict;
   }

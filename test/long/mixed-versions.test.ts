@@ -28,17 +28,19 @@ const upgrade = async (release: (typeof RELEASES)[number], setting: Setting): Pr
   const draw = (): Promise<string> =>
     cluster.ask(first, 'EVAL', "redis.call('SET', 'drawn', tostring(math.random())) return redis.call('GET', 'drawn')", '0');
   const drawnAsBefore = async (): Promise<void> => expect(await draw()).toMatch(DRAWN[release]);
+  const switchLog = async (): Promise<void> => {
+    expect(await cluster.ask(first, 'SYNOD', 'UPGRADE')).toBe('format 8');
+    expect(await draw()).toMatch(/^0\.\d+$/);
+    expect(await cluster.ask(first, 'HSET', 'hash', 'field', 'value')).toBe('(integer) 1');
+  };
   const steps = [
     [`${first} upgraded`, () => cluster.run(MAIN, first)],
     [`${second} upgraded`, () => cluster.run(MAIN, second)],
     [`${second} put back`, () => cluster.run(released.main, second)],
     [`${second} upgraded again`, () => cluster.run(MAIN, second)],
-    ['new commands refused', notYet],
-    ['scripts run as before', drawnAsBefore],
+    ['new commands refused, and scripts run as before', () => notYet().then(drawnAsBefore)],
     [`${leader}, which led, upgraded`, () => cluster.run(MAIN, leader)],
-    ['log switched', async () => expect(await cluster.ask(first, 'SYNOD', 'UPGRADE')).toBe('format 8')],
-    ['scripts draw chance', async () => expect(await draw()).toMatch(/^0\.\d+$/)],
-    ['new commands taken', async () => expect(await cluster.ask(first, 'HSET', 'hash', 'field', 'value')).toBe('(integer) 1')],
+    ['log switched', switchLog],
   ] as const;
   for (const [step, change] of steps) {
     const failed = (await cluster.under(change)).filter(({ ok }) => !ok);

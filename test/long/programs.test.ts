@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { built, builtBench, Workshop } from '../redis-store/support/program.js';
+import { isDeep } from '../support/histories.js';
 
 let workshop: Workshop;
 
@@ -9,20 +10,22 @@ beforeEach(async () => {
 
 afterEach(() => workshop.close());
 
-test.each([
-  ['multi-paxos', 'zmq', 'level'],
+const MORE_DEMOS = [
   ['multi-paxos', 'tcp', 'file'],
   ['multi-paxos', 'nats', 'file'],
   ['fast-paxos', 'zmq', 'file'],
-  ['fast-paxos', 'nats', 'level'],
-  ['epaxos', 'tcp', 'file'],
   ['epaxos', 'zmq', 'level'],
-])('npm run demo ends well by %s over %s and %s', async (protocol, transport, storage) => {
-  const parts = ['--protocol', protocol, '--transport', transport, '--storage', storage];
-  const demo = workshop.program(built('demo.js'), '--seconds', '2', ...parts);
-  expect([await demo.code, demo.output]).toEqual([0, expect.stringMatching(/all replicas hold the same state +yes/)]);
-  expect(demo.output).toMatch(/every acknowledged write is there +yes/);
-});
+];
+
+test.each([['multi-paxos', 'zmq', 'level'], ['fast-paxos', 'nats', 'level'], ['epaxos', 'tcp', 'file'], ...(isDeep ? MORE_DEMOS : [])])(
+  'npm run demo ends well by %s over %s and %s',
+  async (protocol, transport, storage) => {
+    const parts = ['--protocol', protocol, '--transport', transport, '--storage', storage];
+    const demo = workshop.program(built('demo.js'), '--seconds', '2', ...parts);
+    expect([await demo.code, demo.output]).toEqual([0, expect.stringMatching(/all replicas hold the same state +yes/)]);
+    expect(demo.output).toMatch(/every acknowledged write is there +yes/);
+  },
+);
 
 test('npm run bench measures several deployments, each against the bare loop that suits it', async () => {
   const parts = ['--transport', 'memory,nats', '--storage', 'memory'];

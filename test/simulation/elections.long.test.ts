@@ -1,5 +1,6 @@
 import { always, between, calm, type DiskLatency, type NetworkConditions, quickDisk } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
+import { histories } from '../support/histories.js';
 import { type ClusterSetting, cluster } from './cluster.js';
 
 const MINUTE = 60_000;
@@ -94,7 +95,7 @@ describe('a leader whose own disk becomes slow', () => {
     const [first] = leaders() as [string];
     world.host(first).disk.latency = slowDisk(sync);
     const before = changes.length;
-    for (let second = 0; second < 30; second += 5) {
+    for (let second = 0; second < histories(15, 15, 30); second += 5) {
       const done = workload.count('done');
       world.runFor(5000);
       expect([second, workload.count('done') - done > 100]).toEqual([second, true]);

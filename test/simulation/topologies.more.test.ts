@@ -21,7 +21,7 @@ import { describe, expect, test } from 'vitest';
 import { DEPLOYMENTS, type Deployment } from '../../examples/topologies/src/deployments.js';
 import { decreeOn, fastDecreeOn, QUICK } from '../simulator/src/subjects/decrees.js';
 import { registersOn } from '../simulator/src/subjects/registers.js';
-import { seeds } from '../support/histories.js';
+import { part, seeds } from '../support/histories.js';
 
 /** As a user writes it: without `clientNodes` or `mayLose`. */
 const list = ({ roles, quorums: rule }: Pick<Deployment, 'roles' | 'quorums'>, ...parts: ContainerModule[]): Subject<ListClient> => ({
@@ -68,7 +68,7 @@ const running =
   (history: History) =>
     simulate({ ...subject, ...history });
 
-describe.each([
+const SUBJECTS = [
   ...Object.entries(DEPLOYMENTS).map(([name, each]) => ({ name: `the deployment ${name}`, run: running(list(each)) })),
   { name: 'one full node with two witnesses', run: running(list(WITNESSES)) },
   { name: 'Fast Paxos with separate roles', run: running(fastList(deployment('apart'))) },
@@ -79,7 +79,9 @@ describe.each([
     run: running(withDefaults(fastDecreeOn(separate('coordinator', 'learner'), fastMajority, 0))),
   },
   { name: 'registers with separate roles', run: running(withDefaults(registersOn(separate('proposer')))) },
-])('$name', ({ run }) => {
+];
+
+describe.each(part(SUBJECTS, 3))('$name', ({ run }) => {
   test('passes without faults, and no request goes to a node that cannot accept it', () => {
     const { verdict, operations } = run({ seed: 1, duration: 100, clients: 2 });
     expect(verdict).toEqual({ verdict: 'passed' });

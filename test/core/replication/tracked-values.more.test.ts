@@ -8,6 +8,7 @@ import { SnapshotReader } from '../../../packages/core/src/replication/values/sn
 import { TrackedValue } from '../../../packages/core/src/replication/values/tracked-value.js';
 import { heldBy } from '../../../packages/core/src/replication/versions.js';
 import { CURRENT } from '../../support/current-release.js';
+import { isLong } from '../../support/histories.js';
 import { anyCommand, anyKinds, type Command, dump, execute, initialOf } from '../../support/random-programs.js';
 import { LogBuilder, ReplicaDriver } from '../../support/replica-driver.js';
 
@@ -77,7 +78,7 @@ test.each([
   { size: 'a few entries', filler: 0, megabytes: 0, isEntries: true, runs: 40 },
   { size: '1,200 entries', filler: 1200, megabytes: 0, isEntries: true, runs: 3 },
   { size: '2 MB', filler: 0, megabytes: 2, isEntries: false, runs: 3 },
-  { size: '34 MB', filler: 0, megabytes: 34, isEntries: false, runs: 1 },
+  ...(isLong ? [{ size: '34 MB', filler: 0, megabytes: 34, isEntries: false, runs: 1 }] : []),
 ])('with $size, a restored replica, one that never restarted, and plain JavaScript agree', ({ filler, megabytes, isEntries, runs }) => {
   vi.stubEnv('NODE_ENV', 'production');
   const ballast = new Array<string>(megabytes).fill('x'.repeat(1024 * 1024));

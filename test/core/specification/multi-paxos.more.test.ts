@@ -11,7 +11,7 @@ import {
 } from '@synod/core/specification';
 import { describe, expect, test } from 'vitest';
 import { type Ballot, ballotName, beginOf } from '../../../packages/core/src/consensus/ballot.js';
-import { isLong } from '../../support/histories.js';
+import { isDeep, isLong } from '../../support/histories.js';
 
 const majorityOf = (members: readonly string[]): Electorate => {
   const isMajority = ({ size }: ReadonlySet<string>) => size > members.length / 2;
@@ -58,11 +58,13 @@ const WORLDS = {
   'a late leader of the members before': [exchange, late],
 } as const;
 
-/** What `npm test` explores; `npm run test:long` all of them. */
+/** The largest world, which only `npm run test:deep` explores. */
+const DEEP = 'letting go of votes in two slots';
+/** The worlds that `npm test` explores. */
 const QUICK: readonly string[] = ['other members', 'a late leader of the members before'];
 
 describe('by the rules of Multi-Paxos, nothing goes wrong in any interleaving', () => {
-  test.each(Object.entries(WORLDS).filter(([name]) => isLong || QUICK.includes(name)))(
+  test.each(Object.entries(WORLDS).filter(([name]) => isDeep || (isLong ? name !== DEEP : QUICK.includes(name))))(
     'of a small world with %s',
     (_, [specification, world]) => {
       const { exhaustive, violation } = explore(specification, world);
