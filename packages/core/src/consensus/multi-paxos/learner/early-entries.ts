@@ -1,20 +1,23 @@
 import { type Entry, sizeOfEntry } from '../../../replication/entry.js';
 
-/** Decided entries that came before the slots below them. Bounded in slots and bytes; those that do not fit must be asked for again. */
+/**
+ * Reorder buffer for decided entries that arrived before lower slots. Bounded in slots and bytes; entries that do not fit must be requested
+ * again.
+ */
 export class EarlyEntries {
   readonly #entries = new Map<number, Entry>();
   #bytes = 0;
-  /** None is below it, nor will be: those were forgotten. */
+  /** All entries below this slot have been evicted, and no more will arrive. */
   #first = 0;
 
   constructor(
     private readonly mostSlots: number,
     private readonly mostBytes: number,
-    /** Whether the limits are lifted: the learner looks for a mark, which may stand anywhere in the log. */
+    /** Returns true while the limits are lifted, because the learner is looking for a mark, which may be anywhere in the log. */
     private readonly isUnbounded: () => boolean = () => false,
   ) {}
 
-  /** False if there is no room for it. */
+  /** Buffers an entry. Returns false if the buffer is full. */
   add(slot: number, entry: Entry): boolean {
     if (this.#entries.has(slot)) return true;
     const bytes = sizeOfEntry(entry);
@@ -29,7 +32,7 @@ export class EarlyEntries {
     return this.#entries.get(slot);
   }
 
-  /** Removes and returns the entry of the slot, if it is here. */
+  /** Removes and returns the entry of the slot, if it is buffered. */
   take(slot: number): Entry | undefined {
     if (this.#entries.size === 0) return undefined;
     const entry = this.#entries.get(slot);
