@@ -6,27 +6,28 @@ import type { LearnerState, MultiPaxosMessage, Progress } from '../messages.js';
 import type { LastReport } from './election/awaited-successor.js';
 import type { Peer, Peers } from './peers.js';
 
-/** ms between two reports of a learner. */
+/** Interval in ms between a learner's progress reports. */
 export const REPORT_EVERY = 2000;
-/** ms without a report after which a learner may be gone. */
+/** Time in ms without a report after which a learner may be gone. */
 const SILENT = 2.5 * REPORT_EVERY;
-/** ms without progress of any learner, though there is more to execute, after which they are stuck. */
+/** Time in ms after which the learners count as stuck, if none has made progress although there is more to execute. */
 const STUCK = 4 * REPORT_EVERY;
 
-/** How long to wait for the next fragment of a snapshot, as a multiple of the time for which a leader may be silent. */
+/** Timeout for the next snapshot fragment, as a multiple of the election timeout. */
 const FRAGMENT_PATIENCE = 2;
 
 /**
- * What a leader knows of the learners: the last state of the one on its node, and what all report now and then. A leader without a learner on its node
- * depends on these reports. A learner that restarts goes back to its last snapshot, so the numbers in them can fall.
+ * A leader's progress tracker for learners: the latest state of the local learner, and the periodic reports of all learners. A leader
+ * without a local learner depends on these reports. A restarted learner goes back to its last snapshot, so the reported numbers can
+ * decrease.
  */
 export class KnownLearners {
   #own: LearnerState = { kind: 'learnerState', next: 0, behind: 0, fetched: 0, time: 0, format: 1, deadline: undefined };
-  /** The format of the log: the highest that any of them has reported. */
+  /** The log's format: the highest that any learner has reported. */
   #format = 1;
-  /** The progress of the furthest learner, and since when it has been there although more is chosen. */
+  /** The furthest learner's position, and since when it has stayed there although more is chosen. */
   #behind: { readonly applied: number; readonly since: number } | undefined;
-  /** The progress of this node's learner when an election was last put off for it, and when its last fragment of a snapshot came. */
+  /** The local learner's progress when an election was last postponed for it, and when its last snapshot fragment arrived. */
   #awaited = { next: 0, fetched: 0, since: Number.NEGATIVE_INFINITY };
 
   constructor(
@@ -36,32 +37,32 @@ export class KnownLearners {
     private readonly peers: Peers,
   ) {}
 
-  /** Also while the node is no member yet, or none any more. */
+  /** True if this node runs a learner, even while the node is not a member. */
   get #hasOwn(): boolean {
     return this.roster.runs(this.context.self.node, 'learner');
   }
 
-  /** Asks the learner of this node for its state. False if there is none. */
+  /** Asks the local learner for its state. Returns false if there is none. */
   locate(): boolean {
     if (this.#hasOwn) this.effects.send(this.context.address('learner'), { kind: 'locate' });
     return this.#hasOwn;
   }
 
   /**
-   * Tells the learner of this node what the leader has chosen, as soon as there is one. Otherwise it would hear of that through the acceptor, which must
-   * first be admitted, and a node that has just started would seem to keep up.
+   * Sends the leader's commit index to the local learner as soon as there is a leader. Otherwise the learner would get it through the
+   * acceptor, which must first be admitted, and a node that has just started would appear to be up to date.
    */
   tellChosen(commit: number): void {
     if (this.#hasOwn && commit > this.#own.next) this.effects.send(this.context.address('learner'), { kind: 'leaderChose', commit });
   }
 
-  /** The answer of the learner of this node. */
+  /** Records the state reported by the local learner. */
   located(state: LearnerState): void {
     this.#own = state;
     this.#format = Math.max(this.#format, state.format);
   }
 
-  /** `commit`: the commit index by now. */
+  /** Records a learner's progress report. `commit` is the current commit index. */
   reported(node: string, progress: Progress, commit: number, isBelowTail: boolean): void {
     const { applied, snapshot, by, format = 1 } = progress;
     this.#format = Math.max(this.#format, format);
@@ -75,34 +76,34 @@ export class KnownLearners {
     };
   }
 
-  /** By node, below what its learner has executed all, as far as it told. */
+  /** By node, the slot below which its learner has executed everything, as last reported. */
   get progress(): ReadonlyMap<string, Pick<Progress, 'applied'>> {
     return new Map([...this.peers.all].flatMap(([node, { learner }]) => (learner === undefined ? [] : [[node, learner]])));
   }
 
-  /** Everything below it is executed by the learner of that node, as far as it told. */
+  /** Returns the slot below which the node's learner has executed everything, as last reported. */
   executedBy(node: string): number {
     return this.reportOf(node)?.applied ?? 0;
   }
 
-  /** What it told last, and when. */
+  /** Returns the last report of the node's learner, with its time. */
   reportOf(node: string): Peer['learner'] {
     return this.peers.of(node).learner;
   }
 
-  /** How many slots were chosen and not executed by that member when it told so last; infinite if it never did. */
+  /** Returns the member's lag in slots at its last report, or Infinity if it has never reported. */
   behind({ node, data }: Pick<Member, 'node' | 'data'>): number {
     const told = this.reportOf(node);
     return told !== undefined && (data === FORMED || data === (told.by ?? data)) ? told.behind : Number.POSITIVE_INFINITY;
   }
 
-  /** That node has other data than before: what it told may not be true of these, unless it said of which it was. */
+  /** Handles a change of the node's generation. Discards its last report, unless that named the generation it applies to. */
   isAnother(node: string): void {
     const peer = this.peers.of(node);
     if (peer.learner?.by === undefined) peer.learner = undefined;
   }
 
-  /** Everything below it is in a durable snapshot of that node, as far as it told. */
+  /** Returns the slot below which the node has everything in a durable snapshot, as last reported. */
   heldBelow(node: string): number {
     return this.reportOf(node)?.snapshot ?? 0;
   }
@@ -111,20 +112,20 @@ export class KnownLearners {
     return this.#format;
   }
 
-  /** The state of the learner of this node, with the format of the log. */
+  /** The local learner's state, with the log's format. */
   get own(): LearnerState {
     return { ...this.#own, format: this.#format };
   }
 
-  /** Everything below it is executed by the learner of this node, or, if it has none, by all learners. */
+  /** All slots below this one are executed by the local learner or, if there is none, by all learners. */
   get executed(): number {
     return this.#hasOwn ? this.#own.next : Math.min(...this.roster.learners.map((node) => this.executedBy(node)));
   }
 
   /**
-   * Whether the learner of this node is catching up, so that an election should wait. A new leader proposes everything again that its
-   * learner has not executed: just after a start, that may be the whole log. But if the learner makes no progress, it may need a leader,
-   * and the election must not wait.
+   * Returns true if the local learner is catching up, so that an election should wait. A new leader proposes again everything that its
+   * learner has not executed, which just after a start may be the whole log. A learner that makes no progress may need a leader, so the
+   * election does not wait for it.
    */
   catchesUp(patience: number): boolean {
     const { next, behind, fetched } = this.#own;
@@ -135,21 +136,25 @@ export class KnownLearners {
     return behind > 0 && (comesOn || now - since < FRAGMENT_PATIENCE * patience);
   }
 
-  /** Why learners cannot go on under a leader that began at `since` with slot `first`, if that is so: then only another phase 1 helps. */
+  /**
+   * Returns why the learners cannot progress under a leader that took office at `since` with slot `first`, or undefined if they can. Only a
+   * new phase 1 resolves this.
+   */
   trouble({ first, since, commit }: { readonly first: number; readonly since: number; readonly commit: number }): string | undefined {
-    // The learner of this node has everything.
+    // A local learner has all entries.
     if (this.#hasOwn) return undefined;
     const now = this.context.now();
-    // Every learner that is up has restarted since. A new phase 1 finds what they lack in the votes, and proposes it again.
+    // Every running learner has restarted since. A new phase 1 finds the missing entries in the votes, and proposes them again.
     if (this.#isLost(first, since + REPORT_EVERY, now)) return 'no learner has what was chosen before this ballot';
-    // One vote at a fast step proves nothing, and the learners that counted the votes may have restarted: a new phase 1 counts them again.
+    // A single vote at a fast step proves nothing, and the learners that counted the votes may have restarted. A new phase 1 counts them
+    // again.
     if (this.#areStuck(commit, since, now)) return 'no learner has what is chosen, nor can acceptors tell';
     return undefined;
   }
 
   /**
-   * Whether all recent reports came after `since`, and none of these learners has executed everything below `slot`: then no learner can
-   * send those entries, though every one had them once.
+   * Returns true if all recent reports arrived after `since`, and none of these learners has executed everything below `slot`. No learner
+   * can then send the missing entries, although all once had them.
    */
   #isLost(slot: number, since: number, now: number): boolean {
     const lately = this.#lately(now);
@@ -157,8 +162,8 @@ export class KnownLearners {
   }
 
   /**
-   * Whether no learner has made progress for long, and since `since`, though everything below `commit` is chosen. Then none has the next
-   * entry, and no acceptor knows for certain which one is chosen. Must be called regularly.
+   * Returns true if no learner has made progress for a long time after `since`, although everything below `commit` is chosen. Then none has
+   * the next entry, and no acceptor is certain which one was chosen. Must be called regularly.
    */
   #areStuck(commit: number, since: number, now: number): boolean {
     const applied = Math.max(...this.#lately(now).map(({ applied }) => applied));
@@ -167,7 +172,7 @@ export class KnownLearners {
     return this.#behind !== undefined && now - Math.max(since, this.#behind.since) > STUCK;
   }
 
-  /** The reports of learners that are still there. */
+  /** Returns the reports of the learners that have reported recently. */
   #lately(now: number): readonly LastReport[] {
     return this.roster.learners.flatMap((node) => this.reportOf(node) ?? []).filter(({ at }) => now - at < SILENT);
   }

@@ -1,30 +1,39 @@
 import type { CanExecute, Newcomer, Progress, TellNode } from '../messages.js';
 
-/** What was told, and when, ms. */
+/** A received report, with its arrival time in ms. */
 type Told<Message, More = unknown> = Omit<Message, 'kind'> & { readonly at: number } & More;
-/** In which life of the node it was told, if that is known: after the next start it may be another program. */
+/** The incarnation that sent a report, if known. After a restart the node may run another program. */
 interface InLife {
   readonly life: number | undefined;
 }
 
-/** What a node that may lead knows of another, or of itself: the last that its roles have told. What is missing was never told. */
+/**
+ * The latest reports from one node's roles, as kept by a potential leader, which also has a record for itself. A missing field was never
+ * reported.
+ */
 export interface Peer {
-  /** How far its learner is. `behind`: how many slots were chosen and not executed then. `isBelowTail`: acceptors may have forgotten some of these. */
+  /**
+   * The learner's progress. `behind` is its lag in slots at the time. `isBelowTail` is true if acceptors may have truncated some of these
+   * slots.
+   */
   learner?: Told<Pick<Progress, 'applied' | 'snapshot' | 'by'>, { readonly behind: number; readonly isBelowTail: boolean }> | undefined;
-  /** Which version of the state machine its program knows, if that is not in force yet. */
+  /** The state machine version that the node's program supports, if that version is not active yet. */
   program?: Told<CanExecute, InLife>;
-  /** With which data it would vote, while it is no member with these. */
+  /** The generation with which the node would vote, while it is not a member with that generation. */
   newcomer?: Told<Newcomer> | undefined;
-  /** The formats that it knows, and its clock less that of this node. `isPrompt`: it came so soon that its clock can be judged. */
+  /**
+   * The formats that the node supports, and its clock's offset from this node's. `isPrompt` is true if the reply was fast enough to assess
+   * that clock.
+   */
   facts?: Told<TellNode, InLife & { readonly isPrompt: boolean }>;
-  /** When it was asked for these last; and first, unless it has answered since. */
+  /** When the node was last polled for `facts` (`askedAt`), and when the oldest unanswered poll was sent (`openSince`). */
   askedAt?: number;
   openSince?: number | undefined;
-  /** Its clock is known to be off. */
+  /** True if the node's clock is known to be skewed. */
   isOff?: boolean;
 }
 
-/** One record a node. Those who handle a message write their part of it. */
+/** The table of `Peer` records, one per node. Each message handler updates its own fields. */
 export class Peers {
   readonly #peers = new Map<string, Peer>();
 
@@ -34,7 +43,7 @@ export class Peers {
     return peer;
   }
 
-  /** All that anything is known of. */
+  /** The records of all known nodes. */
   get all(): Iterable<readonly [node: string, peer: Peer]> {
     return this.#peers;
   }

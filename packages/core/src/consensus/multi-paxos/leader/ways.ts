@@ -9,60 +9,63 @@ import type { MultiPaxosOptions } from '../options.js';
 import { HighestVotes, type Picks } from './phase-1/pick.js';
 import { type Phase2, type Phase2Context, Proposals } from './phase-2/phase-2.js';
 
-/** What a node that may lead a group knows of the others. */
+/** The input of an `Election`: a potential leader's view of the group's nodes. */
 export interface Candidates {
   /** The name of the group. */
   readonly group: string;
-  /** The nodes that may lead it, in the order of the topology. */
+  /** The nodes that may lead the group, in the order of the topology. */
   readonly nodes: readonly string[];
-  /** The slot up to which a node has executed the log, as it said some seconds ago at most; 0 if it never did. */
+  /** Returns the slot up to which a node has executed the log, as reported at most a few seconds ago, or 0 if it has never reported. */
   executed(node: string): number;
 }
 
 /**
- * Who should lead a group: nodes, the best first. Whoever comes first stands for election when no leader is heard of, each other a quarter of
- * `election.least` later than the one before it. Who is not among them never stands. If there are none, it does not matter who leads, and
- * chance decides.
+ * Leader placement strategy: returns the nodes that should lead a group, best first. When there is no leader, the first node campaigns, and
+ * each further node a quarter of `election.least` after the previous one. A node that is not listed never campaigns. With an empty list,
+ * any node may lead, and the choice is random.
  *
- * Safety does not depend on it: ballots see to that, whoever stands. So nodes need not agree on the order, and it may change. But nobody leads
- * while all nodes in it are down. It is asked often, and must neither wait nor throw.
+ * Safety does not depend on this: ballots ensure it, whichever node campaigns. Nodes therefore need not agree on the order, and it may
+ * change. But the group has no leader while all listed nodes are down. The function is called often, and must neither block nor throw.
  */
 export type Election = (candidates: Candidates) => readonly string[];
 
-/** Makes the patience of a node, between these bounds, ms. */
+/** Creates a node's election timeout policy, within the given bounds in ms. */
 export type BackOffRule = (bounds: MultiPaxosOptions['election'], random: Random) => Patience;
 
 /**
- * How the leader makes sure for the reads of a turn that nobody else leads: `lease`, if it holds one, or `index`, by asking a quorum. Either is
- * safe: without a lease it asks. Leases are only held with `multiPaxos({ reads: 'lease' })`.
+ * Selects how the leader confirms its leadership for the reads of a turn: by its `lease` if it holds one, or by `index`, asking a quorum.
+ * Both are safe, because a leader without a lease asks anyway. Leases are held only with `multiPaxos({ reads: 'lease' })`.
  */
 export type Confirmation = () => 'lease' | 'index';
 
-/** Decides which requests a leader takes. It must neither wait nor throw. */
+/** Admission control: decides which requests a leader accepts. It must neither block nor throw. */
 export interface Guard {
-  /** False: it is not proposed now, and its proposer sends it again a little later. */
+  /** Returns false to refuse the request for now. Its proposer resends it shortly. */
   takes(request: Request): boolean;
-  /** Called with each heartbeat. `alive`: the acceptors that answered lately. */
+  /** Called with each heartbeat. `alive` lists the acceptors that replied recently. */
   beat?(alive: ReadonlySet<string>): void;
 }
 
-/** The parts of a leader that another protocol, or a group, can replace. */
+/** The leader's strategies, which another protocol or a group can replace. */
 export interface LeaderWays {
-  /** Who should lead; by default chance decides, or leaders are spread over the nodes if these have many groups. */
+  /** Selects the preferred leaders. By default the choice is random, or leaders are spread over the nodes if there are many groups. */
   readonly election?: Election;
-  /** How long a leader may be silent, and how candidates that disturb each other back off; by default `ElectionTimeout`. */
+  /** Sets the election timeout, and the backoff of competing candidates. Default: `ElectionTimeout`. */
   readonly backOff?: BackOffRule;
-  /** Decides what to propose after phase 1, from the votes of these acceptors; by default `HighestVotes`. */
+  /** Decides from the acceptors' votes which values to propose after phase 1. Default: `HighestVotes`. */
   readonly picks?: (electorate: Electorate) => Picks;
-  /** Phase 2 of an active leader; by default `Proposals`. A group with another one sends heartbeats while nobody asks it for anything, too. */
+  /** The active leader's phase 2. Default: `Proposals`. A group with a custom one never quiesces: it sends heartbeats even while idle. */
   readonly phase2?: (leader: Phase2Context) => Phase2;
-  /** How reads are confirmed; by default by a lease, if the leader holds one. */
+  /** Selects how reads are confirmed. Default: by a lease, if the leader holds one. */
   readonly confirmation?: Confirmation;
-  /** Which requests are taken, besides what its features refuse; by default all. Each ballot makes a new one. */
+  /**
+   * Decides which requests are accepted, among the ones that the leader's features allow. Default: all. A new guard is created for each
+   * ballot.
+   */
   readonly guard?: (leader: Phase2Context) => Guard;
 }
 
-/** The ways of a leader where neither its group nor its protocol has another. */
+/** Returns the default strategies, used where neither the group nor its protocol provides one. */
 export const usualWays = (roster: Roster): Required<LeaderWays> => ({
   election: ({ group }) => roster.preferredLeaders(group),
   backOff: ({ least, most }, random) => new ElectionTimeout(least, most, random),
@@ -77,41 +80,46 @@ const tokenOf = (name: string) => Symbol.for(`@synod/core/log/${name}`) as Servi
 const NAMES = new Set<string>();
 
 /**
- * A part that groups can replace: call it with the replacement, and give the group what it returns. A protocol that lists `name` in `takes` is
- * handed it in its `ways`, under that name.
+ * Defines a strategy that groups can replace. Call the returned function with the replacement, and give the resulting part to the group. A
+ * protocol that lists `name` in `takes` receives the replacement in its `ways`, under that name.
  */
 export const way = <Way>(name: string): ((value: Way) => ContainerModule) => {
   NAMES.add(name);
   return (value) => new ContainerModule(({ bind }) => void bind(tokenOf(name)).toConstantValue(value));
 };
 
-/** Who should lead a group, as a part of it: `group('counters', multiPaxos(), counter, election(() => ['a', 'b', 'c']))`. */
+/**
+ * Creates the part that selects a group's preferred leaders: `group('counters', multiPaxos(), counter, election(() => ['a', 'b', 'c']))`.
+ */
 export const election = way<Election>('election');
 
-/** How candidates of a group back off, as a part of it. Safety does not depend on it. */
+/** Creates the part that sets how a group's candidates back off. Safety does not depend on it. */
 export const backOff = way<BackOffRule>('backOff');
 
 /**
- * What leaders of a group propose after phase 1, as a part of it. To ensure correctness, it must be what `Picks` says: whatever may have been
- * chosen is proposed again.
+ * Creates the part that decides which values a group's leaders propose after phase 1. For safety it must obey the contract of `Picks`: any
+ * value that may have been chosen is proposed again.
  */
 export const picks = way<NonNullable<LeaderWays['picks']>>('picks');
 
 /**
- * Phase 2 of the leaders of a group, as a part of it. To ensure correctness, it proposes one value in a slot, and reports as chosen what a
- * phase-2 quorum has voted for at its ballot, in order.
+ * Creates the part that replaces phase 2 of a group's leaders. For safety it must propose only one value per slot, and report as chosen, in
+ * slot order, only values that a phase-2 quorum has voted for at its ballot.
  */
 export const phase2 = way<NonNullable<LeaderWays['phase2']>>('phase2');
 
-/** How reads of a group are confirmed, as a part of it. */
+/** Creates the part that selects how a group's reads are confirmed. */
 export const confirmation = way<Confirmation>('confirmation');
 
-/** Which requests the leaders of a group take, as a part of it. Callers wait while theirs is not, until their deadline. */
+/**
+ * Creates the part that decides which requests a group's leaders accept. A caller whose request is refused waits, at most until its
+ * deadline.
+ */
 export const guard = way<NonNullable<LeaderWays['guard']>>('guard');
 
 /**
- * What a group was given of them. `takes`: those that its protocol does not do in a way of its own. Throws `ConfigurationError`
- * (`OVERLAPPING_PARTS`).
+ * Collects the strategies that a group was given. `takes` lists the ones that its protocol allows to be replaced. Throws
+ * `ConfigurationError` (`OVERLAPPING_PARTS`).
  */
 export const waysOf = (
   { name, takes = [] }: { readonly name: string; readonly takes?: readonly string[] | undefined },

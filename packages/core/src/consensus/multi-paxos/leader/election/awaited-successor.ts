@@ -1,21 +1,23 @@
 import type { HandOver } from '../../../../wiring/protocol.js';
 import type { Leading } from '../leading.js';
 
-/** ms by which a node may be behind that is to lead: so long nobody is served until it has caught up. */
+/** Max lag in ms of the target of a leadership transfer. The group is unavailable for this long while the new leader catches up. */
 const NEAR = 500;
-/** ms after which a node that was asked how far it is counts as of a version that only reports it now and then. */
+/** Time in ms after which a node that has not answered a progress request is assumed to run a version that only reports periodically. */
 const ANSWERS = 250;
 
-/** What a learner told last: everything below `applied` is executed. `at` in ms, as `ActorContext.now`. */
+/** A learner's last progress report: all slots below `applied` are executed. `at` is in ms on the `ActorContext.now` clock. */
 export interface LastReport {
   readonly applied: number;
   readonly at: number;
 }
 
-/** The lead is to be left to another node as soon as that could go on. This tells which could, by what their learners report. */
+/**
+ * A pending leadership transfer, which waits until a successor has nearly caught up. Uses the learners' reports to decide which node has.
+ */
 export class AwaitedSuccessor {
   readonly #since: number;
-  /** Whoever has executed everything below it is near. */
+  /** A node that has executed all slots below this one counts as caught up. */
   #goal: number;
   #nextGoal: { readonly commit: number; readonly at: number };
 
@@ -33,14 +35,17 @@ export class AwaitedSuccessor {
     return now - this.#since >= this.asked.within;
   }
 
-  /** The goal moves on with what is chosen, so that it is always what was chosen a moment ago. */
+  /** Advances the goal, so that it is always a recent commit index. */
   moveOn(now: number): void {
     if (now - this.#nextGoal.at < NEAR) return;
     this.#goal = this.#nextGoal.commit;
     this.#nextGoal = { commit: this.leading.commit, at: now };
   }
 
-  /** What it told before it was asked may be of an earlier life. */
+  /**
+   * Returns true if a node has nearly caught up. Prefers a report sent after the transfer started, because an earlier one may come from a
+   * previous incarnation.
+   */
   isNear(report: LastReport | undefined, now: number): boolean {
     if (report === undefined || report.applied < this.#goal) return false;
     return report.at >= this.#since || now - this.#since >= ANSWERS;

@@ -6,10 +6,10 @@ import type { Roster } from '../../members/roster.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 
-/** The ballots that this node has heard of, and those that it takes itself: each is above all of them. */
+/** Tracks the highest ballot that this node has seen, and allocates its own ballots above it. */
 export class Ballots {
   readonly rounds: OwnRounds;
-  /** The acceptors that have said in this life what they have promised. */
+  /** The acceptors that have reported their promises to this incarnation. */
   readonly told = new Set<string>();
   #highest: Ballot = NO_BALLOT;
   #hasTaken = false;
@@ -23,32 +23,32 @@ export class Ballots {
     this.rounds = new OwnRounds(context, effects, roster.acceptors, retry);
   }
 
-  /** The highest that was heard of. */
+  /** The highest ballot seen. */
   get highest(): Ballot {
     return this.#highest;
   }
 
-  /** That of the highest ballot: a change of members that nobody has begun hinders no election. */
+  /** The era for elections: that of the highest ballot, so that a reconfiguration that no leader has started does not block an election. */
   get era(): number {
     return Math.max(eraOf(this.#highest), this.roster.membership.settled.era);
   }
 
-  /** Whether this node has had a ballot in this life. */
+  /** True if this incarnation has taken a ballot. */
   get hasTaken(): boolean {
     return this.#hasTaken;
   }
 
-  /** False if no honest node can have sent it. */
+  /** Records a ballot. Returns false if no correct node can have sent it. */
   seen(ballot: Ballot): boolean {
     if (!isPlausible(ballot, this.#highest, this.roster.membership.newest.era)) return false;
     this.#highest = higherBallot(this.#highest, ballot);
     return true;
   }
 
-  /** The next of this node, in `era` or a later one; undefined if it does not know who votes there. */
+  /** Allocates this node's next ballot, in `era` or a later one. Returns undefined if that era's voters are unknown. */
   take(era = 0): Ballot | undefined {
     const seen = Math.max(this.#highest.round, beginOf(Math.max(era, this.era)));
-    // Since it started, this node has not been told again of an era in which it has used ballots.
+    // Since its restart, this node may not have relearned an era in which it used ballots.
     if (!this.roster.knows(eraOf({ round: Math.max(seen, this.rounds.last) }))) return undefined;
     this.#highest = { round: this.rounds.take(seen), node: this.context.self.node };
     this.#hasTaken = true;

@@ -1,20 +1,17 @@
 import { Contact } from '../../../election/contact.js';
 import type { Placement } from '../../placement.js';
 
-/** How long the acceptor of this node may be silent, as a multiple of the time for the quorum: its disk may only be busy. */
+/** Timeout for this node's own acceptor, as a multiple of the quorum's timeout, because its disk may only be busy. */
 const OWN_DISK_PATIENCE = 4;
 
-/** What a leader needs and gets no answer from. */
+/** The dependency of a leader that has stopped responding. */
 export type Silent = 'quorum' | 'disk';
 
-/**
- * Check-quorum: a leader steps down if no phase-2 quorum answers it any more, or if the disk of its own node does not.
- * (`RULES.md` §9)
- */
+/** Check-quorum: a leader steps down if no phase-2 quorum responds any more, or if its own node's disk does not. (`RULES.md` §9) */
 export class CheckQuorum {
   readonly #contact: Contact;
 
-  /** `own`: the node of the leader. `now`: when it began to lead. */
+  /** `own` is the leader's node, and `now` is when it took office. */
   constructor(
     private readonly own: string,
     private readonly placement: Pick<Placement, 'acceptors' | 'quorum'>,
@@ -23,17 +20,17 @@ export class CheckQuorum {
     this.#contact = new Contact(placement.acceptors, now);
   }
 
-  /** An acceptor has answered. */
+  /** Records a reply from an acceptor. */
   heard(node: string, now: number): void {
     this.#contact.heard(node, now);
   }
 
-  /** The acceptors that have answered since `time`. */
+  /** Returns the acceptors that have replied since `time`. */
   since(time: number): ReadonlySet<string> {
     return this.#contact.since(time);
   }
 
-  /** What was silent for too long, if anything. The quorum may be silent for `patience` ms. */
+  /** Returns the dependency that has timed out, if any. `patience` is the quorum's timeout in ms. */
   silent(now: number, patience: number): Silent | undefined {
     const { quorum, acceptors } = this.placement;
     if (!quorum.isPhase2(this.since(now - patience))) return 'quorum';

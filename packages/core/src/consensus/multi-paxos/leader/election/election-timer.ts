@@ -7,28 +7,28 @@ import type { MultiPaxosMessage } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import { hasPulse } from './idle-groups.js';
 
-/** Each node waits for this fraction of `election.least` longer than the one before it, in the order in which they should lead. */
+/** Each node in the order of preferred leaders waits longer than the previous one, by `election.least` divided by this. */
 const HEAD_START = 4;
-/** How often, and for how many election timeouts, a node waits before it stands where it has heard of no leader. */
+/** Max number of times, and of election timeouts, that a node which has seen no leader postpones its campaign. */
 const WAITS = 10;
-/** For so many of them it leaves the lead to others whose turn it is. */
+/** Max number of these postponements in favour of a more preferred node. */
 const TURNS = 3;
-/** ms by which a node is late that has enough to do with the groups that it has begun with. */
+/** Lag in ms above which a node is too busy with its running groups to campaign for another. */
 const LATE = 50;
 
 /**
- * The timer by which a node that does not lead stands for election. (Paxos Made Moderately Complex §3; `RULES.md` §4.4) Safety
- * depends on ballots alone; times only decide how soon there is a leader.
+ * The election timer, on which a node that does not lead campaigns. (Paxos Made Moderately Complex §3; `RULES.md` §4.4) Safety depends only
+ * on ballots; timing only determines how soon there is a leader.
  */
 export class ElectionTimer {
   /** The node that led last. */
   #gone: string | undefined;
-  /** The commit index when the last period ended. */
+  /** The commit index at the end of the last period. */
   #commit = 0;
   #waited = 0;
   #waitsSince = 0;
 
-  /** `preferred`: who should lead, the best first; empty if it does not matter. */
+  /** `preferred` returns the preferred leaders, best first, or an empty list if there is no preference. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -37,29 +37,29 @@ export class ElectionTimer {
     private readonly timeout: Patience,
   ) {}
 
-  /** How long a leader, an election or a quorum may be silent, ms. It adapts. */
+  /** The adaptive timeout in ms for a silent leader, election or quorum. */
   get patience(): number {
     return this.timeout.time + this.#lag;
   }
 
-  /** Waits for two heartbeats at first: if there is a leader, it is heard by then, and this node need not stand. */
+  /** Starts the first period, of two heartbeats. An existing leader makes contact within that time, so this node need not campaign. */
   begin(): void {
-    // Nodes start one after the other, and the last one hears first that all are there: it waits for those whose turn it is.
+    // Nodes start one after another, and the last is the first to learn that all are up. It must wait for the preferred nodes.
     const turns = this.options.election.least * this.#turn;
     this.endIn(2 * this.options.heartbeat + this.timeout.jittered() - this.timeout.time + turns);
   }
 
-  /** Starts the whole period again, of which `silence` ms have passed. */
+  /** Restarts the full period, of which `silence` ms have already passed. */
   restart(silence = 0): void {
     this.endIn(Math.max(0, this.timeout.jittered() - silence));
   }
 
-  /** Who is followed was heard during the period, `silence` ms ago. */
+  /** Extends the period, because the leader made contact `silence` ms ago. */
   goOn(silence: number): void {
     this.endIn(this.timeout.jittered() + this.#lag - silence);
   }
 
-  /** What follows is a pre-vote, which disturbs nobody, so it is repeated soon; but not before this node can have read the answers. */
+  /** Schedules a short period to repeat the pre-vote, which disrupts no other node. It is long enough for this node to read the replies. */
   repeatSoon(): void {
     const { heartbeat } = this.options;
     this.endIn(2 * (heartbeat + patienceWhileLate(this.context)) + randomBelow(this.context.random, heartbeat));
@@ -74,30 +74,30 @@ export class ElectionTimer {
     this.effects.stopTimer('election');
   }
 
-  /** Another node leads. */
+  /** Records that another node leads. */
   follows(leader: string): void {
     this.#gone = leader;
   }
 
-  /** A period has ended, with this commit index. */
+  /** Handles the end of a period, and shortens the timeout if the commit index has advanced. */
   ended(commit: number): void {
     if (commit > this.#commit) this.timeout.progressed();
     this.#commit = commit;
   }
 
-  /** A phase 1 took so long, ms: a new leader hears the first answers of a quorum no sooner. */
+  /** Reports the duration of a phase 1 in ms. A new leader gets its first replies from a quorum no sooner than that. */
   phase1Took(ms: number): void {
     this.timeout.answersTake(ms);
   }
 
-  /** The time was too short. */
+  /** Increases the timeout, which proved too short. */
   allowMore(): void {
     this.timeout.preempted();
   }
 
   /**
-   * Whether this node waits once more before it stands, since no leader was heard of in this life. Thousands of groups may have started
-   * together: a node that is late begins with some of them after others, and leaves to another, which lives, those that are its turn.
+   * Returns true if this node, which has seen no leader since it started, should postpone its campaign once more. Thousands of groups may
+   * have started together: a lagging node staggers its campaigns, and any node leaves a group to a live node that is preferred for it.
    */
   waits(): boolean {
     const { context } = this;
@@ -106,18 +106,18 @@ export class ElectionTimer {
     if (this.#gone !== undefined || preferred.length === 0 || this.#waited >= WAITS) return false;
     if (this.#waited === 0) this.#waitsSince = context.now();
     const isLate = this.#lag > LATE && context.now() - this.#waitsSince < WAITS * this.options.election.least;
-    // One that lives may be unable to lead.
+    // Defer only a limited number of times, because a live node may be unable to lead.
     const isLeft =
       this.#waited < TURNS && preferred.slice(0, Math.max(0, preferred.indexOf(node))).some((other) => hasPulse(context, other));
     if (!isLate && !isLeft) return false;
     this.#waited++;
     if (isLeft) this.restart();
-    // Whoever leads, and rests, shows itself then.
+    // Wake any quiesced leader, so that it makes itself known.
     if (!isLate) for (const other of preferred) if (other !== node) this.effects.send(context.address('leader', other), { kind: 'wake' });
     return true;
   }
 
-  /** How many other nodes should rather lead than this one. */
+  /** The number of other nodes that are preferred to this one as leader. */
   get #turn(): number {
     const others = this.preferred().filter((node) => node !== this.#gone);
     return Math.max(0, others.indexOf(this.context.self.node));

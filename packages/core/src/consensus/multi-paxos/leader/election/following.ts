@@ -6,16 +6,19 @@ import type { MultiPaxosOptions } from '../../options.js';
 import type { ElectionTimer } from './election-timer.js';
 import { hasPulse, RESTS_AT_MOST } from './idle-groups.js';
 
-/** After this many missing heartbeats a leader may be gone, and nothing is forwarded to it. */
+/** Number of missed heartbeats after which a leader may be gone, and nothing is forwarded to it. */
 const FRESH = 4;
 
-/** Another node leads, or may: this one watches its ballot, and how long that has been silent. (Paxos Made Moderately Complex §3) */
+/**
+ * The follower state: another node leads, or may lead. Tracks that node's ballot, and how long it has been silent. (Paxos Made Moderately
+ * Complex §3)
+ */
 export class Following {
   readonly phase = 'passive';
   #watched: { readonly ballot: Ballot; readonly leads: boolean; heardAt: number } | undefined;
-  /** The leader has nothing to do, and its node's pulses say that it lives. */
+  /** True if the leader is quiesced, so that its node's heartbeats show that it is alive. */
   #rests = false;
-  /** The connection to the node of the watched ballot was lost, and it was not heard since. */
+  /** True if the connection to the watched ballot's node was lost, and no message has arrived from it since. */
   #lost = false;
 
   constructor(
@@ -24,23 +27,23 @@ export class Following {
     private readonly options: Pick<MultiPaxosOptions, 'heartbeat'>,
   ) {}
 
-  /** The ballot that is watched; undefined if nobody is heard of. */
+  /** The watched ballot. Undefined if no other leader or candidate is known. */
   get ballot(): Ballot | undefined {
     return this.#watched?.ballot;
   }
 
-  /** The node that leads, as far as is known. */
+  /** The leader's node, if it is known. */
   get leader(): string | undefined {
     return this.#watched?.leads ? this.#watched.ballot.node : undefined;
   }
 
-  /** The node that leads, if it was heard lately. */
+  /** The leader's node, if it has recently shown that it is alive. */
   get freshLeader(): string | undefined {
     if (this.#lost) return undefined;
     return this.#rests || this.#silence() < FRESH * this.options.heartbeat ? this.leader : undefined;
   }
 
-  /** The leader of `ballot` is alive. True if another ballot was watched until now. */
+  /** Records that the leader of `ballot` is alive. Returns true if it was not the known leader until now. */
   heard(ballot: Ballot): boolean {
     this.wake();
     this.#lost = false;
@@ -54,14 +57,14 @@ export class Following {
     return true;
   }
 
-  /** The leader that was heard just now goes to rest. */
+  /** Notes that the leader which just sent a message is quiescing. */
   rest(): void {
     if (this.leader === undefined || !hasPulse(this.context, this.leader)) return;
     this.#rests = true;
     this.timer.endIn(RESTS_AT_MOST);
   }
 
-  /** From now on only the leader itself can show that it lives. */
+  /** Ends quiescence: from now on only the leader's own messages count as signs of life. */
   wake(): void {
     if (!this.#rests) return;
     this.#rests = false;
@@ -69,7 +72,7 @@ export class Following {
     this.timer.restart();
   }
 
-  /** No pulse has come from `node` since `at`. True if that is the node of a leader that rests. */
+  /** Notes that no heartbeat has come from `node` since `at`. Returns true if it is the node of a quiesced leader. */
   nodeSilent(node: string, at: number): boolean {
     if (!this.#rests || this.#watched?.ballot.node !== node) return false;
     this.#rests = false;
@@ -78,7 +81,10 @@ export class Following {
     return true;
   }
 
-  /** The connection to `node` was lost. If it leads, its process has most likely ended: it has the time of a heartbeat to show that it lives. */
+  /**
+   * Notes that the connection to `node` was lost. If that node leads, its process has most likely exited, so it gets only a heartbeat
+   * interval to show that it is alive.
+   */
   nodeLost(node: string): void {
     if (this.#watched?.ballot.node !== node) return;
     this.#rests = false;
@@ -87,18 +93,21 @@ export class Following {
     this.timer.endIn(heartbeat + patienceWhileLate(this.context) + randomBelow(this.context.random, heartbeat));
   }
 
-  /** `ballot` has preempted one of this node's. It gets time to show that it leads, since standing again at once would only start a duel. */
+  /**
+   * Yields to `ballot`, which has preempted one of this node's, and gives it time to take office. Campaigning again immediately would only
+   * start a duel.
+   */
   yieldTo(ballot: Ballot): void {
     this.wake();
     this.#lost = false;
     this.#watched = { ballot, leads: false, heardAt: this.context.now() };
   }
 
-  /** By timer. True if who was watched was silent for too long, and is watched no more. */
+  /** Handles the election timer. Returns true, and stops watching, if the watched node has been silent for too long. */
   expired(): boolean {
     this.#rests = false;
     const silence = this.#silence();
-    // A leader that this node has not heard may be in its own queue.
+    // The timeout includes this node's lag, because the leader's message may be waiting in the local queue.
     if (!this.#lost && silence < this.timer.patience) {
       this.timer.goOn(silence);
       return false;

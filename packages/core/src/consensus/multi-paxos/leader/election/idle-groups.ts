@@ -2,37 +2,37 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import type { Placement } from '../../placement.js';
 
-/** Heartbeats without anything to do after which a group may go to rest. */
+/** Number of idle heartbeats after which a group may quiesce. */
 const REST_AFTER = 8;
-/** ms that it rests at most: then its leader shows itself once, and sees to all that it does with each heartbeat. */
+/** Max time in ms that a group stays quiesced. Its leader then wakes for one heartbeat, and does all the work that goes with one. */
 const LONGEST = 300_000;
-/** ms for which those who follow rely on pulses alone. More than `LONGEST`, in case the leader's sign was lost. */
+/** Max time in ms that followers rely only on node heartbeats. Longer than `LONGEST`, in case the leader's heartbeat was lost. */
 export const RESTS_AT_MOST = 2.5 * LONGEST;
-/** ms after which a pulse is no sign any more that its node lives; from `Pulse.at` on, which allows for longer pauses. */
+/** Time in ms for which a node heartbeat shows that its node is alive. Counted from `Pulse.at`, which allows for announced pauses. */
 const PULSE_LASTS = 350;
 
 type Beating = Pick<ActorContext, 'now' | 'pulseOf' | 'self'>;
 
-/** Whether that node lives, as its pulses say. */
+/** Returns true if the node is alive according to its node heartbeats. */
 export const hasPulse = (context: Beating, node: string): boolean =>
   node === context.self.node || context.now() - (context.pulseOf?.(node)?.at ?? Number.NEGATIVE_INFINITY) < PULSE_LASTS;
 
 /**
- * When the active leader of a group that has nothing to do goes to rest. Its heartbeats invite the others, and once all acceptors have
- * answered, so that they know what is chosen, it sends no more. Safety does not depend on any of it: ballots ensure that.
+ * Quiescence: decides when the active leader of an idle group stops sending heartbeats. Its heartbeats first invite the others to quiesce.
+ * Once all acceptors have replied, and so know the commit index, it sends no more. Safety does not depend on this, only on ballots.
  *
- * A group rests only with nodes that send pulses, since those of older versions wait for heartbeats. It also rests without nodes that are
- * down: when they are back they hear of no leader, ask the acceptors, and these wake it.
+ * A group quiesces only if its nodes send node heartbeats, because older versions wait for the leader's heartbeats. Nodes that are down do
+ * not prevent it: when they return they see no leader and ask the acceptors, which wake it.
  */
 export class IdleGroup {
   #busyAt: number;
   #invites = false;
-  /** The first heartbeat that invites. */
+  /** The round of the first heartbeat that carried the invitation. */
   #round: number | undefined;
-  /** The acceptors that have answered it. */
+  /** The acceptors that have replied to the invitation. */
   readonly #agreed = new Set<string>();
   #rests = false;
-  /** The slot after the last proposal, at the last look. */
+  /** The slot after the last proposal, as of the last check. */
   #next = 0;
 
   constructor(
@@ -43,29 +43,29 @@ export class IdleGroup {
     this.#busyAt = context.now();
   }
 
-  /** Whether the leader sends no heartbeats. */
+  /** True while the leader is quiesced and sends no heartbeats. */
   get isResting(): boolean {
     return this.#rests;
   }
 
-  /** ms until the leader sees to everything again. */
+  /** Delay in ms until the leader's next heartbeat timer. */
   get pause(): number {
     return this.#rests ? LONGEST : this.options.heartbeat;
   }
 
-  /** The acceptors whose nodes live. */
+  /** The acceptors whose nodes are alive. */
   get here(): ReadonlySet<string> {
     return new Set(this.placement.acceptors.filter((node) => hasPulse(this.context, node)));
   }
 
-  /** There is something to do. */
+  /** Records activity, which restarts the idle period. */
   busy(): void {
     this.#busyAt = this.context.now();
     this.#invites = false;
     this.resume();
   }
 
-  /** Heartbeats are sent again. */
+  /** Ends quiescence, so that heartbeats are sent again. */
   resume(): void {
     this.#rests = false;
     this.#round = undefined;
@@ -73,8 +73,8 @@ export class IdleGroup {
   }
 
   /**
-   * Called with each heartbeat, before it is sent: it is not if the leader rests then. `next`: the slot after the last proposal. `answers`:
-   * whether that node answered lately.
+   * Decides whether to quiesce. Called before each heartbeat, which is skipped if the leader is then quiesced. `next` is the slot after the
+   * last proposal, and `answers` returns whether a node has replied recently.
    */
   look(isIdle: boolean, next: number, answers: (node: string) => boolean): void {
     if (!isIdle || next !== this.#next) this.busy();
@@ -86,23 +86,26 @@ export class IdleGroup {
       this.#invites && this.#round !== undefined && placement.acceptors.every((node) => this.#agreed.has(node) || !answers(node));
   }
 
-  /** Whether that node is invited, by heartbeat `round` if it is an acceptor; undefined if not. */
+  /**
+   * Returns true if the node is invited to quiesce, otherwise undefined. For an acceptor, `round` is the heartbeat that carries the
+   * invitation.
+   */
   invites(node: string, round?: number): true | undefined {
     if (!this.#invites) return undefined;
     this.#round ??= round;
     return hasPulse(this.context, node) || undefined;
   }
 
-  /** An acceptor has answered a heartbeat. */
+  /** Records an acceptor's reply to a heartbeat. */
   heard(node: string, round: number): void {
     if (this.#round !== undefined && round >= this.#round) this.#agreed.add(node);
   }
 
   #mayRest(answers: (node: string) => boolean): boolean {
     const { acceptors, leaders, learners } = this.placement;
-    // Without a learner beside it, a leader must watch those of other nodes.
+    // A leader without a local learner cannot quiesce, because it must monitor the learners of other nodes.
     if (this.context.pulseOf === undefined || !learners.includes(this.context.self.node)) return false;
-    // Each is asked about, so that it is sent pulses, too.
+    // Query every node, without stopping early, because only queried nodes are sent node heartbeats.
     return [...acceptors, ...leaders].filter((node) => !hasPulse(this.context, node) && answers(node)).length === 0;
   }
 }

@@ -6,14 +6,14 @@ import type { MultiPaxosMessage } from '../../messages.js';
 import type { Ballots } from './ballots.js';
 
 /**
- * Before phase 1, a candidate asks acceptors whether they would support it, which changes no state. It begins phase 1 only if a phase-1
- * quorum would, so a node that is cut off disturbs nobody. (`RULES.md` §9)
+ * Pre-vote: before phase 1, a candidate asks the acceptors whether they would support it, which changes no state. It starts phase 1 only if
+ * a phase-1 quorum would, so a partitioned node cannot disrupt the others. (`RULES.md` §9)
  */
 export class PreVoting {
   readonly #nonce: number;
-  /** When each acceptor last said that it would support this node. */
+  /** When each acceptor last reported that it would support this node. */
   readonly #support = new Map<string, number>();
-  /** Of the ballot that is to follow, as far as is known by now. */
+  /** The era of the upcoming ballot, as far as it is known. */
   #era: number;
   #electorate: Electorate;
   #patience = 0;
@@ -31,9 +31,9 @@ export class PreVoting {
   }
 
   /**
-   * Asks those that do not support this node. An answer, to this call or an earlier one, counts for `patience` ms after it came, however
-   * long it was on its way: otherwise no leader could be elected on a slow network. `silence`: how long acceptors must have heard no leader to
-   * support this node, ms.
+   * Asks the acceptors that do not support this node yet. A reply, to this call or an earlier one, counts for `patience` ms from its
+   * arrival, however long it was in transit: otherwise no leader could be elected on a slow network. `silence` is the time in ms without a
+   * leader that an acceptor requires before it supports this node.
    */
   ask(patience: number, silence: number): void {
     this.#patience = patience;
@@ -41,30 +41,32 @@ export class PreVoting {
     this.#era = this.ballots.era;
     this.#electorate = this.roster.electorate(this.#era);
     const supporters = this.#supporters();
-    // Rounded, since the message carries a whole number.
+    // Round the silence up, because the message carries an integer.
     const probe = { kind: 'probe', nonce: this.#nonce, silence: Math.ceil(silence), era: this.#era || undefined } as const;
     for (const node of this.#electorate.nodes)
       if (!this.#electorate.hasAnswered(node, supporters)) this.roster.ask(node, probe, this.context, this.effects);
   }
 
-  /** Whether an answer with `nonce` belongs to this pre-vote. */
+  /** Returns true if a reply with `nonce` belongs to this pre-vote. */
   asks(nonce: number): boolean {
     return this.#nonce === nonce;
   }
 
   /**
-   * Notes whether this acceptor would support it now. True once a phase-1 quorum would.
+   * Records whether an acceptor would support this node. Returns true once a phase-1 quorum would.
    *
-   * Before the first ballot of a life, acceptors of every phase-1 quorum must also have said what they promised, whether they support
-   * this node or not. If its data are an old copy, they lack rounds that it used. If it proposed at such a round, a phase-1 quorum has
-   * durably promised it; so this node learns of the round, and takes a higher one. If all phase-1 quorums overlap, as majorities do, its
-   * supporters alone would be enough. A promise in an era that is not known here says nothing yet: do not call this for it.
+   * Before an incarnation's first ballot, enough acceptors to intersect every phase-1 quorum must also have reported their promises,
+   * whether or not they support it. This node's data may be a stale copy that lacks rounds it has used. If it proposed at such a round, a
+   * phase-1 quorum has durably promised it, so this node learns of the round and picks a higher one. If all phase-1 quorums overlap, as
+   * majorities do, the supporters already suffice.
+   *
+   * Do not call this for a promise in an era that is not known here, which cannot be interpreted yet.
    */
   answered(voter: string, supports: boolean): boolean {
     this.ballots.told.add(voter);
     if (supports) this.#support.set(voter, this.context.now());
     else this.#support.delete(voter);
-    // Others count in another era.
+    // Ask again if the era has changed, because other acceptors count there.
     if (this.ballots.era !== this.#era) this.ask(this.#patience, this.#silence);
     const { told, hasTaken } = this.ballots;
     return this.#electorate.isPhase1(this.#supporters()) && (hasTaken || this.#electorate.meetsEveryPhase1(told));

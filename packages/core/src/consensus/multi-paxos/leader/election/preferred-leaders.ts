@@ -1,9 +1,9 @@
 import { hash32 } from '../../../../encoding/hash32.js';
 
 /**
- * In which order the nodes of a group should lead it, where a deployment has many groups: so their leaders are spread evenly over the nodes,
- * and those of a dead node over the others. Groups of one name with numbers after it take turns; of others, chance decides. Every node comes to
- * the same order by itself.
+ * Leader placement: returns the order in which a group's nodes should lead it, in a deployment with many groups. This spreads the leaders
+ * evenly over the nodes, and a dead node's groups over the rest. Groups whose names differ only in a trailing number rotate through the
+ * nodes; others are placed by hash. Every node computes the same order independently.
  */
 export const preferredLeaders = (group: string, leaders: readonly string[]): readonly string[] => {
   const [, name = '', number = '0'] = /^(.*?)(\d*)$/.exec(group) ?? [];

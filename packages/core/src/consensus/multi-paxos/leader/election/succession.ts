@@ -8,14 +8,17 @@ import type { Leading } from '../leading.js';
 import { AwaitedSuccessor } from './awaited-successor.js';
 import { hasPulse } from './idle-groups.js';
 
-/** ms until the lead is left once more to the node whose turn it is. Each further pause is longer: perhaps it cannot lead. */
+/**
+ * Backoff for repeated transfers to the preferred leader: `first` ms, multiplied by `times` after each attempt, because that node may be
+ * unable to lead.
+ */
 const AGAIN = { first: 60_000, times: 4 };
 
 const ELECTED_AGAIN = 'it was elected again';
 
-/** How the active leader leaves the lead to another node, if one could go on. */
+/** Leadership transfer: hands the active leader's role to another node, once one is ready to take over. */
 export class Succession {
-  /** Until then the lead is not left to the node whose turn it is, and the pause after the next time. */
+  /** The earliest time for the next transfer to the preferred leader, and the backoff that follows it. */
   #inTurn = { at: Number.NEGATIVE_INFINITY, pause: AGAIN.first };
   #awaited: AwaitedSuccessor | undefined;
   readonly #whyStays = new WeakMap<HandOver, string>();
@@ -24,14 +27,17 @@ export class Succession {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly known: Pick<LeaderKnowledge, 'roster' | 'learners' | 'truncation'>,
-    /** Who should lead, the best first; empty if it does not matter. */
+    /** Returns the preferred leaders, best first, or an empty list if there is no preference. */
     private readonly preferred: () => readonly string[],
     private readonly stepDown: (reason: string) => void,
   ) {}
 
   readonly whyStays: WhyStays = (asked) => this.#whyStays.get(asked);
 
-  /** The operator wants it, or this node is about to stop. Nobody would be served until the next leader has caught up: so this one goes on meanwhile. */
+  /**
+   * Starts a transfer, at an operator's request or because this node is about to stop. This node keeps leading until the successor has
+   * caught up, because the group would be unavailable in the meantime.
+   */
   handOver(leading: Leading | undefined, asked: HandOver): void {
     this.#end('it was asked again to leave the lead');
     if (leading === undefined) return void this.#whyStays.set(asked, ELECTED_AGAIN);
@@ -39,16 +45,16 @@ export class Succession {
     this.askAgain(leading);
   }
 
-  /** Waits for nobody any more. `whyStays`: what to tell if this node leads. */
+  /** Ends the pending transfer. `whyStays` is the reason to report if this node still leads. */
   #end(whyStays: string): void {
     if (this.#awaited !== undefined) this.#whyStays.set(this.#awaited.asked, whyStays);
     this.#awaited = undefined;
   }
 
-  /** With each heartbeat. */
+  /** Polls the candidates for their progress. Called with each heartbeat. */
   askAgain(leading: Leading): void {
     if (this.#awaited === undefined) return;
-    // Otherwise its group might go to rest, and nobody would ask.
+    // Keep the group awake, or it might quiesce and stop polling.
     leading.wake();
     this.look(leading);
     if (this.#awaited === undefined) return;
@@ -56,7 +62,7 @@ export class Succession {
       this.effects.send(this.context.address('learner', node), { kind: 'howFar' });
   }
 
-  /** A learner has told how far it is, or time has passed. */
+  /** Completes or abandons the pending transfer if it is time. Called when a learner reports progress, and as time passes. */
   look(leading: Leading): void {
     const awaited = this.#awaited;
     if (awaited === undefined) return;
@@ -74,15 +80,15 @@ export class Succession {
     } else if (isOver) this.#end(this.#whyNone(candidates, to, leading.commit));
   }
 
-  /** The era that it carried out without it is settled. */
+  /** Hands over leadership once the era that removed this node is settled. */
   retire(leading: Leading): void {
     const successor = this.#furthest;
     this.#leaveTo(successor, leading, 'this node is no member any more');
-    // Nobody else tells a node that is no member.
+    // Redirect the local proposer, because no other node notifies a non-member.
     this.effects.send(this.context.address('proposer'), { kind: 'leaderIs', node: successor ?? '' });
   }
 
-  /** While nobody asks for anything, another node takes the lead if that is its turn: so leaders are spread over the nodes. */
+  /** Transfers leadership to the preferred node while the group is idle, so that leaders are spread over the nodes. */
   giveWay(leading: Leading): void {
     const next = this.#nextInTurn(leading.commit);
     if (next !== undefined) this.#leaveTo(next, leading, `it is the turn of ${next}`);
@@ -97,7 +103,7 @@ export class Succession {
     for (const request of waiting) this.effects.send(next, { ...request, hops: request.hops + 1 });
   }
 
-  /** The node whose turn it is, if it could go on at once, and was not given the lead lately. */
+  /** Returns the preferred leader, if it could take over immediately and was not offered leadership recently. */
   #nextInTurn(commit: number): string | undefined {
     const { context } = this;
     const { learners } = this.known;
@@ -109,7 +115,7 @@ export class Succession {
     return next;
   }
 
-  /** The nodes that live and may lead, or of these only `wanted`. */
+  /** Returns the other live nodes that may lead, restricted to `wanted` if that is given. */
   #candidates(wanted: string | undefined): readonly string[] {
     return this.#successors.filter(
       (node) => node !== this.context.self.node && (node === wanted || wanted === undefined) && hasPulse(this.context, node),
@@ -121,7 +127,7 @@ export class Succession {
     return preferred.length > 0 ? preferred : this.known.roster.mayLead;
   }
 
-  /** A leader without a learner executes nothing. */
+  /** Returns true if the node need not catch up, because it has no learner. */
   #needsNothing(node: string): boolean {
     return !this.known.roster.runs(node, 'learner');
   }
@@ -145,7 +151,7 @@ export class Succession {
     return `${lacks.join('; ')}. Wait until it is ready, and try again`;
   }
 
-  /** Of the others that are members, one that has executed most, for a node that is none any more. */
+  /** The successor of a removed leader: the other member that has executed the most. */
   get #furthest(): string | undefined {
     const preferred = this.preferred();
     const others = this.known.roster.leaders.filter(

@@ -2,20 +2,20 @@ import type { Entry } from '../../../../replication/entry.js';
 import { compareSteps, NO_BALLOT, type Step } from '../../../ballot.js';
 import type { Vote } from '../../messages.js';
 
-/** Collects the votes of phase 1, and decides what the leader must propose after it. */
+/** Collects the votes reported in phase 1, and decides which values the leader must propose. */
 export interface Picks {
-  /** Adds a vote of `node`. The same vote may come twice. */
+  /** Adds a vote of `node`. The same vote may be added twice. */
   add(node: string, vote: Vote): void;
   /**
-   * What to propose, for each slot with a vote. `told`: a phase-1 quorum, all of whose votes were added. If an entry is chosen in a slot,
-   * or may still be, it is that one. Slots that are missing in the result are free.
+   * Returns the entry to propose in each slot that has a vote. If an entry is or may still be chosen in a slot, it must be that entry.
+   * Slots missing from the result are free. `told` is a phase-1 quorum whose votes have all been added.
    */
   made(told: ReadonlySet<string>): ReadonlyMap<number, Entry>;
 }
 
 /**
- * Picks the vote of the highest ballot. If an entry was chosen, its quorum overlaps with the phase-1 quorum, and no higher ballot can
- * have proposed another. (Paxos Made Simple §2.2, P2c) Votes from incomplete answers may be among them, and do no harm.
+ * Picks the vote with the highest ballot. If an entry was chosen, its quorum intersects the phase-1 quorum, and no higher ballot can have
+ * proposed another. (Paxos Made Simple §2.2, P2c) Votes from incomplete replies may be included, and are harmless.
  */
 export class HighestVotes implements Picks {
   readonly #best = new Map<number, { at: Step; entry: Entry }>();

@@ -6,11 +6,11 @@ import type { MultiPaxosOptions } from '../../options.js';
 import { Brake } from '../../snapshots/brake.js';
 import type { Phase2 } from './phase-2.js';
 
-/** The most that waits, in bytes and requests. */
+/** Max total size and max number of waiting requests. */
 const MAX_BYTES = 64 * 1024 * 1024;
 export const MAX_REQUESTS = 16_384;
 
-/** Requests that wait their turn, oldest first. A repeated request replaces the earlier one, in its place. */
+/** Bounded FIFO queue of requests. A repeated request replaces the earlier one, and keeps its position. */
 export class WaitingRequests {
   readonly #requests = new Map<string, Request>();
   #bytes = 0;
@@ -19,7 +19,7 @@ export class WaitingRequests {
     return this.#requests.size;
   }
 
-  /** The size of the entries that will be made from them. */
+  /** The total size of the entries that the waiting requests will become. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -29,7 +29,7 @@ export class WaitingRequests {
     return undefined;
   }
 
-  /** False if there is no room. */
+  /** Queues a request. Returns false if the queue is full. */
   add(request: Request): boolean {
     const key = keyOf(request);
     const repeated = this.#requests.get(key);
@@ -40,13 +40,13 @@ export class WaitingRequests {
     return true;
   }
 
-  /** Of one that waits. */
+  /** Removes a request, which must be in the queue. */
   remove(request: Request): void {
     this.#requests.delete(keyOf(request));
     this.#bytes -= sizeOfEntry(request);
   }
 
-  /** Empties it. */
+  /** Removes and returns all requests. */
   takeAll(): readonly Request[] {
     const all = [...this.#requests.values()];
     this.#requests.clear();
@@ -55,14 +55,14 @@ export class WaitingRequests {
   }
 }
 
-/** A batch is identified by its session and number, the opening of a session by its node, which opens one at a time. */
+/** Identifies a batch by its session and number, and a session opening by its node, which opens only one at a time. */
 const keyOf = ({ origin, session, seq }: Request): string => (seq === 0 ? origin : `${session}:${seq}`);
 
-/** Reads that wait their turn, oldest first, each once. Those that do not fit are dropped, since their proposers ask again. */
+/** Bounded FIFO queue of reads, without duplicates. Reads that do not fit are dropped, because their proposers retry. */
 export class WaitingReads {
   readonly #reads = new Map<string, Read>();
 
-  /** `most`: messages that wait at most. */
+  /** `most` is the max number of waiting messages. */
   constructor(private readonly most: number) {}
 
   get size(): number {
@@ -73,7 +73,7 @@ export class WaitingReads {
     if (this.#reads.size < this.most) this.#reads.set(`${read.origin}:${read.id}`, read);
   }
 
-  /** Empties it. */
+  /** Removes and returns all reads. */
   takeAll(): readonly Read[] {
     const all = [...this.#reads.values()];
     this.#reads.clear();
@@ -81,14 +81,14 @@ export class WaitingReads {
   }
 }
 
-/** What may wait for the window, in windows: each proposer has sent one at most. */
+/** Max size of the requests waiting for the window, in windows. Each proposer has at most one window in flight. */
 export const WAITING = 4;
-/** The most messages with reads that wait for the barrier. */
+/** Max number of read messages that wait for the barrier. */
 const MAX_READS = 16_384;
 
 /**
- * Requests and reads that an active leader has not begun. It makes the leader flush at the end of the turn: so all requests of a turn,
- * from any proposer, share one Accept, and all reads one heartbeat.
+ * The active leader's queue of requests and reads that it has not started yet. It batches them by scheduling a flush at the end of the
+ * turn, so all requests of a turn, from any proposer, share one Accept, and all reads share one heartbeat.
  */
 export class Backlog {
   readonly #requests = new WaitingRequests();
@@ -106,12 +106,12 @@ export class Backlog {
     return this.#requests.size;
   }
 
-  /** Whether so much waits that no more is taken. */
+  /** True if the backlog is too large to accept more requests. */
   get isFull(): boolean {
     return this.#requests.bytes > WAITING * this.window.bytes;
   }
 
-  /** False if there is no room. */
+  /** Queues a request. Returns false if the queue is full. */
   request(request: Request): boolean {
     this.#flushLater();
     return this.#requests.add(request);
@@ -122,17 +122,17 @@ export class Backlog {
     this.#flushLater();
   }
 
-  /** Tries again: there may be room in the window, or the barrier may be chosen. */
+  /** Schedules another flush, because the window may have capacity or the barrier may be chosen. */
   resume(): void {
     if (this.#requests.size > 0 || this.#reads.size > 0) this.#flushLater();
   }
 
-  /** The leader flushes now. */
+  /** Notes that the scheduled flush is running. */
   flushed(): void {
     this.#flushing = false;
   }
 
-  /** Takes the oldest requests that the window has room for, beside what is proposed already, and that the brake lets pass. */
+  /** Removes and returns the oldest requests that fit into the window beside the open proposals, and that the throttle allows. */
   takeFitting({ openSlots, openBytes }: Pick<Phase2, 'openSlots' | 'openBytes'>, now: number): readonly Request[] {
     const taken: Request[] = [];
     let room = this.brake.room(now);

@@ -15,7 +15,7 @@ export interface Range {
   readonly entries: readonly Entry[];
 }
 
-/** Phase 2 of one ballot, pipelined: one proposal a slot, and the votes for it. (Paxos Made Moderately Complex §2.2, "commander") */
+/** Tracks the pipelined phase 2 of one ballot: one proposal per slot, and its votes. (Paxos Made Moderately Complex §2.2, "commander") */
 export class Commander {
   readonly #open = new Map<number, Proposal>();
   readonly #requests = new Set<string>();
@@ -23,7 +23,7 @@ export class Commander {
   #next: number;
   #bytes = 0;
 
-  /** Everything below `first` is chosen. */
+  /** All slots below `first` are chosen. */
   constructor(
     first: number,
     private readonly quorum: QuorumSystem,
@@ -32,7 +32,7 @@ export class Commander {
     this.#next = first;
   }
 
-  /** Everything below it is chosen. */
+  /** The commit index: all slots below it are chosen. */
   get commit(): number {
     return this.#commit;
   }
@@ -42,7 +42,7 @@ export class Commander {
     return this.#next;
   }
 
-  /** The proposals from `commit` on: their slots and bytes. */
+  /** The number of proposals from `commit` on. `openBytes` is their size. */
   get openSlots(): number {
     return this.#open.size;
   }
@@ -50,18 +50,20 @@ export class Commander {
     return this.#bytes;
   }
 
-  /** Whether this batch is already proposed: then the request is a repetition. */
+  /** Returns true if this batch is already proposed, so that the request is a duplicate. */
   isOpen(session: number, seq: number): boolean {
     return this.#requests.has(`${session}:${seq}`);
   }
 
-  /** Proposes `entry` in `slot`, by default the next. This ballot never proposes anything else there. */
+  /** Proposes `entry` in `slot`, by default the next one. This ballot never proposes another entry there. */
   propose(entry: Entry, now: number, slot = this.#next): void {
     // propose: what phase 1 has found, and one value for a slot
     this.#put(slot, { entry, votes: new Set(), chosen: false, sentAt: now });
   }
 
-  /** `entry` was chosen in the slot without a proposal of this ballot. Returns as `accepted` does. */
+  /**
+   * Records that `entry` was chosen in the slot without a proposal of this ballot. Returns the entries by which the commit index advances.
+   */
   learn(slot: number, entry: Entry): readonly Entry[] {
     if (slot < this.#commit || this.#open.get(slot)?.chosen) return [];
     this.#forget(slot);
@@ -69,12 +71,14 @@ export class Commander {
     return this.#advance();
   }
 
-  /** Whether the slot has its value: chosen, or proposed. */
+  /** Returns true if the slot has a value, either chosen or proposed. */
   has(slot: number): boolean {
     return slot < this.#commit || this.#open.has(slot);
   }
 
-  /** Who has voted in the slot; undefined if it is chosen. The set grows until it is. */
+  /**
+   * Returns the acceptors that have voted in the slot, or undefined if it is chosen. The set is live, and grows until the slot is chosen.
+   */
   votesIn(slot: number): ReadonlySet<string> | undefined {
     const proposal = this.#open.get(slot);
     return proposal?.chosen ? undefined : proposal?.votes;
@@ -88,14 +92,15 @@ export class Commander {
       if (proposal === undefined || proposal.chosen) continue;
       proposal.votes.add(node);
       // choose: a phase-2 quorum has voted for it, or an acceptor that follows this leader has let go of it
-      // Here only the former happens.
+      // Only the first case, a phase-2 quorum, occurs here.
       proposal.chosen = this.quorum.isPhase2(proposal.votes);
     }
     return this.#advance();
   }
 
   /**
-   * Proposals that were sent before `before` and lack this node's vote, in consecutive ranges, but no more than a link can carry at once.
+   * Returns the proposals sent before `before` that lack this node's vote, as consecutive ranges, limited to the burst that a link can
+   * carry.
    */
   unanswered(node: string, before: number): readonly Range[] {
     const ranges: { first: number; entries: Entry[]; bytes: number }[] = [];
@@ -114,7 +119,7 @@ export class Commander {
     return ranges;
   }
 
-  /** These slots, which are open, were sent again at `now`. */
+  /** Records that these open slots were resent at `now`. */
   sent(first: number, count: number, now: number): void {
     for (let slot = first; slot < first + count; slot++) (this.#open.get(slot) as Proposal).sentAt = now;
   }

@@ -5,8 +5,8 @@ import type { Backlog } from './backlog.js';
 import type { Phase2, Phase2Context } from './phase-2.js';
 
 /**
- * Sends out decisions. The learner of this node, and learners on nodes without an acceptor, get the entries at once. Acceptors only get
- * the commit index: with the next Accept or heartbeat, or after a short delay if neither comes.
+ * Distributes decisions. This node's learner, and learners on nodes without an acceptor, get the entries immediately. Acceptors get only
+ * the commit index: with the next Accept or heartbeat, or after a short delay if there is neither.
  */
 export class Decisions {
   readonly #hasLearner: boolean;
@@ -23,7 +23,10 @@ export class Decisions {
     this.#announced = leader.first;
   }
 
-  /** `entries`, from slot `first` on, are chosen, and everything below. `answer`: the learner of this node must answer the proposers. */
+  /**
+   * Announces that `entries`, from slot `first` on, and all lower slots are chosen. If `answer` is true, this node's learner must reply to
+   * the proposers.
+   */
   chosen(first: number, entries: readonly Entry[], answer = true): void {
     const { context, effects, placement, ballot } = this.leader;
     if (tracesEntries(context, first, entries)) effects.trace({ event: 'choose', ballot, first, entries } satisfies ConsensusEvent);
@@ -34,7 +37,7 @@ export class Decisions {
     this.backlog.resume();
   }
 
-  /** Sends the acceptors a heartbeat. Their answers repeat `round`. `rests`: whether it invites that node to rest. */
+  /** Sends a heartbeat to the acceptors, whose replies echo `round`. `rests` returns whether to invite a node to quiesce. */
   heartbeat(round: number, commit: number, rests: (node: string) => true | undefined = () => undefined): void {
     this.#announced = commit;
     const { context, effects, placement, truncation, ballot } = this.leader;
@@ -46,12 +49,12 @@ export class Decisions {
     const { commit, carried, proposedAt } = this.phase2;
     this.#announcing = false;
     if (Math.max(this.#announced, carried) === commit) return;
-    // While there are proposals, they carry it.
+    // While proposals are being sent, they carry the commit index.
     if (this.leader.context.now() - proposedAt < this.leader.options.commitDelay) this.#announceLater();
     else this.heartbeat(NO_ANSWER, commit);
   }
 
-  /** Tells the acceptors the commit index now, if they do not know it yet. */
+  /** Sends the commit index to the acceptors now, if they do not have it yet. */
   announce(): void {
     const { commit, carried } = this.phase2;
     if (Math.max(this.#announced, carried) < commit) this.heartbeat(NO_ANSWER, commit);

@@ -11,45 +11,47 @@ import type { Truncation } from '../../snapshots/truncation.js';
 import { Commander, type Range } from './commander.js';
 import { SpareAcceptors } from './spare-acceptors.js';
 
-/** Phase 2 of one ballot: how an active leader gets its entries chosen. In Multi-Paxos, only by Accepts. */
+/** Phase 2 of one ballot: how an active leader gets its entries chosen. Multi-Paxos uses only Accepts. */
 export interface Phase2 {
-  /** Everything below it is chosen. */
+  /** The commit index: all slots below it are chosen. */
   readonly commit: number;
   /** The slot after the last one with a value. */
   readonly next: number;
-  /** The proposals from `commit` on: their slots and bytes. */
+  /** The number of proposals from `commit` on. `openBytes` is their size. */
   readonly openSlots: number;
   readonly openBytes: number;
-  /** When the last proposal was sent, and the commit index in it. */
+  /** When the last proposal was sent (`proposedAt`), and the commit index in it (`carried`). */
   readonly proposedAt: number;
   readonly carried: number;
-  /** Whether this batch is already proposed: then the request is a repetition. */
+  /** Returns true if this batch is already proposed, so that the request is a duplicate. */
   isOpen(session: number, seq: number): boolean;
-  /** Proposes entries, each in a slot that is free. */
+  /** Proposes each entry in a free slot. */
   propose(entries: readonly Entry[]): void;
-  /** An acceptor has voted for the proposals in `count` slots from `first` on. */
+  /** Counts an acceptor's votes for the proposals in `count` slots from `first` on. */
   accepted(node: string, first: number, count: number): void;
   /**
-   * Called with each heartbeat: sends again what was not answered. `alive`: the acceptors that answered lately. `knowsAll`: everything
-   * that earlier ballots may have chosen is known.
+   * Resends unanswered proposals. Called with each heartbeat. `alive` lists the acceptors that replied recently. `knowsAll` is true if
+   * everything that earlier ballots may have chosen is known.
    */
   beat(now: number, alive: ReadonlySet<string>, knowsAll: boolean): void;
-  /** Whether the answers of these acceptors prove that no higher ballot is active, and cover everything that this ballot has chosen. */
+  /**
+   * Returns true if replies from these acceptors prove that no higher ballot is active, and cover everything that this ballot has chosen.
+   */
   isReadQuorum(nodes: ReadonlySet<string>): boolean;
   /**
-   * The read index. `commit`: the commit index when the read came. `end`: the slot after the last vote of the acceptors that confirmed
-   * the read.
+   * Returns the read index. `commit` is the commit index when the read arrived, and `end` is the slot after the last vote of the acceptors
+   * that confirmed the read.
    */
   readIndex(commit: number, end: number): number;
-  /** Requests whose proposals the phase 1 of the next ballot may not find, if there can be any. */
+  /** Requests whose proposals the next ballot's phase 1 may not find. Absent if there can be none. */
   readonly undecided?: readonly Request[];
-  /** The spare acceptors are to get what gathered for them. */
+  /** Sends the spare acceptors the proposals held back for them. */
   spareTimer?(): void;
-  /** The leader has stepped down. */
+  /** Called when the leader steps down. */
   end(): void;
 }
 
-/** What phase 2 needs of the active leader. */
+/** The active leader's interface that phase 2 needs. */
 export interface Phase2Context {
   readonly context: ActorContext;
   readonly effects: Effects<MultiPaxosMessage>;
@@ -57,20 +59,20 @@ export interface Phase2Context {
   readonly options: MultiPaxosOptions;
   readonly truncation: Truncation;
   readonly ballot: Ballot;
-  /** Everything below it is chosen. */
+  /** All slots below this one are chosen. */
   readonly first: number;
   /**
-   * Reports that `entries`, from slot `first` on, are chosen, and everything below. `answer`, by default true: the learner of this node
-   * must answer the proposers.
+   * Reports that `entries`, from slot `first` on, and all lower slots are chosen. If `answer` is true, the default, this node's learner
+   * must reply to the proposers.
    */
   chosen(first: number, entries: readonly Entry[], answer?: boolean): void;
-  /** Handles a request as if it had just come. */
+  /** Handles a request as if it had just arrived. */
   request(request: Request): void;
-  /** The log time now. */
+  /** Returns the current log time. */
   stamp(): number;
 }
 
-/** Phase 2 by Accepts, in order and pipelined. (Paxos Made Simple §3) */
+/** The standard phase 2: sends Accepts in slot order, pipelined. (Paxos Made Simple §3) */
 export class Proposals implements Phase2 {
   readonly commander: Commander;
   proposedAt = Number.NEGATIVE_INFINITY;
@@ -78,7 +80,7 @@ export class Proposals implements Phase2 {
 
   readonly #spare: SpareAcceptors | undefined;
 
-  /** `sparing`: acceptors that are not needed for a quorum may get proposals a little later. */
+  /** With `sparing`, acceptors that are not needed for a quorum may get proposals slightly later. */
   constructor(
     private readonly leader: Phase2Context,
     sparing?: 'sparing',
@@ -125,7 +127,8 @@ export class Proposals implements Phase2 {
         part.push(entry);
         bytes += size;
       }
-      // After a long pause there may be more than a link can carry at once. That is sent little by little, as if it had been lost.
+      // After a long outage there may be more entries than a link can carry at once. Treat them as lost, so that retransmission sends them
+      // gradually.
       if (this.commander.openBytes > BURST_BYTES && entries.length > options.window.slots) {
         this.#spare?.share();
         this.commander.sent(first, part.length, Number.NEGATIVE_INFINITY);
@@ -146,12 +149,12 @@ export class Proposals implements Phase2 {
 
   #accept(nodes: readonly string[], first: number, entries: readonly Entry[]): void {
     const { truncation, ballot } = this.leader;
-    // An acceptor that was to forget a slot in it would not take the others.
+    // Cap the truncation point, because an acceptor that truncated a slot of this Accept would not vote for the others.
     const truncate = Math.min(truncation.below, first);
     this.deliver(nodes, { kind: 'accept', ballot, first, entries, commit: this.commander.commit, truncate });
   }
 
-  /** Brings an Accept to acceptors. What does not arrive is sent again, to each by itself. */
+  /** Delivers an Accept to the acceptors. A lost one is later resent to each acceptor individually. */
   deliver(nodes: readonly string[], accept: Accept): void {
     const { context, effects } = this.leader;
     for (const node of nodes) effects.send(context.address('acceptor', node), accept);

@@ -2,48 +2,54 @@ import { type Entry, sizeOfEntry } from '../../../../replication/entry.js';
 import { PIECE_BYTES } from '../../sizes.js';
 import type { Phase2Context } from './phase-2.js';
 
-/** ms for which proposals gather for the spare acceptors. */
+/** Linger time in ms for which proposals are batched for the spare acceptors. */
 const GATHERS = 5;
-/** Bytes of a proposal that is worth saving a message, though nothing else is under way: it has the commands of many callers. */
+/**
+ * A lone proposal below this size in bytes goes to all acceptors at once. A larger one batches many callers, so the spares may get it
+ * later.
+ */
 const MANY = 1024;
-/** ms after which those who were too slow are tried again. */
+/** Interval in ms after which acceptors that were too slow are tried again. */
 const TRIES_AGAIN = 1000;
 
 /** Sends an Accept for consecutive slots. */
 type Send = (nodes: readonly string[], first: number, entries: readonly Entry[]) => void;
 
 /**
- * The spare acceptors: those that are not needed for a quorum. While proposals follow each other closely, they get them a little later, many in
- * one message: this saves them, and the leader, most of the messages and syncs. If the quorum has not voted by then, they stand in for it,
- * and whoever votes first is asked first from then on. A lone caller is better served by all of them, since it waits for the fastest quorum.
+ * Thrifty sending: delays proposals to the spare acceptors, which are not needed for a quorum. While proposals follow each other closely,
+ * the spares get them slightly later, many in one message, which saves them and the leader most messages and syncs.
+ *
+ * If the quorum has not voted by then, the spares stand in for it, and the acceptors that vote first become the new quorum. A lone caller's
+ * proposal goes to all acceptors, so that it waits only for the fastest quorum.
  */
 export class SpareAcceptors {
-  /** Whom every proposal is sent to. Until it is known who answers, that is all. */
+  /** The acceptors that get every proposal immediately. All of them, until it is known which ones reply. */
   #quorum: readonly string[];
   #spare: readonly string[] = [];
-  /** When these were chosen. */
+  /** When the quorum was selected. */
   #chosenAt = Number.NEGATIVE_INFINITY;
-  /** Proposals that the spare ones were not sent, from slot `#first` on. */
+  /** The proposals not yet sent to the spares, from slot `#first` on. */
   #held: Entry[] = [];
   #first = 0;
   #heldBytes = 0;
-  /** When they were last sent all there was. */
+  /** When the spares were last brought up to date. */
   #sharedAt = Number.NEGATIVE_INFINITY;
-  /** Who has voted in a slot that the quorum was too slow for. */
+  /** The voters of a slot for which the quorum was too slow. */
   #late: ReadonlySet<string> | undefined;
 
   constructor(
     private readonly leader: Pick<Phase2Context, 'context' | 'effects' | 'placement'>,
-    /** Sends them proposals that the others have. */
+    /** Sends the spares the proposals that the quorum already has. */
     private readonly send: Send,
-    /** Who has voted in a slot until now; undefined if it is chosen. */
+    /** Returns the acceptors that have voted in a slot so far, or undefined if it is chosen. */
     private readonly votesIn: (slot: number) => ReadonlySet<string> | undefined,
   ) {
     this.#quorum = leader.placement.acceptors;
   }
 
   /**
-   * Returns the acceptors that a new proposal must be sent to now. For the others it is held. `isFirst`: nothing else is under way.
+   * Returns the acceptors that must get a new proposal now, and holds it back for the rest. `isFirst` is true if no other proposal is in
+   * flight.
    */
   hold(first: number, entries: readonly Entry[], now: number, isFirst: boolean): readonly string[] {
     const isLone = isFirst && entries.length === 1 && sizeOfEntry(entries[0] as Entry) < MANY;
@@ -64,14 +70,14 @@ export class SpareAcceptors {
     return this.#quorum;
   }
 
-  /** They have gathered for long enough. */
+  /** Sends the held proposals when the linger time expires. */
   timer(): void {
     if (this.#held.length === 0) return;
     this.#late = this.votesIn(this.#first);
     this.share();
   }
 
-  /** Sends the spare ones what they were not sent yet. */
+  /** Sends the held proposals to the spares. */
   share(): void {
     if (this.#held.length === 0) return;
     const entries = this.#held;
@@ -81,7 +87,7 @@ export class SpareAcceptors {
     this.send(this.#spare, this.#first, entries);
   }
 
-  /** There are new votes. */
+  /** Handles new votes: selects a new quorum if spares were faster than the current one. */
   voted(): void {
     const late = this.#late;
     if (late === undefined || !this.leader.placement.quorum.isPhase2(late)) return;
@@ -89,7 +95,7 @@ export class SpareAcceptors {
     if (!this.#quorum.every((node) => late.has(node))) this.#choose(late);
   }
 
-  /** Called with each heartbeat. `alive`: the acceptors that answered lately. */
+  /** Periodically selects the quorum again. Called with each heartbeat. `alive` lists the acceptors that replied recently. */
   look(now: number, alive: ReadonlySet<string>): void {
     if (now - this.#chosenAt >= TRIES_AGAIN) this.#choose(alive);
   }
@@ -99,8 +105,8 @@ export class SpareAcceptors {
   }
 
   /**
-   * Chooses as few as are enough for a quorum, of `preferred` as long as there are any: first the node of the leader, then those after it in the
-   * list, so that the leaders of many groups ask different ones.
+   * Selects just enough acceptors for a quorum, from `preferred` as far as possible. It starts with the leader's node and continues in list
+   * order, so that the leaders of many groups use different acceptors.
    */
   #choose(preferred: ReadonlySet<string>): void {
     this.share();
