@@ -47,20 +47,20 @@ import {
   type Value,
 } from '../specification/specification.js';
 
-/** A protocol of ballots and slots, as it is written down. */
+/** The executable specification of a protocol with ballots and slots. */
 export interface Specified {
   readonly specification: (electorate: (era: number) => Electorate) => Specification<State, Steps>;
-  /** Events that are steps of its own, with the same names and fields. */
+  /** Trace events that map directly to additional steps of this specification, with the same names and fields. */
   readonly steps: readonly string[];
-  /** Acceptors may vote for several values at once, so no-ops of different times are different values. */
+  /** True if acceptors may vote for several values at once. No-ops with different times are then different values. */
   readonly hasFastSteps: boolean;
 }
 
 const MULTI_PAXOS: Specified = { specification: multiPaxosSpecification, steps: [], hasFastSteps: false };
 
 /**
- * AsSpecified: every step that the roles take is one that the specification allows in that state; unless said, that of Multi-Paxos
- * (`../specification/specification.ts`). A history fails at the first wrong step, whether anything comes of it or not.
+ * AsSpecified: every step that the roles take is allowed by the specification in that state. The default specification is that of
+ * Multi-Paxos (`../specification/specification.ts`). A history fails at the first illegal step, even if it has no consequences.
  */
 export const asSpecified = (
   quorum: QuorumSystem,
@@ -92,19 +92,25 @@ class AsSpecified implements Observer {
   readonly traces: readonly string[];
   readonly hears: readonly string[];
   readonly #follower: Follower<State, Steps>;
-  /** By acceptor, the highest promise that others have received, and the votes that nobody has: a crash may take those back. */
+  /**
+   * By acceptor, the highest promise that others have received (`#told`), and the votes not received yet, which a crash may roll back
+   * (`#untold`).
+   */
   readonly #told = new Map<string, Ballot>();
   readonly #untold = new Map<string, Cast[]>();
-  /** By acceptor, slot and ballot, the value of a vote that was taken back. */
+  /** The value of each rolled-back vote, by acceptor, slot and ballot. */
   readonly #takenBack = new Map<string, string>();
   /** Acceptors whose disks were lost. */
   readonly #lost = new Set<string>();
-  /** Of each executed slot, whether it had an effect. */
+  /** For each executed slot, whether it had an effect. */
   readonly #effects: boolean[] = [];
   #format = 1;
-  /** By node and round of its questions, the state when its leader asked for reads whether it still leads, or its proposer how far others voted. */
+  /**
+   * By node and round, the specification's state when the leader asked to confirm its leadership for reads, or the proposer asked how far
+   * acceptors had voted.
+   */
   readonly #asked = new Map<string, Map<number, State>>();
-  /** Of each ballot that leads, the slot after all that phase 1 has found: there its barrier stands. */
+  /** For each leading ballot, the slot after everything that phase 1 found, which is the slot of its barrier. */
   readonly #ends = new Map<string, number>();
 
   constructor(
@@ -148,7 +154,7 @@ class AsSpecified implements Observer {
     this.#wasCast(at, told);
     const untold = this.#untold.get(at);
     if (untold === undefined || untold.length === 0) return;
-    // What was written before is durable too.
+    // Votes written before a received one are durable too.
     const { first = 0, count = 0 } = told;
     const isTold = ({ ballot, slot }: Cast): boolean =>
       compareBallots(ballot, told.ballot) < 0 || (sameStep(ballot, told.ballot) && slot >= first && slot < first + count);
@@ -162,10 +168,10 @@ class AsSpecified implements Observer {
     const { state } = this.#follower;
     const { lease } = acceptorOf(state, at);
     state.acceptors[at] = { promised: higherBallot(promised, this.#told.get(at) ?? NO_BALLOT), forgotten, lease };
-    // It may have forgotten what it promised when they were asked.
+    // Discard the pending read rounds, because the acceptor may have lost the promises that it had when they started.
     this.#asked.clear();
     const untold = this.#untold.get(at) ?? [];
-    // The life before may have run on an old copy, which lacked votes that the newest data have.
+    // The previous incarnation may have run on a stale copy, which lacked votes that the newest data has.
     const isBack = ({ slot, ballot }: Cast): boolean => this.#takenBack.has(`${at} ${slot} ${formatBallot(ballot)}`);
     const back = this.#takenBack.size === 0 ? [] : [...votes].filter(isBack);
     for (const { slot, ballot } of back) this.#wasCast(at, { ballot, first: slot, count: 1 });
@@ -176,7 +182,7 @@ class AsSpecified implements Observer {
       if (slot >= forgotten && compareSteps(last.get(slot) ?? NO_BALLOT, ballot) < 0) this.#takeBack(at, slot, ballot);
   }
 
-  /** A vote is not in the data any more, and nobody has heard of it. */
+  /** Rolls back a vote that is missing from the acceptor's data and was never received. */
   #takeBack(at: string, slot: number, ballot: Step): void {
     const { slots } = this.#follower.state;
     slots[slot] = (slots[slot] ?? []).map((one) => {
@@ -189,7 +195,7 @@ class AsSpecified implements Observer {
     });
   }
 
-  /** An answer that was under way when the disk was lost, or put back to an older state, shows that the vote was cast. */
+  /** Reinstates rolled-back votes. A reply that was in flight when the disk was lost or rolled back proves that they were cast. */
   #wasCast(at: string, { ballot, first = 0, count = 0 }: Told): void {
     if (this.#takenBack.size === 0) return;
     const { slots } = this.#follower.state;
@@ -213,7 +219,7 @@ class AsSpecified implements Observer {
     const at = this.owners.present(node);
     switch (event.event) {
       case 'promise':
-        // That time is over, by its clock.
+        // A promise to another node implies that the lease has expired on the acceptor's clock.
         if ((acceptorOf(this.#follower.state, at).lease?.node ?? event.ballot.node) !== event.ballot.node)
           this.#take(node, 'endLease', { at });
         return this.#take(node, 'promise', { at, ballot: event.ballot });
@@ -245,7 +251,7 @@ class AsSpecified implements Observer {
         for (const i of event.entries.keys()) this.#take(node, 'choose', { ballot: event.ballot, slot: event.first + i });
         return;
       case 'truncate':
-        // A new acceptor begins where its era does, at the word of nobody.
+        // A new acceptor starts at the beginning of its era, without a leader's permission to truncate.
         if (event.ballot !== undefined) return this.#take(node, 'forget', { at, ballot: event.ballot, below: event.below });
         this.#follower.state.acceptors[at] = { ...acceptorOf(this.#follower.state, at), forgotten: event.below };
         return;
@@ -267,12 +273,14 @@ class AsSpecified implements Observer {
     }
   }
 
-  /** The casts are safe: `traces` lets through only what is a step as it is, besides when and where it happened. */
+  /**
+   * Takes a protocol-specific step. The casts are safe: `traces` admits only events that equal a step, apart from their time and location.
+   */
   #takeOwn(node: string, { event, at: _at, node: _node, group: _group, role: _role, ...step }: TracedEvent): void {
     this.#take(node, event as never, step as never);
   }
 
-  /** A log of that format has none but a no-op. */
+  /** Records the barrier in a log of format 1, where it is only a no-op. */
   #barrierOfFormat1(ballot: Ballot, slot: number): void {
     const { leaders } = this.#follower.state;
     const name = ballotName(ballot);
@@ -293,7 +301,7 @@ class AsSpecified implements Observer {
   }
 
   #read(node: string, { ballot, round, by, index }: ReadEvent): void {
-    // The index is for Fast Paxos.
+    // The index is needed for Fast Paxos.
     const step = { ballot, by: by.map((each) => this.owners.listed(each, ballot)), index };
     this.#judgeAsked(node, round, 'read', step);
   }
@@ -303,7 +311,7 @@ class AsSpecified implements Observer {
     this.#judgeAsked(node, round, 'readByQuorum', { by: by.map((each) => this.owners.listed(each, ballot)), next, era, leader });
   }
 
-  /** Those who answered follow others by now, perhaps: what counts is how it was when they were asked. */
+  /** Checks a read against the state at the time of the request, because the acceptors that replied may follow another leader by now. */
   #judgeAsked<Kind extends 'read' | 'readByQuorum'>(node: string, round: number, action: Kind, step: Steps[Kind]): void {
     const asked = this.#asked.get(node);
     const then = asked?.get(round);
@@ -319,7 +327,7 @@ class AsSpecified implements Observer {
     if (wrong !== undefined) this.report(`${node}: ${wrong}`);
   }
 
-  /** All learners execute alike: the first one takes the step, and the others are held to what came of it. */
+  /** Checks a slot's execution. The first learner to execute it takes the step, and all others must have the same outcome. */
   #execute(node: string, { slot, entry, late = false, refused = false, repeated }: ApplyEvent): void {
     const { state } = this.#follower;
     const { first, ...value } = this.#valueIn(entry);
@@ -332,7 +340,7 @@ class AsSpecified implements Observer {
     if (!late) this.#format = Math.max(this.#format, formatOf(entry) ?? 1);
     this.#effects[slot] = effect;
     this.#take(node, 'execute', { slot, value: this.#format >= GIVEN_UP_FORMAT ? { ...value, first } : value, effect });
-    // What the log says of members has more rules than the specification needs.
+    // Take the era from the log, whose membership rules are more detailed than the specification's.
     if (this.members === undefined || this.members.newest === state.era) return;
     state.era = this.members.newest;
     state.eraSince = slot + 1;

@@ -5,26 +5,29 @@ import type { ConsensusEvent, ProposeEvent } from '../../trace-events.js';
 import { MAX_REQUESTS, WAITING } from '../leader/phase-2/backlog.js';
 import type { MultiPaxosOptions } from '../options.js';
 
-/** Entries that a leader must propose even if its limits are reached: by these alone it may exceed them. */
+/** The entries that a leader must propose even when its limits are reached. Only these may exceed the limits. */
 interface Excepted {
-  /** How many since it last became the leader. */
+  /** Number of exempt slots since the node last became leader. */
   slots: number;
-  /** Whether one of them says that commands have no effect: there is one such at a time. */
+  /** True if one of the entries is a mark that cancels commands. There is only one at a time. */
   hasMark: boolean;
-  /** The end of the slots that its last phase 1 found. */
+  /** The end of the slots that the leader's last phase 1 found. */
   end: number;
-  /** By slot, their sizes since this life began, however often it led: the log that cannot be truncated is counted in the same way. */
+  /**
+   * The sizes of the exempt entries by slot, across all of this incarnation's ballots. The log that cannot be truncated is counted in the
+   * same way.
+   */
   readonly sizes: Map<number, number>;
-  /** The sum of them. */
+  /** The sum of `sizes`. */
   bytes: number;
 }
 
-/** More than the size of an entry and a batch without their commands. */
+/** Upper bound on the overhead of an entry and its batch, excluding the commands. */
 const ENTRY_BYTES = 600;
 
 /**
- * BoundedLog (every queue is bounded): at a leader, the proposals that are not chosen yet, the requests that
- * wait, and the log that cannot be truncated are all within their limits. Checked in samples.
+ * BoundedLog (every queue is bounded): at a leader, the proposals not yet chosen, the waiting requests, and the log that cannot be
+ * truncated all stay within their limits. Checked on samples.
  */
 export const boundedLog = (options: MultiPaxosOptions): Invariant => ({
   name: 'BoundedLog',
@@ -34,7 +37,7 @@ export const boundedLog = (options: MultiPaxosOptions): Invariant => ({
 class BoundedLog implements Observer {
   readonly traces = ['lead', 'propose'];
   readonly #excepted = new Map<string, Excepted>();
-  /** Of the log that cannot be truncated, without what is excepted. */
+  /** Max size of the log that cannot be truncated, excluding exempt entries. */
   readonly #mostBytes: number;
 
   constructor(
@@ -42,7 +45,7 @@ class BoundedLog implements Observer {
     private readonly report: Report,
   ) {
     const { logBytes, window, commandBytes, batchBytes } = options;
-    // The limit is checked when a request comes. Those that wait by then are still proposed, and so is the one that filled it.
+    // The limit is checked when a request arrives. Requests already waiting are still proposed, and so is the one that reaches the limit.
     this.#mostBytes = logBytes + WAITING * window.bytes + commandBytes + batchBytes + ENTRY_BYTES;
   }
 
@@ -54,7 +57,7 @@ class BoundedLog implements Observer {
     const event = traced as ConsensusEvent;
     if (event.event === 'lead') {
       const { sizes, bytes } = this.#excepted.get(node) ?? { sizes: new Map(), bytes: 0 };
-      // The barrier, and a tick.
+      // The two extra slots are the barrier and a tick.
       this.#excepted.set(node, { slots: event.end - event.from + 2, hasMark: false, end: event.end, sizes, bytes });
     } else if (event.event === 'propose') this.#except(node, event);
   }
@@ -66,9 +69,9 @@ class BoundedLog implements Observer {
       const slot = first + i;
       const isForClient = entry.type === EntryType.Batch || entry.type === EntryType.Open;
       const size = isForClient && slot >= excepted.end ? 0 : sizeOfEntry(entry);
-      // Of these too there is one at a time.
+      // Only one membership entry is open at a time.
       const isOfMembers = entry.type === EntryType.Members || entry.type === EntryType.Settled;
-      // Nor does it say more than once which format or version is in force from then on.
+      // Likewise, each switch of format or version is proposed only once.
       const isSwitch = entry.type === EntryType.Barrier && slot > excepted.end;
       const isMark = entry.type === EntryType.Tick && entry.payload.length > 0;
       const isFurther = (isOfMembers && slot >= excepted.end) || isSwitch || (isMark && !excepted.hasMark);

@@ -3,8 +3,8 @@ import { type ChangingMembers, following, MembersInLog } from '../../invariants/
 import type { Invariant } from '../../invariants/observer.js';
 
 /**
- * ConfigByLog (`RULES.md` §4.5): a ballot is used only once the log has decided who its acceptors are, by an entry that follows on
- * what stands below it; its leader counts their votes, and no others; and there is one change at a time.
+ * ConfigByLog (`RULES.md` §4.5): a ballot is used only after the log has decided its acceptors, by an entry that builds on the membership
+ * before it. Its leader counts only their votes, and only one reconfiguration is in progress at a time.
  */
 export const configByLog = (changes: ChangingMembers): Invariant => ({
   name: 'ConfigByLog',

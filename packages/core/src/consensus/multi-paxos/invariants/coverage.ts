@@ -3,7 +3,7 @@ import { eventCoverage } from '../../invariants/event-coverage.js';
 import type { Coverage, Observer, Operation } from '../../invariants/observer.js';
 import type { ApplyEvent, LeadEvent } from '../../trace-events.js';
 
-/** One node leads after another. */
+/** Leadership passes from one node to another. */
 const leaderChange: Coverage = {
   name: 'leader change',
   watch: (seen) => {
@@ -17,12 +17,12 @@ const leaderChange: Coverage = {
   },
 };
 
-/** A read is answered under another leader than the one at its start. */
+/** The leader changes between the start and the completion of a read. */
 const readDuringLeaderChange = (isRead: (operation: Operation) => boolean): Coverage => ({
   name: 'read during leader change',
   watch: (seen): Observer => {
     const leaders = new Leaders();
-    /** By operation, how often the leader had changed by then. */
+    /** By operation, the number of leader changes before it started. */
     const asked = new Map<string, number>();
     return {
       traces: ['lead'],
@@ -45,7 +45,7 @@ class Leaders {
   changes = 0;
   #last: string | undefined;
 
-  /** `node` leads. True if it was another before. */
+  /** Records that `node` leads. Returns true if another node led before. */
   leads(node: string): boolean {
     const changes = this.#last !== undefined && this.#last !== node;
     this.#last = node;
@@ -55,11 +55,11 @@ class Leaders {
 }
 
 export interface CoverageOptions {
-  /** Which operations of the workload only read; by default none. */
+  /** Identifies the workload's read-only operations. By default there are none. */
   readonly isRead?: (operation: Operation) => boolean;
 }
 
-/** What histories of Multi-Paxos should contain. */
+/** Returns the coverage goals of Multi-Paxos: situations that its simulated histories should contain. */
 export const multiPaxosCoverage = ({ isRead = () => false }: CoverageOptions = {}): readonly Coverage[] => [
   leaderChange,
   eventCoverage('preempted phase 1', 'preempted'),

@@ -7,8 +7,8 @@ import type { Invariant } from '../../invariants/observer.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 
 /**
- * ErasCovered (`RULES.md` §4.5): who leads was promised its ballot by a phase-1 quorum of the acceptors of its era and, until that is
- * settled, by one of those of the era before, each counted with the data by which it is a member.
+ * ErasCovered (`RULES.md` §4.5): a leader's ballot was promised by a phase-1 quorum of its era's acceptors and, until that era is settled,
+ * by a phase-1 quorum of the previous era's. Each acceptor counts only with the generation under which it is a member.
  */
 export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence): Invariant => ({
   name: 'ErasCovered',
@@ -16,7 +16,7 @@ export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence
   recalls: [evidence.acceptor],
   watch: (report) => {
     const members = new MembersInLog(changes);
-    /** By ballot, who has promised it: names with data. */
+    /** By ballot, the acceptors that promised it, as name and generation. */
     const promised = new Map<string, Set<string>>();
     let settled = 0;
     const isCovered = (era: number, ballot: Ballot): boolean => {
@@ -38,7 +38,7 @@ export const erasCovered = (changes: ChangingMembers, evidence: AcceptorEvidence
       },
       traced: (node, traced) => {
         const event = traced as ConsensusEvent;
-        // Where others than the leader propose, too, a vote may be the first sign of it.
+        // In protocols where not only the leader proposes, a vote may be the first sign of a proposal.
         if (event.event === 'propose' || event.event === 'vote') {
           for (const entry of event.entries) if (entry.type === EntryType.Settled) settled = Math.max(settled, settledIn(entry).era);
         } else if (event.event === 'lead') {

@@ -5,10 +5,10 @@ import type { AcceptorEvidence, Memory, Told } from '../../invariants/acceptor-e
 import { recoverAcceptor } from '../acceptor/acceptor-log.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
-/** Kept because several checkers ask for the same data, one after another. */
+/** Cache of the last recovery, because several checkers ask for the same data in turn. */
 let last: { readonly recovered: RecoveredRole; readonly memory: Memory } | undefined;
 
-/** Reads the messages and data of Multi-Paxos' acceptors. */
+/** Interprets the messages and persisted data of Multi-Paxos acceptors for the checkers. */
 export const evidence: AcceptorEvidence = {
   acceptor: 'acceptor',
   hearers: ['leader'],

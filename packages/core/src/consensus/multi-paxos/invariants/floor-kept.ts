@@ -5,13 +5,13 @@ import type { Invariant } from '../../invariants/observer.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 
 /**
- * FloorKept (`RULES.md` §4.5, P2): once an era is settled, no later ballot proposes anything below its floor. All of that was chosen
- * and, as the acceptors of the era have never voted there, looks free to them.
+ * FloorKept (`RULES.md` §4.5, P2): once an era is settled, no later ballot proposes anything below its floor. Those slots are all chosen,
+ * but look free to the era's acceptors, which never voted there.
  */
 export const floorKept: Invariant = {
   name: 'FloorKept',
   watch: (report) => {
-    /** By era: the log may say it again, by a leader that did not know, and then the first time counts. */
+    /** The entry that settled each era. An unaware leader may log it again, in which case the first one counts. */
     const settled = new Map<number, { readonly slot: number; readonly ballot: Ballot; readonly floor: number }>();
     return {
       traces: ['choose', 'lead'],

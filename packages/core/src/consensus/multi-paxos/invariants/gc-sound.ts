@@ -8,10 +8,12 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import { type Placement, snapshotsOf } from '../placement.js';
 
 /**
- * GCSound (van Renesse and Altinbuken, Paxos Made Moderately Complex, §4.2): everything that an acceptor has
- * forgotten was in the durable snapshots of as many learners as the placement requires, and is still in at least one. Snapshots hold what
- * was executed, and LearnSound checks that this was chosen. If a disk is lost or replaced by an older copy, its snapshot is gone, but it
- * still counts towards the required number: the others make up for that loss.
+ * GCSound (van Renesse and Altinbuken, Paxos Made Moderately Complex, §4.2): everything that an acceptor has truncated was in the durable
+ * snapshots of as many learners as the placement requires, and is still in at least one. Snapshots hold executed entries, and LearnSound
+ * checks that these were chosen.
+ *
+ * If a disk is lost or rolled back, its snapshot is gone but still counts towards the required number: the other snapshots make up for that
+ * loss.
  */
 export const gcSound = ({ snapshots }: Pick<Placement, 'snapshots'>, changes?: ChangingMembers): Invariant => ({
   name: 'GCSound',
@@ -23,7 +25,10 @@ export const gcSound = ({ snapshots }: Pick<Placement, 'snapshots'>, changes?: C
   },
 });
 
-/** A leader judges by the members of its ballot: the newest, or those before as long as they may lead. */
+/**
+ * Returns the snapshot requirements that a leader may apply. It uses its ballot's members: the newest, or the previous ones while they may
+ * still lead.
+ */
 const snapshotsIn = (members: MembersInLog): readonly Placement['snapshots'][] =>
   [members.newest, members.newest - 1].flatMap((era) => {
     const configuration = members.configuration(era);
@@ -34,12 +39,12 @@ const snapshotsIn = (members: MembersInLog): readonly Placement['snapshots'][] =
 
 class GCSound implements Observer {
   readonly traces = ['snapshotted', 'truncate'];
-  /** By node, everything below it was in a durable snapshot at some time (`#ever`), or is in the present one (`#held`). */
+  /** By node, the end of the furthest durable snapshot that it ever had (`#ever`), and of its current one (`#held`). */
   readonly #ever = new Map<string, number>();
   readonly #held = new Map<string, number>();
 
   constructor(
-    /** Any of them may decide. */
+    /** Returns the alternative snapshot requirements. Meeting any one of them is enough. */
     private readonly snapshots: () => readonly Placement['snapshots'][],
     private readonly report: Report,
   ) {}
@@ -49,7 +54,7 @@ class GCSound implements Observer {
   }
 
   recovered({ node, role }: Address, { checkpoint }: RecoveredRole): void {
-    // If it does recover a snapshot, it reports that at once.
+    // A learner that does recover a snapshot reports it immediately.
     if (role === 'learner' && checkpoint === undefined) this.#held.delete(node);
   }
 
@@ -57,7 +62,7 @@ class GCSound implements Observer {
     const event = traced as ConsensusEvent;
     if (event.event === 'snapshotted') {
       this.#ever.set(node, Math.max(event.next, this.#ever.get(node) ?? 0));
-      // It may be older than the snapshot of an earlier life, which is then gone.
+      // The snapshot may be older than an earlier incarnation's, which is then gone.
       this.#held.set(node, event.next);
     } else if (event.event === 'truncate') this.#truncate(node, event.below);
   }

@@ -33,15 +33,18 @@ export { evidence as multiPaxosEvidence } from './evidence.js';
 
 export interface MultiPaxosInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'> & Partial<Pick<Topology, 'nodes' | 'roles'>>;
-  /** The same as for `multiPaxos`. */
+  /** The settings given to `multiPaxos`. */
   readonly settings?: MultiPaxosSettings;
-  /** The same as for the group; by default `majority`. */
+  /** The quorums given to the group. Default: `majority`. */
   readonly quorums?: Quorums;
-  /** The members of the group change: those of the topology are the first. */
+  /** True if the group is reconfigured. The topology then lists its initial members. */
   readonly changing?: boolean;
 }
 
-/** What must hold of every history of one group. Throws `ConfigurationError` (`BAD_OPTION`, `BAD_QUORUMS`). */
+/**
+ * Returns the invariants that must hold in every history of one Multi-Paxos group. Throws `ConfigurationError` (`BAD_OPTION`,
+ * `BAD_QUORUMS`).
+ */
 export const multiPaxosInvariants = ({
   topology,
   settings = {},
@@ -60,8 +63,8 @@ export const multiPaxosInvariants = ({
 };
 
 /**
- * The invariants of any protocol that replicates a log. `evidence` reads the messages and data of its acceptors. `changes`: where the log
- * may change who the members are.
+ * Returns the invariants of any protocol that replicates a log. `evidence` interprets the messages and data of its acceptors. Pass
+ * `changes` if the log can be reconfigured.
  */
 export const logInvariants = (
   placement: Placement,

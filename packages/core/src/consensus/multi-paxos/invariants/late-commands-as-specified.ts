@@ -11,18 +11,20 @@ import type { MultiPaxosOptions } from '../options.js';
 import { lateCommandsSpecification, type State, type Steps, type Told } from '../specification/late-commands-specification.js';
 
 /**
- * LateCommandsAsSpecified: what proposers and leaders do with a batch that may come late is what the specification allows
- * (`../specification/late-commands-specification.ts`).
+ * LateCommandsAsSpecified: proposers and leaders handle a batch that may arrive late as the specification allows
+ * (`../specification/late-commands-specification.ts`). Each batch has its own state, with times in ms on its proposer's clock and the
+ * deadline at 0.
  *
- * Each batch has a state of its own, in ms by the clock of its proposer, and its deadline is at 0. Compared are:
- * - `hear`, where a leader itself says for how long it has led: others go by their own clocks, which may be wrong;
- * - `send` and `ask`, where a proposer leaves no more to the drift of clocks than it may;
- * - `propose`, by the clock of the leader, and what the proposer had sent until then. Which copy has come to the leader makes no difference;
- * - `choose`, as far as it tells at which ballot a copy came too late;
+ * These steps are checked:
+ * - `hear`, when a leader itself reports how long it has led. Other nodes use their own clocks, which may be wrong;
+ * - `send` and `ask`, where a proposer's margin for clock drift must not exceed the allowed one;
+ * - `propose`, against the leader's clock and the requests that the proposer had sent by then. It does not matter which copy reached the
+ *   leader;
+ * - `choose`, insofar as it reports the ballot at which a copy was too late;
  * - `conclude`.
  *
- * Not compared are `pass`, `fail` and `goOn`, which say what is assumed of machines, `lead`, which `./as-specified.ts` compares, and batches of which a copy
- * is judged by log time, as in logs of format 1.
+ * Not checked are `pass`, `fail` and `goOn`, which state assumptions about machines; `lead`, which `./as-specified.ts` checks; and batches
+ * with a copy whose lateness depends on log time, as in logs of format 1.
  */
 export const lateCommandsAsSpecified = ({ clockDrift }: Pick<MultiPaxosOptions, 'clockDrift'>): Invariant => ({
   name: 'LateCommandsAsSpecified',
@@ -34,12 +36,12 @@ const specification = lateCommandsSpecification({ deadline: 0, election: 0 });
 
 const PROPOSER = 'proposer';
 
-/** It leads since then: by its own clock, and by that of its machine. */
+/** A leader's time in office, with its start on the node's clock (`since`) and on the machine's (`steady`). */
 interface Reign {
   readonly node: string;
   readonly since: number;
   readonly steady: number;
-  /** The slot after the last that it has proposed: what it proposes again is as old as it was. */
+  /** The slot after the last one that the leader has proposed. A repeated proposal keeps its original age. */
   next: number;
 }
 
@@ -48,9 +50,9 @@ class LateCommands implements Observer {
   readonly hears = ['reignIs', 'lateAt'];
   readonly #ballots = new BallotNumbers();
   readonly #reigns = new Map<string, Reign>();
-  /** By proposer and ballot, what says most of how long its leader has led. */
+  /** By proposer and ballot, the report that implies the longest time in office for that ballot's leader. */
   readonly #told = new Map<string, Map<string, Told>>();
-  /** By session and number; undefined if it is not compared. */
+  /** The specification's state for each batch, by session and number. Undefined if the batch is not checked. */
   readonly #batches = new Map<string, Follower<State, Steps> | undefined>();
   #barrier = 0;
 
@@ -121,7 +123,7 @@ class LateCommands implements Observer {
     const ballot = this.#ballots.numberOf(name);
     const past = at - deadline;
     const told = this.#told.get(node)?.get(name);
-    // Whoever gives up now does not wait any more.
+    // A caller whose deadline is right now counts as no longer waiting.
     batch.state.now = past < 0 ? past : past + 1;
     batch.state.told = told && { ...told, at: told.at - this.clocksOf(node).steady + past };
     if (event === 'ask outcome') return this.#judge(node, batch.take('ask', { ballot, until }));
@@ -129,7 +131,7 @@ class LateCommands implements Observer {
     specification.actions.send.does(batch.state, { ballot, until });
   }
 
-  /** The same moment, if clocks were right: a proposer names an earlier one, since they may drift. */
+  /** Returns the time that `until` would be without clock drift. A proposer names an earlier time as a margin. */
   #withDrift(until: number, told: Told | undefined): number {
     if (told === undefined) return until;
     const most = until - 2 * this.clockDrift * told.at + 2;
@@ -171,7 +173,7 @@ class LateCommands implements Observer {
   }
 }
 
-/** What was sent to the leader of a ballot; if nothing was, what was sent to others. */
+/** Returns the request sent to the leader of a ballot or, if there was none, a placeholder for requests sent to other leaders. */
 const requestIn = ({ sent, asked }: State, is: 'command' | 'question', ballot: number): { ballot: number; until: number } => {
   if (is === 'question') return asked[ballot] === undefined ? { ballot: 0, until: 0 } : { ballot, until: asked[ballot] };
   const until = sent[ballot]?.until;
@@ -180,16 +182,18 @@ const requestIn = ({ sent, asked }: State, is: 'command' | 'question', ballot: n
 
 const reignOf = (ballot: number, age: number): State['reign'] => ({ ballot, is: 'up', began: 0, age, wasSuspended: false });
 
-/** ms. Times are fractions, so their difference may be less than a whole number by that much, or more. */
+/** Floating-point tolerance in ms. Times are fractional, so their difference may miss a whole number by this much either way. */
 const ROUNDING = 1e-6;
 
-/** As leaders count it, at `most` or at least. */
+/** Returns the upper (`most`) or lower (`least`) bound of an age as leaders count it. */
 const ageOf = (ms: number, is: 'most' | 'least'): number => Math.floor(is === 'most' ? ms + ROUNDING : ms - ROUNDING) + 1;
 
-/** What is between two numbers, as near as possible to another one. */
+/** Clamps `wanted` to the range from `least` to `most`. */
 const near = (wanted: number, least: number, most: number): number => Math.max(least, Math.min(most, wanted));
 
-/** The specification counts ballots by plain numbers, in their order. One that comes late gets a number between its neighbours. */
+/**
+ * Maps ballots to the plain ordered numbers that the specification uses. A ballot that is seen late gets a number between its neighbours.
+ */
 class BallotNumbers {
   readonly #names: string[] = [];
   readonly #numbers = new Map<string, number>();

@@ -3,8 +3,8 @@ import type { Invariant } from '../../invariants/observer.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 
 /**
- * LeaseExclusive (`RULES.md` §4.3 c): while a leader has reads answered by its lease, no node has begun to lead with a higher ballot. It
- * might have had something chosen that the reads miss.
+ * LeaseExclusive (`RULES.md` §4.3 c): while a leader serves reads under its lease, no node has started leading with a higher ballot. Such a
+ * node might have got a value chosen that the reads miss.
  */
 export const leaseExclusive: Invariant = {
   name: 'LeaseExclusive',

@@ -10,17 +10,21 @@ import type { ChooseEvent, ConsensusEvent, LeadEvent, ProposeEvent, VoteEvent } 
 import { type Acceptor, logTimeSpecification, type State } from '../specification/log-time-specification.js';
 
 /**
- * LogTimeAsSpecified: what acceptors know of log time, where a leader begins, and how it goes on, is what the specification allows
+ * LogTimeAsSpecified: the acceptors' estimates of log time, a leader's starting time and its later progress are as the specification allows
  * (`../specification/log-time-specification.ts`).
  *
- * Each step is compared in a state of its own, whose times are those of the clocks at that moment. What cannot be known exactly, such as when a promise
- * came, lies between two bounds: there, the value counts by which the step is allowed, if there is one. Compared are:
- * - `lead`: the first entry of a leader's own shows its log time, and what acceptors told follows from their votes, or from `start` and their records;
- * - `vote`: whether data with which a life begins say how far log time was ahead at the last vote in them, but for changes that need no record;
- * - `pass`: that log time gains or loses little on the clock of the leader, from one of its entries to another.
+ * Each step is checked in its own state, built from the clocks at that moment. A value that cannot be known exactly, such as the arrival
+ * time of a promise, lies between two bounds; the checker picks a value between them that makes the step legal, if there is one.
  *
- * Not compared is how near log time comes to the clocks, since a leader only asks for them from time to time, and what follows when an operator says that the
- * clocks are right: the specification has no such step.
+ * These steps are checked:
+ * - `lead`: a leader's first own entry shows its log time, and the acceptors' estimates follow from their votes, or from `start` and their
+ *   records;
+ * - `vote`: the data that an incarnation starts with shows how far log time was ahead at its last vote, except for changes too small to
+ *   need a record;
+ * - `pass`: log time drifts little from the leader's clock between two of its entries.
+ *
+ * Not checked are how closely log time follows the clocks, because a leader polls them only occasionally, and the effect of an operator
+ * confirming the clocks, for which the specification has no step.
  */
 export const logTimeAsSpecified = (evidence: AcceptorEvidence): Invariant => ({
   name: 'LogTimeAsSpecified',
@@ -29,20 +33,23 @@ export const logTimeAsSpecified = (evidence: AcceptorEvidence): Invariant => ({
   watch: (report, clocksOf) => (clocksOf === undefined ? {} : new LogTimes(evidence, clocksOf, report)),
 });
 
-/** All times are told in ticks that last as long as has passed: so one specification is enough for all. */
+/** Length of a tick in the specification. Every elapsed interval is scaled to one tick, so that a single specification serves all steps. */
 const TICK = 8;
 const specification = logTimeSpecification({ clocks: {}, quorum: 0, tick: TICK, most: 1 });
 
-/** ms by which log time and a time of day may change against each other without a record. */
+/** Max change in ms of the offset between log time and a wall clock that needs no record. */
 const NOTABLE = 250;
-/** Log times are whole ms: two of them may be wrong by that together. */
+/** Max combined rounding error in ms of two log times, which are whole ms. */
 const ROUNDED = 2;
-/** ms after which the clock of a leader is compared with another entry than before: then rounding makes little difference. */
+/**
+ * Interval in ms after which a newer entry becomes the reference for checking a leader's clock. It is long enough that rounding hardly
+ * matters.
+ */
 const SPAN = 1000;
-/** Of so many votes an acceptor is known to have cast them, if they are in its data. */
+/** Number of recent votes retained per acceptor, to match against its recovered data. */
 const MOST_VOTES = 2000;
 
-/** A time, and when that was by the clock of the machine. */
+/** A log time, and when it was observed on the machine's monotonic clock. */
 interface Reading {
   readonly time: number;
   readonly steady: number;
@@ -51,13 +58,13 @@ interface Reading {
 interface Vote {
   readonly ballot: Step;
   readonly slot: number;
-  /** By how much log time was ahead of its time of day. */
+  /** How far log time was ahead of the acceptor's wall clock. */
   readonly ahead: number;
-  /** Whether the log had a format that allows to record that. */
+  /** True if the log's format allowed that offset to be recorded. */
   readonly isKept: boolean;
 }
 
-/** Where an entry was first proposed. */
+/** The ballot and slot at which an entry was first proposed. */
 interface Position {
   readonly ballot: Ballot;
   readonly slot: number;
@@ -66,20 +73,20 @@ interface Position {
 const isBefore = (a: Position, b: Position): boolean => (compareBallots(a.ballot, b.ballot) || a.slot - b.slot) < 0;
 
 class Known {
-  /** The newest entry that it has voted for in this life, of those that tell the log time. */
+  /** The newest entry that this incarnation voted for and that indicates the log time. */
   voted: Reading | undefined;
-  /** On its disk when this life began. */
+  /** The offset of log time that was on disk when this incarnation started. */
   ahead = 0;
   votes: Vote[] = [];
-  /** The latest time of any entry that it ever voted for: the next leader may find that. */
+  /** The latest time of any entry that the acceptor ever voted for. The next leader may find that entry. */
   latest = 0;
-  /** The slot after all that it has voted for at its last ballot. */
+  /** The slot after all of the acceptor's votes at its last ballot. */
   end = { ballot: '', slot: 0 };
-  /** The newest vote from which it took a log time, in any life. */
+  /** The newest vote from which the acceptor took a log time, in any incarnation. */
   source: Position | undefined;
 }
 
-/** A promise: what log time was then, by what this acceptor knew; and when it was, by the clocks of both. */
+/** A promise: the acceptor's estimate of log time, and when it was made on the acceptor's and the leader's clocks. */
 interface Promised {
   readonly log: number;
   readonly acceptor: number;
@@ -89,12 +96,12 @@ interface Promised {
 interface Reign {
   readonly by: readonly string[];
   readonly current: readonly string[];
-  /** The latest time of a chosen entry when it began; and when that was, by its clock. */
+  /** The latest time of a chosen entry when the leader took office (`last`), and that moment on its clock (`steady`). */
   readonly last: number;
   readonly steady: number;
-  /** The slot after the last that it has proposed. */
+  /** The slot after the last one that the leader has proposed. */
   next: number;
-  /** An entry of its own. */
+  /** The leader's own entry that its later entries are compared with. */
   base: Reading | undefined;
 }
 
@@ -102,7 +109,7 @@ class LogTimes implements Observer {
   readonly traces = ['promise', 'lead', 'propose', 'vote', 'choose'];
   readonly hears = ['believeClocks'];
   readonly #acceptors = new Map<string, Known>();
-  /** By ballot, and by acceptor. */
+  /** Promises by ballot, and then by acceptor. */
   readonly #promises = new Map<string, Map<string, Promised>>();
   readonly #reigns = new Map<string, Reign>();
   /** By ballot, the lowest slot with a vote for a new entry of that ballot. */
@@ -143,7 +150,8 @@ class LogTimes implements Observer {
     const at = known.votes.findLastIndex(isThere);
     const last = known.votes[at];
     if (last === undefined || !last.isKept) return;
-    // The record comes before the vote, which may be lost without it. What is not there now may be there again in the next life.
+    // The offset is written before the vote, so it may survive a lost vote. A vote that is missing now may reappear in the next
+    // incarnation.
     const recorded = known.votes.find((vote, i) => i > at && Math.abs(vote.ahead - ahead) <= 1) ?? last;
     const acceptor = {
       isUp: true,
@@ -203,7 +211,7 @@ class LogTimes implements Observer {
     const known = this.#knownOf(node);
     const name = ballotName(ballot);
     for (const { time } of entries) known.latest = Math.max(known.latest, time);
-    // Old entries tell no log time: those of earlier leaders, and those that come again, or late.
+    // Old entries do not indicate the log time: skip entries of earlier leaders, and repeated or delayed ones.
     const end = known.end.ballot === name ? known.end.slot : 0;
     const entry = entries.findLast(({ firstBallot }, i) => firstBallot === name && first + i >= end);
     known.end = { ballot: name, slot: Math.max(end, first + entries.length) };
@@ -230,7 +238,7 @@ class LogTimes implements Observer {
 
   #lead(node: string, { ballot, by = [] }: LeadEvent): void {
     const acceptors = by.map((voter) => voter.split(' ')[0] as string);
-    // Another leads already, and nothing is chosen at this ballot.
+    // A higher ballot already leads, so nothing is chosen at this one.
     if (compareBallots(ballot, this.#highest) < 0) return;
     this.#highest = ballot;
     this.#reigns.set(ballotName(ballot), {
@@ -252,7 +260,7 @@ class LogTimes implements Observer {
     if (reign.base === undefined || now.steady - reign.base.steady >= SPAN) reign.base = now;
   }
 
-  /** The leader has begun a while ago, perhaps, and log time has gone on since then. */
+  /** Checks a leader's starting log time, allowing for the time that has passed since it took office. */
   #begin(node: string, ballot: Ballot, { by, current, last: least, steady }: Reign, now: Reading): void {
     const promises = this.#promises.get(ballotName(ballot));
     const since = now.steady - steady;
@@ -261,7 +269,7 @@ class LogTimes implements Observer {
     for (const at of by) {
       const promised = promises?.get(at);
       if (promised === undefined) return;
-      // It was told later than that, perhaps, and was under way since then.
+      // The estimate may have been sent after the promise was traced, and then spent time in transit.
       const passed = this.clocksOf(at).steady - promised.acceptor + steady - promised.leader;
       const log = near(now.time, promised.log + since * (1 - 1 / TICK) - ROUNDED, promised.log + passed + most);
       acceptors[at] = { isUp: true, day: 0, log, ahead: 0, isCurrent: current.includes(at) };
@@ -286,7 +294,7 @@ class LogTimes implements Observer {
     this.#judge(node, 'pass', { time }, { ...stateOf({ [node]: acceptor }, 0, 0), leader: { at: node, time: 0 } });
   }
 
-  /** `known`: what the step is judged by, for people. */
+  /** Checks one step. `known` describes its inputs for the violation message. */
   #judge(node: string, action: 'vote' | 'lead' | 'pass', step: object, state: State, known = ''): void {
     const wrong = new Follower(specification).wrong(action, step as never, state);
     if (wrong !== undefined) this.report(`${node}: ${wrong}${known}`);
@@ -299,5 +307,5 @@ const stateOf = (acceptors: Record<string, Acceptor>, last: number, time: number
 
 const isOfKeptFormat = (entry: Entry): boolean => entry.type === EntryType.Barrier && (formatOf(entry) ?? 1) >= EXACT_FORMAT;
 
-/** What is between two numbers, as near as possible to another one. */
+/** Clamps `wanted` to the range from `least` to `most`. */
 const near = (wanted: number, least: number, most: number): number => Math.max(least, Math.min(most, wanted));

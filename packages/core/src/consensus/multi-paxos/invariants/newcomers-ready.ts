@@ -7,24 +7,24 @@ import type { Invariant } from '../../invariants/observer.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 
 /**
- * NewcomersReady (`RULES.md` §4.5): a machine is proposed as a member only after it was at most `tail` slots behind. Otherwise an empty one
- * would count that may never catch up.
+ * NewcomersReady (`RULES.md` §4.5): a machine is proposed as a member only after its lag has been at most `tail` slots. Otherwise an empty
+ * node that may never catch up would count.
  */
 export const newcomersReady = (tail: number, changes: ChangingMembers): Invariant => ({
   name: 'NewcomersReady',
   recalls: ['acceptor', 'learner'],
   watch: (report) => {
     const members = new MembersInLog(changes);
-    /** Every slot below it is chosen. */
+    /** All slots below this one are chosen. */
     let chosen = 0;
-    /** The data of all that have ever been ready. */
+    /** The generations of all nodes that have ever been ready. */
     const ready = new Set<string>();
     const executed = (node: string, next: number): void => {
       if (next + tail >= chosen) ready.add(members.present(node));
     };
     return following(members, {
       traces: ['choose', 'apply', 'install', 'snapshotted', 'propose'],
-      // Whoever begins early is not far behind, though it has nothing.
+      // A node that starts while the log is short is ready even though it is empty.
       recovered: ({ node }) => executed(node, 0),
       traced: (node, traced) => {
         const event = traced as ConsensusEvent;

@@ -3,17 +3,17 @@ import type { Invariant } from '../../invariants/observer.js';
 import type { RecordEvent } from '../../trace-events.js';
 
 /**
- * NewestOnRecord: once an acceptor has the data of a machine on record, those of an earlier machine with the same name do
- * not come back, unless the log has taken that one in again. Otherwise an old copy of the newer data would pass for these.
+ * NewestOnRecord: once an acceptor has a machine's generation on record, it never goes back to that of an earlier machine with the same
+ * name, unless the log has added that one again. Otherwise a stale copy of the newer data would be accepted as current.
  */
 export const newestOnRecord = (changes: ChangingMembers): Invariant => ({
   name: 'NewestOnRecord',
   recalls: ['acceptor'],
   watch: (report) => {
     const members = new MembersInLog(changes);
-    /** By node, the data that it has had, in order. */
+    /** The generations that each node has had, in order. */
     const machines = new Map<string, string[]>();
-    /** By acceptor and node, which of them is on record. */
+    /** By acceptor and node, the index of the generation on record. */
     const records = new Map<string, number>();
     return following(members, {
       traces: ['record'],

@@ -9,10 +9,9 @@ import type { ChooseEvent, ConsensusEvent } from '../../trace-events.js';
 import { placed } from '../placement.js';
 
 /**
- * NothingLost (`RULES.md` §4.5, E2 and E3): once an era is settled, every phase-1 quorum of its acceptors finds all that is chosen,
- * except what as many members of the era as are needed hold in durable snapshots. Those before may be gone by then, with all that they had.
- *
- * Each quorum finds what was chosen in the era itself, from the slot on below which no acceptor of it has forgotten anything.
+ * NothingLost (`RULES.md` §4.5, E2 and E3): once an era is settled, every phase-1 quorum of its acceptors finds every chosen entry, except
+ * entries that the required number of the era's members hold in durable snapshots. The previous members may be gone by then, with all their
+ * data. Each quorum finds the entries chosen in the era itself, from the highest truncation point of its acceptors on.
  */
 export const nothingLost = (changes: ChangingMembers): Invariant => ({
   name: 'NothingLost',
@@ -25,11 +24,11 @@ export const nothingLost = (changes: ChangingMembers): Invariant => ({
 
 class NothingLost implements Observer {
   readonly traces = ['choose', 'truncate', 'snapshotted'];
-  /** By data of a node, everything below it was in a durable snapshot there. */
+  /** By generation, the slot below which everything was in a durable snapshot. */
   readonly #held = new Map<string, number>();
-  /** By data of a node, everything below it was forgotten by the acceptor there. */
+  /** By generation, the acceptor's truncation point. */
   readonly #forgotten = new Map<string, number>();
-  /** By slot from the floor on, the last era in which it was chosen. */
+  /** For each slot from the floor on, the last era in which it was chosen. */
   readonly #chosen = new Map<number, number>();
   #settled = { era: 0, floor: 0 };
 
@@ -45,7 +44,7 @@ class NothingLost implements Observer {
     else if (event.event === 'snapshotted') this.#held.set(data, Math.max(event.next, this.#held.get(data) ?? 0));
     else if (event.event === 'truncate') {
       this.#forgotten.set(data, event.below);
-      // While members change, the next era counts once it is settled.
+      // During a reconfiguration, the next era is checked only once it is settled.
       if (this.members.newest === this.#settled.era) this.#check(`${node} has forgotten what is below slot ${event.below}`);
     }
   }
@@ -79,8 +78,8 @@ class NothingLost implements Observer {
   }
 
   /**
-   * Of a member, with the data by which it is one. A new machine stands in for one that only learns, since every snapshot may be needed to end a
-   * change; for one that votes it does not, since it may be gone when that is there.
+   * Looks up a member in `by`, under the generation that the era lists. A new machine may stand in for a non-voting learner, because every
+   * snapshot may be needed to complete a change. It may not stand in for a voter, because it may be gone when the voter is back.
    */
   #most(by: ReadonlyMap<string, number>, role: string, node: string): number {
     const { members } = this;

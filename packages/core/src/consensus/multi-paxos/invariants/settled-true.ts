@@ -8,8 +8,8 @@ import type { ConsensusEvent, ProposeEvent } from '../../trace-events.js';
 import { snapshotsOf } from '../placement.js';
 
 /**
- * SettledTrue (`RULES.md` §4.5, E1): when a leader proposes that an era is settled, the slot that it names is that of its barrier,
- * which is chosen, and everything below it is in durable snapshots of as many members of that era as are needed.
+ * SettledTrue (`RULES.md` §4.5, E1): when a leader proposes that an era is settled, the floor that it names is the slot of its barrier,
+ * which is chosen, and the required number of the era's members hold everything below it in durable snapshots.
  */
 export const settledTrue = (changes: ChangingMembers): Invariant => ({
   name: 'SettledTrue',
@@ -23,13 +23,13 @@ export const settledTrue = (changes: ChangingMembers): Invariant => ({
 class SettledTrue implements Observer {
   readonly traces = ['propose', 'vote', 'snapshotted'];
   /**
-   * By data of a node, everything below it is or was in a durable snapshot there. A leader goes by what it was told: if the node runs on an
-   * old copy since, that is a fault of its disk.
+   * By generation, the slot below which everything is or was in a durable snapshot. A leader relies on reports: if a node has since
+   * restarted on a stale copy, that is a disk fault.
    */
   readonly #held = new Map<string, number>();
   /** The slots in which a ballot proposed a barrier. */
   readonly #barriers = new Set<string>();
-  /** What was said before, and may be proposed again when it is true no more. */
+  /** The settlements already proposed. They may be proposed again after their conditions have ceased to hold. */
   readonly #said = new Set<string>();
 
   constructor(
@@ -43,7 +43,7 @@ class SettledTrue implements Observer {
       const data = this.members.present(node);
       this.#held.set(data, Math.max(this.#held.get(data) ?? 0, event.next));
     } else if (event.event === 'propose') this.#propose(node, event, event.commit);
-    // At a fast step nobody traces a proposal before the first vote for it.
+    // At a fast step, no proposal is traced before its first vote.
     else if (event.event === 'vote' && event.ballot.step !== undefined) this.#propose(node, event, Number.POSITIVE_INFINITY);
   }
 

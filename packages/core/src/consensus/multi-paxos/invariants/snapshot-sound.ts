@@ -11,16 +11,16 @@ import { after, BEGINNING, type Reached } from '../specification/snapshot-specif
 import { NOTHING, type Value } from '../specification/specification.js';
 
 /**
- * SnapshotSound: a state that a learner takes over from another, or with which it begins a life, is what the chosen log leads to
- * (`../specification/snapshot-specification.ts`): the barrier that counts, the members, the results that sessions remember, and as many commands in the state
- * machine. Which these are, PrefixExec judges. `sessions`: how many are kept at most.
+ * SnapshotSound: a snapshot that a learner installs from another node, or restores at a start, matches the chosen log
+ * (`../specification/snapshot-specification.ts`) in the active barrier, the members, the sessions' results, and the number of commands in
+ * the state machine. PrefixExec checks which commands these are. `sessions` is the max number of sessions kept.
  */
 export const snapshotSound = (sessions: number): Invariant => ({
   name: 'SnapshotSound',
   watch: (report) => new SnapshotSound(sessions, report),
 });
 
-/** A batch that was executed, or found to be without effect. */
+/** A batch that was executed, or found to have no effect. */
 interface Batch {
   readonly slot: number;
   readonly seq: number;
@@ -30,10 +30,10 @@ interface Batch {
 
 class SnapshotSound implements Observer {
   readonly traces = ['apply', 'install', 'snapshotted'];
-  /** By position, what the log leads to; but for the commands. */
+  /** The expected state at each log position, apart from the commands. */
   readonly #led: Reached[] = [BEGINNING];
   readonly #batches = new Map<number, Batch[]>();
-  /** By position, how many commands have had an effect; and by node, in its state machine. */
+  /** The number of commands that have taken effect: at each log position (`#commands`), and in each node's state machine (`#present`). */
   readonly #commands = [0];
   readonly #present = new Map<string, number>();
   #membership: Membership | undefined;
@@ -103,14 +103,14 @@ class SnapshotSound implements Observer {
     return undefined;
   }
 
-  /** `isFull`: a session may have been evicted. */
+  /** Returns the problem with a session in a snapshot, if any. `isFull` is true if sessions may have been evicted. */
   #wrongIn(batches: readonly Batch[], next: number, kept: RememberedSession | undefined, isFull: boolean): string | undefined {
     const below = batches.filter(({ slot }) => slot < next);
     const least = below.reduce((highest, one) => Math.max(highest, one.floor), 1);
     const { floor, results: known }: Omit<RememberedSession, 'id'> = kept ?? { floor: least, results: [] };
     const results = below.filter(({ seq, isExecuted }) => isExecuted && seq >= floor).map(({ seq }) => seq);
     if (kept === undefined) return results.length === 0 || isFull ? undefined : `is missing, and had results of ${results.join(', ')}`;
-    // It may be higher: if the state machine has thrown at the next batch, that was let in already, and is to be executed again.
+    // A higher floor is allowed: if the state machine threw on the next batch, that batch was already admitted, and will be executed again.
     if (floor < least) return `has floor ${floor}, and not ${least}`;
     const isSame = known.length === results.length && results.every((seq) => known.includes(seq));
     return isSame ? undefined : `has the results of ${known.join(', ') || 'nothing'}, and not of ${results.join(', ') || 'nothing'}`;

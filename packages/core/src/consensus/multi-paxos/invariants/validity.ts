@@ -7,18 +7,19 @@ import type { Invariant, Observer, Report } from '../../invariants/observer.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 
 /**
- * Validity (Lamport, Paxos Made Simple, §2.1: only a value that has been proposed may be chosen): a chosen entry
- * is a batch that a proposer made of its clients' commands, byte for byte; the opening of a session that a proposer asked for; a question
- * for the outcome of a batch whose deadline has passed; or an entry of the leader's own: a no-op, a tick, which may say that commands have no
- * effect, a barrier, or one about the members.
+ * Validity (Lamport, Paxos Made Simple, §2.1: only a value that has been proposed may be chosen): every chosen entry is one of these:
+ * - a batch that a proposer built from its clients' commands, byte for byte;
+ * - the opening of a session that a proposer requested;
+ * - a request for the outcome of a batch whose deadline has passed;
+ * - an entry of the leader's own: a no-op, a tick (which may mark commands as having no effect), a barrier, or a membership entry.
  */
 export const validity: Invariant = { name: 'Validity', watch: (report) => new Validity(report) };
 
 /** The batches of one session. */
 interface Requests {
-  /** By number, the digest of the payload. */
+  /** The payload digest of each batch, by number. */
   readonly digests: Map<number, number>;
-  /** Batches below it were acknowledged, and are no longer kept. */
+  /** Batches below this number were acknowledged, and are no longer kept. */
   floor: number;
 }
 
@@ -44,9 +45,9 @@ class Validity implements Observer {
   #isValid(entry: Entry): boolean {
     const { type, time, session, seq, floor, payload, until } = entry;
     if (type === EntryType.Open) return this.#nonces.has(digestBytes(payload));
-    // With the version of the state machine that it puts in force, if it does.
+    // A barrier may also carry the state machine version that it activates.
     if (type === EntryType.Barrier) return payload.length === 1 || (versionOf(entry) ?? 0) > 1;
-    // What they say is for ConfigByLog and SettledTrue.
+    // ConfigByLog and SettledTrue check the content of membership entries.
     if (type === EntryType.Members || type === EntryType.Settled) return payload.length > 0;
     if (type === EntryType.Tick && payload.length > 0) return (passedOverIn(entry)?.commands.length ?? 0) > 0;
     if (type !== EntryType.Batch) return payload.length === 0;

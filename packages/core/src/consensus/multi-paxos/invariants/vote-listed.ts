@@ -4,8 +4,8 @@ import type { Invariant } from '../../invariants/observer.js';
 import type { PromiseEvent, VoteEvent } from '../../trace-events.js';
 
 /**
- * VoteListed (`RULES.md` §4.5): an acceptor votes only at ballots whose members it is one of, with the data that it has now. One
- * that is listed for the era before may promise.
+ * VoteListed (`RULES.md` §4.5): an acceptor votes only at ballots whose configuration lists it with its current generation. An acceptor
+ * listed in the previous era may promise.
  */
 export const voteListed = (changes: ChangingMembers): Invariant => ({
   name: 'VoteListed',

@@ -4,10 +4,11 @@ import type { Invariant, Observer, Report } from '../../invariants/observer.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 
 /**
- * WindowRespected (van Renesse and Altinbuken, Paxos Made Moderately Complex, §2.1, WINDOW): a leader proposes for
- * clients only in slots less than `slots` above its commit index. There are exceptions: entries that phase 1 found, which were in the
- * windows of earlier leaders and must be proposed again in their slots; no-ops, which only fill the gaps between these; and ticks, of
- * which one at a time is under way, and which must not wait for a full window.
+ * WindowRespected (van Renesse and Altinbuken, Paxos Made Moderately Complex, §2.1, WINDOW): a leader proposes client entries only in slots
+ * less than `slots` above its commit index. These entries are exempt:
+ * - entries found by phase 1, which were in the windows of earlier leaders and must be proposed again in their slots;
+ * - no-ops, which only fill the gaps between them;
+ * - ticks, of which only one is in flight at a time, and which must not wait for a full window.
  */
 export const windowRespected = (slots: number): Invariant => ({
   name: 'WindowRespected',
