@@ -5,20 +5,24 @@ import type { Roster } from '../../members/roster.js';
 import type { Contradicted, MultiPaxosMessage } from '../../messages.js';
 import { type Groups, ReportedAnswers } from './reported-answers.js';
 
-/** ms for which answers are not compared after the states were, because of them: answers that tell a clock always differ. */
+/**
+ * Time in ms for which answers are not compared after differing answers caused a state comparison. Answers that contain a clock reading
+ * always differ.
+ */
 const QUIET = 600_000;
 
 /**
- * Compares what the learners did, as they report it: their answers, and their states where these have digests. The learner of this node is told if it
- * differs from most others, or if there are no most; what comes of that, it decides by the states. If another differs, an operator is told once.
+ * Divergence detection: compares the digests that learners report of their answers and, where available, their states. Notifies this node's
+ * learner if it differs from the majority, or if there is no majority; the learner then decides by comparing states. If another learner
+ * diverges, warns the operator once.
  */
 export class ComparedAnswers {
   readonly #reported: ReportedAnswers;
-  /** Everything below it was the same wherever it was compared. */
+  /** All states compared below this slot were equal. */
   #same = 0;
   #isWarned = false;
   #quietUntil = Number.NEGATIVE_INFINITY;
-  /** Nodes that did something else than this one, and where. If most hold what this one does, they stop. */
+  /** The nodes that diverged from this one, with the slots. They stop if the majority has this node's state. */
   readonly #alone = new Map<string, string>();
 
   constructor(
@@ -29,10 +33,10 @@ export class ComparedAnswers {
     this.#reported = new ReportedAnswers(roster);
   }
 
-  /** A learner reports. */
+  /** Handles a learner's report of digests. */
   told(node: string, answers: Answers): void {
     const at = answers.first + answers.digests.length;
-    // It is there again, or has not stopped yet, and then differs again.
+    // A node that reports has either recovered, or has not stopped yet and will diverge again.
     this.#letGo([node]);
     for (const { slot: answered, states } of this.#reported.add(node, answers)) {
       const slot = answered === undefined || this.#isQuiet ? undefined : answered;
@@ -43,13 +47,13 @@ export class ComparedAnswers {
     }
   }
 
-  /** A learner was contradicted, and goes on: only the answers differ, or there is no state that most hold. */
+  /** Notes that a contradicted learner continues, because only the answers differ or no state has a majority. */
   goesOn(node: string): void {
     this.#quietUntil = this.context.now() + QUIET;
     this.#letGo([node]);
   }
 
-  /** False if it is not known yet what most hold. */
+  /** Handles differing states. Returns false if the majority's state is not known yet. */
   #statesDiffer(from: number, to: number, at: number): boolean {
     const groups = this.#reported.byState(at);
     if (!this.#isMost(groups[0]) && groups.flat().length < this.roster.learners.length) return false;
@@ -65,7 +69,7 @@ export class ComparedAnswers {
       this.#letGo(alike);
       return this.#tellLearner(slot, slot, groups, 'hold the same');
     }
-    // Who holds what most hold is right, whatever it answered.
+    // A node that has the majority's state is correct, regardless of its answers.
     const isRight = isKnown && alike.includes(this.#own);
     if (!isRight || groups[0]?.includes(this.#own)) this.#differ(slot, slot, groups, 'answered otherwise');
   }
@@ -76,12 +80,12 @@ export class ComparedAnswers {
     const known = groups.flat();
     if (isMost && known.includes(this.#own) && !most.includes(this.#own)) return this.#tellLearner(from, to, [most], others);
     const slots = from === to ? `slot ${from}` : `slots ${from} to ${to}`;
-    // It may stop before this node knows what most did.
+    // Record the divergence now, because the other node may stop before the majority is known here.
     const same = groups.find((nodes) => nodes.includes(this.#own)) ?? most;
     for (const node of known) if (!same.includes(node)) this.#alone.set(node, slots);
     this.#show();
     if (isMost) return this.#warn(known.filter((node) => !most.includes(node)).join(' and '), slots, most.join(' and '));
-    // Those who are not known yet may say the same as one of these.
+    // Wait for all reports, because a missing learner may agree with one of the groups.
     if (known.length === this.roster.learners.length && !this.#isQuiet) this.#tellLearner(from, to, groups, 'differ');
   }
 
@@ -93,7 +97,7 @@ export class ComparedAnswers {
     this.context.logger.error(reason);
   }
 
-  /** It looks into it once, and stops, or goes on. */
+  /** Notifies this node's learner, which investigates once and then stops or continues. */
   #tellLearner(from: number, to: number, groups: Groups, most: Contradicted['most']): void {
     if (most !== 'hold another state') this.#quietUntil = this.context.now() + QUIET;
     const others = groups.flat().filter((node) => node !== this.#own);
@@ -117,7 +121,7 @@ export class ComparedAnswers {
     if (nodes.filter((node) => this.#alone.delete(node)).length > 0) this.#show();
   }
 
-  /** For operators: the nodes themselves tell nobody any more. */
+  /** Exposes the diverged nodes to operators, since a stopped node cannot report itself. */
   #show(): void {
     this.context.gauges.alone = this.#alone.size > 0 ? Object.fromEntries(this.#alone) : undefined;
   }

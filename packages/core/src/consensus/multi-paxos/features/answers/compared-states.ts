@@ -4,33 +4,39 @@ import type { Replica } from '../../../../replication/replica.js';
 import type { SnapshotFragment } from '../../messages.js';
 import type { FetchedState } from './fetched-state.js';
 
-/** What most learners hold, seen from this one. `cannot be told`: some states cannot be compared, and the others are too few. */
+/**
+ * The state of the majority of learners, relative to this learner's. `cannot be told` means that some states cannot be compared, and the
+ * rest are too few.
+ */
 export type Holding = 'the same' | 'another state' | 'no state in common' | 'cannot be told';
 
-/** Where the state of this node differs from that of another. */
+/** A difference between this node's state and that of `node`. */
 export interface Found extends Difference {
   readonly node: string;
 }
 
-/** Learners that hold the same. */
+/** A group of learners with the same state. */
 interface Party {
   readonly replica: Replica;
   readonly nodes: string[];
-  /** Where this node differs from it. */
+  /** Where this node's state differs from the group's. */
   readonly found?: Found | undefined;
 }
 
 /**
- * Compares the state of this learner with those of others. They are copies, which all execute what the log has up to the slot of the one that is
- * furthest. So it does not matter how far each learner was, nor how far it is by now.
+ * Compares this learner's state with other learners' states to resolve a divergence. It works on copies, and advances them all to the slot
+ * of the furthest one. So it does not matter how far each learner was, or is by now.
  */
 export class ComparedStates {
-  /** Those that can be read, or may still. */
+  /** The fetched states that have not failed to decode. */
   #readable: readonly FetchedState[];
   #found: Found | undefined;
   #last: { readonly slot: number; readonly states: number; readonly holding: Holding | undefined } | undefined;
 
-  /** `own`: a copy of the state of this node. `learners`: how many there are. `entryAt` returns what is chosen, as far as it is here. */
+  /**
+   * `own` is a copy of this node's state, and `learners` is the number of learners. `entryAt` returns a chosen entry if it is available
+   * locally.
+   */
   constructor(
     private readonly own: Replica,
     private readonly others: readonly FetchedState[],
@@ -40,12 +46,12 @@ export class ComparedStates {
     this.#readable = others;
   }
 
-  /** The first difference from what most others hold, as far as it is known. */
+  /** The first known difference from the most common other state. */
   get found(): Found | undefined {
     return this.#found;
   }
 
-  /** Asks for what is missing. */
+  /** Requests the missing fragments. */
   ask(): void {
     for (const other of this.#readable) other.ask();
   }
@@ -55,7 +61,7 @@ export class ComparedStates {
     if (sender !== undefined) this.#try(sender, () => sender.received(fragment));
   }
 
-  /** What most hold; undefined while that is not known. */
+  /** Returns the verdict on the majority's state, or undefined while it is not known. */
   look(): Holding | undefined {
     if (this.#readable.length === 0) return 'cannot be told';
     const whole = this.#readable.filter(({ isWhole }) => isWhole);
@@ -79,7 +85,7 @@ export class ComparedStates {
     return compared === this.others.length ? 'no state in common' : 'cannot be told';
   }
 
-  /** The party of this node comes first, and counts it. Who cannot be compared is in none. */
+  /** Groups the learners by state. The first group is this node's, and includes it. A state that cannot be compared is in no group. */
   #partiesOf(others: readonly FetchedState[]): readonly [Party, ...Party[]] {
     const parties: [Party, ...Party[]] = [{ replica: this.own, nodes: ['this one'] }];
     for (const { node, replica } of others) {
@@ -92,7 +98,7 @@ export class ComparedStates {
     return parties;
   }
 
-  /** False if the log is not here up to that slot. */
+  /** Advances a replica to `slot`. Returns false if an entry is not available locally, or if the state machine throws on one. */
   #goTo(replica: Replica, slot: number): boolean {
     while (replica.next < slot) {
       const entry = this.entryAt(replica.next);
@@ -101,7 +107,10 @@ export class ComparedStates {
     return true;
   }
 
-  /** Somebody else's code reads a state here that another program may have written. If it throws, that state is left out. */
+  /**
+   * Runs `work`, in which application code reads a state that another program version may have written. If it throws, that state is
+   * excluded.
+   */
   #try<Result>(state: FetchedState, work: () => Result): Result | undefined {
     try {
       return work();

@@ -10,32 +10,33 @@ import type { RecentLog } from '../../parts.js';
 import { ComparedStates, type Holding } from './compared-states.js';
 import { FetchedState } from './fetched-state.js';
 
-/** ms after which this node no longer waits for the states of others. */
+/** Max time in ms to wait for the states of other nodes. */
 const LONGEST = 2000;
-/** ms between two looks at what has come. What this node did before has left by the first one, and clocks have gone on. */
+/**
+ * Poll interval in ms during an investigation. By the first poll, this node's earlier messages have been sent and the clocks have advanced.
+ */
 const LOOK_EVERY = 5;
 
-/** One contradiction that is being looked into. */
+/** A divergence under investigation. */
 interface Case extends Contradicted {
   readonly since: number;
-  /** Undefined if the states cannot be compared: they are too large, or no further state machine can be made. */
+  /** The state comparison. Undefined if the states are too large, or no additional state machine can be created. */
   readonly compared: ComparedStates | undefined;
-  /** A copy of the state of this node as it was then. */
+  /** Creates a copy of this node's state as of the start of the investigation. */
   readonly copy: () => Replica | undefined;
   readonly repeat: (() => Replica) | undefined;
 }
 
 /**
- * What a learner does when others did something else. Who is right is decided by what most of them hold, and not by what they answered: an answer may tell
- * a clock, and the state be right.
- *
- * If most did the same, this node is silent until that is known. Then it goes on; or it stops, and says where its state differs, and what has changed it.
+ * Divergence handler of a learner. The majority's state decides which replica is correct, not its answers: an answer may contain a clock
+ * reading although the state is right. If a majority agrees against this node, it stays silent until the verdict. It then continues, or
+ * stops and reports where its state differs and the cause.
  */
 export class Contradictions {
   #case: Case | undefined;
-  /** Set once it is certain that this node stops. */
+  /** Set once it is certain that this node must stop. */
   #stops: { readonly repetition: Repetition | undefined } | undefined;
-  /** What an operator was told already. */
+  /** The kinds of divergence already reported to the operator. */
   readonly #told = new Set<'answers' | 'states'>();
 
   constructor(
@@ -62,7 +63,7 @@ export class Contradictions {
     this.#lookSoon();
   }
 
-  /** Undefined if the state machine cannot read what it has written. */
+  /** Restores `state` into a new replica. Returns undefined if the state machine cannot read its own snapshot. */
   #copyOf(state: readonly Uint8Array[]): Replica | undefined {
     try {
       const copy = this.replica.another?.();
@@ -83,12 +84,12 @@ export class Contradictions {
     return compared;
   }
 
-  /** A fragment that this node has not asked for to catch up. */
+  /** Handles a snapshot fragment that was not requested for catching up. */
   snapshotFragment(fragment: SnapshotFragment, node: string): void {
     this.#case?.compared?.received(fragment, node);
   }
 
-  /** By timer. Throws `ApplyError` if this node must stop. */
+  /** Advances the investigation. Called by a timer. Throws `ApplyError` if this node must stop. */
   look(): void {
     const found = this.#case;
     if (found === undefined) return;
@@ -107,10 +108,10 @@ export class Contradictions {
     this.#lookSoon();
   }
 
-  /** Where the states cannot be compared, what was reported decides. */
+  /** Returns true if this node has diverged. If the states cannot be compared, the reported digests decide. */
   #isWrong({ most }: Case, holding: Holding | undefined): boolean {
     if (holding === 'the same' || holding === 'no state in common') return false;
-    // Below that format, others may be of a version whose snapshots do not keep all of the state.
+    // Below this format, other nodes may run a version whose snapshots do not preserve the whole state.
     return most !== 'differ' || (holding === 'another state' && this.replica.format >= EXACT_FORMAT);
   }
 
@@ -144,7 +145,7 @@ export class Contradictions {
     return `${from === to ? `slot ${from}` : `slots ${from} to ${to}`}${what === '' ? '' : ` (${what})`}`;
   }
 
-  /** Once for each of them: what comes later has the same cause, as far as anybody knows. */
+  /** Reports each kind of divergence once, because later ones presumably have the same cause. */
   #tell(what: 'answers' | 'states', reason: string): void {
     if (this.#told.has(what)) return;
     this.#told.add(what);

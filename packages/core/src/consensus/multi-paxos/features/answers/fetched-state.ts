@@ -4,12 +4,15 @@ import type { Replica } from '../../../../replication/replica.js';
 import type { MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
 import { SnapshotReceiver } from '../../snapshots/snapshot-transfer.js';
 
-/** ms after which a fragment is asked for again. */
+/** Time in ms after which a fragment is requested again. */
 const ASK_AGAIN = 250;
-/** Only small states are compared: of a larger one no more is fetched. */
+/** Max number of fragments to fetch. Only small states are compared. */
 const MOST_FRAGMENTS = 16;
 
-/** The state of another learner, in a replica of its own. Versions that know no format 7 send it as to a learner that has fallen behind. */
+/**
+ * Fetches another learner's state into a separate replica, for comparison. Versions without format 7 send it as an ordinary catch-up
+ * snapshot.
+ */
 export class FetchedState {
   readonly #receiver: SnapshotReceiver;
   #askedAt = Number.NEGATIVE_INFINITY;
@@ -25,12 +28,12 @@ export class FetchedState {
     this.#receiver = new SnapshotReceiver(node, context.random.uint32(), replica.restoring());
   }
 
-  /** It is there, and can be compared. */
+  /** True once the state has been received completely and can be compared. */
   get isWhole(): boolean {
     return this.#isWhole;
   }
 
-  /** Asks for the next fragment, unless it may still be on its way. */
+  /** Requests the next fragment, unless it may still be in flight. */
   ask(): void {
     const { transfer, expected: fragment } = this.#receiver;
     const now = this.context.now();
@@ -39,7 +42,7 @@ export class FetchedState {
     this.effects.send(this.context.address('learner', this.node), { kind: this.kind, transfer, fragment });
   }
 
-  /** Throws what a state machine throws at a state that it cannot read. */
+  /** Adds a fragment. Throws the state machine's error if it cannot read the state. */
   received(fragment: SnapshotFragment): void {
     if (this.#isWhole || !this.#receiver.take(fragment)) return;
     if (fragment.last) {

@@ -1,37 +1,40 @@
 import type { Answers } from '../../../../replication/answers.js';
 import type { Roster } from '../../members/roster.js';
 
-/** Slots of each learner that are remembered at least: the others may be so far behind it. Up to twice as many are, so that few reports copy them. */
+/**
+ * Min number of slots retained per learner, which is how far the others may lag behind it. Up to twice as many are kept, so that trimming
+ * is rare.
+ */
 const LEAST = 8192;
-/** States of each learner that are remembered. */
+/** Number of state digests retained per learner. */
 const STATES = 4;
 
-/** What one learner has reported. */
+/** The digests that one learner has reported. */
 interface Told {
   first: number;
   readonly digests: number[];
-  /** After all slots below `at`. */
+  /** State digests, each taken after all slots below `at`. */
   readonly states: readonly { readonly at: number; readonly digest: string }[];
 }
 
-/** Learners by what they did, as far as that is known. The largest group comes first. */
+/** Learners grouped by equal digest, largest group first. Learners without a known digest are omitted. */
 export type Groups = readonly (readonly string[])[];
 
-/** Where the report of a learner differs from what another one has reported. */
+/** The result of comparing a learner's report with another learner's. */
 export interface Compared {
-  /** The first slot in which they answered otherwise. */
+  /** The first slot in which their answers differ. */
   readonly slot: number | undefined;
-  /** Their states after the last slot of the report; undefined if both are not known. */
+  /** How their states compare after the report's last slot. Undefined unless both are known. */
   readonly states: 'same' | 'other' | undefined;
 }
 
-/** Remembers what learners have reported of their answers and states. */
+/** Stores the recent answer digests and state digests that each learner has reported. */
 export class ReportedAnswers {
   readonly #told = new Map<string, Told>();
 
   constructor(private readonly roster: Pick<Roster, 'learners'>) {}
 
-  /** Compares the report with those of each other learner. */
+  /** Stores a report, and compares it with the reports of each other learner. */
   add(node: string, { first, digests, state }: Answers): readonly Compared[] {
     const at = first + digests.length;
     const before = this.#told.get(node);
@@ -53,12 +56,12 @@ export class ReportedAnswers {
     return this.#groupsBy(({ first, digests }) => digests[slot - first] || undefined);
   }
 
-  /** By the state after all slots below `at`. */
+  /** Groups the learners by their state after all slots below `at`. */
   byState(at: number): Groups {
     return this.#groupsBy((told) => stateOf(told, at));
   }
 
-  /** The most learners that are known to hold the same state after that slot. */
+  /** Returns the largest group of learners known to have the same state at some point after `slot`. */
   alikeAfter(slot: number): readonly string[] {
     const places = new Set([...this.#told.values()].flatMap(({ states }) => states.map(({ at }) => at).filter((at) => at > slot)));
     const parties = Array.from(places, (at) => this.byState(at)[0] ?? []);

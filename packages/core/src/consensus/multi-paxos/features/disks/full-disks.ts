@@ -1,35 +1,35 @@
 import type { Request } from '../../messages.js';
 import type { LeaderPart, Term } from '../../parts.js';
 
-/** After this many heartbeats without `NoRoom`, an acceptor has room again. */
+/** Number of heartbeats without `NoRoom` after which an acceptor counts as having disk space again. */
 const LASTS = 10;
-/** The part of the window that is still taken from proposers that do not know yet. It uses the reserve of the disks. */
+/** Proposers that do not know of the full disks yet may still submit the window's bytes divided by this. That uses the disks' reserve. */
 const LATE_PART = 4;
 
 /**
- * Whether the disks of the acceptors have room. All hold the same log, so they fill at about the same time. While the acceptors with room
- * are no phase-2 quorum, a leader takes no new commands. The room that is left is for heartbeats, elections and snapshots, so that reads
- * go on.
+ * Disk-full backpressure: the leader accepts no new commands while the acceptors with free space are not a phase-2 quorum. All acceptors
+ * hold the same log, so their disks fill at about the same time. The remaining space is kept for heartbeats, elections and snapshots, so
+ * that reads continue.
  */
 export class FullDisks implements LeaderPart {
   readonly #toldAt = new Map<string, number>();
   #nodes: readonly string[] = [];
-  /** Bytes of commands that were still taken since then. */
+  /** Bytes of commands received since the disks became full. */
   #late = 0;
 
   constructor(private readonly leader: Pick<Term, 'context' | 'effects' | 'placement' | 'options' | 'truncation'>) {}
 
-  /** The nodes whose full disks are the reason why no new commands are taken; usually none. */
+  /** The nodes whose full disks block new commands. Usually empty. */
   get nodes(): readonly string[] {
     return this.#nodes;
   }
 
-  /** Heartbeats find out when there is room again. */
+  /** True while the disks are full. This keeps heartbeats going, which detect when space is free again. */
   get isBusy(): boolean {
     return this.#nodes.length > 0;
   }
 
-  /** The disk of that acceptor is nearly full. */
+  /** Records that the acceptor's disk is nearly full. */
   told(node: string): void {
     this.#toldAt.set(node, this.leader.context.now());
   }
@@ -51,16 +51,16 @@ export class FullDisks implements LeaderPart {
     this.#say();
   }
 
-  /** If no new commands are taken, tells its proposer. */
+  /** Returns true if the request is admitted. While the disks are full, also notifies its proposer. */
   takes({ origin, seq, payload }: Request): boolean {
     if (!this.tell(origin)) return true;
-    // After `NoRoom`, a proposer sends the opening of its session before any command. It is refused until there is room.
+    // After `NoRoom`, a proposer opens its session before it sends any command. Refuse that until there is space.
     if (seq === 0) return false;
     this.#late += payload.length;
     return this.#late <= this.leader.options.window.bytes / LATE_PART;
   }
 
-  /** Tells a proposer if no new commands are taken. Returns whether that is so. */
+  /** Sends `NoRoom` to a proposer and returns true if new commands are being refused. */
   tell(proposer: string): boolean {
     if (!this.isBusy) return false;
     const { context, effects } = this.leader;

@@ -25,34 +25,40 @@ import { Pieces } from '../../../state-transfer/fragments.js';
 import type { ChangePage, ChangesRead, ReadChanges } from '../../messages.js';
 import { type ReadersDoor, Reading, Readings } from './readings.js';
 
-/** What the client needs of its node. */
+/** The node interface that `ChangeCalls` needs. */
 type Door = ReadersDoor<ReadChanges> & Pick<ClientPort, 'logs'>;
 
-/** How commands and results are read, and the state, where changes are forgotten. */
+/** The means to decode commands and results, and to restore the state if changes have been evicted. */
 export interface ReadsChanges {
   readonly codecs: StateMachineCodecs;
   readonly batches: CommandBatches;
-  /** One that has executed nothing; absent if the part with the state machine can make no second one. */
+  /** Creates an empty replica. Absent if the state machine's part cannot create a second instance. */
   readonly newReplica?: (() => Replica) | undefined;
 }
 
-/** What else the reader asks of its group. */
+/** The other group operations that a change reader needs. */
 interface Asks extends Pick<GivesState, 'state'> {
-  /** The end of the log: all that was acknowledged to anyone before the call is below it. */
+  /** Resolves with the end of the log. Everything acknowledged to any client before the call is below it. */
   end(): Promise<number>;
-  /** Resolves if the log goes so far; rejects with `RefusedError` (`BEYOND_THE_LOG`) if not, or if nobody can tell. */
+  /**
+   * Resolves if the log reaches `slot`. Rejects with `RefusedError`: `BEYOND_THE_LOG` if it does not, or another code if that cannot be
+   * determined.
+   */
   reaches(slot: number): Promise<void>;
 }
 
 type Told = Change | ChangedState;
 
-/** No log is so long: who asks for it is told after a while that there is nothing. */
+/** A slot that no log reaches. A request for it returns an empty page after a delay. */
 const NEVER = Number.MAX_SAFE_INTEGER;
 
-/** Somebody who follows the group. */
+/** One reader of the group's change feed. */
 export class ChangeReading extends Reading<ChangesRead['found']> {}
 
-/** Those who follow what the group executes: each gets a page when it has taken in the last one. */
+/**
+ * Client side of the change feed, which streams the commands that a group executes. Each reader fetches a page only after consuming the
+ * previous one.
+ */
 export class ChangeCalls {
   readonly #readings: Readings<ReadChanges, ChangesRead['found']>;
 
@@ -64,7 +70,7 @@ export class ChangeCalls {
     this.#readings = new Readings(door);
   }
 
-  /** Throws `ConfigurationError` (`BAD_OPTION`). */
+  /** Opens a change feed. Throws `ConfigurationError` (`BAD_OPTION`). */
   read(options: ChangesOptions = {}): Changes {
     const { after, begin } = checkedOptions(options);
     const from = after === undefined ? readBeginning(begin) : readPosition(after);
@@ -81,12 +87,12 @@ export class ChangeCalls {
     return changes;
   }
 
-  /** What the proposer says. */
+  /** Passes the proposer's reply to its reader. */
   told({ reading, found }: ChangesRead): void {
     reading.settle?.resolve(found);
   }
 
-  /** The node stops. */
+  /** Fails all readers because the node is stopping. */
   stop(error: Error): void {
     this.#readings.stop(error);
   }
@@ -111,7 +117,7 @@ export class ChangeCalls {
           yield state;
           continue;
         }
-        // This learner may be behind, or the position wrong.
+        // Either this learner lags or the position is wrong, so check it against the log.
         if (!isChecked && found.end < place.slot) isChecked = await this.#reaches(place.slot);
         for (const batch of decodedBatches(found.bytes)) yield* this.#changesIn(batch, log, batch.slot === place.slot ? place.index : 0);
         if (found.next > place.slot) place = { slot: found.next, index: 0 };
@@ -121,12 +127,12 @@ export class ChangeCalls {
     }
   }
 
-  /** What the commands of a batch did, from number `first` on. */
+  /** Yields the changes of a batch, starting at command number `first`. */
   *#changesIn({ slot, time, commands: bytes, results }: ExecutedBatch, log: string, first: number): Generator<Change> {
     const { codecs, batches } = this.reads;
     const read = readResults(results);
     const outcomes = 'outcomes' in read ? read.outcomes.map((outcome) => outcomeFor(codecs.result, outcome)) : undefined;
-    // A batch that no replica could decode, nobody can here.
+    // Skip a batch that every replica refused, because it may not be decodable here either.
     if (outcomes?.every(isRefused)) return;
     const commands = batches.commands.decodeAll(bytes);
     const values =
@@ -137,13 +143,13 @@ export class ChangeCalls {
     for (let i = first; i <= last; i++) {
       const outcome = outcomes?.[i];
       if (outcome !== undefined && isRefused(outcome)) continue;
-      // Behind the last one begins the next slot: this one may be forgotten by then.
+      // The position after the last command is the start of the next slot, because this slot may be evicted by then.
       const position = positionText(log, i < last ? { slot, index: i + 1 } : { slot: slot + 1, index: 0 });
       yield { command: commands[i], result: values?.[i], position, index: slot, time };
     }
   }
 
-  /** The names of the log, once they are known; none if the reader has ended before. */
+  /** Resolves with the log's identifiers once they are known, or with none if the reader ends first. */
   async #logs(reading: ChangeReading): Promise<readonly string[]> {
     for (;;) {
       const logs = this.door.logs === undefined ? ['log'] : this.door.logs();
@@ -151,14 +157,14 @@ export class ChangeCalls {
     }
   }
 
-  /** What was executed from `slot` on; undefined if the reader has ended. */
+  /** Fetches the page of batches executed from `slot` on. Undefined if the reader has ended. */
   async #ask(reading: ChangeReading, slot: number): Promise<ChangePage | 'forgotten' | undefined> {
     const found = await this.#readings.ask(reading, { kind: 'readChanges', reading, slot }, 'soon');
     if (found === 'silent') throw SILENT();
     return found;
   }
 
-  /** The state after slot `atLeast - 1` or a later one; undefined if the reader has ended. */
+  /** Fetches the state after slot `atLeast - 1` or a later one. Undefined if the reader has ended. */
   async #state(reading: ChangeReading, log: string, atLeast: number): Promise<ChangedState | undefined> {
     const { codecs, newReplica } = this.reads;
     if (newReplica === undefined)
@@ -184,7 +190,7 @@ export class ChangeCalls {
     return { state: { query }, position: positionText(log, { slot: next, index: 0 }), index: next - 1, time };
   }
 
-  /** Whether the log is known to reach that slot. Throws `RefusedError` (`BEYOND_THE_LOG`). */
+  /** Resolves with true if the log is known to reach `slot`. Throws `RefusedError` (`BEYOND_THE_LOG`) if it is known not to. */
   async #reaches(slot: number): Promise<boolean> {
     try {
       await this.asks.reaches(slot);
@@ -205,7 +211,7 @@ export class ChangeCalls {
 
 const utf8 = new TextDecoder();
 
-/** It did not happen. */
+/** Returns true if the command had no effect. */
 const isRefused = ({ ok, withheld }: Outcome): boolean => !ok && withheld === undefined;
 
 const SILENT = (): RefusedError =>

@@ -8,37 +8,40 @@ import type { Placement } from '../../placement.js';
 import type { ChangeReading } from './change-calls.js';
 import { HOLD } from './change-teller.js';
 
-/** ms without an answer of any learner after which a reader is told so. */
+/** Time in ms without a reply from any learner after which a read fails. */
 const PATIENCE = 30_000;
 
-/** A page that is being read. */
+/** A page request in flight. */
 interface Asked {
   readonly id: number;
   readonly reading: ChangeReading;
   readonly slot: number;
   parts: readonly Uint8Array[];
-  /** Bytes of the parts. */
+  /** Number of bytes received so far in `parts`. */
   at: number;
-  /** The learner that is asked, and when it was. */
+  /** The learner being asked (`donor`), and when the request was sent (`askedAt`). */
   donor: string;
   askedAt: number;
   readonly begun: number;
-  /** Learners that have forgotten these changes, and those that did not answer. */
+  /** The learners that have evicted these changes (`forgetful`), and the ones that did not reply (`silent`). */
   readonly forgetful: Set<string>;
   readonly silent: Set<string>;
 }
 
-/** Lets the clients of a proposer's node follow what is executed: from the learner of this node if it has one, or whichever has it still. */
+/**
+ * Fetches change-feed pages for the clients on a proposer's node: from the local learner if there is one, otherwise from any learner that
+ * still has them.
+ */
 export class ChangeReader implements Role<ReadChanges | Executed | FollowTimer> {
   readonly #asked = new Map<number, Asked>();
   /**
-   * By reader: the number under which learners know it, and the learner that served it last. One that leaves while this node is overloaded does not
-   * say so.
+   * For each reader, the id by which learners know it, and the learner that served it last. A weak map, because a reader that leaves while
+   * this node is overloaded cannot announce it.
    */
   readonly #readers = new WeakMap<ChangeReading, { readonly id: number; donor: string | undefined }>();
   #looking = false;
 
-  /** `retry`: ms after which a learner should have answered that has something to say. */
+  /** `retry` is the time in ms within which a learner with data should reply. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -74,7 +77,7 @@ export class ChangeReader implements Role<ReadChanges | Executed | FollowTimer> 
     asked.parts = [...asked.parts, bytes];
     asked.at += bytes.length;
     if (asked.at < size) return this.#ask(asked, node);
-    // Another may be further than this one, which may have been cut off.
+    // After an empty page from a remote learner, try another: that one may be cut off and lagging.
     const isUseful = next > slot || node === this.context.self.node;
     const known = this.#readers.get(asked.reading);
     if (known !== undefined) known.donor = isUseful ? node : this.#after(node);
@@ -96,7 +99,7 @@ export class ChangeReader implements Role<ReadChanges | Executed | FollowTimer> 
     this.#lookLater();
   }
 
-  /** Asks a learner that may know more than those that were asked: `first`, if it is one; then that of this node. */
+  /** Asks a learner that has not failed this request yet, preferring `first`, which defaults to this node. */
   #askAny(asked: Asked, first = this.context.self.node): void {
     const { forgetful, silent } = asked;
     const { learners } = this.placement;

@@ -7,9 +7,9 @@ import type { Replica } from '../../../../replication/replica.js';
 import type { ExecutedRequest, MoreExecuted, MultiPaxosMessage, NothingTimer } from '../../messages.js';
 import { PIECE_BYTES } from '../../sizes.js';
 
-/** ms after which a reader is told that there is nothing: so he knows that this learner lives. */
+/** Max time in ms that a long poll is held. The reader then gets an empty page, which shows that this learner is alive. */
 export const HOLD = 1000;
-/** Readers that wait at a time. Others are told at once that there is nothing, and ask again. */
+/** Max number of waiting readers. Further readers get an empty page immediately, and ask again. */
 const MOST_WAITING = 10_000;
 
 interface Waiting {
@@ -18,9 +18,12 @@ interface Waiting {
   readonly since: number;
 }
 
-/** Tells readers what a learner has executed, a page for each request. It knows nothing of them but who waits. */
+/**
+ * Change-feed server: sends readers the batches that a learner has executed, one page per request, with long polling. It keeps no state
+ * about readers except their pending requests.
+ */
 export class ChangeTeller implements Role<ExecutedRequest | MoreExecuted | NothingTimer> {
-  /** Those who have everything, by node and number. */
+  /** The pending requests of readers that are up to date, by node and reader id. */
   readonly #waiting = new Map<string, Waiting>();
 
   constructor(
@@ -30,7 +33,7 @@ export class ChangeTeller implements Role<ExecutedRequest | MoreExecuted | Nothi
   ) {}
 
   executedRequest(request: ExecutedRequest, asker: Address): void {
-    // He asks again, there or elsewhere.
+    // Ignore the request while this replica may have diverged. The reader retries, here or elsewhere.
     if (this.replica.isInDoubt) return;
     const key = `${asker.node} ${request.reader}`;
     this.#waiting.delete(key);
@@ -43,7 +46,7 @@ export class ChangeTeller implements Role<ExecutedRequest | MoreExecuted | Nothi
 
   moreExecuted(): void {
     this.#answer(({ request }) => !this.#mustWait(request));
-    // Those who are ahead of this learner.
+    // Keep watching for the readers that are ahead of this learner.
     if (this.#waiting.size > 0) this.#watch();
   }
 
@@ -76,7 +79,7 @@ export class ChangeTeller implements Role<ExecutedRequest | MoreExecuted | Nothi
     const { first } = changes;
     const batches = slot < first ? [] : changes.from(slot, PIECE_BYTES);
     const last = batches.at(-1)?.slot;
-    // Whoever has the last batch has everything, also if nothing was executed in later slots.
+    // A reader that has the last batch is up to date, even if later slots executed nothing.
     const hasMore = last !== undefined && last !== changes.last;
     const next = hasMore ? last + 1 : Math.max(slot, end);
     const page = encodedBatches(batches);

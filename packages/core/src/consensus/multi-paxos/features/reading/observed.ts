@@ -1,6 +1,9 @@
 import { Observable } from 'rxjs';
 
-/** Begins when subscribed to, and asks for the next value when subscribers have returned. */
+/**
+ * Converts an async iterator to an observable. Starts on subscription, and pulls the next value once the subscriber has handled the
+ * previous one.
+ */
 export const observed = <T>(begin: () => AsyncIterator<T, void, undefined>): Observable<T> =>
   new Observable((subscriber) => {
     const values = begin();

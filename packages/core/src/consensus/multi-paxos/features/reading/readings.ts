@@ -1,24 +1,30 @@
 import { errorFrom, OverloadedError } from '../../../../errors.js';
 import type { ClientPort } from '../../../../wiring/protocol.js';
 
-/** What readers need of their node. */
+/** The node interface that readers need. */
 export interface ReadersDoor<Asks> extends Pick<ClientPort, 'soon'> {
   send(message: Asks): void;
 }
 
-/** Somebody who reads from learners. The client creates it, and the proposer returns the same object with each answer; it never leaves the node. */
+/**
+ * A reader of data from learners. The client creates it, and the proposer returns the same object with each reply. It never leaves the
+ * node.
+ */
 export class Reading<Found> {
   settle: { resolve(found: Found | undefined): void; reject(error: Error): void } | undefined;
   isOver = false;
 }
 
-/** Those at one client who read a state or changes: each asks the proposer for more when it has taken in the last. */
+/** A client's open readers of a state or a change feed. Each asks the proposer for more only after consuming the previous reply. */
 export class Readings<Asks, Found> {
   readonly #open = new Set<Reading<Found>>();
 
   constructor(private readonly door: ReadersDoor<Asks>) {}
 
-  /** Undefined once the reader has left. `soon`: in the next round of the event loop, so that a fast reader leaves time to all others. */
+  /**
+   * Sends a request and resolves with the reply, or with undefined once the reader has left. `soon` defers the send to the next event-loop
+   * iteration, so that a fast reader does not starve other work.
+   */
   ask(reading: Reading<Found>, message: Asks, when: 'now' | 'soon'): Promise<Found | undefined> {
     return new Promise((resolve, reject) => {
       if (reading.isOver) return resolve(undefined);
@@ -36,7 +42,7 @@ export class Readings<Asks, Found> {
         try {
           this.door.send(message);
         } catch (error) {
-          // The queue of this node is full: others go first.
+          // This node's queue is full, so let other work go first and retry.
           if (error instanceof OverloadedError) sendSoon();
           else reject(errorFrom(error));
         }
@@ -46,7 +52,7 @@ export class Readings<Asks, Found> {
     });
   }
 
-  /** It reads no more, which `message` tells: a learner may keep an old state for it, which takes memory. */
+  /** Closes a reader, and announces that with `message`, because a learner may be keeping an old state in memory for it. */
   leave(reading: Reading<Found>, message: Asks): void {
     reading.isOver = true;
     reading.settle?.resolve(undefined);
@@ -54,11 +60,11 @@ export class Readings<Asks, Found> {
     try {
       this.door.send(message);
     } catch {
-      // The node has stopped, or its queue is full. The learner notices later that nobody reads.
+      // The node has stopped, or its queue is full. The learner later notices that the reader is gone.
     }
   }
 
-  /** The node stops. */
+  /** Fails all readers because the node is stopping. */
   stop(error: Error): void {
     for (const { settle } of this.#open) settle?.reject(error);
     this.#open.clear();

@@ -5,12 +5,12 @@ import type { Settle } from '../../../calls/settle.js';
 import type { ReadOn, ReadSoFar, SnapshotFragment } from '../../messages.js';
 import { type ReadersDoor, Reading, Readings } from './readings.js';
 
-/** The most fragments that are read in one round of the event loop. */
+/** Max number of fragments read per event-loop iteration. */
 const A_ROUND = 4;
 
 /**
- * Resolves once a linearizable query was answered, which `ask` makes: whatever the answer says, even that nobody understands the query, the
- * client's position is then as high as a read must see.
+ * Resolves once the linearizable query that `ask` makes is answered. Any answer will do, even an error that the query is not understood:
+ * the client's position is then as high as a read must see.
  */
 export const reached = (ask: (settle: Settle) => void): Promise<void> =>
   new Promise((resolve, reject) => {
@@ -18,15 +18,15 @@ export const reached = (ask: (settle: Settle) => void): Promise<void> =>
     ask({ resolve: () => resolve(), reject: failed });
   });
 
-/** A state that is being read. */
+/** One reader of the whole state. */
 export class StateReading extends Reading<ReadSoFar['found']> {
-  /** Everything below `atLeast` must be in it. */
+  /** The state must include all slots below `atLeast`. */
   constructor(readonly atLeast: number) {
     super();
   }
 }
 
-/** Readers of the whole state: each gets a fragment when it asks for one. */
+/** Client side of reading a group's whole state. Each reader pulls one fragment at a time. */
 export class StateCalls {
   readonly #readings: Readings<ReadOn, ReadSoFar['found']>;
 
@@ -52,12 +52,12 @@ export class StateCalls {
     }
   }
 
-  /** What the proposer says. */
+  /** Passes the proposer's reply to its reader. */
   told({ reading, found }: ReadSoFar): void {
     reading.settle?.resolve(found);
   }
 
-  /** The node stops. */
+  /** Fails all readers because the node is stopping. */
   stop(error: Error): void {
     this.#readings.stop(error);
   }

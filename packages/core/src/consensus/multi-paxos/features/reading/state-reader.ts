@@ -6,35 +6,35 @@ import type { MultiPaxosMessage, ReadOn, ReadSoFar, ReadTimer, SnapshotFragment,
 import type { Placement } from '../../placement.js';
 import type { StateReading } from './state-calls.js';
 
-/** ms after which a fragment that does not come is given up. */
+/** Max time in ms to wait for a fragment. */
 const PATIENCE = 10_000;
-/** A learner is asked so often for the first fragment before the next one is. */
+/** Number of requests for the first fragment that a learner gets before the next learner is tried. */
 const TRIES = 3;
 
-/** A state that is being read, from the learner of one node. */
+/** A transfer of the state from one node's learner. */
 interface Transfer {
   readonly id: number;
   readonly reading: StateReading;
-  /** The nodes whose learners can give it; it comes from the first. */
+  /** The nodes whose learners can send the state. The first is the current donor. */
   donors: readonly string[];
-  /** The `cut` of the first fragment. */
+  /** The `cut` of the first fragment, which identifies the snapshot. */
   cut: number | undefined;
-  /** The fragment that was asked for last; undefined once its reader has left. */
+  /** The fragment requested last. Undefined once the reader has left. */
   wanted: number | undefined;
-  /** When it was asked for first, and how often it was. */
+  /** When the fragment was first requested (`since`), and how many times (`asked`). */
   since: number;
   asked: number;
 }
 
-/** Lets the clients of a proposer's node read the whole state of the group, from the learner of this node if it has one. */
+/** Fetches the group's whole state for the clients on a proposer's node, from the local learner if there is one. */
 export class StateReader implements Role<ReadOn | SnapshotFragment | StateRefused | ReadTimer> {
-  /** A reader that leaves while this node is overloaded does not say so. */
+  /** Transfers by reader. A weak map, because a reader that leaves while this node is overloaded cannot announce it. */
   readonly #transfers = new WeakMap<StateReading, Transfer>();
-  /** Those of which a fragment is waited for. */
+  /** The transfers that are waiting for a fragment, by id. */
   readonly #waiting = new Map<number, Transfer>();
   #looking = false;
 
-  /** `retry`: ms after which a fragment is asked for again. */
+  /** `retry` is the time in ms after which a fragment is requested again. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -61,7 +61,8 @@ export class StateReader implements Role<ReadOn | SnapshotFragment | StateRefuse
   snapshotFragment(found: SnapshotFragment, { node }: Address): void {
     const transfer = this.#waiting.get(found.transfer);
     if (transfer === undefined || transfer.donors[0] !== node || transfer.wanted !== found.fragment) return;
-    // If the learner restarts, a late copy of the first request can make it take another view. Two views must not be mixed.
+    // If the learner restarts, a delayed duplicate of the first request can make it take a new snapshot. Fragments of two snapshots must
+    // not be mixed.
     if ((transfer.cut ?? found.cut) !== found.cut) return this.#tell(transfer, { node, why: 'gone' });
     transfer.cut = found.cut;
     this.#tell(transfer, found);

@@ -6,10 +6,12 @@ import type { Replica } from '../../../../replication/replica.js';
 import type { LetGoTimer, MultiPaxosMessage, StateRequest } from '../../messages.js';
 import { SnapshotSender } from '../../snapshots/snapshot-transfer.js';
 
-/** ms without a request after which a state that is being read is dropped: it keeps in memory what has changed since. */
+/**
+ * Time in ms without a request after which an open snapshot is dropped, because it retains in memory the values changed since it was taken.
+ */
 const IDLE = 60_000;
 
-/** Gives the state of a learner to clients that read it as a whole: each a view of one moment, fragment by fragment as it asks. */
+/** Serves a learner's whole state to clients. Each gets a point-in-time snapshot, one fragment per request. */
 export class StateReads implements Role<StateRequest | LetGoTimer> {
   readonly #sender: SnapshotSender;
   #watching = false;
@@ -25,7 +27,7 @@ export class StateReads implements Role<StateRequest | LetGoTimer> {
   stateRequest({ transfer, fragment, atLeast }: StateRequest, asker: Address): void {
     const reader = `${asker.node} ${transfer}`;
     if (fragment === undefined) return this.#sender.end(reader);
-    // It is asked again.
+    // Ignore the request for now. The reader retries.
     if (this.replica.isInDoubt || (fragment === 0 && this.replica.next < atLeast)) return;
     const cut = () => ({ next: this.replica.next, pieces: this.replica.snapshot() });
     const found = this.#sender.fragment(reader, transfer, fragment, this.context.now(), cut);
