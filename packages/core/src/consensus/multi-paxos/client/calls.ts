@@ -4,14 +4,14 @@ import type { Settle } from '../../calls/settle.js';
 
 const NOWHERE = -1;
 
-/** A call that waits. The client creates it, and the proposer returns the same object with the outcome; it never leaves the node. */
+/** A pending call. The client creates it, and the proposer returns the same object with the outcome. It never leaves the node. */
 abstract class Call {
-  /** Its place in the client's list of waiting calls. */
+  /** The call's index in `WaitingCalls`. */
   place = NOWHERE;
-  /** When it was asked, on this node's clock. */
+  /** When the call was made, on this node's clock. */
   begun = 0;
 
-  /** `bytes`: the command or query, encoded. `deadline`: on this node's clock. */
+  /** `bytes` is the encoded command or query. `deadline` is on this node's clock. */
   constructor(
     readonly bytes: Uint8Array,
     readonly deadline: number,
@@ -20,7 +20,9 @@ abstract class Call {
 }
 
 export class CommandCall extends Call {
-  /** It goes in a batch of its own: the one that it was in could not be decoded, perhaps because of another command. */
+  /**
+   * True if the command must be sent in a batch of its own. Its previous batch could not be decoded, possibly because of another command.
+   */
   isAlone = false;
 }
 
@@ -30,16 +32,16 @@ export class QueryCall extends Call {
     deadline: number,
     settle: Settle,
     readonly consistency: NonNullable<QueryOptions['consistency']>,
-    /** The answer must see everything below it. */
+    /** The answer must reflect all slots below this one. */
     readonly atLeast = 0,
-    /** Of the answer, if that is not the state machine's. */
+    /** The codec of the answer, if it is not the state machine's. */
     readonly codec?: Codec<unknown>,
   ) {
     super(bytes, deadline, settle);
   }
 }
 
-/** The waiting calls. Adding and removing cost only an array access, since both happen for every command. */
+/** The set of pending calls. Adding and removing cost only an array access, because both happen for every command. */
 export class WaitingCalls {
   readonly #calls: (CommandCall | QueryCall)[] = [];
 
@@ -52,7 +54,7 @@ export class WaitingCalls {
     return call.place !== NOWHERE;
   }
 
-  /** False if the call is not waiting, or no longer. */
+  /** Removes a call. Returns false if it was not pending. */
   remove(call: CommandCall | QueryCall): boolean {
     if (call.place === NOWHERE) return false;
     const last = this.#calls.pop() as CommandCall | QueryCall;

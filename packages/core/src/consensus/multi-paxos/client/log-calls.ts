@@ -15,7 +15,7 @@ import type { Ask, Retry, Settled, Submit } from '../messages.js';
 import { CommandCall, QueryCall, WaitingCalls } from './calls.js';
 import { failure, refusal, type Trouble } from './outcomes.js';
 
-/** What they need of their node. */
+/** The node interface that `LogCalls` needs. */
 interface Door extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Submit | Retry | Ask): void;
 }
@@ -23,17 +23,17 @@ interface Door extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' 
 type Call = CommandCall | QueryCall;
 
 /**
- * Commands and queries of callers: turns them into messages to the proposer of this node, and its answers into results and typed errors. Those of a turn
- * leave as one message.
+ * Turns callers' commands and queries into messages to this node's proposer, and its replies into results and typed errors. The calls of
+ * one turn are batched into one message.
  */
 export class LogCalls {
-  /** All that a caller here was told is below it. */
+  /** Every result returned to a caller on this node comes from a slot below this position. */
   position = 0;
   readonly #waiting = new WaitingCalls();
   #commands: CommandCall[] = [];
   #queries: QueryCall[] = [];
 
-  /** `validate` throws on a command that must not be sent; `commandBytes` is the largest one, encoded. */
+  /** `validate` throws if a command must not be sent. `commandBytes` is the max size of an encoded command. */
   constructor(
     private readonly door: Door,
     private readonly codecs: StateMachineCodecs,
@@ -42,7 +42,7 @@ export class LogCalls {
     private readonly results: BatchCodec<unknown>,
   ) {}
 
-  /** The proposer's outcome of calls. */
+  /** Settles calls with the outcome that the proposer reports. */
   settled({ calls, settlement, seen }: Settled): void {
     this.position = Math.max(this.position, seen);
     this.#measure(calls, 'status' in settlement ? (settlement.status === 'unknown' ? 'unknown' : 'refused') : 'done');
@@ -51,7 +51,7 @@ export class LogCalls {
     else this.#tellResults(calls, settlement.results);
   }
 
-  /** The node stops or has failed: nobody answers any more. */
+  /** Fails all pending calls, because the node is stopping or has failed. */
   stop(errors: StopErrors): void {
     const unsent = new Set<Call>([...this.#commands, ...this.#queries]);
     this.#commands = [];
@@ -63,10 +63,10 @@ export class LogCalls {
     }
   }
 
-  // ── asking ─────────────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── requests ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   submit(command: unknown, { deadline }: SubmitOptions = {}, settle: Settle): Call {
-    // A clock costs as much as half of all else here: one look is enough.
+    // Read the clock only once: a read costs half as much as everything else here.
     const now = this.door.now();
     this.validate(command, now);
     const call = new CommandCall(
@@ -93,13 +93,16 @@ export class LogCalls {
     return this.#ask(call, now);
   }
 
-  /** A linearizable read of bytes that no query has, and which sees everything below `slot`. `codec`: of the answer. */
+  /**
+   * Starts a linearizable read that sees all slots below `slot`. `bytes` is an internal request, distinct from any query. `codec` decodes
+   * the answer.
+   */
   read(bytes: Uint8Array, deadline: number | undefined, slot: number, settle: Settle, codec?: Codec<unknown>): Call {
     const now = this.door.now();
     return this.#ask(new QueryCall(bytes, endOfCall(now, deadline), settle, 'linearizable', slot, codec), now);
   }
 
-  /** Gives up the outcome, and does not stop the command. */
+  /** Discards the call's outcome, without cancelling the command. */
   leave(call: Call): void {
     this.#waiting.remove(call);
   }
@@ -112,7 +115,7 @@ export class LogCalls {
     return call;
   }
 
-  /** After the code that runs now, so that all calls of this turn are together. */
+  /** Schedules a send after the current synchronous code, so that all calls of this turn are batched. */
   #sendSoon(): void {
     if (this.#commands.length === 0 && this.#queries.length === 0) this.door.soon(() => this.#send());
   }
@@ -134,9 +137,9 @@ export class LogCalls {
     }
   }
 
-  // ── answering ──────────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── replies ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** All calls of a message are of one kind. */
+  /** Records the metrics of settled calls. The calls of one message are either all commands or all reads. */
   #measure(calls: Settled['calls'], end: CallEnd): void {
     const { meter } = this.door;
     if (meter === undefined) return;
@@ -160,13 +163,13 @@ export class LogCalls {
       const values = this.results.decodeAll(results.together);
       this.#each(calls, ({ settle }, i) => settle.resolve(values[i]));
     } catch (error) {
-      // Executed, but this version cannot read the results.
+      // The commands were executed, but this version cannot decode the results.
       this.#each(calls, ({ settle }) => settle.reject(errorFrom(error)));
     }
   }
 
   #tell(calls: Settled['calls'], outcomes: readonly Outcome[]): void {
-    // A batch that could not be decoded has one outcome for all of its commands, and nothing of it happened.
+    // A batch that could not be decoded has a single outcome and had no effect, so resend its commands one by one.
     if (calls.length > outcomes.length) return this.#sendAlone(calls);
     this.#each(calls, (call, i) => {
       const told = outcomes[i] as Outcome;
@@ -178,7 +181,7 @@ export class LogCalls {
     });
   }
 
-  /** Returns true if the call was refused only because the log has an older format, and was sent again in the encoding of that format. */
+  /** Resends a call in an older encoding if it was refused only because the log has that older format. Returns true in that case. */
   #resendForOlderLog(call: Call, outcome: Outcome): boolean {
     const { olderLogs } = call instanceof QueryCall ? this.codecs.query : this.codecs.command;
     if (!olderLogs?.cannotHold(call.bytes) || !isUndecodable(outcome)) return false;
@@ -208,7 +211,7 @@ export class LogCalls {
     }
   }
 
-  /** Calls `settle` for those that still wait. */
+  /** Calls `settle` for each call that is still pending. */
   #each(calls: Settled['calls'], settle: (call: Call, index: number) => void): void {
     for (let i = 0; i < calls.length; i++) {
       const call = calls[i];
@@ -223,8 +226,8 @@ export class LogCalls {
   }
 
   /**
-   * `retry$` of the error asks for the outcome of `call`. If it is used repeatedly, it asks through the last attempt, whose outcome is
-   * unknown too.
+   * Builds the error for an unknown outcome, whose `retry$` asks for the outcome of `call`. Repeated retries go through the latest attempt,
+   * whose outcome is also unknown.
    */
   #unknown(reason: string, call: CommandCall, settledIn?: number): Error {
     let asked = call;

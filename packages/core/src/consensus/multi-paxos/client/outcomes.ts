@@ -5,16 +5,16 @@ import { errorOf } from '../../calls/settle.js';
 import type { Settlement } from '../messages.js';
 import type { CommandCall, QueryCall } from './calls.js';
 
-/** Why there is no result. */
+/** A settlement without a result, and its reason. */
 export type Trouble = Extract<Settlement, { readonly status: string }>;
 
 const utf8 = new TextDecoder();
 
-/** Why a replica gave no result. */
+/** Returns the error for an outcome in which a replica gave no result. */
 export const failure = ({ bytes, withheld, threw, unkept }: Outcome, isQuery: boolean, door: Pick<ClientPort, 'obstacle'>): Error =>
   errorOf(isQuery ? 'failed' : threw ? 'threw' : unkept ? 'unkept' : withheld ? 'withheld' : 'invalid', utf8.decode(bytes), door);
 
-/** The error of a call of which it is certain that nothing happened. */
+/** Returns the error for a call that certainly had no effect. */
 export const refusal = (trouble: Trouble, call: CommandCall | QueryCall, door: Pick<ClientPort, 'obstacle'>): Error => {
   switch (trouble.status) {
     case 'no room':
