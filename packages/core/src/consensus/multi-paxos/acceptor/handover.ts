@@ -5,11 +5,11 @@ import type { Found, MultiPaxosMessage } from '../messages.js';
 import type { VotedLog } from './voted-log.js';
 
 /**
- * Hands the decided entries of an acceptor's log to the learner of its node, in order and once each. It stops at a slot whose chosen
- * entry the log does not have for certain. The learner gets that one from others, and then says where to go on.
+ * Feeds the decided entries of an acceptor's log to the learner of the same node, in order and exactly once. It stops at a slot where the
+ * local vote is not certain to be the chosen entry. The learner fetches that entry from other nodes, and then reports where to resume.
  */
 export class Handover {
-  /** Everything below it was handed over; undefined until the learner has said how far it is. */
+  /** The next slot to hand over. Undefined until the learner has reported its position. */
   #next: number | undefined;
   #pausing = false;
   readonly #found: Found;
@@ -22,14 +22,14 @@ export class Handover {
     this.#found = foundIn(log);
   }
 
-  /** The learner has everything below `next`. */
+  /** Resumes at `next`, below which the learner has all entries. */
   resume(next: number): void {
     if (this.#next === undefined) this.effects.send(this.learner, this.#found);
     if (this.#next === undefined || next > this.#next) this.#next = next;
     this.hand();
   }
 
-  /** By timer: hands over the next piece. */
+  /** Hands over the next chunk when the pause timer fires. */
   resumeAfterPause(): void {
     this.#pausing = false;
     this.hand();
@@ -43,7 +43,7 @@ export class Handover {
     this.#next += entries.length;
     this.effects.send(this.learner, { kind: 'chosen', first, entries, commit });
     if (!more) return;
-    // A long log is handed over in pieces with pauses, so that it does not hold up the node.
+    // Hand over a long log in chunks with pauses, so that it does not stall the node.
     this.#pausing = true;
     this.effects.startTimer('hand', 1, { kind: 'handTimer' });
   }

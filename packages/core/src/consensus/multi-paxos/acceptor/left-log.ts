@@ -9,33 +9,33 @@ import { noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
 import { lastOf } from '../../enrolment/epochs.js';
 import { head, Kind, recoverAcceptor } from './acceptor-log.js';
 
-/** What the acceptor of a log has left on a disk, for people. */
+/** Human-readable summary of the data that a log's acceptor has persisted. */
 export interface LeftLog {
   readonly promised: string;
-  /** Everything below it is chosen. */
+  /** The commit index: all slots below it are chosen. */
   readonly chosen: number;
-  /** Everything below it is forgotten, since it is in snapshots. */
+  /** All slots below this one are truncated, because snapshots cover them. */
   readonly truncatedBelow: number;
-  /** The slots that have votes: how many, the first, and the one after the last. */
+  /** The slots with votes: their count, the first, and the one after the last. */
   readonly votes: { readonly count: number; readonly first: number; readonly end: number };
-  /** Whether it had the right to vote, and under which quorums. */
+  /** Whether the acceptor had the right to vote (`formed`), and under which quorums. */
   readonly formed: boolean;
   readonly quorums: string;
   readonly epoch: number;
-  /** Undefined if they never changed. */
+  /** The members' names. Undefined if the membership never changed. */
   readonly members?: readonly string[];
-  /** What each record says, oldest first, as the acceptor traces it. */
+  /** Yields each record as the event that the acceptor traces for it, oldest first. */
   events(): Iterable<TraceEvent>;
 }
 
 /**
- * Reads what an acceptor of Multi-Paxos, or of another log that `replicatedLog` makes, has persisted. Nobody needs the state machine for that.
- * Throws `MalformedError` or `StorageError` (`UNKNOWN_FORMAT`) if something else wrote it.
+ * Decodes, for inspection, the data persisted by an acceptor of Multi-Paxos or of another log built with `replicatedLog`. Does not need the
+ * state machine. Throws `MalformedError` or `StorageError` (`UNKNOWN_FORMAT`) if something else wrote the data.
  */
 export const readLeftLog = (recovered: RecoveredRole): LeftLog => {
   const records = [...recovered.records];
   const { promised, log, admission, membership } = recoverAcceptor({ ...recovered, records });
-  // Records of other protocols begin with the same bytes, and hardly end where these do.
+  // Decode each record to its end: other protocols' records start with the same bytes, but rarely have the same length.
   for (const record of records) told(record);
   const slots = [...log.votes].map(({ slot }) => slot);
   return {
@@ -84,7 +84,7 @@ const read = (kind: number, reader: ByteReader): TraceEvent => {
   }
 };
 
-/** Of who may vote: the record of another node, or of this node itself. */
+/** Converts an admission record, about another node or this one, to an event. */
 const admissionEvent = (kind: number, reader: ByteReader): TraceEvent => {
   const state = noAdmission();
   replayAdmission(state, kind, reader);

@@ -3,36 +3,42 @@ import { type Ballot, ballotOf, compareBallots, compareSteps, NO_BALLOT, type St
 import type { Vote } from '../messages.js';
 import { PIECE_BYTES } from '../sizes.js';
 
-/** Proposals for consecutive slots, compared with the votes so far. For a `repetition`, all of them were voted for at the same ballot. */
+/**
+ * How proposals for consecutive slots compare with the existing votes. A `repetition` means that all of them already have votes at the same
+ * ballot.
+ */
 export type Novelty = 'new' | 'repetition' | 'contradiction';
 
-/** Leaders before the last whose commit indexes are remembered. */
+/** Max number of earlier leaders whose commit indexes are kept. */
 const MOST_EARLIER = 64;
 
-/** The leader of `ballot` said that everything below `commit` is chosen. */
+/** The leader of `ballot` reported that all slots below `commit` are chosen. */
 export interface CommitTold {
   readonly ballot: Ballot;
   readonly commit: number;
 }
 
 /**
- * An acceptor's log: the last vote of each slot, how many slots are known to be chosen, and how many of them are forgotten. (Paxos Made
- * Moderately Complex §2.2, "accepted"; as in §4.1, only the highest ballot of each slot is kept)
+ * An acceptor's log: the last vote of each slot, the commit index and the truncation point. (Paxos Made Moderately Complex §2.2,
+ * "accepted"; as in §4.1, only the highest ballot of each slot is kept)
  */
 export class VotedLog {
   readonly #votes = new Map<number, Vote>();
   #bytes = 0;
-  /** The highest ballot of any vote, and the slot after the last one that was voted for at it. */
+  /** The highest ballot of any vote, and the slot after the last one voted for at that ballot. */
   #end = { ballot: NO_BALLOT, slot: 0 };
-  /** The slot after the last one that was voted for at any. */
+  /** The slot after the last one voted for at any ballot. */
   #next = 0;
   #commit = 0;
   #commitBallot = NO_BALLOT;
-  /** The last that each earlier leader said, oldest first. It proves votes that are older than the last leader. */
+  /**
+   * The last commit index of each earlier leader, oldest first. They prove that votes older than the latest leader are for the chosen
+   * entries.
+   */
   #earlier: CommitTold[] = [];
   #truncatedBelow = 0;
 
-  /** Everything below it is chosen, as the leader of `commitBallot` said. */
+  /** The commit index reported by the leader of `commitBallot`: all slots below it are chosen. */
   get commit(): number {
     return this.#commit;
   }
@@ -44,17 +50,17 @@ export class VotedLog {
     return this.#earlier;
   }
 
-  /** Everything below it is chosen, held in durable snapshots, and forgotten here. */
+  /** All slots below this one are chosen, held in durable snapshots, and truncated here. */
   get truncatedBelow(): number {
     return this.#truncatedBelow;
   }
 
-  /** It has never voted for anything from this slot on, unless that is forgotten. */
+  /** The end of the log: the acceptor has never voted in this slot or later ones, unless the votes were truncated. */
   get end(): number {
     return this.#next;
   }
 
-  /** The votes that are kept: their number, their bytes, and the votes themselves, in the order of the first vote of each slot. */
+  /** The number of stored votes. `bytes` is their size, and `votes` yields them in the order of each slot's first vote. */
   get size(): number {
     return this.#votes.size;
   }
@@ -65,12 +71,12 @@ export class VotedLog {
     return this.#votes.values();
   }
 
-  /** The slot after the last one that was voted for at `ballot`; 0 if there was no vote at it, or a later one at a higher ballot. */
+  /** Returns the slot after the last one voted for at `ballot`, or 0 if there was no vote at it, or a later one at a higher ballot. */
   endAt(ballot: Ballot): number {
     return sameBallot(this.#end.ballot, ballot) ? this.#end.slot : 0;
   }
 
-  /** The last vote of the slot, if it is kept. */
+  /** Returns the last vote of a slot, if it is stored. */
   get(slot: number): Vote | undefined {
     return this.#votes.get(slot);
   }
@@ -85,7 +91,10 @@ export class VotedLog {
     return novelty;
   }
 
-  /** A vote in a forgotten slot, which has its value, need not be kept: nobody who knows that it is forgotten proposes there. */
+  /**
+   * Records a vote. A vote in a truncated slot is not stored: the slot's value is fixed, and no leader that knows of the truncation
+   * proposes there.
+   */
   vote(ballot: Step, slot: number, entry: Entry): void {
     if (slot >= this.#truncatedBelow) {
       const held = this.#votes.get(slot);
@@ -99,7 +108,7 @@ export class VotedLog {
     else if (order === 0) this.#end.slot = Math.max(this.#end.slot, slot + 1);
   }
 
-  /** The leader of `ballot` says that everything below `commit` is chosen. */
+  /** Records that the leader of `ballot` reports all slots below `commit` as chosen. */
   learnCommit(ballot: Ballot, commit: number): void {
     if (commit <= this.#commit) return;
     if (!sameBallot(ballot, this.#commitBallot) && this.#commit > this.#truncatedBelow)
@@ -108,10 +117,10 @@ export class VotedLog {
     this.#commitBallot = ballot;
   }
 
-  /** Forgets all slots below `below`, if all of them are known to be chosen. True if it forgot any. */
+  /** Truncates all slots below `below`, if all of them are known to be chosen. Returns true if the truncation point moved. */
   truncate(below: number): boolean {
     if (below <= this.#truncatedBelow || below > this.#commit) return false;
-    // An acceptor that was away has few votes in many slots. Go through whichever are fewer.
+    // An acceptor that was down has few votes across many slots, so iterate over the smaller of the two.
     if (this.#votes.size < below - this.#truncatedBelow) {
       for (const slot of this.#votes.keys()) if (slot < below) this.#forget(slot);
     } else {
@@ -122,7 +131,7 @@ export class VotedLog {
     return true;
   }
 
-  /** The votes from slot `from` on, chosen or not, in pieces: one at least. */
+  /** Returns the votes from slot `from` on, chosen or not, in at least one chunk. */
   piecesFrom(from: number): readonly (readonly Vote[])[] {
     let piece: Vote[] = [];
     const pieces = [piece];
@@ -139,15 +148,15 @@ export class VotedLog {
     return pieces;
   }
 
-  /** Whether the vote in a slot is certainly for the chosen entry; see `decidedFrom`. */
+  /** Returns true if the vote in a slot is certainly for the chosen entry. See `decidedFrom`. */
   isProven(slot: number): boolean {
     return slot < this.#commit && this.#proven(slot) !== undefined;
   }
 
   /**
-   * Decided entries from `first` on, up to a gap or the size of a piece; `more` if the size ended it. Even if a slot is known to be
-   * chosen, the vote here may be for another entry. It is certainly the chosen one only if its ballot is not below that of a leader
-   * that said so (`RULES.md` S4.2).
+   * Returns the decided entries from `first` on, up to a gap or the chunk size; `more` is true if the size limit was reached. Even in a
+   * slot that is known to be chosen, the local vote may be for another entry. It is certainly for the chosen one only if its ballot is not
+   * below that of a leader that reported the slot as chosen (`RULES.md` S4.2).
    */
   decidedFrom(first: number): { readonly entries: readonly Entry[]; readonly more: boolean } {
     const entries: Entry[] = [];
@@ -162,10 +171,10 @@ export class VotedLog {
     return { entries, more: false };
   }
 
-  /** The vote of a chosen slot, if it is for the chosen entry. */
+  /** Returns the vote of a chosen slot, if it is certainly for the chosen entry. */
   #proven(slot: number): Vote | undefined {
     const vote = this.#votes.get(slot);
-    // The first that knew.
+    // Use the first leader that reported the slot as chosen.
     const { ballot } = this.#earlier.find(({ commit }) => slot < commit) ?? { ballot: this.#commitBallot };
     if (vote === undefined || compareSteps(vote.ballot, ballot) < 0) return undefined;
     return vote;
