@@ -16,21 +16,22 @@ import { type Placement, placementOf } from './placement.js';
 import { Proposer } from './proposer/proposer.js';
 import { multiPaxosLog } from './protocol.js';
 
-/** Who takes part in replicating a log. */
+/** Options for running one Multi-Paxos role outside a node. */
 export interface LogAgent extends AgentOptions {
   /**
-   * The role of each node, the same for every agent: `topology({ l: ['leader'], a: ['acceptor'], b: ['acceptor'], c: ['acceptor'], r: ['learner'] })`.
-   * It is one for each: roles of the same node rely on each other's messages, and a network may lose them.
+   * The role of each node, identical for every agent: `topology({ l: ['leader'], a: ['acceptor'], b: ['acceptor'], c: ['acceptor'], r:
+   * ['learner'] })`. Each node has exactly one role, because roles on the same node rely on each other's messages, which a network may
+   * lose.
    */
   readonly cluster: Topology;
-  /** `majority` unless said. */
+  /** The quorum rule. Default: `majority`. */
   readonly quorums?: Quorums;
   readonly settings?: MultiPaxosSettings;
 }
 
 type Create = (options: MultiPaxosOptions, placement: Placement) => Parameters<typeof answering>[1];
 
-/** Plays a role of Multi-Paxos as a node does, but without a disk. Throws `ConfigurationError` (`BAD_ROLE`). */
+/** Runs a Multi-Paxos role as a node does, but without storage. Throws `ConfigurationError` (`BAD_ROLE`). */
 const played = (role: string, who: LogAgent, network$: Observable<Envelope>, create: Create): Observable<Envelope> => {
   const { node, cluster, quorums, settings = {} } = who;
   const roles = cluster.nodes.includes(node) ? cluster.roles(node) : [role];
@@ -43,11 +44,11 @@ const played = (role: string, who: LogAgent, network$: Observable<Envelope>, cre
   return agent<Message>(role, who, answering(options, create(options, placementOf(cluster, quorums))), network$);
 };
 
-/** A leader: stands for election when it hears of none, and then proposes what it is asked to. */
+/** Runs a leader, which campaigns when no other leader is active, and then proposes the requests that it receives. */
 export const leader = (who: LogAgent, network$: Observable<Envelope>): Observable<Envelope> =>
   played('leader', who, network$, (options, placement) => (context, effects) => multiPaxosLog.leader(context, effects, placement, options));
 
-/** An acceptor. It votes once it has heard of all others, so that it knows that none has forgotten a vote. */
+/** Runs an acceptor. It votes only after all other acceptors have replied, which shows that none has lost a vote. */
 export const acceptor = (who: LogAgent, network$: Observable<Envelope>): Observable<Envelope> =>
   played(
     'acceptor',
@@ -56,7 +57,7 @@ export const acceptor = (who: LogAgent, network$: Observable<Envelope>): Observa
     (options, placement) => (context, effects) => multiPaxosLog.acceptor(context, effects, placement, options),
   );
 
-/** A learner: executes what is chosen, in its order, by `machine`. */
+/** Runs a learner, which executes the chosen commands in order on `machine`. */
 export const learner = (
   { machine, ...who }: LogAgent & { readonly machine: StateMachine },
   network$: Observable<Envelope>,
@@ -65,7 +66,10 @@ export const learner = (
     return multiPaxosLog.learner(context, effects, placement, options, replicaOf(machine, options));
   });
 
-/** A proposer that has these commands executed, each once. It need not be in the cluster. What came of them goes to the role `client` of its node. */
+/**
+ * Runs a proposer that gets each of `commands` executed once. It need not be in the cluster. The outcomes are sent to the role `client` of
+ * its node.
+ */
 export const proposer = (
   { commands, ...who }: LogAgent & { readonly commands: readonly unknown[] },
   network$: Observable<Envelope>,
@@ -73,7 +77,7 @@ export const proposer = (
   played('proposer', who, network$, (options, placement) => (context, effects) => {
     const codec = plainData<unknown>('the command');
     const role = new Proposer(context, effects, placement, options, batchOf(codec).join);
-    // The proposer drops calls that nobody waits for.
+    // Register the calls as waiting, because the proposer drops abandoned calls.
     const waiting = new WaitingCalls();
     const settle = { resolve: () => {}, reject: () => {} };
     const start = (): void => {

@@ -33,15 +33,18 @@ import { VersionGate } from './versions/version-gate.js';
 
 const NOTHING = new Uint8Array(0);
 
-/** What the client needs of its node. */
+/** The node interface that the client needs. */
 export interface Door extends Pick<ClientPort, 'now' | 'soon' | 'logs' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Submit | Retry | Ask | Upgrade | MembersWish | ReadOn | ReadChanges): void;
 }
 
-/** What the proposer says to the client. */
+/** The messages from the proposer to the client. */
 export type Told = Settled | Upgraded | ChangeTold | ReadSoFar | ChangesRead;
 
-/** All that a program can ask of a log, at the proposer of its node. Each kind of question has a class of its own. */
+/**
+ * The Multi-Paxos client: the application's interface to a log, through the proposer on its node. It delegates each kind of request to a
+ * separate class.
+ */
 export class MultiPaxosClient implements LogClient, GivesState {
   readonly stateOf = 'learner';
   readonly #calls: LogCalls;
@@ -51,7 +54,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
   readonly #changes: ChangeCalls;
   readonly #versions: VersionGate | undefined;
 
-  /** `validate` throws on a command that must not be sent; `commandBytes` is the largest one, encoded. */
+  /** `validate` throws if a command must not be sent. `commandBytes` is the max size of an encoded command. */
   constructor(
     private readonly door: Door,
     codecs: StateMachineCodecs,
@@ -60,7 +63,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
     results: BatchCodec<unknown> = lengthPrefixed(codecs.result),
     commands: BatchCodec<unknown> = lengthPrefixed(codecs.command),
     newReplica?: () => Replica,
-    /** Which version of the state machine a command needs; absent if there is but one. */
+    /** Returns the state machine version that a command requires. Absent if there is only one version. */
     needs?: (command: unknown) => number,
   ) {
     if (needs !== undefined) this.#versions = new VersionGate(needs, (options) => this.#versionInForce(options));
@@ -143,7 +146,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
     else this.#members.told(message);
   }
 
-  /** The node stops or has failed: nobody answers any more. */
+  /** Fails all pending calls, because the node is stopping or has failed. */
   stop(): void {
     const errors = new StopErrors(this.door);
     this.#upgrades.stop(errors.stopped('before it could answer'));
@@ -153,7 +156,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
     this.#calls.stop(errors);
   }
 
-  /** Resolves once a linearizable read has seen everything below `slot`. */
+  /** Resolves once a linearizable read has seen all slots below `slot`. */
   #reaches(slot: number, deadline?: number): Promise<void> {
     return reached((settle) => this.#calls.read(NOTHING, deadline, slot, settle));
   }
@@ -162,7 +165,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
     const asked$ = this.#observable((settle) => this.#calls.read(WHICH_VERSION, deadline, 0, settle, VERSION)) as Observable<number>;
     return asked$.pipe(
       catchError((error) => {
-        // A version of Synod that knows no versions of state machines.
+        // The query fails on a Synod release without state machine versions, which implies version 1.
         if (error instanceof QueryError) return of(1);
         throw error;
       }),
