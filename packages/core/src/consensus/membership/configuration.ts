@@ -1,7 +1,7 @@
 import { type Configuration, FORMED, type Member, type Membership } from '../../replication/membership.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 
-/** That which a cluster begins with. */
+/** Returns the initial membership of a cluster. */
 export const genesis = (topology: Pick<Topology, 'nodes' | 'roles'>): Membership => ({
   newest: {
     version: 0,
@@ -11,11 +11,13 @@ export const genesis = (topology: Pick<Topology, 'nodes' | 'roles'>): Membership
   settled: { era: 0, floor: 0 },
 });
 
-/** The configuration of an era, as far as it matters. */
+/** Returns the configuration of an era, or undefined unless it is the newest or the previous one. */
 export const configurationOf = ({ newest, before }: Membership, era: number): Configuration | undefined =>
   newest.era === era ? newest : before?.era === era ? before : undefined;
 
+/** Returns true if the member has the role. */
 export const plays = ({ roles }: Pick<Member, 'roles'>, role: string): boolean => roles.includes(role) || roles.includes(ALL_ROLES);
 
+/** Returns the members that have the role. */
 export const playing = ({ members }: Pick<Configuration, 'members'>, role: string): readonly Member[] =>
   members.filter((member) => plays(member, role));

@@ -2,10 +2,10 @@ import { type Configuration, FORMED } from '../../replication/membership.js';
 import { meetsEveryPhase1, type QuorumSystem } from '../quorum.js';
 import { playing } from './configuration.js';
 
-/** How an acceptor is counted: by its name and its data. Of what the cluster was formed with, the name is enough. */
+/** Returns the key under which an acceptor is counted: its name and generation, or only its name for a founding member. */
 export const voterKey = (node: string, data: string = FORMED): string => (data === FORMED ? node : `${node} ${data}`);
 
-/** The acceptors of one configuration, and their quorums. Sets are of `voterKey`s. */
+/** The acceptors of one configuration, and their quorums. The sets passed in contain `voterKey`s. */
 export class Voters {
   readonly #keys: ReadonlyMap<string, string>;
   readonly era: number;
@@ -22,7 +22,7 @@ export class Voters {
     return [...this.#keys.keys()];
   }
 
-  /** Whether the one of that name, if there is one, is among `counted`. */
+  /** Returns true if the acceptor of this name is in `counted`, or if there is no such acceptor. */
   hasAnswered(node: string, counted: ReadonlySet<string>): boolean {
     const key = this.#keys.get(node);
     return key === undefined || counted.has(key);
@@ -40,22 +40,22 @@ export class Voters {
     return meetsEveryPhase1(this.quorum, this.among(counted));
   }
 
-  /** The names of those that are among `counted`. */
+  /** Returns the names of the acceptors that are in `counted`. */
   among(counted: ReadonlySet<string>): ReadonlySet<string> {
     const nodes = new Set<string>();
     for (const [node, key] of this.#keys) if (counted.has(key)) nodes.add(node);
     return nodes;
   }
 
-  /** As whom the one of that name is counted. */
+  /** Returns the `voterKey` of the acceptor of this name. */
   keyOf(node: string): string {
     return this.#keys.get(node) ?? node;
   }
 }
 
 /**
- * Whose promises a ballot needs: a phase-1 quorum of the acceptors of its era and, until that era is settled, one of those of the era
- * before, which are bound by the same promises. (`RULES.md` §4.5, P1)
+ * Joint quorum for phase 1 during a reconfiguration. A ballot needs promises from a phase-1 quorum of its era's acceptors and, until that
+ * era is settled, also from a phase-1 quorum of the previous era's acceptors, which the same promises bind. (`RULES.md` §4.5, P1)
  */
 export class Electorate {
   readonly nodes: readonly string[];
@@ -64,17 +64,17 @@ export class Electorate {
     this.nodes = [...new Set(all.flatMap(({ nodes }) => nodes))];
   }
 
-  /** The acceptors of that era, if their promises are needed. */
+  /** Returns the acceptors of an era, if their promises are needed. */
   of(era: number): Voters | undefined {
     return this.all.find((voters) => voters.era === era);
   }
 
-  /** As whom the one of that name is counted, in each configuration. */
+  /** Returns the `voterKey` of this name in each configuration. */
   keysOf(node: string): readonly string[] {
     return this.all.map((voters) => voters.keyOf(node));
   }
 
-  /** Whether whoever is to answer under this name has: there may be two, with different data. */
+  /** Returns true if every acceptor of this name has replied. There may be two, with different generations. */
   hasAnswered(node: string, counted: ReadonlySet<string>): boolean {
     return this.all.every((voters) => voters.hasAnswered(node, counted));
   }
@@ -83,7 +83,7 @@ export class Electorate {
     return this.all.every((voters) => voters.isPhase1(counted));
   }
 
-  /** Whether some of `counted` are in every phase-1 quorum of each configuration. */
+  /** Returns true if `counted` intersects every phase-1 quorum of each configuration. */
   meetsEveryPhase1(counted: ReadonlySet<string>): boolean {
     return this.all.every((voters) => voters.meetsEveryPhase1(counted));
   }

@@ -7,7 +7,9 @@ import type { Quorums } from '../quorum.js';
 import { playing } from './configuration.js';
 import { voterKey } from './electorate.js';
 
-/** As `Refuses` says, for a group whose quorums are made by this rule. */
+/**
+ * Implements `Refuses` for a group with the quorum rule `quorumsOf`: returns why it cannot move to these acceptors, or undefined if it can.
+ */
 export const refusal = (quorumsOf: Quorums, acceptors: readonly string[], stay: readonly string[]): string | undefined => {
   try {
     const quorum = quorumsOf(acceptors);
@@ -21,22 +23,24 @@ export const refusal = (quorumsOf: Quorums, acceptors: readonly string[], stay: 
 
 const namesOf = (members: readonly Member[]): readonly string[] => members.map(({ node }) => node);
 
-/** To any role, of the log or of a group that follows it: the log has decided that these are the members. */
+/** Notifies a role, of the log or of a dependent group, of the membership that the log has decided. */
 export interface MembersTold {
   readonly kind: 'members';
   readonly membership: Membership;
 }
 
 /**
- * Local, from the leader of the log to the proposer of a group that follows: the newest members vote, so take over what those before them
- * hold. It is sent again and again, and answered each time.
+ * Local message from the log's leader to the proposer of a dependent group: the newest members are voting, so migrate the state from the
+ * previous ones. It is sent repeatedly, and answered each time.
  */
 export interface TakeStates {
   readonly kind: 'takeStates';
   readonly membership: Membership;
 }
 
-/** The answer. `waitsFor`: what is still to be done, in words; undefined if the acceptors before `era` are not needed any more. */
+/**
+ * Reply to `TakeStates`. `waitsFor` describes the remaining work, and is undefined once the acceptors before `era` are no longer needed.
+ */
 export interface StatesTaken {
   readonly kind: 'statesTaken';
   readonly group: string;
@@ -45,8 +49,9 @@ export interface StatesTaken {
 }
 
 /**
- * The groups on the nodes of a log that have none of their own, such as registers: their members are those of the log. One role of the log
- * tells them what it knows; at the leader, it waits for them before anybody may be turned off. (`RULES.md` §3.6)
+ * Dependent groups: the groups without a log of their own, such as registers, that inherit the membership of a log on the same nodes. A
+ * role of the log forwards the membership to them. The leader also waits for their state migration before any old member may be shut down.
+ * (`RULES.md` §3.6)
  */
 export class Followers {
   readonly #taken = new Map<string, StatesTaken>();
@@ -57,7 +62,7 @@ export class Followers {
     private readonly groups: readonly FollowingGroup[],
   ) {}
 
-  /** Each role hears it from one that plays on the same nodes. */
+  /** Forwards the membership to the dependent groups. Each role gets it from a log role that runs on the same nodes. */
   tell(membership: Membership): void {
     const { self, address } = this.context;
     const told = self.role === 'acceptor' ? ['acceptor'] : self.role === 'proposer' ? ['proposer', 'caller', 'learner'] : [];
@@ -65,7 +70,7 @@ export class Followers {
       for (const role of told) if (roles.includes(role)) this.effects.send(address(role, self.node, name), { kind: 'members', membership });
   }
 
-  /** Whether they need the acceptors before the newest ones no more. Asks those that did. */
+  /** True once every dependent group has migrated its state off the old acceptors. Sends `takeStates` to the groups that have not. */
   haveTakenStates(membership: Membership): boolean {
     const { self, address } = this.context;
     const left = this.#in(membership.newest).filter(({ name }) => !this.#isDone(name, membership));
@@ -73,12 +78,15 @@ export class Followers {
     return left.length === 0;
   }
 
-  /** Those that follow from `newest` to the next configuration: what was not taken over once is missing from then on. */
+  /**
+   * Returns the groups that follow from `newest` into the next configuration. A group that missed one migration lacks that state for good,
+   * and stays excluded.
+   */
   after(newest: Configuration): readonly string[] {
     return (newest.version === 0 ? this.groups.filter(({ onlyIfListed }) => !onlyIfListed) : this.#in(newest)).map(({ name }) => name);
   }
 
-  /** Whether these are other proposers: at the ballots of an era, registers have one set of them. */
+  /** Returns true if the change needs a new era because it changes the proposers. Registers have a fixed set of proposers within an era. */
   needNewEra(newest: Configuration, next: Pick<Configuration, 'members'>): boolean {
     const proposers = (of: Pick<Configuration, 'members'>): string =>
       playing(of, 'proposer')
@@ -88,7 +96,10 @@ export class Followers {
     return this.after(newest).length > 0 && proposers(newest) !== proposers(next);
   }
 
-  /** Why one of them cannot follow to the next configuration; undefined if all can. `stay`: the acceptors that are so already. */
+  /**
+   * Returns why a dependent group cannot move to the next configuration, or undefined if all can. `stay` lists the next configuration's
+   * acceptors that are acceptors already.
+   */
   refuse(newest: Configuration, next: Configuration, stay: readonly Member[]): string | undefined {
     const proposers = playing(next, 'proposer');
     const idle = namesOf(playing(next, 'leader').filter((member) => !proposers.includes(member)));
@@ -106,7 +117,7 @@ export class Followers {
     this.#taken.set(answer.group, answer);
   }
 
-  /** In words; undefined if they need nobody. */
+  /** Describes the migration that a dependent group is still waiting for, or returns undefined if there is none. */
   waitsFor({ newest }: Membership): string | undefined {
     for (const { name } of this.#in(newest)) {
       const { era, waitsFor = '' } = this.#taken.get(name) ?? {};

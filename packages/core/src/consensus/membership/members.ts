@@ -8,15 +8,15 @@ import { configurationOf, genesis, playing } from './configuration.js';
 import { Voters } from './electorate.js';
 import type { KnownEras } from './rights.js';
 
-/** Who the members are, as one role of a node knows it: a log decides that, and messages tell each role. */
+/** One role's view of the membership. A log decides the membership, and messages distribute it to each role. */
 export class Members implements KnownEras {
   #membership: Membership;
   readonly #first: QuorumSystem;
   readonly #quorums: GroupQuorums | undefined;
 
   /**
-   * `first`: the quorums with which the group began. `quorums` makes those of other acceptors; without it members never change. `joins`: this node
-   * came later, so it is none of those that form the cluster, though it may have the name of one.
+   * `first` is the group's initial quorum system. `quorums` builds the quorums of other acceptor sets; without it, members never change.
+   * `joins` is true if this node joins an existing cluster: it is then not a founding member, though it may have the name of one.
    */
   constructor(
     began: Pick<Topology, 'nodes' | 'roles'>,
@@ -33,17 +33,17 @@ export class Members implements KnownEras {
     return this.#membership;
   }
 
-  /** Their names. */
+  /** The names of the members in the newest configuration. */
   get members(): readonly string[] {
     return this.#membership.newest.members.map(({ node }) => node);
   }
 
-  /** Whether members can change at all. */
+  /** True if the group supports reconfiguration. */
   get canChange(): boolean {
     return this.#quorums !== undefined;
   }
 
-  /** Takes it over if it tells more than what is known. */
+  /** Adopts `membership` and returns true if it is newer than the known one. */
   learn(membership: Membership): boolean {
     if (!this.canChange || !isNewer(membership, this.#membership)) return false;
     this.#membership = membership;
@@ -54,7 +54,7 @@ export class Members implements KnownEras {
     return configurationOf(this.#membership, era) !== undefined;
   }
 
-  /** Who plays the role: `now` or, until the newest era is settled, in the one before. */
+  /** Returns the nodes that have the role: `now`, plus the nodes of the previous era until the newest one is settled. */
   protected needed(
     role: string,
     now: readonly string[] = playing(this.#membership.newest, role).map(({ node }) => node),
@@ -68,7 +68,7 @@ export class Members implements KnownEras {
     return new Voters(configuration, this.quorumOf(configuration));
   }
 
-  /** Some rules try all sets of acceptors before they make quorums of them: whoever asks keeps the answer. */
+  /** Builds the quorums of a configuration. Callers should cache the result, because some rules enumerate all acceptor sets. */
   protected quorumOf(configuration: Configuration): QuorumSystem {
     const quorums = this.#quorums;
     if (configuration.version === 0 || quorums === undefined) return this.#first;

@@ -2,8 +2,8 @@ import type { ActorContext } from '../../actor/actor.js';
 import type { Membership } from '../../replication/membership.js';
 
 /**
- * Why an acceptor that the newest configuration does not count has no vote, for people. `hasPromised`: it was counted once, with the data that
- * it has now.
+ * Returns the human-readable reason why an acceptor that the newest configuration does not count cannot vote. `hasPromised` is true if it
+ * once counted, with its current generation.
  */
 export const whyNoVote = (
   { newest, before, settled }: Membership,

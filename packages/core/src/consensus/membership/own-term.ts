@@ -3,17 +3,17 @@ import { voterKey } from './electorate.js';
 import { beginOf } from './term.js';
 import type { Term, TermMembers } from './term-members.js';
 
-/** What an acceptor says of its promises. */
+/** An acceptor's reply about the rounds that it has promised. */
 export interface ToldRounds {
   readonly nonce: number;
-  /** The highest that it promised. */
+  /** The highest round that the acceptor has promised. */
   readonly round: number;
-  /** The least age that it takes from this proposer, where that matters. */
+  /** The min age that the acceptor accepts from this proposer, in protocols that use ages. */
   readonly age?: number;
   readonly by?: string | undefined;
 }
 
-/** The rounds that a proposer has used or heard of. */
+/** The rounds that a proposer has used or seen. */
 export interface HeardRounds {
   used(): number;
   seen(round: number): void;
@@ -21,7 +21,7 @@ export interface HeardRounds {
 
 interface Survey {
   readonly term: Term;
-  /** Answers repeat it, and no earlier life has used it. */
+  /** Identifies this survey in replies. No earlier incarnation has used it. */
   readonly nonce: number;
   readonly answered: Set<string>;
   round: number;
@@ -29,27 +29,31 @@ interface Survey {
 }
 
 /**
- * The term in which a proposer has ballots. Before its first one in a life, and in a term, it asks acceptors of every phase-1 quorum what they
- * have promised: its data may be an old copy, which has forgotten rounds that it used. If it proposed at such a round, a phase-1 quorum has
- * durably promised it; so it learns of that round, and takes a higher one. (`RULES.md` §1, S1.1, and §3.6)
+ * Tracks the term in which a proposer may use ballots. Before its first ballot in an incarnation, and in each term, the proposer asks
+ * enough acceptors to intersect every phase-1 quorum which rounds they have promised. Its own data may be a stale copy that lacks rounds it
+ * has used. If it proposed at such a round, a phase-1 quorum has durably promised it, so the proposer learns of that round and picks a
+ * higher one. (`RULES.md` §1, S1.1, and §3.6)
  */
 export class OwnTerm {
   #entered: Term | undefined;
   #survey: Survey | undefined;
   #askedAt = 0;
 
-  /** `entered`: called when it may have ballots in another term, with the highest age that an acceptor asks for. */
+  /** `entered` is called when the proposer may use ballots in a new term, with the highest age that any acceptor requires. */
   constructor(
     private readonly context: ActorContext,
     private readonly members: TermMembers,
     private readonly log: HeardRounds,
     private readonly retry: number,
-    /** Asks an acceptor for its `ToldRounds`; `term` is undefined for the first. */
+    /** Asks an acceptor for its `ToldRounds`. `term` is undefined for the first term. */
     private readonly question: (node: string, nonce: number, term: number | undefined) => void,
     private readonly entered: (age: number) => void,
   ) {}
 
-  /** Undefined before the first, and while it has heard of a later one in which it may have none yet. */
+  /**
+   * The term in which the proposer may use ballots. Undefined before it enters its first term, and while it knows of a later one that it
+   * has not entered yet.
+   */
   get current(): Term | undefined {
     return this.#entered?.number === this.#latest ? this.#entered : undefined;
   }
@@ -58,7 +62,7 @@ export class OwnTerm {
     return this.#survey !== undefined;
   }
 
-  /** Whether another term has begun. Call it whenever a round was heard of, or other members. */
+  /** Checks whether a new term has started, and if so surveys its acceptors. Call it whenever a round or a new membership is seen. */
   look(): void {
     const number = this.#latest;
     if (this.#entered?.number === number || this.#survey?.term.number === number) return;
@@ -69,12 +73,12 @@ export class OwnTerm {
     this.#ask();
   }
 
-  /** By timer. */
+  /** Repeats the survey request once `retry` has elapsed. Called by a timer. */
   askAgain(now: number): void {
     if (this.#askedAt + this.retry <= now) this.#ask();
   }
 
-  /** Asks those that have not answered. */
+  /** Sends the survey request to the acceptors that have not replied. */
   #ask(): void {
     if (this.#survey === undefined) return;
     this.#askedAt = this.context.now();
@@ -97,7 +101,7 @@ export class OwnTerm {
     else this.entered(survey.age);
   }
 
-  /** The last that has begun, as far as it has heard. */
+  /** The latest term that is known to have started. */
   get #latest(): number {
     return Math.max(this.members.settled, this.members.termOf({ round: this.log.used() }));
   }

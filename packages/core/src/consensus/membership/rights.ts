@@ -3,26 +3,26 @@ import { type Configuration, FORMED, type Member, type Membership } from '../../
 import type { Admission, KnownMembers } from '../enrolment/admission.js';
 import { configurationOf, playing } from './configuration.js';
 
-/** What an acceptor may do at the ballots of an era; to promise alone is left to those whose era ends with it. */
+/** An acceptor's eligibility at the ballots of an era. 'may promise' applies to an acceptor that belongs only to the previous era. */
 export type Right = 'may vote' | 'may promise' | 'not admitted' | 'not a member' | 'past' | 'a ballot of an era that is not known here';
 
 /** The configurations that a role knows. */
 export interface KnownEras {
   readonly membership: Membership;
-  /** This node came later, so it is none of those that form the cluster, though it may have the name of one. */
+  /** True if this node joins an existing cluster. It is then not a founding member, though it may have the name of one. */
   readonly joins: boolean;
-  /** Takes it over if it tells more than what is known. */
+  /** Adopts `membership` and returns true if it is newer than the known one. */
   learn(membership: Membership): boolean;
   knows(era: number): boolean;
 }
 
 /**
- * What an acceptor may do while the members of its cluster change. It answers at a ballot only where it is admitted under each
- * configuration that may count the answer and that lists it, with its own data. (`RULES.md` §4.5, A1 to A3)
+ * An acceptor's voting eligibility across reconfigurations. It answers at a ballot only if it is admitted in every configuration that lists
+ * it with its own generation and may count the answer. (`RULES.md` §4.5, A1 to A3)
  */
 export class EraRights implements KnownMembers {
   readonly #countedIn = new Map<number, readonly number[]>();
-  /** An era in which it may vote, as long as nothing new is known of the members. */
+  /** Cache of an era in which this acceptor may vote. Cleared when the membership changes. */
   #votesIn: number | undefined;
 
   constructor(
@@ -48,7 +48,10 @@ export class EraRights implements KnownMembers {
     return this.#lastIn(node, generation) > this.#lastIn(node, after);
   }
 
-  /** The version of the last configuration, of those that matter, in which `node` came to vote with these data, or still does; 0 for none. */
+  /**
+   * Returns the version of the latest configuration, newest or previous, that lists `node` as an acceptor with this generation, or 0 if
+   * neither does.
+   */
   #lastIn(node: string, data: string): number {
     const { newest, before } = this.membership;
     const lists = (each: Configuration): boolean => playing(each, 'acceptor').some((one) => one.node === node && one.data === data);
@@ -62,21 +65,21 @@ export class EraRights implements KnownMembers {
 
   refused(): void {}
 
-  /** Configurations that list it as one of the first have listed somebody unknown until now. */
+  /** Recomputes eligibility once this acceptor is formed. Until then, it could not know that a founding member of its name meant itself. */
   formed(): void {
     this.#countedIn.clear();
     this.#votesIn = undefined;
     this.enter();
   }
 
-  /** True if that is new. Whoever calls this persists it before the next answer. */
+  /** Adopts `membership` and returns true if it is new. The caller must persist it before the next reply. */
   learn(membership: Membership): boolean {
     if (!this.known.learn(membership)) return false;
     this.formed();
     return true;
   }
 
-  /** Has itself put on record by the acceptors of each configuration that lists it. */
+  /** Enrols this acceptor with the acceptors of each configuration that lists it. */
   enter(): void {
     const { newest, before, settled } = this.membership;
     for (const configuration of [newest, before]) {
@@ -107,7 +110,7 @@ export class EraRights implements KnownMembers {
     return 'may vote';
   }
 
-  /** Those whose configurations list it, and may count what it answers at a ballot of `era`. */
+  /** Returns the eras whose configurations list this acceptor and may count its answer at a ballot of `era`. */
   #erasOf(era: number): readonly number[] {
     return (this.membership.settled.era < era ? [era, era - 1] : [era]).filter((each) => {
       const configuration = configurationOf(this.membership, each);
@@ -115,7 +118,7 @@ export class EraRights implements KnownMembers {
     });
   }
 
-  /** Its generation, if it became a member after the cluster was formed: then its name alone does not say whose answer it is. */
+  /** This acceptor's generation, if it joined after formation. Its name is then not enough to identify its answers. */
   get by(): string | undefined {
     const { self, generation } = this.context;
     return this.isNewcomer(self.node, generation) ? generation : undefined;
@@ -125,10 +128,10 @@ export class EraRights implements KnownMembers {
     return this.isAmong(playing(configuration, 'acceptor'));
   }
 
-  /** Whether one of these members is this node, with its data. */
+  /** Returns true if one of these members is this node, with its current generation. */
   protected isAmong(members: readonly Member[]): boolean {
     const { self, generation } = this.context;
-    // Of a cluster that is being formed, all that it lists are.
+    // While a cluster is being formed, every listed node counts as a founding member.
     const isFormed = (this.changes === 0 && !this.joins) || this.isFormed();
     return members.some(({ node, data }) => node === self.node && (data === FORMED ? isFormed : data === generation));
   }

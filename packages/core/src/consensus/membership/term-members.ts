@@ -7,36 +7,36 @@ import { Electorate, type Voters } from './electorate.js';
 import { Members } from './members.js';
 import { eraOfTerm, firstThatCounts, isTakingOver, settledTerm, termOf } from './term.js';
 
-/** What a group began with that has no log to decide on its members. */
+/** The initial membership of a group that has no log of its own to decide it. */
 export interface FirstMembers {
   readonly quorum: QuorumSystem;
   readonly began: Pick<Topology, 'nodes' | 'roles'>;
-  /** This node came later, so it is none of those that form the cluster, though it may have the name of one. */
+  /** True if this node joins an existing cluster. It is then not a founding member, though it may have the name of one. */
   readonly joins: boolean;
-  /** Whether a group with a log decides who the members are. Without one they never change. */
+  /** True if a group with a log decides the membership. Otherwise it never changes. */
   readonly follows: boolean;
-  /** Those of other acceptors. Throws `ConfigurationError` (`BAD_QUORUMS`). */
+  /** Builds the quorums for another set of acceptors. Throws `ConfigurationError` (`BAD_QUORUMS`). */
   quorumsOf(acceptors: readonly string[]): QuorumSystem;
 }
 
-/** Who counts at the ballots of a term. */
+/** The acceptors and proposers that count at the ballots of a term. */
 export interface Term {
   readonly number: number;
-  /** Whose promises are needed, by `voterKey`. */
+  /** The acceptors whose promises are needed, by `voterKey`. */
   readonly electorate: Electorate;
-  /** Whose votes are, by name: others do not vote. */
+  /** The quorums for votes, by node name. Other nodes do not vote. */
   readonly quorum: QuorumSystem;
-  /** The same, by `voterKey`. */
+  /** The quorums for votes, by `voterKey`. */
   readonly voters: Voters;
-  /** The acceptors from whom states are being taken over. */
+  /** The previous acceptors, while state is being migrated from them. */
   readonly before: Voters | undefined;
-  /** In the order of their names. */
+  /** The proposers, sorted by name. */
   readonly proposers: readonly string[];
 }
 
-/** The members of a group that has no log to decide on them, and who counts in which term. A group that has a log does so for it. */
+/** The membership of a group without a log, and the voters of each term. Another group's log decides the membership. */
 export class TermMembers extends Members {
-  /** Those that were needed: what is known of a term does not change. */
+  /** Cache of the terms used so far. A term never changes once it is known. */
   readonly #terms = new Map<number, Term>();
 
   constructor({ began, quorum, quorumsOf, follows, joins }: FirstMembers) {
@@ -49,32 +49,32 @@ export class TermMembers extends Members {
     return true;
   }
 
-  /** The term of a ballot. Where members never change, rounds mean nothing else. */
+  /** Returns the term of a ballot. With static membership, rounds do not encode a term, so it is always 0. */
   termOf({ round }: Pick<Ballot, 'round'>): number {
     return this.canChange ? termOf(round) : 0;
   }
 
-  /** The last term that has begun for sure. */
+  /** The latest term that has certainly started. */
   get settled(): number {
     return settledTerm(this.membership.settled.era);
   }
 
-  /** The acceptors that know what was decided: those before the last change, too, until that is settled. */
+  /** The acceptors to ask about decisions. Includes the previous acceptors until the last change is settled. */
   get asked(): readonly string[] {
     return this.needed('acceptor');
   }
 
-  /** Who counts in that term; undefined if that is not known here, or forgotten. */
+  /** Returns the members that count in a term, or undefined if the term is not known here or has been evicted. */
   in(number: number): Term | undefined {
     const known = this.#terms.get(number) ?? this.#in(number);
     if (known !== undefined) this.#terms.set(number, known);
     return known;
   }
 
-  /** Whether that node, with the data that it has now, may have ballots in that term. */
+  /** Returns true if the node, with this generation, may use ballots in the term. */
   mayPropose(node: string, generation: string, term: number): boolean {
     const { newest, before } = this.membership;
-    // It may have the name of one that the cluster began with, and is none.
+    // A joining node may share the name of a founding member without being one.
     if (this.joins && newest.version === 0) return false;
     const configurations = isTakingOver(term) ? [newest, before] : [configurationOf(this.membership, eraOfTerm(term))];
     for (const configuration of configurations) {
@@ -84,7 +84,7 @@ export class TermMembers extends Members {
     return false;
   }
 
-  /** Whether that node, with the data that it has now, has no ballots any more, and gets none unless it is added. */
+  /** Returns true if the node, with this generation, can no longer use ballots unless it is added again. */
   isOutside(node: string, generation: string): boolean {
     const { newest, settled } = this.membership;
     return newest.version > 0 && settled.era >= newest.era && !this.mayPropose(node, generation, this.settled);
@@ -95,7 +95,7 @@ export class TermMembers extends Members {
     const era = eraOfTerm(number);
     const configuration = configurationOf(this.membership, era);
     const before = isTakingOver(number) ? configurationOf(this.membership, era - 1) : undefined;
-    // Of the members of an era it is known whether they count alone.
+    // A term is known only if it is clear whether the era's members count on their own or jointly with the previous era's.
     if (configuration === undefined || (isTakingOver(number) ? before === undefined : settled.era < era)) return undefined;
     const voters = this.votersIn(configuration);
     const votersBefore = before && this.votersIn(before);

@@ -1,42 +1,46 @@
 import type { Ballot } from '../ballot.js';
 
 /**
- * Terms: which members count at a ballot, in a group that has no log to decide on them. Each change of members begins two. In the first,
- * an odd one, states are still being taken over from the acceptors before it, so phase 1 asks these too. In the second, an even one, nobody
- * needs them any more. Term 0 is that which the cluster began with. (`RULES.md` §3.6)
+ * Max number of rounds in a term.
  *
- * A ballot's round tells its term: rounds count up from one term to the next. Every change of a register takes a round, and versions need some for
- * each proposer, so there are more of them in a term than in an era of a log.
+ * A term is a reconfiguration phase (not a Raft term): it determines which members count at a ballot in a group without a log. Each
+ * membership change starts two terms. The first, odd one is a joint configuration: state is still being migrated from the previous
+ * acceptors, so phase 1 asks them too. In the second, even one they are no longer needed. Term 0 is the initial configuration. (`RULES.md`
+ * §3.6)
+ *
+ * A ballot's round encodes its term, and rounds increase from one term to the next. Every change of a register uses a round, and versions
+ * need some for each proposer, so a term has more rounds than an era of a log.
  */
 
 const ROUNDS = 2 ** 41;
 
-/** Of a ballot, or of the version of a state. */
+/** Returns the term of a ballot's round, or of a state's version. */
 export const termOf = (round: number): number => Math.floor(round / ROUNDS);
 
-/** Below every round of the term that a ballot may have. */
+/** Returns the base round of a term. All of the term's ballots have higher rounds. */
 export const beginOf = (term: number): number => term * ROUNDS;
 
-/** The era of the configuration whose acceptors vote in that term. */
+/** Returns the era of the configuration whose acceptors vote in the term. */
 export const eraOfTerm = (term: number): number => Math.ceil(term / 2);
 
-/** The term in which states are taken over from the era before. */
+/** Returns the joint term of an era, in which state is migrated from the previous era. */
 export const takingOver = (era: number): number => 2 * era - 1;
 
-/** The term in which only the members of that era count. */
+/** Returns the stable term of an era, in which only its own members count. */
 export const settledTerm = (era: number): number => 2 * era;
 
+/** Returns true for a joint term, in which state is still being migrated. */
 export const isTakingOver = (term: number): boolean => term % 2 === 1;
 
 /**
- * The first term whose votes count at ballots of that one. What was chosen before it was written again since, unless its key was deleted: an
- * acceptor that has come back with its old data must not bring that to life again.
+ * Returns the first term whose votes count at ballots of `term`. Every value chosen earlier has since been rewritten, unless its key was
+ * deleted, and an acceptor that returns with old data must not resurrect such a key.
  */
 export const firstThatCounts = (term: number): number => Math.max(0, isTakingOver(term) ? term - 2 : term - 1);
 
-/** No honest node skips more rounds at once. */
+/** Max number of rounds that a correct node skips at once. */
 const LARGEST_LEAP = 2 ** 32;
 
-/** Whether to believe in `ballot`, of a term that there is. `known`: the highest round that was heard of. */
+/** Returns true if `ballot`, of an existing term, is not implausibly far ahead of `known`, the highest round seen. */
 export const isPlausible = ({ round }: Ballot, known: number, term: number): boolean =>
   round - Math.max(known, beginOf(term)) <= LARGEST_LEAP;
