@@ -4,38 +4,38 @@ import type { Entry } from '../../replication/entry.js';
 import type { Ballot, Step } from '../ballot.js';
 
 /**
- * Reads the messages and the data of a protocol's acceptors, for checkers that must know what binds an acceptor: what others have
- * received from it, which cannot be taken back, and what it recovers when it starts again.
+ * Interprets the messages and persisted data of a protocol's acceptors, for checkers that need to know an acceptor's commitments: the
+ * promises and votes that others have received, which are irrevocable, and the ones that it recovers at a restart.
  */
 export interface AcceptorEvidence {
   /** The role that promises and votes. */
   readonly acceptor: string;
-  /** The roles that receive its promises and votes, and the kinds of these messages. */
+  /** `hearers` are the roles that receive the acceptor's promises and votes, and `kinds` are the kinds of these messages. */
   readonly hearers: readonly string[];
   readonly kinds: readonly string[];
-  /** The promise and votes that an acceptor reports by this message; undefined if there are none. */
+  /** Returns the promise and votes that an acceptor reports in this message, or undefined if there are none. */
   told(message: Message): Told | undefined;
-  /** What an acceptor knows when it starts with this data. */
+  /** Returns the state that an acceptor recovers from this data. */
   began(recovered: RecoveredRole): Memory;
 }
 
-/** It has promised `ballot` and, if `first` and `count` are given, voted at it for that many consecutive slots. */
+/** An acceptor's report that it has promised `ballot` and, if `first` and `count` are given, voted at it in `count` consecutive slots. */
 export interface Told {
   readonly ballot: Step;
   readonly first?: number;
   readonly count?: number;
-  /** Where members change, the generation of the data by which it is a member; '' if it is one from the beginning. */
+  /** In a group with reconfiguration, the generation under which the acceptor is a member, or '' for a founding member. */
   readonly by?: string;
 }
 
-/** What an acceptor knows when a life begins. */
+/** The state that an acceptor recovers at the start of an incarnation. */
 export interface Memory {
   readonly promised: Ballot;
   /** The last vote of each slot from `truncatedBelow` on. */
   readonly votes: Iterable<{ readonly slot: number; readonly ballot: Step; readonly entry: Entry }>;
   readonly truncatedBelow: number;
-  /** It knows that something is chosen in each slot below this one, where it need not have voted for that. */
+  /** The acceptor knows that every slot below this one is chosen, even if it did not vote there. */
   readonly settledBelow?: number;
-  /** By how much log time is ahead of the time of day of its machine, ms, as far as that is on record. */
+  /** The recorded offset in ms by which log time is ahead of the machine's wall clock, if any. */
   readonly ahead?: number | undefined;
 }

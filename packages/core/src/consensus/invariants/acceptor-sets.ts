@@ -2,17 +2,17 @@ import type { Ballot, Step } from '../ballot.js';
 import type { QuorumSystem } from '../quorum.js';
 import { BY_NAME, type Owners } from './owners.js';
 
-/** One bit for each acceptor. */
+/** Max number of acceptors in a bitset, which has one bit for each. */
 const MAX_ACCEPTORS = 31;
 
-/** Sets of acceptors as bits of a number, which are cheap to make, join and compare. Whether a set is a quorum is computed once. */
+/** Represents sets of acceptors as bitmasks, which are cheap to build, merge and compare. Caches whether a set is a quorum. */
 export class AcceptorSets {
   readonly #bits = new Map<string, number>();
-  /** How promises are ascribed to acceptors. */
+  /** Maps promises to the acceptors that made them. */
   readonly owners: Owners = BY_NAME;
-  /** Whether the acceptors are always the same. */
+  /** True if the set of acceptors never changes. */
   readonly areFixed: boolean = true;
-  /** By step, and then by set. */
+  /** Cache for `isPhase2`, by step and then by set. */
   readonly #phase2 = new Map<number, Map<number, boolean>>();
 
   constructor(readonly quorum: QuorumSystem) {
@@ -21,12 +21,12 @@ export class AcceptorSets {
     for (const [i, node] of members.entries()) this.#bits.set(node, 1 << i);
   }
 
-  /** The set of this acceptor alone; empty if the node is not an acceptor. */
+  /** Returns the set that contains only this acceptor, or the empty set if the node is not an acceptor. */
   only(node: string): number {
     return this.#bits.get(node) ?? 0;
   }
 
-  /** Whether a value is chosen if this whole set votes for it at that step. */
+  /** Returns true if a value is chosen once the whole set votes for it at this step. */
   isPhase2(set: number, { step = 0 }: Step): boolean {
     let known = this.#phase2.get(step);
     if (known === undefined) this.#phase2.set(step, (known = new Map()));
@@ -35,7 +35,7 @@ export class AcceptorSets {
     return is;
   }
 
-  /** Whose votes count at a ballot. */
+  /** Returns the acceptors whose votes count at a ballot. */
   votersAt(_: Ballot): readonly string[] {
     return this.quorum.members;
   }

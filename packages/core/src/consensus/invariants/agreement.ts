@@ -10,9 +10,9 @@ import type { Invariant, Observer, Report } from './observer.js';
 import { VoteHistory } from './vote-history.js';
 
 /**
- * Agreement (Lamport, Paxos Made Simple, §2.1: only a single value is chosen): in all of history, a slot has one
- * entry, also if that is a no-op. It is the one for which a phase-2 quorum's votes at one ballot were received, which a leader takes for
- * chosen, and which a learner executes.
+ * Agreement (Lamport, Paxos Made Simple, §2.1: only a single value is chosen): over the whole history, a slot has one entry, which may be a
+ * no-op. The entry for which a phase-2 quorum's votes at one ballot were received, the entry that a leader considers chosen, and the entry
+ * that a learner executes are all the same.
  */
 export const agreement = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'Agreement',

@@ -4,16 +4,17 @@ import type { ConsensusEvent } from '../trace-events.js';
 import type { Invariant, Observer, Report } from './observer.js';
 
 /**
- * BallotUnique (Lamport, The Part-Time Parliament, §2.1, B1; `RULES.md` §1): only the owner of a ballot stands for election with
- * it, and only in one life. Once an acceptor has received it, no later life may use it. If a crash came before that, a later life may.
+ * BallotUnique (Lamport, The Part-Time Parliament, §2.1, B1; `RULES.md` §1): only the owner of a ballot campaigns with it, and only in one
+ * incarnation. Once an acceptor has received the ballot, no later incarnation may use it. After a crash before that point, it may be
+ * reused.
  */
 export const ballotUnique: Invariant = { name: 'BallotUnique', watch: (report) => new BallotUnique(report) };
 
 class BallotUnique implements Observer {
   readonly traces = ['stand', 'propose', 'promise', 'vote'];
-  /** By node, the rounds of its own ballots that somebody heard of. */
+  /** By node, the rounds of its ballots that an acceptor has received. */
   readonly #used = new Map<string, Set<number>>();
-  /** By node, the ballot that its present life stood with last. */
+  /** By node, the last ballot that its current incarnation campaigned with. */
   readonly #standing = new Map<string, Ballot>();
 
   constructor(private readonly report: Report) {}

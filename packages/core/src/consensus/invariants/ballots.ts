@@ -14,8 +14,8 @@ import { safeAt } from './safe-at.js';
 import { voteGuard } from './vote-guard.js';
 
 /**
- * What must hold of any protocol that chooses by ballots and votes, slot by slot. `changes`: where its log may
- * change who the acceptors are, which are first those of `quorum`.
+ * Returns the safety invariants of any protocol that chooses values slot by slot with ballots and votes. Pass `changes` if the log can
+ * reconfigure the acceptors, which are initially the members of `quorum`.
  */
 export const ballotInvariants = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): readonly Invariant[] => [
   quorumValid(quorum, changes),

@@ -11,25 +11,25 @@ import { MembersInLog } from './changing-members.js';
 import { type Invariant, type Observer, observing } from './observer.js';
 import type { Owners } from './owners.js';
 
-/** A group whose members are those of a log on the same nodes. */
+/** Describes a group that inherits its membership from a log on the same nodes. */
 export interface BesideLog {
-  /** That with which the cluster begins. */
+  /** The initial topology of the cluster. */
   readonly topology: Pick<Topology, 'nodes' | 'roles'>;
-  /** As the group was given; `majority` unless said. */
+  /** The group's quorums. Default: `majority`. */
   readonly quorums?: Quorums;
-  /** The names of the group, and of that log. */
+  /** The names of the dependent group and of the log that it follows. */
   readonly group: string;
   readonly log: string;
 }
 
-/** An observer that must know which terms there are. */
+/** An observer that is notified when a term starts. */
 export interface TermObserver extends Observer {
   begun(term: number): void;
 }
 
 const groupOf = (event: TraceEvent): unknown => event.group;
 
-/** The same observer, which sees nothing of other groups. */
+/** Wraps an observer so that it sees only the events of one group. */
 const inGroup = (group: string, observer: Observer): Observer =>
   observing(observer, {
     received: (envelope) => {
@@ -43,13 +43,13 @@ const inGroup = (group: string, observer: Observer): Observer =>
     },
   });
 
-/** The same invariant of one of several groups. */
+/** Restricts an invariant to one of several groups. */
 export const ofGroup = (group: string, invariant: Invariant): Invariant => ({
   ...invariant,
   watch: (report, clocksOf) => inGroup(group, invariant.watch(report, clocksOf)),
 });
 
-/** The observer of a group that follows a log: that says who the members are, and which terms have begun. */
+/** Builds the observer of a group that follows a log. The log determines the members, and which terms have started. */
 export const besideLog = (
   { group, log, topology, quorums }: BesideLog,
   make: (members: MembersInLog, owners: Owners) => TermObserver,
@@ -75,14 +75,14 @@ export const besideLog = (
         members.applied(event as ApplyEvent);
         if (members.newest > 0) begin(takingOver(members.newest));
       } else if (event.event === 'propose') {
-        // That an era is settled is true when it is proposed, so whoever hears of it may go by it.
+        // An era is already settled when the entry is proposed, so any node that learns of the proposal may act on it.
         for (const entry of (event as ProposeEvent).entries) if (entry.type === EntryType.Settled) begin(settledTerm(settledIn(entry).era));
       }
     },
   });
 };
 
-/** Ballots of such a group belong to terms. */
+/** `Owners` for a group that follows a log, whose ballots belong to terms rather than eras. */
 class OwnersByTerm implements Owners {
   constructor(private readonly members: MembersInLog) {}
 

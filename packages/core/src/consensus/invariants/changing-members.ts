@@ -12,13 +12,13 @@ import { AcceptorSets } from './acceptor-sets.js';
 import { type Observer, observing } from './observer.js';
 import { BY_NAME, type Owners } from './owners.js';
 
-/** For a group whose members change: those that it begins with, and the rule that makes the quorums of others. */
+/** Describes a group with reconfiguration: its initial members, and the rule that builds the quorums of later configurations. */
 export interface ChangingMembers {
   readonly topology: Pick<Topology, 'nodes' | 'roles'>;
   readonly quorums: GroupQuorums;
 }
 
-/** Who votes in an era, and which of them are a quorum. */
+/** The voters of an era and their quorums. */
 export interface Electorate {
   readonly members: readonly string[];
   readonly proposers: readonly string[];
@@ -27,16 +27,16 @@ export interface Electorate {
 }
 
 /**
- * The members of a group, as its log decides them: by era, each with the generation of its data. Known as soon as a learner has executed
- * the entry, which no ballot of the era can precede. (`RULES.md` §4.5)
+ * Tracks, for checkers, the membership that a group's log decides: the members of each era, with their generations. An era is known as soon
+ * as a learner has executed its entry, which precedes every ballot of that era. (`RULES.md` §4.5)
  */
 export class MembersInLog implements Owners {
   readonly #eras = new Map<number, { readonly configuration: Configuration; readonly quorum: QuorumSystem }>();
   readonly #electorates = new Map<number, Electorate>();
-  /** The generation of the data that a node has, and of the first that it had. */
+  /** Each node's current generation (`#present`) and its first one (`#first`). */
   readonly #present = new Map<string, string>();
   readonly #first = new Map<string, string>();
-  /** Every slot below it was executed by some learner. */
+  /** Every slot below this one has been executed by some learner. */
   #next = 0;
   #membership: Membership | undefined;
 
@@ -50,7 +50,7 @@ export class MembersInLog implements Owners {
 
   readonly quorums: GroupQuorums;
 
-  /** Who votes at the ballots of an era. Acceptors are known by the data that they have: who lost those is somebody else. */
+  /** Returns the voters of an era. Acceptors are identified by generation, so a node that lost its data is a different voter. */
   electorate(era: number): Electorate {
     let known = this.#electorates.get(era);
     if (known === undefined) this.#electorates.set(era, (known = this.#electorateIn(era)));
@@ -71,12 +71,12 @@ export class MembersInLog implements Owners {
     };
   }
 
-  /** The last era that the log has decided. */
+  /** The latest era that the log has decided. */
   get newest(): number {
     return this.#membership?.newest.era ?? 0;
   }
 
-  /** The last era that the log has ended the one before of. */
+  /** The latest settled era: the log has ended the era before it. */
   get settled(): number {
     return this.#membership?.settled.era ?? 0;
   }
@@ -104,7 +104,7 @@ export class MembersInLog implements Owners {
     return this.#eras.get(era)?.quorum;
   }
 
-  /** Whether a configuration lists the node in this role, with these data. */
+  /** Returns true if the era's configuration lists the node in this role, with the generation `data`. */
   lists(era: number, role: string, node: string, data: string): boolean {
     return this.dataOf(era, role, node) === data;
   }
@@ -121,14 +121,14 @@ export class MembersInLog implements Owners {
     return this.dataOf(eraOf(ballot), 'acceptor', node) ?? this.present(node);
   }
 
-  /** Those by which a configuration lists the node in this role. */
+  /** Returns the generation with which the era's configuration lists the node in this role. */
   dataOf(era: number, role: string, node: string): string | undefined {
     const configuration = this.configuration(era);
     const member = configuration && playing(configuration, role).find((one) => one.node === node);
     return member && this.#named(node, member.data);
   }
 
-  /** Who was there from the beginning is known by its name: those are the first data that it had. */
+  /** Resolves a listed generation. A founding member is listed only by name, which stands for its first generation. */
   #named(node: string, data: string): string {
     return data === FORMED ? (this.#first.get(node) ?? node) : data;
   }
@@ -143,12 +143,12 @@ export class MembersInLog implements Owners {
   }
 }
 
-/** Sets of acceptors where each era has its own. */
+/** `AcceptorSets` for a group in which each era has its own acceptors. */
 class SetsByEra extends AcceptorSets {
   override readonly owners: Owners;
   override readonly areFixed = false;
   readonly #names: string[] = [];
-  /** By era and step, and then by set: whether it is a phase-2 quorum. */
+  /** Cache for `isPhase2`, by era and step, and then by set. */
   readonly #chosen = new Map<string, Map<number, boolean>>();
 
   constructor(private readonly inLog: MembersInLog) {
@@ -156,7 +156,7 @@ class SetsByEra extends AcceptorSets {
     this.owners = inLog;
   }
 
-  /** Of whoever votes at all: which votes count is decided by era. */
+  /** Assigns a bit to any node that votes. The era determines which votes count. */
   override only(node: string): number {
     let at = this.#names.indexOf(node);
     if (at < 0) at = this.#names.push(node) - 1;
@@ -183,7 +183,7 @@ class SetsByEra extends AcceptorSets {
   }
 }
 
-/** An observer that counts votes: with sets of these acceptors or, where they change, of those in the log. */
+/** Builds an observer that counts votes, using the acceptors of `quorum` or, with `changes`, the acceptors that the log lists. */
 export const counting = (
   quorum: QuorumSystem,
   changes: ChangingMembers | undefined,
@@ -194,14 +194,14 @@ export const counting = (
   return following(members, make(new SetsByEra(members)));
 };
 
-/** An observer that ascribes promises to acceptors. */
+/** Builds an observer that attributes promises to acceptors. */
 export const ascribing = (changes: ChangingMembers | undefined, make: (owners: Owners) => Observer): Observer => {
   if (changes === undefined) return make(BY_NAME);
   const members = new MembersInLog(changes);
   return following(members, make(members));
 };
 
-/** The same observer, which besides keeps `members` up to date. */
+/** Wraps an observer so that it also keeps `members` up to date. */
 export const following = (members: MembersInLog, observer: Observer): Observer => {
   const { traces } = observer;
   return observing(observer, {

@@ -12,9 +12,9 @@ import type { Owners } from './owners.js';
 import { VoteHistory } from './vote-history.js';
 
 /**
- * DurableReply (`RULES.md` §10): an acceptor has truly made every promise and vote that others have received from it, and
- * each of its later lives recovers them, or never promises or votes. So an old copy of its data does no harm if it is refused. A lost
- * disk is excused here: VoteGuard checks that its node never votes again.
+ * DurableReply (`RULES.md` §10): an acceptor has really made every promise and vote that others have received from it, and each later
+ * incarnation either recovers them or never promises or votes. A stale copy of its data is therefore harmless if it is refused. A lost disk
+ * is exempt here: VoteGuard checks that its node never votes again.
  */
 export const durableReply = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'DurableReply',
@@ -25,13 +25,13 @@ export const durableReply = (quorum: QuorumSystem, evidence: AcceptorEvidence, c
 
 /** The promises and votes that others have received from an acceptor. */
 interface Said {
-  /** The highest ballot at which it ever promised or voted, whether others know or not, and whatever crashes there were. */
+  /** The highest ballot at which the acceptor ever promised or voted, across crashes, whether or not others received it. */
   made: Ballot;
-  /** The highest ballot that it promised or voted at. */
+  /** The highest ballot of the acceptor's received promises and votes. */
   promised: Ballot;
-  /** By slot, the highest ballot that it voted at. */
+  /** By slot, the highest ballot of the acceptor's received votes. */
   readonly votes: (Step | undefined)[];
-  /** Everything below it was truncated when its present life began. */
+  /** All slots below this one were truncated when the acceptor's current incarnation started. */
   below: number;
 }
 
@@ -41,11 +41,11 @@ class DurableReply implements Observer {
   readonly #owners: Owners;
   readonly #said = new Map<string, Said>();
   readonly #lost = new Set<string>();
-  /** By acceptor, what its present life lacked when it began, in words. */
+  /** By acceptor, a description of the promise or vote that its current incarnation failed to recover. */
   readonly #missing = new Map<string, string>();
 
   constructor(
-    /** All votes ever cast, also those that a crash took back. */
+    /** All votes ever cast, including the ones lost in a crash. */
     private readonly history: VoteHistory,
     private readonly evidence: AcceptorEvidence,
     private readonly report: Report,
@@ -111,7 +111,7 @@ class DurableReply implements Observer {
       );
     const found = new Map<number, Step>();
     for (const { slot, ballot } of votes) found.set(slot, ballot);
-    // What it truncated in its last life counts only if it still knows that: otherwise those slots would look free.
+    // A truncation by the previous incarnation counts only if it was recovered. Otherwise the truncated slots would look free.
     said.below = Math.max(said.below, truncatedBelow);
     for (let slot = said.below; slot < said.votes.length; slot++) {
       const ballot = said.votes[slot] ?? NO_BALLOT;

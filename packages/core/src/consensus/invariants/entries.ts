@@ -1,7 +1,7 @@
 import { digestBytes } from '../../encoding/digest.js';
 import { type Entry, EntryType } from '../../replication/entry.js';
 
-/** A digest of the parts of an entry that make it one value and not another. */
+/** Returns a digest of the fields that identify an entry as a value. */
 export const digestOf = (entry: Entry): number => {
   const { type, time, session, seq, floor } = entry;
   let digest = digestBytes(entry.payload);
@@ -15,7 +15,7 @@ export const digestOf = (entry: Entry): number => {
 let lastEntries: readonly Entry[] = [];
 let lastDigests: readonly number[] = [];
 
-/** Of each entry. All checkers look at the same event, one after another, so only the last answer is kept. */
+/** Returns the digest of each entry. Caches only the last result, because all checkers process the same event in turn. */
 export const digestsOf = (entries: readonly Entry[]): readonly number[] => {
   if (entries !== lastEntries) {
     lastEntries = entries;
@@ -27,7 +27,7 @@ export const digestsOf = (entries: readonly Entry[]): readonly number[] => {
 let lastEntry: Entry | undefined;
 let lastDigest = 0;
 
-/** As `digestOf`, for an event of one entry that many look at. */
+/** Like `digestOf`, but caches the last result, for a single-entry event that many checkers process. */
 export const digestOnce = (entry: Entry): number => {
   if (entry !== lastEntry) {
     lastEntry = entry;
@@ -45,6 +45,6 @@ const WORDS = {
   [EntryType.Settled]: 'the end of an era',
 } as const;
 
-/** An entry in words, for violations. */
+/** Returns a human-readable description of an entry, for violation reports. */
 export const describeEntry = ({ type, session, seq, time }: Entry): string =>
   `${type === EntryType.Batch ? `batch ${seq} of session ${session}` : WORDS[type]} at log time ${time}`;

@@ -1,7 +1,7 @@
 import type { TraceEvent } from '../../actor/effect.js';
 import type { Coverage } from './observer.js';
 
-/** That something is traced: events of this name, where `counts` holds of them. */
+/** Creates a coverage goal that counts the traced events named `event` that satisfy `counts`. */
 export const eventCoverage = <Event extends TraceEvent>(
   name: string,
   event: Event['event'],

@@ -9,8 +9,8 @@ import type { Invariant, Observer, Report } from './observer.js';
 import { VoteHistory } from './vote-history.js';
 
 /**
- * LearnSound (Lamport, Paxos Made Simple, §2.3): a learner executes only what was chosen before, by the votes of a
- * phase-2 quorum at one ballot. A vote counts once somebody has received it.
+ * LearnSound (Lamport, Paxos Made Simple, §2.3): a learner executes only entries that were already chosen, by the votes of a phase-2 quorum
+ * at one ballot. A vote counts once it has been received.
  */
 export const learnSound = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'LearnSound',
@@ -21,7 +21,7 @@ export const learnSound = (quorum: QuorumSystem, evidence: AcceptorEvidence, cha
 class LearnSound implements Observer {
   readonly traces = ['vote', 'apply', 'truncate'];
   readonly hears: readonly string[];
-  /** By slot, the digest of the chosen entry. It is never dropped, since a learner may be far behind what acceptors have truncated. */
+  /** By slot, the digest of the chosen entry. Never dropped, because a learner may lag far behind the acceptors' truncation point. */
   readonly #chosen: number[] = [];
 
   constructor(

@@ -4,30 +4,33 @@ import type { TraceEvent } from '../../actor/effect.js';
 import type { Envelope } from '../../actor/envelope.js';
 import type { GroupStatus } from '../../wiring/protocol.js';
 
-/** What happens to unsynced writes in a crash: if a process is killed, the kernel keeps them all; a power cut leaves any part of them. */
+/**
+ * The kind of crash, which determines the fate of unsynced writes: after a kill the kernel keeps them all; after a power cut any subset may
+ * survive.
+ */
 export type Crash = 'kill' | 'power cut';
 
 /** A replica executed a command. */
 export interface Applied {
   readonly node: string;
-  /** Which life of the node, counted from 1. */
+  /** The node's incarnation, counted from 1. */
   readonly life: number;
   readonly slot: number;
-  /** Log time, ms. */
+  /** Log time in ms. */
   readonly time: number;
   /** The command's own id, unique in the simulation. */
   readonly op: string;
-  /** How many commands the replica had executed before, all its lives together. */
+  /** Number of commands that the replica had executed before, across all its incarnations. */
   readonly position: number;
-  /** Of the replica's state after the command. */
+  /** Digest of the replica's state after the command. */
   readonly digest: number;
 }
 
-/** A replica took over a snapshot: its own after a restart, or another's. */
+/** A replica restored a snapshot: its own after a restart, or another replica's. */
 export interface Restored {
   readonly node: string;
   readonly life: number;
-  /** All commands in it, in order. */
+  /** All commands in the snapshot, in order. */
   readonly ops: readonly string[];
   readonly digest: number;
 }
@@ -36,35 +39,40 @@ export interface Restored {
 export interface Operation {
   readonly id: string;
   readonly client: string;
-  /** The node it was handed to. */
+  /** The node to which the operation was submitted. */
   readonly node: string;
-  /** What was asked for, in the words of the workload; plain data. */
+  /** The operation's name, as defined by the workload. Plain data. */
   readonly op: string;
-  /** What it touches, where that is one thing. */
+  /** The key that the operation accesses, if there is only one. */
   readonly key?: string;
   readonly arg?: unknown;
-  /** ms. */
+  /** Time of the invocation in ms. */
   readonly invokedAt: number;
   readonly answeredAt?: number;
   readonly outcome: Outcome;
-  /** Present if done. */
+  /** The result, if the outcome is `done`. */
   readonly result?: unknown;
-  /** Why it was not done, or is unknown. */
+  /** Why the operation was not done, or why its outcome is unknown. */
   readonly reason?: string;
-  /** Of the error that its caller got. */
+  /** The code of the error that the caller received. */
   readonly code?: string;
-  /** Of an unknown outcome: ms after which it has happened or never will, if clients are told so. */
+  /**
+   * For an unknown outcome: the time in ms after which the operation has taken effect or never will, if the client is given that guarantee.
+   */
   readonly settledIn?: number | undefined;
-  /** By what it is settled then, if not by any operation that is called later: callers are told that only a read settles it, perhaps once its node has ended. */
+  /**
+   * Set if only a read settles the operation after that time, possibly only once its node has stopped. Otherwise any later operation
+   * settles it.
+   */
   readonly settledBy?: 'read' | 'read after its node';
 }
 
-/** `refused` promises that it never happened and never will; `unknown` promises nothing. */
+/** The outcome of an operation. `refused` guarantees that it never took effect and never will; `unknown` guarantees nothing. */
 export type Outcome = 'pending' | 'done' | 'refused' | 'unknown';
 
 /**
- * Sees everything that happens in a world, and forgets nothing when a node crashes. Every method is called at the moment of the event, in
- * the middle of a node's turn, and must not change anything.
+ * Receives every event of a simulated world, and keeps its state when nodes crash. Each method is called synchronously, in the middle of a
+ * node's turn, and must not modify the world.
  */
 export interface Observer {
   /** The events for which `traced` is called; by default all. Events that no observer wants cost nothing. */
@@ -73,72 +81,72 @@ export interface Observer {
   readonly hears?: readonly string[];
   booted?(node: string, life: number): void;
   crashed?(node: string, how: Crash): void;
-  /** The disk of a node was lost, and with it all that the node promised. It must not promise or vote again. */
+  /** A node lost its disk, and with it all its promises. It must not promise or vote again. */
   wiped?(node: string): void;
   applied?(event: Applied): void;
   restored?(event: Restored): void;
-  /** What a node itself traced: promises, votes, decisions. */
+  /** A node traced an event, such as a promise, a vote or a decision. */
   traced?(node: string, event: TraceEvent): void;
-  /** An actor whose role is in `recalls` starts, with the data of its earlier lives. `generation`: which data its node has. */
+  /** An actor whose role is in `recalls` starts with the data of its earlier incarnations. `generation` identifies its node's data. */
   recovered?(actor: Address, recovered: RecoveredRole, generation?: string): void;
-  /** An actor whose role is in `overhears` takes a message from its mailbox. From now on the sender is bound by it. */
+  /** An actor whose role is in `overhears` takes a message from its mailbox. From now on the message is binding for its sender. */
   received?(envelope: Envelope): void;
-  /** A node says something to its operator. */
+  /** A node logs a message. */
   logged?(node: string, level: LogLevel, message: string): void;
   invoked?(operation: Operation): void;
   answered?(operation: Operation): void;
-  /** Called from time to time with the status of a running node. */
+  /** Called periodically with the status of a running node. */
   sampled?(node: string, sample: Sample): void;
-  /** The faults are over, all nodes run and hold the same state. */
+  /** The faults have ended, and all nodes are running and hold the same state. */
   converged?(): void;
-  /** The names of dangers that the world is in now: little is missing to a fault there, so a search goes on from it. */
+  /** Returns the names of the risky states that the world is in. They are close to a failure, so a search continues from them. */
   dangers?(): readonly string[];
   /**
-   * Copies of the data of these nodes are made now: whether they hold all that is chosen; undefined if this observer does not know, or if it depends on
-   * what they know of the members.
+   * Returns true if copies of these nodes' data, taken now, would hold everything that is chosen. Undefined if this observer does not know,
+   * or if the answer depends on their view of the membership.
    */
   holdAll?(nodes: readonly string[]): boolean | undefined;
 }
 
 export type LogLevel = 'info' | 'warn' | 'error';
 
-/** The part of a node's status that samples have. */
+/** The part of a node's status that is sampled. */
 export interface Sample {
-  /** Messages that wait for a turn. */
+  /** Number of messages waiting for a turn. */
   readonly queue: number;
   readonly groups: Readonly<Record<string, GroupStatus>>;
 }
 
-/** Reports a violation in words. */
+/** Reports an invariant violation, as a human-readable message. */
 export type Report = (violation: string) => void;
 
-/** What the clocks of a machine show. Lives of its node do not change them. */
+/** The readings of a machine's clocks. Restarts of its node do not affect them. */
 export interface Clocks {
-  /** By which its node measures time, ms. It may run too fast or too slow, and never jumps. */
+  /** The monotonic clock in ms, by which the node measures time. It may drift, but never jumps. */
   readonly steady: number;
-  /** The time of day, ms since 1970. */
+  /** The wall clock, in ms since 1970. */
   readonly day: number;
 }
 
-/** Those of a machine now. */
+/** Returns the current clock readings of a node's machine. */
 export type ReadClocks = (node: string) => Clocks;
 
-/** A property of all histories. */
+/** A property that must hold in every history. */
 export interface Invariant {
-  /** Its name in verdicts. */
+  /** The invariant's name in verdicts. */
   readonly name: string;
   /** The roles for whose messages `received` is called. */
   readonly overhears?: readonly string[];
   /** The roles for which `recovered` is called. */
   readonly recalls?: readonly string[];
-  /** `clocksOf`: undefined where nobody can see the clocks of all machines. */
+  /** Creates the checker for one history. `clocksOf` is undefined if the clocks of all machines cannot be observed. */
   watch(report: Report, clocksOf?: ReadClocks): Observer;
 }
 
-/** Something that should occur in histories: what never occurred was never tested. */
+/** A coverage goal: a situation that should occur in some history, because one that never occurs is never tested. */
 export interface Coverage {
   readonly name: string;
-  /** As of an invariant. */
+  /** See `Invariant.overhears`. */
   readonly overhears?: readonly string[];
   readonly recalls?: readonly string[];
   /** The observer must call `seen` once for every occurrence. */
@@ -150,7 +158,7 @@ const METHODS = [
   ...(['invoked', 'answered', 'sampled', 'converged', 'dangers', 'holdAll'] as const),
 ];
 
-/** The same observer, but for what `others` has. */
+/** Returns a copy of `observer` in which the members of `others` override its own. */
 export const observing = (observer: Observer, others: Observer): Observer => {
   const { traces, hears } = observer;
   const methods = METHODS.flatMap((name) => {

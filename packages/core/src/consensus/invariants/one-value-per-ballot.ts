@@ -8,8 +8,8 @@ import type { Invariant, Observer, Report } from './observer.js';
 import { type Proposal, VoteHistory } from './vote-history.js';
 
 /**
- * OneValuePerBallot (Lamport, Paxos Made Simple, §2.2): a ballot proposes at most one value for a slot, over
- * all of history, and what acceptors vote for at that ballot is that value. Steps before the owner's own may have several.
+ * OneValuePerBallot (Lamport, Paxos Made Simple, §2.2): over the whole history, a ballot proposes at most one value for a slot, and
+ * acceptors vote only for that value at that ballot. Steps before the owner's own step may have several values.
  */
 export const oneValuePerBallot = (quorum: QuorumSystem, changes?: ChangingMembers): Invariant => ({
   name: 'OneValuePerBallot',

@@ -12,8 +12,8 @@ import type { Invariant, Observer, Report } from './observer.js';
 import { VoteHistory } from './vote-history.js';
 
 /**
- * OneVote (Lamport, The Part-Time Parliament, §2.1): in all its lives, an acceptor votes for at most one value in
- * a slot at a ballot. A vote that was lost in a crash before anybody received it does not count.
+ * OneVote (Lamport, The Part-Time Parliament, §2.1): across all its incarnations, an acceptor votes for at most one value per slot and
+ * ballot. A vote that was lost in a crash before it was received does not count.
  */
 export const oneVote = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'OneVote',

@@ -1,20 +1,20 @@
 import type { Ballot } from '../ballot.js';
 import type { Told } from './acceptor-evidence.js';
 
-/** Under which key an acceptor is bound by what it said. */
+/** Maps a node to the identity key under which checkers track an acceptor's promises and votes. */
 export interface Owners {
-  /** That of the node, with the data that it has now. */
+  /** Returns the key of the node with its current generation. */
   present(node: string): string;
-  /** That of whoever said this under the name of the node. */
+  /** Returns the key of the acceptor that sent this report under the node's name. */
   author(node: string, told: Told): string;
-  /** That of the node whose vote counts at a ballot. */
+  /** Returns the key of the acceptor whose vote counts under the node's name at this ballot. */
   listed(node: string, ballot: Ballot): string;
 }
 
-/** Where members never change, the name is enough. */
+/** `Owners` for static membership, where the node name is a sufficient key. */
 export const BY_NAME: Owners = { present: (node) => node, author: (node) => node, listed: (node) => node };
 
-/** Those of the acceptors `by` that have promised a ballot: by name, and by their data if they came later. */
+/** Returns the keys of the acceptors in `by` that promised a ballot. Each is given by name, plus its generation if it joined later. */
 export const authors = (
   owners: Owners,
   { ballot, by = [] }: { readonly ballot: Ballot; readonly by?: readonly string[] },

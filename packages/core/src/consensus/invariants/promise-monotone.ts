@@ -6,9 +6,9 @@ import type { Invariant } from './observer.js';
 import { Promises } from './promises.js';
 
 /**
- * PromiseMonotone (Lamport, Paxos Made Simple, §2.2, P1a): the promise of an acceptor never becomes lower, in all
- * its lives; a vote is also a promise. A promise that nobody received may be lost in a crash. An acceptor must promise nothing if it
- * starts with less than others have received, since its data is an old copy, or if its disk was lost after others had received something
+ * PromiseMonotone (Lamport, Paxos Made Simple, §2.2, P1a): an acceptor's promise never decreases, across all its incarnations; a vote is
+ * also a promise. A promise that was never received may be lost in a crash. An acceptor must promise nothing if it restarts with a lower
+ * promise than others have received, because its data is a stale copy, or if it lost its disk after others had received a promise or vote
  * (`RULES.md` §10).
  */
 export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
@@ -18,7 +18,7 @@ export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMe
   watch: (report) =>
     ascribing(changes, (owners) => {
       const promises = new Promises(evidence, owners);
-      /** By acceptor that began its present life with less than others have received, what it began with, in words. */
+      /** For each acceptor that restarted with a lower promise than others have received, a description of its recovered state. */
       const less = new Map<string, string>();
       return {
         ...promises.observer,

@@ -6,19 +6,19 @@ import type { AcceptorEvidence, Memory } from './acceptor-evidence.js';
 import type { Observer } from './observer.js';
 import { BY_NAME, type Owners } from './owners.js';
 
-/** What binds an acceptor. */
+/** The promises that bind an acceptor. */
 export interface Bound {
-  /** It votes for nothing lower: it promised this in its present life, or recovered it. */
+  /** The ballot below which the acceptor must not vote: promised in its current incarnation, or recovered. */
   promised: Ballot;
-  /** The highest of its promises that others have received: it binds all its lives. */
+  /** The highest promise that others have received from the acceptor. It binds all its incarnations. */
   told: Ballot;
-  /** Its disk was lost after others had received a promise: it must never promise or vote again under its name. */
+  /** True if the acceptor lost its disk after others had received a promise. It must never promise or vote again under its name. */
   lost: boolean;
-  /** Its disk was lost. Promises that arrive, and that it did not make since then, were on their way at that time. */
+  /** True if the acceptor lost its disk. Promises that arrive later, but that it has not made since, were in flight at the time. */
   wiped: boolean;
 }
 
-/** The promises of each acceptor, in all its lives. */
+/** Tracks, for checkers, the promises of each acceptor across all its incarnations. */
 export class Promises {
   readonly #bounds = new Map<string, Bound>();
 
@@ -27,7 +27,7 @@ export class Promises {
     private readonly owners: Owners = BY_NAME,
   ) {}
 
-  /** Keeps these promises up to date, for a checker that needs only what acceptors trace besides. */
+  /** An observer that keeps these promises up to date, for a checker that otherwise needs only the acceptors' trace events. */
   get observer(): Observer {
     return {
       hears: this.evidence.kinds,
@@ -39,12 +39,12 @@ export class Promises {
     };
   }
 
-  /** Of an acceptor with the data that it has now. */
+  /** Returns the promises of the acceptor with the node's current generation. */
   of(node: string): Bound {
     return this.#owned(this.owners.present(node));
   }
 
-  /** Of the one whose vote would count at a ballot. */
+  /** Returns the promises of the acceptor whose vote would count at this ballot. */
   at(node: string, ballot: Ballot): Bound {
     return this.#owned(this.owners.listed(node, ballot));
   }
@@ -63,14 +63,14 @@ export class Promises {
     if (compareBallots(told.ballot, bound.told) > 0) bound.told = told.ballot;
   }
 
-  /** The reason why the acceptor must not promise `ballot` or vote at it, in words; undefined if it may. */
+  /** Returns the human-readable reason why the acceptor must not promise or vote at `ballot`, or undefined if it may. */
   against(node: string, ballot: Ballot): string | undefined {
     const { promised, told, lost } = this.of(node);
     if (lost) return `though its disk was lost after it had told of ${formatBallot(told)}`;
     return compareBallots(ballot, promised) < 0 ? `after it had promised ${formatBallot(promised)}` : undefined;
   }
 
-  /** The acceptor promises `ballot`, or votes at it. */
+  /** Records that the acceptor promises or votes at `ballot`. */
   raise(node: string, ballot: Ballot): void {
     const bound = this.of(node);
     bound.promised = higherBallot(bound.promised, ballot);
@@ -83,7 +83,7 @@ export class Promises {
     if (compareBallots(bound.told, NO_BALLOT) > 0) bound.lost = true;
   }
 
-  /** What the actor recovers, if it is an acceptor. */
+  /** Handles an actor's start. Returns its recovered state if it is an acceptor. */
   begin({ node, role }: Address, recovered: RecoveredRole): Memory | undefined {
     if (role !== this.evidence.acceptor) return undefined;
     const memory = this.evidence.began(recovered);

@@ -5,9 +5,8 @@ import { type ChangingMembers, following, MembersInLog } from './changing-member
 import type { Invariant } from './observer.js';
 
 /**
- * QuorumValid (Howard, Malkhi and Spiegelman, Flexible Paxos, §3): every phase-1 quorum meets every phase-2
- * quorum. All other properties depend on these quorums, so they are checked first, before anything happens. With very many acceptors they
- * are not checked.
+ * QuorumValid (Howard, Malkhi and Spiegelman, Flexible Paxos, §3): every phase-1 quorum intersects every phase-2 quorum. All other
+ * invariants depend on this, so it is checked before anything runs. The check is skipped for very large numbers of acceptors.
  */
 export const quorumValid = (quorum: QuorumSystem, changes?: ChangingMembers): Invariant => ({
   name: 'QuorumValid',

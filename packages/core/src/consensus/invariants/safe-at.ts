@@ -13,13 +13,12 @@ import { Promises } from './promises.js';
 import { type Proposal, VoteHistory } from './vote-history.js';
 
 /**
- * SafeAt (Lamport, Paxos Made Simple, §2.2, P2c; "SafeAt" in his TLA+ specification of the Voting algorithm): when
- * a ballot proposes a value for a slot, no other value is chosen there at a lower ballot, or can still come to be.
+ * SafeAt (Lamport, Paxos Made Simple, §2.2, P2c; "SafeAt" in his TLA+ specification of the Voting algorithm): when a ballot proposes a
+ * value for a slot, no other value has been or can still be chosen there at a lower ballot.
  *
- * A value can still be chosen at ballot c if there is a phase-2 quorum of acceptors that voted for it at c, or that have not voted at c
- * and still may: no promise of theirs that is durable, or that others have received, is above c. An acceptor that lost its disk may not
- * vote any more, and its votes stay. The acceptors that voted or may vote only become fewer: one that loses its vote in a crash may vote
- * again.
+ * A value can still be chosen at ballot c if there is a phase-2 quorum in which each acceptor either voted for it at c, or has not voted at
+ * c and still may, because it has no durable or received promise above c. An acceptor that lost its disk may not vote again, but its votes
+ * remain. The set of acceptors that have voted or may vote only shrinks: one that loses its vote in a crash may vote again.
  */
 export const safeAt = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'SafeAt',
@@ -55,7 +54,7 @@ class SafeAt implements Observer {
     const memory = this.#promises.begin(actor, recovered);
     const bound = this.#promises.of(actor.node);
     if (memory === undefined || bound.lost) return;
-    // What it recovers is durable, whether anybody has received it or not.
+    // A recovered promise is durable, so it is binding whether or not it was received.
     bound.told = higherBallot(bound.told, memory.promised);
     this.history.began(actor.node, memory);
   }
@@ -95,8 +94,8 @@ class SafeAt implements Observer {
   }
 
   /**
-   * The acceptors that have not voted for this slot at this step, and still may: they have not voted at a later step of the ballot
-   * either.
+   * Returns the acceptors that have not voted in this slot at the proposal's step and still may, because they have not voted at a later
+   * step of the ballot either.
    */
   #freeAt(slot: number, { ballot }: Proposal): number {
     let voted = 0;

@@ -6,9 +6,8 @@ import type { Invariant } from './observer.js';
 import { Promises } from './promises.js';
 
 /**
- * VoteGuard (Lamport, Paxos Made Simple, §2.2, P1a): an acceptor never votes below what it has promised, in
- * this life or, if anybody heard of it, in an earlier one. One whose disk was lost after it was heard never votes again
- * (`RULES.md` §10).
+ * VoteGuard (Lamport, Paxos Made Simple, §2.2, P1a): an acceptor never votes below a promise of its current incarnation, or below a
+ * received promise of an earlier one. An acceptor that loses its disk after a promise was received never votes again (`RULES.md` §10).
  */
 export const voteGuard = (evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'VoteGuard',

@@ -5,16 +5,16 @@ import type { Memory, Told } from './acceptor-evidence.js';
 import type { AcceptorSets } from './acceptor-sets.js';
 import { digestsOf } from './entries.js';
 
-/** What a ballot proposes in a slot, and who voted for it. */
+/** The entry that a ballot proposes in a slot, and its voters. */
 export interface Proposal {
   readonly ballot: Step;
   readonly entry: Entry;
   readonly digest: number;
-  /** The node that proposed it or, if that was not seen, the first that voted for it. */
+  /** The node that proposed the entry or, if the proposal was not observed, the first node that voted for it. */
   readonly node: string;
-  /** The acceptors that voted for it, without those that lost the vote in a crash before anybody received it. */
+  /** Bitmask of the acceptors that voted for the entry, excluding votes that were lost in a crash before they were received. */
   votes: number;
-  /** Those whose vote somebody has received. */
+  /** Bitmask of the acceptors whose vote has been received. */
   told: number;
 }
 
@@ -23,28 +23,28 @@ type EachVote = (slot: number, proposal: Proposal) => void;
 const NONE: readonly Proposal[] = [];
 
 /**
- * All proposals and votes that were ever made, by slot: they decide what is chosen, and what can still be chosen (Lamport, Paxos Made
- * Simple, §2.2). Slots that every acceptor has truncated are dropped.
+ * Records, for checkers, all proposals and votes by slot. They determine which value is chosen, and which can still be chosen (Lamport,
+ * Paxos Made Simple, §2.2). Slots that every acceptor has truncated are dropped.
  */
 export class VoteHistory {
   readonly #slots = new Map<number, Proposal[]>();
-  /** By acceptor. */
+  /** The truncation point of each acceptor. */
   readonly #truncated = new Map<string, number>();
   #below = 0;
 
   constructor(readonly acceptors: AcceptorSets) {}
 
-  /** Slots below it were dropped. */
+  /** Slots below this one have been dropped. */
   get below(): number {
     return this.#below;
   }
 
-  /** In the order in which they were first seen. */
+  /** Returns the proposals in a slot, in the order in which they were first seen. */
   in(slot: number): readonly Proposal[] {
     return this.#slots.get(slot) ?? NONE;
   }
 
-  /** The same proposal, seen before. */
+  /** Returns the matching proposal, if it was seen before. */
   find(ballot: Step, slot: number, entry: Entry, digest: number): Proposal | undefined {
     const proposals = this.#slots.get(slot);
     if (proposals === undefined) return undefined;
@@ -55,7 +55,7 @@ export class VoteHistory {
     return undefined;
   }
 
-  /** A proposal that was not seen before. */
+  /** Records a new proposal. */
   add(node: string, ballot: Step, slot: number, entry: Entry, digest: number): Proposal {
     const proposal: Proposal = { ballot, entry, digest, node, votes: 0, told: 0 };
     if (slot < this.#below) return proposal;
@@ -65,7 +65,7 @@ export class VoteHistory {
     return proposal;
   }
 
-  /** An acceptor votes. */
+  /** Records an acceptor's votes. */
   vote(node: string, { ballot, first, entries }: VoteEvent, each?: EachVote): void {
     const voter = this.acceptors.only(node);
     const digests = digestsOf(entries);
@@ -78,8 +78,8 @@ export class VoteHistory {
   }
 
   /**
-   * As `vote`, for checkers that rely on one vote an acceptor and step: an earlier vote there that nobody has received was lost in a
-   * crash. At a fast step the acceptor may then vote for another value.
+   * Like `vote`, for checkers that assume one vote per acceptor and step. Discards an earlier vote at that step that was never received,
+   * because it was lost in a crash. At a fast step the acceptor may then vote for another value.
    */
   recast(node: string, event: VoteEvent): void {
     const voter = this.acceptors.only(node);
@@ -89,7 +89,7 @@ export class VoteHistory {
     });
   }
 
-  /** Somebody receives the promise and votes of an acceptor, if a message holds any. `each` is called for those votes that were seen. */
+  /** Marks the votes in an acceptor's message, if it has any, as received. Calls `each` for every such vote that was seen being cast. */
   hear(node: string, told: Told | undefined, each?: EachVote): void {
     if (told?.first === undefined || told.count === undefined) return;
     const { ballot, first, count } = told;
@@ -99,14 +99,16 @@ export class VoteHistory {
     }
   }
 
-  /** As `hear`, but `each` is called only for votes that somebody has now received from a phase-2 quorum: their value is chosen. */
+  /**
+   * Like `hear`, but calls `each` only for proposals whose votes have been received from a phase-2 quorum, so that their value is chosen.
+   */
   hearChosen(node: string, told: Told | undefined, each: EachVote): void {
     this.hear(node, told, (slot, vote) => {
       if (this.acceptors.isPhase2(vote.told, vote.ballot)) each(slot, vote);
     });
   }
 
-  /** Somebody receives one vote. Undefined if it was never seen. */
+  /** Marks one vote as received. Returns its proposal, or undefined if the vote was never seen being cast. */
   tell(node: string, ballot: Step, slot: number): Proposal | undefined {
     const proposals = this.#slots.get(slot);
     if (proposals === undefined) return undefined;
@@ -120,7 +122,7 @@ export class VoteHistory {
     return undefined;
   }
 
-  /** An acceptor starts. Votes that are not in its data and that nobody has received count as never cast. */
+  /** Handles an acceptor's start. Votes that it did not recover and that were never received count as never cast. */
   began(node: string, { votes, truncatedBelow }: Memory): void {
     const voter = this.acceptors.only(node);
     const found = new Map<number, Step>();
@@ -133,9 +135,9 @@ export class VoteHistory {
     }
   }
 
-  /** An acceptor forgets what is below `below`. */
+  /** Records that an acceptor has truncated the slots below `below`. */
   truncated(node: string, below: number): void {
-    // Who is no member any more may never forget anything.
+    // Drop nothing if members change, because a removed acceptor may never truncate.
     if (!this.acceptors.areFixed || this.acceptors.only(node) === 0) return;
     this.#truncated.set(node, below);
     const { members } = this.acceptors.quorum;
