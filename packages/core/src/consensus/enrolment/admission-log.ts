@@ -9,22 +9,22 @@ export interface NodeRecord {
   readonly epoch: Epoch;
 }
 
-/** What an acceptor must remember to decide who may vote, itself included. */
+/** The state that an acceptor persists to decide which nodes may vote, including itself. */
 export interface AdmissionState {
-  /** Its own epochs, with the present one. */
+  /** This acceptor's own epochs, including the current one. */
   epochs: Epochs;
-  /** Its records of the nodes that may vote or lead. */
+  /** This acceptor's records of the nodes that may vote or lead. */
   readonly enrolled: Map<string, NodeRecord>;
-  /** Every acceptor has recorded this node's generation. */
+  /** True once every acceptor has recorded this node's generation. */
   formed: boolean;
-  /** The `QuorumSystem.fingerprint` of the quorums under which it was formed; '' before. */
+  /** The `QuorumSystem.fingerprint` of the quorums under which this acceptor was formed, or '' until then. */
   quorums: string;
 }
 
-/** The state of an acceptor that never started. */
+/** Returns the state of an acceptor that has never started. */
 export const noAdmission = (): AdmissionState => ({ epochs: NO_EPOCHS, enrolled: new Map(), formed: false, quorums: '' });
 
-/** The first byte of a record: an acceptor's own records have others. */
+/** The first byte of each admission record. An acceptor's own records use other values. */
 const Kind = { Enrolled: 3, Formed: 4, Epoch: 7, OnlyLast: 8 } as const;
 
 interface NamedNode extends NodeRecord {
@@ -34,19 +34,21 @@ interface NamedNode extends NodeRecord {
 const namedNode = structure<NamedNode>({ node: ascii, generation: ascii, epoch: epochField });
 const nodeOf = ({ node, generation, epoch }: NamedNode): [string, NodeRecord] => [node, { generation, epoch }];
 
+/** Encodes a record of a node's generation and last epoch. */
 export const enrolledRecord = (node: string, known: NodeRecord): Uint8Array => recordOf(Kind.Enrolled, namedNode, { node, ...known });
 
-/** A new epoch of its own has begun. */
+/** Encodes a record that this acceptor has started a new epoch. */
 export const epochRecord = (nonce: number): Uint8Array => recordOf(Kind.Epoch, u32, nonce);
 
-/** Its own epochs before the last may be forgotten. */
+/** Encodes a record that this acceptor's epochs before the last may be dropped. */
 export const onlyLastRecord = (): Uint8Array => Uint8Array.of(Kind.OnlyLast);
 
+/** Encodes a record that this acceptor was formed under the quorums with this fingerprint. */
 export const formedRecord = (quorums: string): Uint8Array => recordOf(Kind.Formed, text, quorums);
 
 /**
- * Applies a record to `state`, and returns true, if it is one of these. Its first byte, `kind`, has been read already. Their kinds are 3,
- * 4, 7 and 8: an acceptor's own records must begin with other bytes. Throws `MalformedError`.
+ * Applies a record to `state` and returns true if it is an admission record. Its first byte, `kind`, has already been read. Admission
+ * records have the kinds 3, 4, 7 and 8, so an acceptor's own records must start with other bytes. Throws `MalformedError`.
  */
 export const replayAdmission = (state: AdmissionState, kind: number, reader: ByteReader): boolean => {
   switch (kind) {
@@ -71,7 +73,7 @@ export const replayAdmission = (state: AdmissionState, kind: number, reader: Byt
 const namedNodes = list(namedNode, 2);
 const named = (enrolled: ReadonlyMap<string, NodeRecord>): NamedNode[] => Array.from(enrolled, ([node, known]) => ({ node, ...known }));
 
-/** All of it, as a part of an acceptor's checkpoint, which replaces the records. */
+/** Codec for the whole admission state within an acceptor's checkpoint, which replaces the records. */
 export const admissionField: Field<AdmissionState> = structure<AdmissionState>({
   formed: flag,
   quorums: text,
@@ -83,13 +85,13 @@ export const admissionField: Field<AdmissionState> = structure<AdmissionState>({
   },
 });
 
-/** Bytes that `writeAdmission` writes. */
+/** Returns the number of bytes that `writeAdmission` writes. */
 export const sizeOfAdmission = (state: AdmissionState): number => admissionField.size(state);
 
-/** Writes whom an acceptor has admitted. */
+/** Writes the admission state into an acceptor's checkpoint. */
 export const writeAdmission = (state: AdmissionState, writer: ByteWriter): void => admissionField.write(state, writer);
 
-/** Fills `state`, a new one, with what `writeAdmission` wrote. Throws `MalformedError`. */
+/** Fills a fresh `state` from the output of `writeAdmission`. Throws `MalformedError`. */
 export const readAdmission = (state: AdmissionState, reader: ByteReader): void => {
   Object.assign(state, admissionField.read(reader));
 };

@@ -13,89 +13,97 @@ import { Enrolment } from './enrolment.js';
 import { isFull, lastOf, onlyLast, wasIn, withAnother } from './epochs.js';
 import type { AdmissionMessage, Enrol, Enrolled } from './messages.js';
 
-/** ms after which an epoch ends in which it promised or voted. A copy of the data that is older than that can be recognized. */
+/** Time in ms from an epoch's first promise or vote to its end. A copy of the data that is older than this can be detected. */
 const EPOCH = 30_000;
 
-/** The acceptors of the group, itself among them, and their quorums. */
+/** The group's acceptors, including this one, and their quorums. */
 export interface AdmittedAmong {
   readonly acceptors: readonly string[];
   readonly quorum: Pick<QuorumSystem, 'fingerprint'>;
 }
 
-/** The log of an acceptor that votes in one. */
+/** Truncation interface of an acceptor that votes in a log. */
 export interface TruncatedLog {
-  /** Everything below it is chosen, held in durable snapshots, and forgotten here. */
+  /** Returns the slot below which everything is chosen, held in durable snapshots, and truncated here. */
   truncatedBelow(): number;
   /**
-   * Called before the first vote: persists that the log begins at slot `first`, since everything below it is chosen and forgotten elsewhere.
-   * So begins a cluster that is made of an old one's data. Only its first node has these data, and the others must not take the slots
-   * below it for free.
+   * Persists, before the first vote, that the log starts at slot `first`, because everything below it is chosen and truncated elsewhere.
+   * This happens in a cluster restored from an old cluster's data: only its first node has that data, and the others must not treat the
+   * lower slots as free.
    */
   beginAt(first: number): void;
 }
 
-/** What an acceptor knows of the members of its cluster, where those can change. */
+/** An acceptor's view of the cluster's membership, for groups that support reconfiguration. */
 export interface KnownMembers {
-  /** How often they have changed. */
+  /** Number of membership changes so far. */
   readonly changes: number;
-  /** Whether this node is none of those that form the cluster, though it may have the name of one. */
+  /** True if this node joins an existing cluster. It is then not a founding member, though it may have the name of one. */
   readonly joins: boolean;
   /**
-   * Whether `node` came to vote, or came to it again, with data of this generation; and, if `after` is given, later than with data of that one.
+   * Returns true if `node` was added or re-added as a voter with this generation and, if `after` is given, later than with generation
+   * `after`.
    */
   isNewcomer(node: string, generation: string, after?: string): boolean;
   /**
-   * Whether this node is known to be listed as one of the first still, after so many changes. If the log lists it with the data that it has now, others
-   * have these on record as well.
+   * Returns true if this node is known to be still listed as a founding member after `changes` membership changes. If the log lists it with
+   * its current generation, other nodes have that on record too.
    */
   isFirst?(changes: number): boolean;
-  /** The others know this node by other data: it is none of them, unless it is taken in again. */
+  /** Called when the others have another generation on record for this node. It is not a member unless it is added again. */
   refused(): void;
-  /** This node is one of those that formed the cluster, and has only now been told so. */
+  /** Called when this node first learns that it is one of the members that formed the cluster. */
   formed?(): void;
-  /** From now on this life may vote. */
+  /** Called when this incarnation gains the right to vote. */
   admitted?(): void;
 }
 
-/** Where members never change. */
+/** The `KnownMembers` of a group with static membership. */
 const ALWAYS_THE_SAME: KnownMembers = { changes: 0, joins: false, isNewcomer: () => false, refused: () => {} };
 
-/** Why an acceptor has no vote, as `GroupStatus.noVote`. */
+/** The `GroupStatus.noVote` reason of an acceptor whose generation was refused. */
 const OTHER_DATA = 'the others know it by other data, which were lost or replaced';
 
-/** Why an acceptor ignores a message. */
+/** The reason why an acceptor that is not admitted ignores a message. */
 export const NOT_ADMITTED = 'not formed, or this life is not on record with a majority yet';
 
 /**
- * Decides whether an acceptor may vote, and keeps its records of others for their decision. (`RULES.md` §10) It does not depend
- * on what the votes are for, so the acceptor of any protocol can have one. That acceptor is a role named `acceptor`, which
+ * Voting eligibility: decides whether an acceptor may vote, and keeps the records that other nodes need to decide the same. Without it, a
+ * node that lost its disk or runs on a stale copy would answer as if it had never made its promises. (`RULES.md` §10)
  *
+ * It is independent of the subject of the votes, so any protocol's acceptor can use it. That acceptor is a role named `acceptor`, which
  * - has `enrolWire` among its messages, and is wrapped by `admitted`, which passes each `AdmissionMessage` to this object;
  * - promises and votes only if `mayVote` is true;
  * - calls `used` whenever it persists a promise or a vote;
- * - restores `state` with its own: from records by `replayAdmission`, from checkpoints by `readAdmission`, after `writeAdmission`. This
- *   object
- *   persists changes of `state` itself. With `kept`, a checkpoint follows each; without, the acceptor's next one contains them.
+ * - restores `state` with its own state: from records with `replayAdmission`, from checkpoints with `readAdmission` (written by
+ *   `writeAdmission`).
  *
- * For the node's status it shows `formed`, `admitted`, `onRecord` and `epoch`, why it has no vote if its data were lost (`noVote`), and what it
- * has against the data of others (`refuses`).
+ * This object persists changes of `state` itself. With `kept`, a checkpoint follows each change; otherwise the acceptor's next checkpoint
+ * contains them.
  *
- * Without it, a node that lost its disk or runs on an old copy would answer as if it had never made its promises.
+ * It exposes the gauges `formed`, `admitted`, `onRecord` and `epoch`, as well as `noVote` (why it cannot vote, if its data was lost) and
+ * `refuses` (the nodes whose data it rejects, and why).
  */
 export class Admission implements Role<AdmissionMessage> {
   readonly #quorums: string;
-  /** Among the acceptors of each configuration that lists this one, by era. */
+  /** The enrolment with the acceptors of each configuration that lists this acceptor, by era. */
   readonly #enrolments = new Map<number, Enrolment>();
-  /** The timer for the next epoch runs. */
+  /** True while the timer for the next epoch is running. */
   #epochEnds = false;
-  /** By node, what is wrong with the data with which it asked last. A late question of right data looks like one of old data: only for people. */
+  /**
+   * By node, the problem with the data in its last request. For display only: a delayed request from valid data looks like one from a stale
+   * copy.
+   */
   readonly #refuses = new Map<string, 'old data' | 'other data'>();
-  /** The highest slot below which others have forgotten all, until this acceptor is formed. */
+  /** The highest truncation point reported by other acceptors. Used until this acceptor is formed. */
   #beginsAt = 0;
 
   /**
-   * Throws `ConfigurationError` (`CHANGED_ACCEPTORS`). `retry`: ms after which an unanswered question is asked again. `kept`: if the
-   * acceptor's whole state is small, the checkpoints of it, with `state`. `log`: if the acceptor votes in a log.
+   * - `retry` is the time in ms after which an unanswered request is resent.
+   * - `kept` checkpoints the acceptor's whole state, including `state`, if that is small.
+   * - `log` is given if the acceptor votes in a log.
+   *
+   * Throws `ConfigurationError` (`CHANGED_ACCEPTORS`).
    */
   constructor(
     private readonly context: ActorContext,
@@ -109,7 +117,8 @@ export class Admission implements Role<AdmissionMessage> {
   ) {
     this.#quorums = fingerprint;
     if (state.formed && state.quorums !== fingerprint) throw changedQuorums(context.self, state.quorums, fingerprint);
-    // A node that joins a cluster is none of those that form it; but one that has data may have been there, and have heard since that members changed.
+    // A joining node is not a founding member. But a node that already has data may have been one, and have since learned of a
+    // reconfiguration.
     const mayBeFirst = acceptors.includes(context.self.node) && (!members.joins || lastOf(state.epochs).epoch > 0);
     if (state.formed || mayBeFirst)
       this.#enrolments.set(0, new Enrolment(context, effects, acceptors, state.formed ? 'a majority' : 'either', retry));
@@ -119,12 +128,15 @@ export class Admission implements Role<AdmissionMessage> {
       onRecord: () => this.#isComplete,
       epoch: () => lastOf(state.epochs).epoch,
       refuses: () => (this.#refuses.size > 0 ? Object.fromEntries(this.#refuses) : undefined),
-      // Acceptors whose members change show more reasons.
+      // Acceptors that support reconfiguration expose further reasons.
       noVote: () => this.noVote,
     });
   }
 
-  /** A configuration lists this acceptor. `newcomers`: those of them that came after the cluster was formed, and their generations. */
+  /**
+   * Starts enrolment with a configuration that lists this acceptor. `newcomers` maps its acceptors that joined after formation to their
+   * generations.
+   */
   listedIn(era: number, acceptors: readonly string[], newcomers: ReadonlyMap<string, string>): void {
     if (this.#enrolments.has(era)) return;
     const { context, effects, retry, state } = this;
@@ -133,39 +145,39 @@ export class Admission implements Role<AdmissionMessage> {
     enrolment.ask();
   }
 
-  /** Configurations of eras before it matter no more, but for the first, by which it may still be formed. */
+  /** Drops the enrolments of eras before `era`, except the first era's while this acceptor may still be formed through it. */
   settled(era: number): void {
     for (const [other, { refused }] of this.#enrolments)
       if (other < era && (other > 0 || this.state.formed || refused)) this.#enrolments.delete(other);
   }
 
-  /** Whether enough acceptors of the configuration of that era, which lists this one, have this life on record. */
+  /** Returns true if the era's configuration lists this acceptor, and enough of its acceptors have recorded this incarnation. */
   mayVoteIn(era: number): boolean {
     return this.#enrolments.get(era)?.granted ?? false;
   }
 
-  /** Whether it was formed, in this life or an earlier one, and enough acceptors have this life on record. */
+  /** True if this acceptor was formed, in this or an earlier incarnation, and enough acceptors have recorded this incarnation. */
   get mayVote(): boolean {
     return [...this.#enrolments.values()].some(({ granted }) => granted);
   }
 
-  /** Why it has no vote, in words, if the others know this node by other data. */
+  /** Human-readable reason why this acceptor cannot vote, if the others have another generation on record for it. */
   get noVote(): string | undefined {
     const newest = [...this.#enrolments.values()].at(-1);
-    // An acceptor may have refused it that heard later than others that the node was replaced.
+    // Ignore a refusal once enrolment is granted: it may come from an acceptor that learned late that this node was replaced.
     return newest?.refused && !newest.granted ? OTHER_DATA : undefined;
   }
 
-  /** A life begins. Persists. */
+  /** Starts an incarnation, and persists its new epoch. */
   start(): void {
-    // An old copy is recognized by epochs that it does not know. If it could forget epochs by starting again and again, it would no longer
-    // be refused. So with a full list a start begins no new epoch.
+    // A stale copy is detected by the epochs that it lacks. If repeated restarts could push epochs out of its list, it would no longer be
+    // refused. So a start with a full list opens no new epoch.
     if (isFull(this.state.epochs)) this.#begin();
     else this.#beginEpoch();
     this.kept?.persisted();
   }
 
-  /** Call it for each promise or vote: a new epoch soon follows, by which older copies of the data can be recognized. */
+  /** Must be called for each promise or vote. Schedules a new epoch, by which older copies of the data can be detected. */
   used(): void {
     if (this.#epochEnds) return;
     this.#epochEnds = true;
@@ -173,23 +185,24 @@ export class Admission implements Role<AdmissionMessage> {
   }
 
   /**
-   * Also answered by an acceptor that may not vote yet: all of them may be starting.
+   * Handles an `Enrol` request. Even an acceptor that may not vote yet replies, because all acceptors may be starting at once.
    *
-   * If the asker's epochs reach as far as the recorded one but do not contain it, the asker's node has run on two copies of its data.
-   * That does not say which copy is old: the question may be a late one, of the newest data while an old copy is recorded here, or of an
-   * old copy while the newest data are recorded. The two look the same. So the answer only says what is recorded, and nothing is
-   * concluded about the data that the node runs on now. To do more, questions would have to name the last epoch in which their data were
-   * admitted, since only promises and votes of such an epoch can be missing.
+   * If the sender's epochs reach the recorded epoch's number but do not contain it, its node has run on two copies of its data. That does
+   * not show which copy is stale: a delayed request from the newest data while a stale copy is recorded here looks the same as one from a
+   * stale copy while the newest data is recorded. So the reply only states the record, and nothing is concluded about the data that the
+   * node runs on now. To do more, a request would have to name the last epoch in which its data was admitted, since only promises and votes
+   * of such an epoch can be missing.
    *
-   * Nor are the data here proved old if their record is older than `epochs.first`, which every acceptor had recorded: this node may have
-   * done so while its data were lost, and have them back now; or there were so many epochs that the oldest was dropped.
+   * Nor is this acceptor's own data proved stale if its record is older than `epochs.first`, which every acceptor had recorded. This node
+   * may have recorded that epoch while its data was lost, and have the data back now; or there were enough epochs for the oldest to be
+   * dropped.
    */
   enrol({ generation, epochs }: Enrol, asker: Address): void {
     const { enrolled } = this.state;
     const epoch = lastOf(epochs);
     let known = enrolled.get(asker.node);
     const before = known;
-    // A record is replaced only by data that contain its epoch. So other data are recognized, however often they start.
+    // A record is replaced only by data that contains its epoch. Other data is therefore detected, however often it restarts.
     const isNewcomer = known?.generation !== generation && this.members.isNewcomer(asker.node, generation, known?.generation);
     if (
       known === undefined ||
@@ -207,7 +220,7 @@ export class Admission implements Role<AdmissionMessage> {
     else if (epoch.epoch > 0 && !wasIn(epochs, recorded)) this.#refuses.set(asker.node, 'old data');
     else this.#refuses.delete(asker.node);
     const { log, mayVote: admitted } = this;
-    // Only for a node that may be new: others know it, and older versions cannot read an answer with it.
+    // Send the truncation point only to a node that may be new. Other nodes know it, and older versions cannot decode a reply that has it.
     const truncated = (epochs.first === 1 && log?.truncatedBelow()) || undefined;
     const { formed } = this.state;
     const { node } = this.context.self;
@@ -218,7 +231,7 @@ export class Admission implements Role<AdmissionMessage> {
     if (known !== before) this.kept?.persisted();
   }
 
-  /** Throws `StorageError` (`OLD_DATA`). */
+  /** Handles an acceptor's reply to `Enrol`. Throws `StorageError` (`OLD_DATA`) if this node's data is a stale copy. */
   enrolled(answer: Enrolled, { node }: Address): void {
     const before = this.#isComplete;
     const { mayVote } = this;
@@ -229,7 +242,7 @@ export class Admission implements Role<AdmissionMessage> {
     if (this.#enrolments.get(0)?.refused) this.members.refused();
     const forms = !this.state.formed && this.mayVoteIn(0);
     if (forms) {
-      // Persisted before the record that lets it vote, so that its next life knows it too.
+      // Persist the log's start before the record that allows voting, so that the next incarnation knows it too.
       if (this.#beginsAt > (this.log?.truncatedBelow() ?? this.#beginsAt)) this.log?.beginAt(this.#beginsAt);
       this.state.formed = true;
       this.state.quorums = this.#quorums;
@@ -245,12 +258,12 @@ export class Admission implements Role<AdmissionMessage> {
     if (!mayVote && this.mayVote) this.members.admitted?.();
   }
 
-  /** Asks again those that have not answered. */
+  /** Resends `Enrol` to the acceptors that have not replied. */
   enrolTimer(): void {
     for (const enrolment of this.#enrolments.values()) enrolment.ask();
   }
 
-  /** Begins a new epoch, and persists that. */
+  /** Starts and persists a new epoch. */
   epochTimer(): void {
     this.#epochEnds = false;
     this.#beginEpoch();
@@ -258,13 +271,13 @@ export class Admission implements Role<AdmissionMessage> {
   }
 
   #beginEpoch(): void {
-    // The first epoch needs no nonce, since the generation is random itself. So the question may leave before it is durable: it would be
-    // the same after a crash.
+    // The first epoch needs no nonce, because the generation is itself random. Its request may therefore be sent before the record is
+    // durable, since it would be identical after a crash.
     const first = lastOf(this.state.epochs).epoch === 0;
     const nonce = first ? 0 : this.context.random.uint32();
     this.state.epochs = withAnother(this.state.epochs, nonce);
     if (first) this.#begin();
-    // After this the gate holds back the question, and everything else that is sent in this epoch, until the record is durable.
+    // From here on the gate holds the request, and everything else sent in this epoch, until the record is durable.
     this.effects.persist(epochRecord(nonce));
     if (!first) this.#begin();
   }
@@ -273,20 +286,23 @@ export class Admission implements Role<AdmissionMessage> {
     for (const enrolment of this.#enrolments.values()) enrolment.begin(this.state.epochs);
   }
 
-  /** Every acceptor has all of it on record. */
+  /** True if every acceptor has recorded this node's generation and last epoch. */
   get #isComplete(): boolean {
     return [...this.#enrolments.values()].every(({ complete }) => complete);
   }
 }
 
-/** An acceptor without its admission. `In`: the messages that both take together. */
+/** An acceptor whose admission messages are handled by its `admission`. `In` covers the messages of both. */
 export type Admitting<In extends Message> = Role<Exclude<In, AdmissionMessage>> & { readonly admission: Admission };
 
-/** The whole acceptor: its admission is started first, and gets its own messages. */
+/** Combines an acceptor with its `Admission` into one role. The admission starts first, and handles its own messages. */
 export const admitted = <In extends Message>(acceptor: Admitting<In>): Role<In> =>
   extended<AdmissionMessage, Exclude<In, AdmissionMessage>>(acceptor.admission, acceptor) as Role<In>;
 
-/** Votes under other quorums, or in another protocol, prove nothing under these: a quorum of today might miss what they have chosen. */
+/**
+ * Returns the error for a restart with other quorums or another protocol. Earlier votes prove nothing under the new ones, because a new
+ * quorum might miss a chosen value.
+ */
 const changedQuorums = ({ node, group }: Address, before: string, now: string): ConfigurationError =>
   new ConfigurationError(
     'CHANGED_ACCEPTORS',

@@ -5,44 +5,46 @@ import { patienceWhileLate } from '../late.js';
 import { type Epoch, type Epochs, lastOf, NO_EPOCHS, wasIn } from './epochs.js';
 import type { Enrol, Enrolled, EnrolTimer } from './messages.js';
 
-/** The longest pause between two questions whose answers nothing waits for, ms. */
+/** Max retry interval in ms for requests whose replies nothing waits for. */
 const SLOWEST_QUESTION = 10_000;
 
 /**
- * How many acceptors must have recorded a node: 'a majority' of them that were formed, or, for one that was never formed itself, and for an owner
- * of ballots, 'either' that or all. (`form` in `./specification.ts`)
+ * How many acceptors must have recorded a node. 'a majority' requires a majority of formed acceptors. 'either' also accepts a record at all
+ * acceptors, and applies to an acceptor that was never formed and to a ballot owner. (`form` in `./specification.ts`)
  */
 export type Needed = 'a majority' | 'either';
 
 /**
- * How a node gets the right to vote or lead: it asks the acceptors to record durably which data it has, and learns whether that agrees
- * with their earlier records. (`RULES.md` §10)
+ * Obtains a node's right to vote or lead, and detects lost or rolled-back disks. The node asks the acceptors to record durably which data
+ * it has, and learns whether that matches their earlier records. (`RULES.md` §10)
  *
- * *Formation*, once: every acceptor records the node's generation, which was drawn when its data were created. A node that comes back
- * under its old name without its old data finds another generation recorded, and does not vote: with an empty acceptor that votes,
- * quorums would no longer overlap. Who was away when the others were formed is formed later, by a majority of these.
+ * *Formation* happens once, at bootstrap: every acceptor records the node's generation, which was drawn when its data was created. A node
+ * that returns under its old name without its old data finds another generation on record, and does not vote: if an empty acceptor voted,
+ * quorums would no longer overlap. A node that was down when the others were formed is formed later, by a majority of formed acceptors.
  *
- * *Admission*, at each start of an acceptor: a majority records the new epoch. The acceptor itself counts, but none that was not formed:
- * an acceptor that lost its data has lost its records too. If an epoch is on record that this data does not know, the data is an old
- * copy, which lacks promises and votes. The acceptor asks until every other one has answered that may vote itself: one may have recorded
- * such an epoch while the first to answer had not, and the records of a refused copy are lost when the newest data comes back. Later
- * epochs are recorded in the same way, but nothing waits for that.
+ * *Admission* happens at each start of an acceptor: a majority records its new epoch. The acceptor itself counts, but unformed acceptors do
+ * not, because an acceptor that lost its data has lost its records too. If a recorded epoch is missing from the node's data, the data is a
+ * stale copy that lacks promises and votes.
+ *
+ * The acceptor keeps asking until every other acceptor has replied while itself allowed to vote. A late one may have recorded such an epoch
+ * although the first to reply had not, and the records of a refused copy are lost when the newest data returns. Later epochs are recorded
+ * in the same way, but nothing waits for that.
  */
 export class Enrolment {
   readonly #agreed = new Set<string>();
-  /** Those of `#agreed` that were formed. */
+  /** The members of `#agreed` that are formed. */
   readonly #formed = new Set<string>();
-  /** Those of `#agreed` that may vote: their records stay. */
+  /** The members of `#agreed` that may vote, so their records are permanent. */
   readonly #admitted = new Set<string>();
-  /** The acceptors that have asked this one since the epoch began. */
+  /** The acceptors that have sent this node a request since the epoch started. */
   readonly #met = new Set<string>();
   #granted = false;
   #refused = false;
   #pause: number;
 
   /**
-   * `acceptors`: the nodes to ask. `needs`: how many must agree. `retry`: ms after which an unanswered question is asked again. An
-   * acceptor has an `Admission`, which contains one of these; an owner of ballots has its own.
+   * `acceptors` are the nodes to ask, `needs` is how many must agree, and `retry` is the time in ms after which an unanswered request is
+   * resent. An acceptor's `Enrolment` belongs to its `Admission`; a ballot owner has its own.
    */
   constructor(
     private readonly context: ActorContext,
@@ -50,31 +52,31 @@ export class Enrolment {
     private readonly acceptors: readonly string[],
     private readonly needs: Needed,
     private readonly retry: number,
-    /** Those of an acceptor, with the present one. A leader has none. */
+    /** The acceptor's epochs, including the current one. Empty for a leader. */
     private epochs: Epochs = NO_EPOCHS,
-    /** The acceptors that came after the cluster was formed, and the generation of each: under its name there may be older data. */
+    /** The generation of each acceptor that joined after formation. Older data may exist under the same name. */
     private readonly newcomers: ReadonlyMap<string, string> = new Map(),
     private readonly timer = 'enrol',
   ) {
     this.#pause = retry;
   }
 
-  /** Enough acceptors have recorded the data with which this node started. */
+  /** True once enough acceptors have recorded the data that this node started with. */
   get granted(): boolean {
     return this.#granted;
   }
 
-  /** Others know this node by other data. */
+  /** True if an acceptor has another generation on record for this node. */
   get refused(): boolean {
     return this.#refused;
   }
 
-  /** Every acceptor may vote, and has recorded this node's generation and last epoch. */
+  /** True if every acceptor may vote, and has recorded this node's generation and last epoch. */
   get complete(): boolean {
     return this.#admitted.size === this.acceptors.length;
   }
 
-  /** Asks every acceptor that has not agreed yet, and asks again later. */
+  /** Sends `Enrol` to every acceptor that has not agreed yet, and schedules a retry. */
   ask(): void {
     this.#show();
     if (this.complete && this.#granted) return;
@@ -83,14 +85,14 @@ export class Enrolment {
     this.#askIn(this.#granted ? Math.min(2 * this.#pause, SLOWEST_QUESTION) : this.retry);
   }
 
-  /** Nothing waits for the answers any more. */
+  /** Treats the enrolment as granted and stops asking, because the replies are no longer needed. */
   end(): void {
     this.#granted = true;
     this.effects.stopTimer(this.timer);
     this.#show();
   }
 
-  /** The last of `epochs` has begun. */
+  /** Restarts the enrolment for a new epoch, the last of `epochs`. */
   begin(epochs: Epochs): void {
     this.epochs = epochs;
     if (this.complete) this.#pause = this.retry;
@@ -101,7 +103,10 @@ export class Enrolment {
     this.ask();
   }
 
-  /** Something came from `node`, which may have missed the question: ask it again, the first time at once, later soon. */
+  /**
+   * Notes a message from `node`, which may have missed the request. Resends the request: immediately the first time, after a short delay
+   * later on.
+   */
   met(node: string): void {
     if (!this.acceptors.includes(node) || this.#admitted.has(node)) return;
     if (!this.#met.has(node)) this.#ask(node);
@@ -110,19 +115,19 @@ export class Enrolment {
   }
 
   /**
-   * An answer says what an acceptor has recorded, and that stays true: so it counts however late it comes, whichever question it answers.
-   * Throws `StorageError` (`OLD_DATA`).
+   * Counts an acceptor's reply. Its record stays true, so a reply counts however late it is and whichever request it answers. Throws
+   * `StorageError` (`OLD_DATA`).
    */
   answered(node: string, { generation, recorded, formed: isFormed, admitted, by, changes }: Enrolled): void {
     if (!this.acceptors.includes(node) || by !== this.newcomers.get(node)) return;
     const formed = isFormed || by !== undefined;
-    // A cluster is formed once: where its members have changed since, only those that were formed know who else was there.
+    // A cluster is formed only once. After a reconfiguration, only formed acceptors know who the founding members were.
     if (changes !== undefined && !formed && node !== this.context.self.node) return;
     if (generation !== this.context.generation) return this.#refuse(node, generation);
     const last = lastOf(this.epochs);
     if (last.epoch > 0) {
       if (!wasIn(this.epochs, recorded)) {
-        // An acceptor that lost its data may have recorded the late question of an old copy, which others had refused.
+        // An acceptor that lost its data may have recorded a delayed request from a stale copy, which the others had refused.
         if (!formed) return;
         throw oldData(this.context, last, node, recorded);
       }
@@ -139,18 +144,20 @@ export class Enrolment {
     this.#show();
   }
 
-  /** Shows in the node's status for which acceptors it waits, and whether the group may never have begun (`GroupStatus.isNew`). */
+  /**
+   * Updates the gauges: which acceptors this node waits for, and whether the group may never have been bootstrapped (`GroupStatus.isNew`).
+   */
   #show(): void {
     const { gauges } = this.context;
     gauges.unformed = !this.#granted && !this.#refused && this.needs === 'either' && this.#formed.size === 0;
     if (this.#granted || this.#refused) gauges.obstacle = undefined;
     else if (this.needs === 'a majority') gauges.obstacle = this.#laterStart();
     else if (this.#isAcceptor && this.#formed.size === 0) gauges.obstacle = this.#firstStart();
-    // Its cluster may have been formed long ago.
+    // Do not mention a first start, because the cluster may have been formed long ago.
     else gauges.obstacle = `waiting for ${listed(this.#silent)} to answer`;
   }
 
-  /** Only these have epochs. */
+  /** True if this enrolment belongs to an acceptor. Only acceptors have epochs. */
   get #isAcceptor(): boolean {
     return lastOf(this.epochs).epoch > 0;
   }
@@ -184,7 +191,7 @@ export class Enrolment {
 
   #askIn(pause: number): void {
     this.#pause = pause;
-    // A node that has a thousand groups, and is late with them, would only be later.
+    // Back off further while the node lags: with a thousand groups, retries would only add to the lag.
     this.effects.startTimer(this.timer, pause + 2 * patienceWhileLate(this.context), { kind: 'enrolTimer' });
   }
 
@@ -198,7 +205,7 @@ export class Enrolment {
   }
 }
 
-/** "a", "a and b", "a, b and c". */
+/** Formats names as "a", "a and b" or "a, b and c". */
 const listed = (nodes: readonly string[]): string => [nodes.slice(0, -1).join(', '), ...nodes.slice(-1)].filter(Boolean).join(' and ');
 
 const oldData = ({ self: { node, group } }: ActorContext, last: Epoch, by: string, { epoch }: Epoch): StorageError =>

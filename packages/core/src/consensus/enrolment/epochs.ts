@@ -1,55 +1,56 @@
 import { index, list, structure, u32 } from '../../encoding/fields.js';
 
 /**
- * A period in the history of an acceptor. A new one begins at each start, and after a while in which it promised or voted. Epochs are
- * numbered from 1, and each has a random `nonce` (0 for the first of a generation): if two epochs with the same number have different
- * nonces, they belong to two copies of the acceptor's data.
+ * A period in an acceptor's history, used to detect a rolled-back disk. A new epoch starts at each restart, and some time after a promise
+ * or vote. Epochs are numbered from 1, and each has a random `nonce` (0 for the first of a generation). Two epochs with the same number but
+ * different nonces belong to different copies of the acceptor's data.
  */
 export interface Epoch {
   readonly epoch: number;
   readonly nonce: number;
 }
 
-/** The epochs that an acceptor's data remember: their nonces, oldest first, from epoch `first` on. Earlier ones are forgotten. */
+/** The epochs stored in an acceptor's data: their nonces, oldest first, starting at epoch `first`. Earlier epochs have been dropped. */
 export interface Epochs {
   readonly first: number;
   readonly nonces: readonly number[];
 }
 
-/** For an acceptor that never started, and for a node that has none. */
+/** The empty epoch list, for an acceptor that has never started or a node without an acceptor. */
 export const NO_EPOCHS: Epochs = { first: 1, nonces: [] };
 
 const NO_EPOCH: Epoch = { epoch: 0, nonce: 0 };
 
-/** The most epochs that are remembered. More than one are needed only while an acceptor is away and has not recorded the last one. */
+/** Max number of stored epochs. More than one is needed only while some acceptor is unreachable and has not recorded the last one. */
 const MAX_EPOCHS = 1024;
 
-/** Whether one more would make it forget the oldest. */
+/** Returns true if another epoch would evict the oldest. */
 export const isFull = ({ nonces }: Epochs): boolean => nonces.length >= MAX_EPOCHS;
 
+/** Returns the current epoch, or epoch 0 if there is none. */
 export const lastOf = ({ first, nonces }: Epochs): Epoch => {
   const nonce = nonces.at(-1);
   return nonce === undefined ? NO_EPOCH : { epoch: first + nonces.length - 1, nonce };
 };
 
-/** Adds the epoch that begins now. */
+/** Appends a new epoch, evicting the oldest if the list is full. */
 export const withAnother = ({ first, nonces }: Epochs, nonce: number): Epochs => {
   const dropped = Math.max(0, nonces.length + 1 - MAX_EPOCHS);
   return { first: first + dropped, nonces: [...nonces.slice(dropped), nonce] };
 };
 
-/** Forgets all but the last. That is safe once every acceptor has recorded it, since none will ask about an earlier one. */
+/** Drops all epochs but the last. This is safe once every acceptor has recorded the last, because none will ask about an earlier one. */
 export const onlyLast = ({ first, nonces }: Epochs): Epochs => ({
   first: first + Math.max(0, nonces.length - 1),
   nonces: nonces.slice(-1),
 });
 
 /**
- * Whether data with these `epochs` went through this one. A forgotten epoch counts as gone through, since nobody can prove the opposite.
+ * Returns true if the data with these epochs went through the given epoch. A dropped epoch counts, because the opposite cannot be proved.
  */
 export const wasIn = ({ first, nonces }: Epochs, { epoch, nonce }: Epoch): boolean => epoch < first || nonces[epoch - first] === nonce;
 
-// As fields of messages and records.
+// Codecs for use in messages and records.
 
 export const epochField = structure<Epoch>({ epoch: index, nonce: u32 });
 export const epochsField = structure<Epochs>({ first: index, nonces: list(u32, 4) });

@@ -2,13 +2,11 @@ import { ascii, flag, index, message, newForm, orNone } from '../../encoding/fie
 import type { WireMessages } from '../../encoding/message-codec.js';
 import { type Epoch, type Epochs, epochField, epochsField } from './epochs.js';
 
-/**
- * The messages that decide who may vote and who may lead. They are the same for every protocol whose acceptors have the role `acceptor`.
- */
+/** The messages that decide which nodes may vote and lead. They are shared by all protocols whose acceptors have the role `acceptor`. */
 
 /**
- * To an acceptor: record the generation of my node's data and, from an acceptor, its last epoch. Acceptors send it, and roles that own
- * ballots.
+ * Asks an acceptor to record the sender's generation and, if the sender is an acceptor, its last epoch. Sent by acceptors and by roles that
+ * own ballots.
  */
 export interface Enrol {
   readonly kind: 'enrol';
@@ -16,34 +14,37 @@ export interface Enrol {
   readonly epochs: Epochs;
 }
 
-/** What this acceptor has recorded for the asker's node: its generation and last epoch, or others that the asker's must not replace. */
+/**
+ * Reply to `Enrol`: the acceptor's record for the requesting node. It holds the requester's generation and last epoch, or different ones
+ * that the request may not overwrite.
+ */
 export interface Enrolled {
   readonly kind: 'enrolled';
   readonly generation: string;
   readonly recorded: Epoch;
-  /** The data that the sender has now were formed: so it can have records that others lack. */
+  /** True if the sender's current data was formed, so it may have records that others lack. */
   readonly formed: boolean;
-  /** The sender may vote. So its data are not an old copy, whose records would be lost when it is replaced. */
+  /** True if the sender may vote. Its data is then not a stale copy, whose records would be lost when it is replaced. */
   readonly admitted: boolean;
-  /** Everything below this slot is chosen and forgotten, if there is such a slot. It is told only to a node that may be new. */
+  /** The slot below which everything is chosen and truncated, if there is one. Sent only to a node that may be new. */
   readonly settled?: number | undefined;
-  /** The generation of whoever answers, if it became a member after the cluster was formed. */
+  /** The sender's generation, if it joined after the cluster was formed. */
   readonly by?: string | undefined;
-  /** How often the members have changed, as whoever answers knows; undefined if never. */
+  /** The number of membership changes that the sender knows of. Undefined if there were none. */
   readonly changes?: number | undefined;
 }
 
-/** Local: ask again those that have not answered. */
+/** Local timer: resend `Enrol` to the acceptors that have not replied. */
 export interface EnrolTimer {
   readonly kind: 'enrolTimer';
 }
 
-/** Local: begin a new epoch, since there were promises or votes in the last one. */
+/** Local timer: start a new epoch, because the current one has promises or votes. */
 export interface EpochTimer {
   readonly kind: 'epochTimer';
 }
 
-/** The messages of this kind that an acceptor takes. */
+/** The enrolment messages that an acceptor handles. */
 export type AdmissionMessage = Enrol | Enrolled | EnrolTimer | EpochTimer;
 
 /** The codecs of the messages by which a node enrols. */
@@ -57,7 +58,9 @@ export const enrolWire: WireMessages<Enrol | Enrolled> = {
   }),
 };
 
-/** The newer form of the answer, from an acceptor whose log does not begin at 0, or whose cluster has other members by now: a later form. */
+/**
+ * Codec for the newer form of `Enrolled`, sent by an acceptor whose log does not start at slot 0, or whose cluster has been reconfigured.
+ */
 export const settledWire = {
   enrolled: newForm(
     message<Enrolled>('enrolled', {

@@ -1,38 +1,38 @@
 import type { Specification } from '../../specification/specification.js';
 
-/** An acceptor of the cluster, by its name. */
+/** The state of one acceptor in the formation specification. */
 export interface Founder {
-  /** Which data it has: 1 for the first, and another number each time they were lost. */
+  /** The acceptor's generation: 1 at first, and a new number after each disk loss. */
   readonly data: number;
-  /** It may vote as one of those with which the cluster began. */
+  /** True if the acceptor may vote as a founding member of the cluster. */
   readonly isFormed: boolean;
-  /** The log has listed it with the data that it has now. */
+  /** True if the log has listed the acceptor with its current generation, as a replacement. */
   readonly cameLater: boolean;
-  /** By name, the data that it has on record. */
+  /** The generation that this acceptor has on record for each node. */
   readonly records: Readonly<Record<string, number>>;
-  /** By name, who has told it that its data are on record there, and whether that one was formed. */
+  /** The acceptors that have confirmed recording this one's generation, and whether each of them was formed. */
   readonly told: Readonly<Record<string, boolean>>;
 }
 
-/** All objects in it are frozen, but for the record by name. */
+/** State of the formation specification. All objects in it are frozen, except the records keyed by name. */
 export interface State {
   readonly founders: Record<string, Founder>;
-  /** By name, which data were ever formed. */
+  /** The generations that were ever formed under each name. */
   readonly formed: Record<string, readonly number[]>;
-  /** Those whose data were lost, and who have come in with no others since. */
+  /** The acceptors that lost their data and have not been replaced since. */
   lost: readonly string[];
 }
 
 type At = { readonly at: string };
 
-/** Every step that the specification allows, with what it is given. */
+/** The steps that the specification allows, with their arguments. */
 export interface Steps {
-  /** An acceptor tells another one that its data are on record. */
+  /** An acceptor confirms to another that it has recorded the other's generation. */
   readonly answer: At & { readonly to: string };
   readonly form: At;
-  /** A disk is lost. */
+  /** An acceptor loses its disk. */
   readonly lose: At;
-  /** The log lists the acceptor with the data that it has now. */
+  /** The log lists the acceptor with its current generation. */
   readonly replace: At;
 }
 
@@ -40,8 +40,8 @@ const { freeze } = Object;
 const NOTHING = freeze({});
 
 /**
- * How the acceptors of a cluster come to vote for the first time. Whoever votes must be known, so that nobody with its name and other data does: he
- * would not know for what it voted. (`RULES.md` §10)
+ * Specifies cluster bootstrap: how acceptors first gain the right to vote. Every voter must be on record, so that no node with the same
+ * name but other data can vote: it would not know its predecessor's votes. (`RULES.md` §10)
  */
 export const formationSpecification = (names: readonly string[]): Specification<State, Steps> => {
   const most = Math.floor(names.length / 2) + 1;
@@ -49,7 +49,7 @@ export const formationSpecification = (names: readonly string[]): Specification<
   const change = (state: State, at: string, changed: Partial<Founder>): void => {
     state.founders[at] = freeze({ ...founderOf(state, at), ...changed });
   };
-  /** It has itself on record. */
+  /** Returns a fresh acceptor, which has only itself on record. */
   const empty = (at: string, data: number): Founder =>
     freeze({ data, isFormed: false, cameLater: false, records: freeze({ [at]: data }), told: freeze({ [at]: false }) });
 
@@ -105,7 +105,7 @@ export const formationSpecification = (names: readonly string[]): Specification<
       replace: {
         when: {},
         does: (state, { at }) => {
-          // What it had on record before may be of old copies, which the members had refused.
+          // Discard the acceptor's records, which may describe stale copies that the members had refused.
           change(state, at, { cameLater: true, records: NOTHING });
           state.lost = freeze(state.lost.filter((one) => one !== at));
         },

@@ -8,27 +8,27 @@ import { Admission, type AdmittedAmong } from './admission.js';
 import type { AdmissionState } from './admission-log.js';
 import type { AdmissionMessage, Enrol, Enrolled } from './messages.js';
 
-/** Between acceptors, directly before `enrolled`: the newest format of replicated values that the sender can execute. */
+/** Sent between acceptors directly before `enrolled`: the newest format of replicated values that the sender can execute. */
 export interface SupportedFormat {
   readonly kind: 'supportedFormat';
   readonly format: number;
 }
 
-/** For `later` of the acceptor role. Earlier releases skip the message and never send it. */
+/** Codec for `later` of the acceptor role. Earlier releases skip the message and never send it. */
 export const supportedFormatWire: WireMessages<SupportedFormat> = {
   supportedFormat: since(8, message<SupportedFormat>('supportedFormat', { format: index })),
 };
 
-/** The part of an acceptor that proposes the command which upgrades a replicated value. */
+/** The component of an acceptor that proposes the command to upgrade a replicated value. */
 export interface Upgrader {
-  /** Called after each answer to the enrolment. It proposes if `mayUpgrade` is true and the value is not upgraded yet. */
+  /** Called after each enrolment reply. Proposes the upgrade if `mayUpgrade` is true and the value is not upgraded yet. */
   proposeUpgrade(): void;
 }
 
 /**
- * An admission that also finds out whether all members support format 8, for protocols with fixed members and no log formats. The
- * announcement accompanies each answer to an enrolment, which is retried until every member has answered. A new group is formed by nodes
- * that have the answers of all members, so they propose the upgrade before they vote for any command.
+ * An `Admission` that also detects whether all members support format 8, for protocols with fixed members and no log formats. Support is
+ * announced with each enrolment reply, and enrolment is retried until every member has replied. A new group is formed by nodes that have
+ * replies from all members, so they propose the upgrade before they vote for any command.
  */
 export class UpgradingAdmission extends Admission {
   readonly #effects: Effects<SupportedFormat>;
@@ -36,7 +36,7 @@ export class UpgradingAdmission extends Admission {
   /** The members that have announced support in the current epoch. */
   readonly #supporters = new Set<string>();
 
-  /** Without an `upgrader` it announces nothing, so no member proposes an upgrade. */
+  /** Without an `upgrader` this node announces nothing, so no member proposes an upgrade. */
   constructor(
     context: ActorContext,
     effects: Effects<AdmissionMessage | SupportedFormat>,
@@ -68,7 +68,7 @@ export class UpgradingAdmission extends Admission {
     this.upgrader?.proposeUpgrade();
   }
 
-  /** A member may have been rolled back to an earlier release since it last answered. */
+  /** Discards the announcements, because a member may have been rolled back to an earlier release since it last replied. */
   override epochTimer(): void {
     this.#supporters.clear();
     super.epochTimer();

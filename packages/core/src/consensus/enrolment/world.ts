@@ -1,7 +1,7 @@
 import type { World } from '../../specification/explore.js';
 import type { State, Steps } from './specification.js';
 
-/** Where each disk is lost so many times, at most. */
+/** Bounded model for checking `formationSpecification`, in which each disk is lost at most `losses` times. */
 export const formationWorld = (names: readonly string[], losses: number): World<State, Steps> => {
   const waits = ({ founders }: State, at: string): boolean => founders[at]?.isFormed === false;
   return {
