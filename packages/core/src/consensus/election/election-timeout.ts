@@ -1,28 +1,28 @@
 import { type Random, randomBelow } from '../../actor/random.js';
 
-/** How long a leader may be silent before another node stands for election, and how that changes when it was too short. */
+/** Election timeout policy: how long a leader may be silent before another node campaigns, and how that time adapts. */
 export interface Patience {
-  /** ms. */
+  /** The current timeout in ms. */
   readonly time: number;
-  /** `time`, and some ms more at random, so that two nodes seldom stand at the same time. */
+  /** Returns `time` plus random jitter, so that two nodes rarely campaign at once. */
   jittered(): number;
-  /** The answers of a quorum take so long, ms: `time` must be longer from now on. */
+  /** Reports that a quorum takes `ms` to reply. From now on `time` must be longer than that. */
   answersTake(ms: number): void;
-  /** It was too short: a candidate was preempted, or too few have answered in time. */
+  /** Reports that the timeout was too short: a candidate was preempted, or too few nodes replied in time. */
   preempted(): void;
-  /** A period went by in which something was chosen. */
+  /** Reports a period in which something was chosen. */
   progressed(): void;
 }
 
 /**
- * How long a leader may be silent before another node stands for election. The delays of the network are unknown, so the time adapts: it is
- * multiplied when a candidate was preempted (it was too short), and decreased a little in each period in which something was chosen. (Paxos
+ * Adaptive election timeout: how long a leader may be silent before another node campaigns. Network delays are unknown, so the timeout is
+ * multiplied when a candidate is preempted (it was too short), and decreased slightly in each period in which something was chosen. (Paxos
  * Made Moderately Complex §3; `RULES.md` §4.4)
  */
 export class ElectionTimeout implements Patience {
   #time: number;
 
-  /** `least` and `most` in ms. */
+  /** `least` and `most` are the min and max timeout in ms. */
   constructor(
     private readonly least: number,
     private readonly most: number,
@@ -31,17 +31,17 @@ export class ElectionTimeout implements Patience {
     this.#time = least;
   }
 
-  /** ms, without jitter. */
+  /** The current timeout in ms, without jitter. */
   get time(): number {
     return this.#time;
   }
 
-  /** The time plus up to a third at random, so that two nodes seldom stand at the same time. */
+  /** Returns the timeout plus up to a third of random jitter, so that two nodes rarely campaign at once. */
   jittered(): number {
     return this.#time + randomBelow(this.random, Math.ceil(this.#time / 3));
   }
 
-  /** Answers take so long, ms. */
+  /** Raises the timeout to at least twice the reply time `ms`, up to the max. */
   answersTake(ms: number): void {
     this.#time = Math.min(Math.max(this.#time, 2 * ms), this.most);
   }
@@ -50,7 +50,7 @@ export class ElectionTimeout implements Patience {
     this.#time = Math.min(this.#time * 1.5, this.most);
   }
 
-  /** A period went by in which something was chosen. */
+  /** Decreases the timeout slightly after a period in which something was chosen. */
   progressed(): void {
     this.#time = Math.max(this.#time - this.least / 20, this.least);
   }
