@@ -2,61 +2,66 @@ import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import { type AskAgain, because, type Call, type CallAnswer, type CallOutcome, type CallSettled, type SubmitCall } from './call.js';
 
-/** From the entry role to itself: all calls of a turn have come. */
+/** Message from the entry role to itself: all calls of this turn have arrived. */
 export interface FlushCalls {
   readonly kind: 'flush';
 }
-/** From the entry role to itself: the deadline of a call is over. */
+/** Message from the entry role to itself: a call's deadline has passed. */
 export interface CallTooLate {
   readonly kind: 'tooLate';
 }
 
-/** How much of calls a client keeps and sends at once. */
+/** Limits on pending calls and on batch size. */
 export interface CallLimits {
-  /** Calls that may wait for an outcome. */
+  /** Max number of calls that wait for an outcome. */
   readonly callers: number;
-  /** Calls that begin together. */
+  /** Max number of calls in a batch. */
   readonly batch: number;
-  /** Bytes of them, unless one alone has more. */
+  /** Max payload bytes in a batch. A single larger call forms its own batch. */
   readonly commandBytes: number;
 }
 
-/** Calls that have begun together, by their numbers. */
+/** A batch of started calls, as a range of call numbers. */
 export interface CallBatch {
   readonly first: number;
   readonly size: number;
 }
 
-/** What a protocol does with calls. */
+/** The protocol's hooks for processing batches of calls. */
 export interface CallTaker<Details, Type extends string> {
-  /** Calls of one type begin together. */
+  /** Returns the batching key of a call. Only calls of the same type share a batch. */
   typeOf(call: Call<Details>): Type;
   begin(type: Type, batch: CallBatch, calls: readonly Call<Details>[]): void;
-  /** Somebody no longer waits for a command of this batch. Returns true if it has let go of the batch, of which nothing has happened, nor ever will. */
+  /**
+   * Called when a command of this batch times out. Returns true if the protocol has dropped the batch, and none of it has taken effect or
+   * ever will.
+   */
   giveUp?(batch: CallBatch): boolean;
 }
 
-/** A call that has begun and has no outcome. */
+/** A call that is in flight. */
 interface Asked<Details> {
   readonly batch: CallBatch;
-  /** Who waits; undefined once it was told that the outcome is unknown. */
+  /** The waiting call. Undefined once its caller has been given an unknown outcome. */
   call: Call<Details> | undefined;
 }
 
 /**
- * The calls of a node, from when they come until their outcomes are claimed: for the entry role of a protocol whose client is a `CallClient`. Calls
- * of a turn begin together. Each is answered by its deadline. If a command then has no outcome, its caller is told that it is unknown, and may ask
- * again: what came of it is remembered, as far as there is room.
+ * Batches and tracks a node's calls, from their arrival until their outcomes are collected. Used by the entry role of a protocol whose
+ * client is a `CallClient`.
+ *
+ * The calls of one turn start together, and each is answered by its deadline. If a command has no outcome by then, its caller gets an
+ * unknown outcome and may ask again: late outcomes are retained, up to a limit.
  */
 export class BatchedCalls<Details = unknown, Type extends string = Call['type']> {
   readonly #asked = new Map<number, Asked<Details>>();
-  /** Outcomes that nobody has asked for since they came, the oldest first. */
+  /** Late outcomes that no caller has collected yet, oldest first. */
   readonly #unclaimed = new Map<number, CallOutcome>();
   #gathered: Call<Details>[] = [];
-  /** `flush` is on its way. */
+  /** True while a `flush` message is pending. */
   #flushes = false;
   #count = 0;
-  /** When `tooLate` comes. */
+  /** The time at which the `tooLate` timer fires. */
   #wakesAt = Number.POSITIVE_INFINITY;
 
   constructor(
@@ -66,12 +71,12 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     private readonly taker: CallTaker<Details, Type>,
   ) {}
 
-  /** Calls without an outcome. */
+  /** Number of calls without an outcome. */
   get size(): number {
     return this.#asked.size + this.#gathered.length;
   }
 
-  /** The lowest number of a batch of which an outcome may still be told. */
+  /** The first call number of the oldest batch that still awaits an outcome. */
   get floor(): number {
     const [oldest] = this.#asked.values();
     return oldest?.batch.first ?? this.#count + 1;
@@ -84,14 +89,14 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     this.flushSoon();
   }
 
-  /** Has `flush` come, after all calls of this turn. */
+  /** Schedules a `flush` after all calls of this turn. */
   flushSoon(): void {
     if (this.#flushes || this.#gathered.length === 0) return;
     this.#flushes = true;
     this.effects.send(this.context.self, { kind: 'flush' });
   }
 
-  /** Begins what was gathered. `mayBegin`: whether calls of a type begin now; the others stay for the next `flush`. */
+  /** Starts the collected calls in batches. Calls of a type that `mayBegin` rejects wait for the next `flush`. */
   flush(mayBegin: (type: Type) => boolean = () => true): void {
     this.#flushes = false;
     const types = new Map<Type, Call<Details>[]>();
@@ -111,7 +116,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     }
   }
 
-  /** Who asks again for an unknown outcome waits for the same command. */
+  /** Handles a retry after an unknown outcome: the caller waits for the original command. */
   again({ call, number }: AskAgain<Details>): void {
     const outcome = this.#unclaimed.get(number);
     const asked = this.#asked.get(number);
@@ -119,7 +124,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
       this.#unclaimed.delete(number);
       return this.#settle(call, outcome);
     }
-    // Nobody will ever know, or another caller asks already.
+    // The outcome can no longer be determined, or another caller is already waiting for it.
     if (asked === undefined || asked.call !== undefined) return this.#settle(call, { outcome: 'unknown', number });
     asked.call = call;
     this.#wakeAt(call.deadline);
@@ -136,7 +141,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     for (const [number, asked] of this.#asked) if (asked.call !== undefined && !waits(asked.call)) this.#giveUp(number, asked, asked.call);
   }
 
-  /** What came of the calls of a batch, or of the first of them. */
+  /** Records the outcomes of a batch's calls, or of a prefix of them. */
   ended(first: number, outcomes: readonly CallOutcome[]): void {
     for (const [i, outcome] of outcomes.entries()) {
       const asked = this.#asked.get(first + i);
@@ -151,7 +156,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     }
   }
 
-  /** Nobody can tell any more what became of them. */
+  /** Ends the calls of a batch whose outcomes can no longer be determined. */
   lost({ first, size }: CallBatch): void {
     for (let number = first; number < first + size; number++) {
       const call = this.#asked.get(number)?.call;
@@ -160,12 +165,12 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     }
   }
 
-  /** Whether somebody waits for a call of this batch. */
+  /** Returns true if a caller still waits for a call of this batch. */
   isAwaited(batch: CallBatch): boolean {
     return this.awaitedUntil(batch) > Number.NEGATIVE_INFINITY;
   }
 
-  /** When the last one gives up who waits for a call of this batch; minus infinity if nobody does. */
+  /** Returns the latest deadline among the batch's waiting callers, or -Infinity if there are none. */
   awaitedUntil({ first, size }: CallBatch): number {
     let last = Number.NEGATIVE_INFINITY;
     for (let number = first; number < first + size; number++)
@@ -196,7 +201,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
   }
 
   #giveUp(number: number, asked: Asked<Details>, call: Call<Details>): void {
-    // A query changes nothing, whatever becomes of it.
+    // A query has no effect, so it can be refused regardless of its outcome.
     if (call.type === 'query') return this.ended(number, [TOO_LATE]);
     const { batch } = asked;
     // tell: it never happens only if it was not sent, or is too late
@@ -205,7 +210,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     this.#settle(call, { outcome: 'unknown', number });
   }
 
-  /** Nothing of the batch happens: that is the outcome for those who do not wait any more, and the others go into another one. */
+  /** Handles a batch that will never take effect: refuses the calls that have timed out, and queues the others for a new batch. */
   #beginAnew({ first, size }: CallBatch): void {
     for (let number = first; number < first + size; number++) {
       const call = this.#asked.get(number)?.call;

@@ -13,31 +13,31 @@ import { type Doubtful, unknownOutcome } from './unknown-outcome.js';
 
 const utf8 = new TextDecoder();
 
-/** The number of a call of which nobody knows any more. */
+/** The call number used for a call whose outcome is no longer recorded anywhere. */
 const FORGOTTEN = 0;
 
-/** What the client needs of its node. */
+/** The node interface that a `CallClient` needs. */
 export interface CallDoor<Details> extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
   send(message: SubmitCall<Details> | AskAgain<Details> | Look<Details>): void;
 }
 
-/** How a protocol takes calls. */
+/** The protocol-specific settings of a `CallClient`. */
 export interface CallRules<Details> {
-  /** Throws on a command that must not be sent. */
+  /** Throws if the command must not be sent. */
   validate(command: unknown): void;
-  /** The largest command or query, encoded. */
+  /** Max size in bytes of an encoded command or query. */
   readonly commandBytes: number;
-  /** What the protocol must know of a command or query besides. */
+  /** Returns the protocol-specific metadata of a command or query. */
   details(type: Call['type'], value: unknown): Details;
-  /** Whether the state of this node has only what is decided: then queries that are not linearizable ask for no more, by `Look`. */
+  /** True if this node's state contains only decided commands. Non-linearizable queries then read it directly, with a `Look` message. */
   readonly mayLook: boolean;
 }
 
-/** What is asked for, without what belongs to one caller. */
+/** The content of a call, without the caller-specific fields. */
 type Asked<Details> = Pick<Call<Details>, 'type' | 'details' | 'payload'>;
 type Message<Details> = SubmitCall<Details> | AskAgain<Details> | Look<Details>;
 
-/** A client that hands each call to the entry role by itself, and turns the answers into results and typed errors. */
+/** A client that passes each call individually to the entry role, and turns the answers into results and typed errors. */
 export class CallClient<Details = undefined> implements ReplicatedClient {
   readonly #waiting = new Set<Call<Details>>();
 
@@ -65,8 +65,8 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
   query$(query: unknown, options: QueryOptions = {}): Observable<unknown> {
     return outcome$((settle) => {
       const { consistency = 'linearizable', atLeast } = options;
-      // What callers of this node were told has been executed here, or the entry role sees to it, so `sequential` needs no more than `local`.
-      // What others were told may not have been.
+      // Everything acknowledged to this node's callers has been executed here, or the entry role ensures it, so `sequential` can be served
+      // like `local`. That does not hold for a position (`atLeast`) from another node's caller.
       const looks = this.rules.mayLook && consistencyOf(consistency) !== 'linearizable' && positionOf(atLeast) === 0;
       return this.#ask(this.#asked('query', query), settle, options, (call) => ({ kind: looks ? 'look' : 'submit', call }));
     });
@@ -76,7 +76,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     if (this.#waiting.delete(call)) call.settle(answer);
   }
 
-  /** The node stops or has failed: nobody answers any more. */
+  /** Fails all pending calls, because the node is stopping or has failed. */
   stop(): void {
     const calls = [...this.#waiting];
     this.#waiting.clear();
@@ -85,7 +85,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
 
   #asked(type: Call['type'], value: unknown): Asked<Details> {
     const bytes = encodedWithin(this.codecs[type], value, this.rules.commandBytes, type);
-    // A copy: until it is executed it is the caller's no more.
+    // Copy the bytes, because the caller could modify them before the call is executed.
     return { type, details: this.rules.details(type, value), payload: bytes.slice() };
   }
 
@@ -117,16 +117,18 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     };
     this.door.send(message(call));
     this.#waiting.add(call);
-    // Unsubscribing gives up the outcome, but does not stop the command.
+    // Unsubscribing discards the outcome, but does not cancel the command.
     return () => this.#waiting.delete(call);
   }
 
-  /** Whether the replicas could not decode the argument, because their value is not in format 8 yet. Nothing happened then. */
+  /**
+   * Returns true if the replicas could not decode the argument, because their value is not in format 8 yet. The call then had no effect.
+   */
   #isTooNew({ type, payload }: Asked<Details>, { outcome }: CallAnswer): boolean {
     return outcome === (type === 'query' ? 'failed' : 'invalid') && this.codecs[type].olderLogs?.cannotHold(payload) === true;
   }
 
-  /** Sends the argument as earlier releases did, or refuses it as they did. */
+  /** Resends the argument in the encoding of earlier releases, or rejects it as they did. */
   #sendAsReleased(asked: Asked<Details>, settle: Settle, deadline: number): void {
     const codec = this.codecs[asked.type];
     try {
@@ -141,7 +143,7 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     if (answer.outcome === 'overloaded') return settle.reject(errorOf('overloaded', 'too many callers wait on this node', this.door));
     if (answer.outcome === 'unknown') return settle.reject(this.#unknown(asked, answer.number));
     const { outcome, value } = answer;
-    // A query changes nothing, whatever is known of it.
+    // Only a command can be in doubt: a query has no effect either way.
     if (outcome === 'lost' && asked.type === 'command') return settle.reject(this.#unknown(asked, FORGOTTEN, utf8.decode(value)));
     // tell: it is done only if it happened
     if (outcome === 'done') return resolveWith(settle, asked.type === 'query' ? this.codecs.answer : this.codecs.result, value);

@@ -2,35 +2,35 @@ import { type ByteReader, ByteWriter } from '../../encoding/bytes.js';
 import * as fields from '../../encoding/fields.js';
 import { because, type CallOutcome, outcomesField } from './call.js';
 
-/** A batch of calls, as a log has it. */
+/** A batch of calls as stored in a log. */
 export interface LoggedCalls {
-  /** Queries change nothing. */
+  /** Whether the batch holds commands, or queries, which change nothing. */
   readonly type: 'command' | 'query';
-  /** The life of the proposer that it comes from, which is random, and its number there (`CallBatch.first`). */
+  /** `life` is the random id of the sending proposer's incarnation, and `number` is the batch's number within it (`CallBatch.first`). */
   readonly life: number;
   readonly number: number;
-  /** The proposer knows the outcome of all its batches below it (`BatchedCalls.floor`). */
+  /** The proposer knows the outcomes of all its batches below this number (`BatchedCalls.floor`). */
   readonly floor: number;
-  /** How long the log was, at least, when that life began. */
+  /** A lower bound on the log's length when the proposer's incarnation started. */
   readonly since: number;
-  /** ms since 1970, by the clock of the proposer. */
+  /** Timestamp from the proposer's clock, in ms since 1970. */
   readonly time: number;
-  /** Each command or query, encoded. */
+  /** The encoded commands or queries. */
   readonly payloads: readonly Uint8Array[];
 }
 
 type Numbered = Omit<LoggedCalls, 'type'>;
 
-/** Lives of proposers that are known. Of more, the one that was heard least lately is forgotten. */
+/** Max number of proposer incarnations with a session. Beyond it, the least recently used session is evicted. */
 const MOST_LIVES = 10_000;
 
-/** Never changed, but replaced: what is frozen keeps it. */
+/** The session of one proposer incarnation. Immutable, so that a snapshot taken by `freeze` can share it. */
 interface Session {
-  /** The slot of its last command. */
+  /** The slot of the session's last command. */
   readonly used: number;
-  /** Nobody asks any more for the outcomes of commands below it. */
+  /** The proposer no longer asks for the outcomes of commands below this number. */
   readonly floor: number;
-  /** By number, what came of its commands whose outcomes it may still ask for. */
+  /** The outcomes that the proposer may still ask for, by command number. */
   readonly outcomes: ReadonlyMap<number, readonly CallOutcome[]>;
 }
 
@@ -39,28 +39,31 @@ const LOST: readonly CallOutcome[] = [
   because('lost', 'this node was silent for too long, and it is no longer known whether this happened'),
 ];
 
-/** What came of the commands of each proposer: part of the replicated state, so that each happens once, however often it was sent. */
+/**
+ * Session table for deduplication: the outcomes of each proposer's commands. It is part of the replicated state, so a command executes
+ * once, however often it was sent.
+ */
 export class CallSessions {
-  /** In the order of their last commands. */
+  /** Sessions by incarnation, least recently used first. */
   #sessions = new Map<number, Session>();
-  /** Lives that were forgotten had their last commands below it. */
+  /** All evicted sessions had their last command below this slot. */
   #forgotten = 0;
 
   outcomesOf({ life, number }: Pick<LoggedCalls, 'life' | 'number'>): readonly CallOutcome[] | undefined {
     return this.#sessions.get(life)?.outcomes.get(number);
   }
 
-  /** What its proposer is told, once it is executed; undefined if that does not ask any more. */
+  /** Returns the reply to the proposer of an executed command, or undefined if the proposer no longer asks for it. */
   answerTo(command: Numbered): readonly CallOutcome[] | undefined {
     return this.outcomesOf(command) ?? (this.#isLost(command) ? LOST : undefined);
   }
 
-  /** Whether it is so old that nobody waits for it: a late copy. */
+  /** Returns true if the command is a late duplicate that its proposer no longer waits for. */
   isStale({ life, number }: Numbered): boolean {
     return number < (this.#sessions.get(life)?.floor ?? 0);
   }
 
-  /** What came of the command in `slot`: it is executed, unless it was before, or nobody knows whether it was. */
+  /** Returns the outcomes of the command in `slot`. Executes it unless it was executed before, or that can no longer be determined. */
   run(command: Numbered, slot: number, execute: () => readonly CallOutcome[]): readonly CallOutcome[] {
     const { life, number, floor } = command;
     const before = this.#sessions.get(life);
@@ -75,7 +78,10 @@ export class CallSessions {
     return outcomes;
   }
 
-  /** Before `run` of this command: what takes that back, if all later ones have been taken back. Then `order` must follow. */
+  /**
+   * Returns a function that rolls back the `run` of this command. Call `undo` before `run`. Roll back in reverse order, and then call
+   * `order`.
+   */
   undo({ life }: Numbered): () => void {
     const [forgotten, before, [oldest]] = [this.#forgotten, this.#sessions.get(life), this.#sessions];
     return () => {
@@ -90,7 +96,7 @@ export class CallSessions {
     this.#sessions = new Map([...this.#sessions].sort(([, a], [, b]) => a.used - b.used));
   }
 
-  /** All of it as it is now, to be encoded if it is needed: that takes long where there are many. */
+  /** Captures the current sessions, and returns a function that encodes them. Encoding is deferred because it is slow for many sessions. */
   freeze(): () => Uint8Array {
     const [forgotten, sessions] = [this.#forgotten, new Map(this.#sessions)];
     return () => {
@@ -101,7 +107,7 @@ export class CallSessions {
     };
   }
 
-  /** Replaces all of it. */
+  /** Replaces all sessions with the encoded ones. */
   read(reader: ByteReader): void {
     const { forgotten, lives } = sessionsField.read(reader);
     this.#forgotten = forgotten;
@@ -113,7 +119,7 @@ export class CallSessions {
     );
   }
 
-  /** Its proposer is not known any more, so neither is whether it was executed before. */
+  /** Returns true if the proposer's session was evicted, so that it is unknown whether the command was executed before. */
   #isLost({ life, since }: Numbered): boolean {
     return !this.#sessions.has(life) && since < this.#forgotten;
   }

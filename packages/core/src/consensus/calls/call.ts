@@ -1,19 +1,19 @@
 import * as fields from '../../encoding/fields.js';
 import { fitting } from '../../replication/fitting.js';
 
-/** What becomes of a command or query that has an end. */
+/** The final outcome of a command or query. */
 export interface CallOutcome {
   /**
-   * - `done`: `value` is the result, encoded;
+   * The kind of outcome:
+   * - `done`: `value` is the encoded result;
    * - `failed`: the state machine's `query` threw;
-   * - `refused`: nothing happened, and nothing will;
-   * - `invalid`: no node can decode it;
-   * - `withheld`: it happened, but the result is too large for a message;
-   * - `lost`: the replicas have forgotten whether it happened.
+   * - `refused`: the call had no effect, and never will;
+   * - `invalid`: no node can decode the call;
+   * - `withheld`: the call was executed, but its result is too large for a message;
+   * - `lost`: the replicas no longer record whether the call was executed.
    *
-   * Only for a replicated value in format 8, since earlier releases cannot decode them:
-   *
-   * - `exact`: as `done`, for a result that MessagePack would change;
+   * Only for a replicated value in format 8, because earlier releases cannot decode them:
+   * - `exact`: like `done`, for a result that MessagePack would alter;
    * - `threw`: the command or query threw, and was rolled back;
    * - `unkept`: the command stored something that is not data, and was rolled back.
    */
@@ -29,13 +29,13 @@ export const outcomesField = fields.list(fields.structure<CallOutcome>({ outcome
 
 const utf8 = new TextEncoder();
 
-/** The outcome of a call that was not done, with its reason. */
+/** Builds an unsuccessful outcome with its reason. */
 export const because = (outcome: Exclude<CallOutcome['outcome'], 'done' | 'exact'>, reason: string): CallOutcome => ({
   outcome,
   value: utf8.encode(reason),
 });
 
-/** The outcomes for a message that can carry so many bytes of results: what has no room is withheld, the largest first. */
+/** Fits outcomes into a message with capacity for `most` bytes of results. Results that do not fit are withheld, largest first. */
 export const withinBytes = (outcomes: readonly CallOutcome[], most: number): readonly CallOutcome[] => {
   const fit = fitting(
     outcomes.map(({ value }) => value.length),
@@ -43,54 +43,54 @@ export const withinBytes = (outcomes: readonly CallOutcome[], most: number): rea
   );
   return outcomes.map((one, i) => {
     if (fit.has(i)) return one;
-    // A reason that has no room must not turn a refusal into a result.
+    // An oversized reason is only dropped, because `withheld` would report a refused call as executed.
     return one.outcome === 'done' || one.outcome === 'exact' ? WITHHELD : { ...one, value: new Uint8Array(0) };
   });
 };
 
 const WITHHELD = because('withheld', 'executed, but the result is too large to be told');
 
-/** What a caller is told. */
+/** The entry role's answer to a call. */
 export type CallAnswer =
   | CallOutcome
   | { readonly outcome: 'overloaded' }
-  /** It may have happened, or may still happen. `number`: by which the entry role knows the call. */
+  /** The call may have taken effect, or may still do so. `number` identifies it at the entry role. */
   | { readonly outcome: 'unknown'; readonly number: number };
 
-/** A call that waits. The client makes it, and gets the same object back with the answer; it never leaves the node. */
+/** A pending call. The client creates it, and gets the same object back with the answer. It never leaves the node. */
 export interface Call<Details = unknown> {
   readonly type: 'command' | 'query';
-  /** The command or query, encoded. */
+  /** The encoded command or query. */
   readonly payload: Uint8Array;
-  /** What the protocol must know of it besides. */
+  /** Protocol-specific metadata of the call. */
   readonly details: Details;
-  /** On the clock of this node, ms. */
+  /** When the call times out, in ms on this node's clock. */
   readonly deadline: number;
   settle(answer: CallAnswer): void;
-  /** The node has stopped or failed. */
+  /** Fails the call because the node has stopped or failed. */
   stopped(): void;
 }
 
-/** To the entry role: a command, or a query that must see all that was acknowledged. */
+/** Message to the entry role: a command, or a query that must see all acknowledged commands. */
 export interface SubmitCall<Details = unknown> {
   readonly kind: 'submit';
   readonly call: Call<Details>;
 }
 
-/** To the entry role: asks what became of the call with this number. */
+/** Message to the entry role: asks for the outcome of the call with this number. */
 export interface AskAgain<Details = unknown> {
   readonly kind: 'again';
   readonly call: Call<Details>;
   readonly number: number;
 }
 
-/** To the entry role: a query of what this node has. */
+/** Message to the entry role: a read of this node's local state. */
 export interface Look<Details = unknown> {
   readonly kind: 'look';
   readonly call: Call<Details>;
 }
 
-/** To the client. */
+/** Message to the client: the answer to a call. */
 export interface CallSettled<Details = unknown> {
   readonly kind: 'settled';
   readonly call: Call<Details>;

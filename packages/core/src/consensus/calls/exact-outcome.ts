@@ -4,7 +4,10 @@ import { readData } from '../../replication/data-pieces.js';
 import { exactOutcome, isToldByCodec } from '../../replication/exact-answers.js';
 import type { CallOutcome } from './call.js';
 
-/** The outcome that gives a caller exactly this result, as format 8 requires. A result that is not data is refused with its path. */
+/**
+ * Builds the outcome that returns this result to the caller losslessly, as format 8 requires. A result that is not data is refused, with
+ * the path of the offending value.
+ */
 export const exactCallOutcome = (type: 'command' | 'query', codec: Codec<unknown>, result: unknown): CallOutcome => {
   if (isToldByCodec(codec, result)) return { outcome: 'done', value: codec.encode(result).slice() };
   const effect = type === 'command' ? 'The command was executed' : 'Nothing was changed';

@@ -1,22 +1,22 @@
 import type { Specification } from '../../specification/specification.js';
 
-/** What a node has said of its clock, which begins anew with each life of it. */
+/** A clock reading reported by the host. Its clock restarts with each incarnation. */
 export interface ToldClock {
   readonly life: number;
   readonly clock: number;
-  /** When its guest heard that, by its own clock. */
+  /** When the guest received the reading, on the guest's clock. */
   readonly at: number;
 }
 
-/** All objects in it are frozen. Times are in ticks. */
+/** State of the late-work specification. All objects in it are frozen. Times are in ticks. */
 export interface State {
   now: number;
-  /** The node that works for another one, its guest. */
+  /** The node that does work for another node, its guest. */
   host: { readonly life: number; readonly clock: number };
   told: ToldClock | undefined;
-  /** By life of the host, the latest moment that a request names. Requests arrive at any time, or never. */
+  /** The latest start time that any request permits, by host incarnation. Requests may arrive at any time, or never. */
   sent: Readonly<Record<number, number>>;
-  /** When the host began the work last. */
+  /** When the host last started the work. */
   began: number | undefined;
 }
 
@@ -26,7 +26,7 @@ export interface Steps {
   readonly pass: Nothing;
   readonly restart: Nothing;
   readonly hear: { readonly life: number; readonly clock: number };
-  /** The guest asks for work that may begin until that moment, by the host's clock. */
+  /** The guest requests work that may start no later than `until` on the host's clock. */
   readonly send: { readonly life: number; readonly until: number };
   readonly begin: { readonly life: number; readonly until: number };
 }
@@ -34,8 +34,8 @@ export interface Steps {
 const { freeze } = Object;
 
 /**
- * Work that a node does for callers of another: proposers of registers, and hosts of Egalitarian Paxos. However long a request was on its way, the work does
- * not begin after `deadline`, when its caller gives up.
+ * Specifies deadline propagation for work that a node does for another node's callers, as register proposers and Egalitarian Paxos hosts
+ * do. However long a request is in transit, the work does not start after `deadline`, when its caller times out.
  */
 export const lateWorkSpecification = (deadline: number): Specification<State, Steps> => ({
   name: 'late work',

@@ -1,34 +1,37 @@
 import type { Specification } from '../../specification/specification.js';
 
-/** What a caller is told of a command: it happened, with its result; it never did nor will; or nobody can say yet. */
+/**
+ * The outcome reported to a command's caller: it was executed, with its result (`done`); it never was and never will be (`never`); or it is
+ * not known yet (`unknown`).
+ */
 export type Told = 'done' | 'never' | 'unknown';
 
-/** What all nodes and messages of the specification hold. */
+/** The state of all nodes and messages in the specification. */
 export interface State {
-  /** Its node has sent it. From then on a copy may arrive at any time, again and again. */
+  /** True once the node has sent the command. From then on a copy may arrive at any time, any number of times. */
   isSent: boolean;
   happened: number;
-  /** No copy has an effect any more, since it is too late. */
+  /** True if the command has expired, so that no copy can take effect. */
   isOver: boolean;
-  /** The replicas do not know its number any more. */
+  /** True if the replicas have evicted the command's number. */
   isForgotten: boolean;
-  /** In order, without what was told twice in a row. */
+  /** The outcomes reported to the caller, in order, without consecutive duplicates. */
   told: readonly Told[];
 }
 
 type Nothing = Readonly<Record<never, never>>;
 
-/** Every step that the specification allows, with what it is given. */
+/** The steps that the specification allows, with their arguments. */
 export interface Steps {
   readonly send: Nothing;
   readonly execute: Nothing;
   readonly end: Nothing;
   readonly forget: Nothing;
-  /** Whatever makes somebody say something: an answer, a deadline, a full queue, a node that stops, or that the caller asks again. */
+  /** An outcome is reported for any reason: a reply, a deadline, a full queue, a stopping node, or a retry by the caller. */
   readonly tell: { readonly outcome: Told };
 }
 
-/** What the caller of one command may be told, through all attempts. */
+/** Specifies which outcomes may be reported to the caller of one command, across all attempts. */
 export const outcomeSpecification: Specification<State, Steps> = {
   name: 'outcomes',
   begin: () => ({ isSent: false, happened: 0, isOver: false, isForgotten: false, told: [] }),

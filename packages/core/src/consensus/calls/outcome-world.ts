@@ -2,17 +2,17 @@ import type { World } from '../../specification/explore.js';
 import type { State, Steps, Told } from './outcome-specification.js';
 
 const TOLD: readonly Told[] = ['done', 'never', 'unknown'];
-/** More than one is wrong already. */
+/** Max number of executions to explore. A second one already violates the specification. */
 const MOST = 2;
 
-/** A small world in which calls come to an outcome. */
+/** Bounded model for checking `outcomeSpecification`. */
 export const outcomeWorld: World<State, Steps> = {
   tries: {
     send: () => [{}],
     execute: ({ happened }) => (happened < MOST ? [{}] : []),
     end: () => [{}],
     forget: () => [{}],
-    // Of what was told, the end is enough.
+    // Bound the history of reports, since only its end matters.
     tell: ({ told }) => (told.length <= TOLD.length ? TOLD.map((outcome) => ({ outcome })) : []),
   },
 };

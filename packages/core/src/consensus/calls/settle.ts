@@ -5,19 +5,19 @@ import type { Codec } from '../../replication/codec.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { withObstacle } from '../stop-errors.js';
 
-// How calls begin and end, for the clients of all protocols.
+// Helpers for starting and settling calls, shared by the clients of all protocols.
 
-/** Ends a call, with its result or an error. */
+/** Settles a call with its result or an error. */
 export interface Settle<Value = unknown> {
   resolve(value: Value): void;
   reject(error: Error): void;
 }
 
-/** A call that begins when subscribed to. `begin` returns what is to be done once nobody waits for the outcome any more. */
+/** Creates an observable for a call that starts on subscription. `begin` returns the teardown to run when the caller stops waiting. */
 export const outcome$ = <Value>(begin: (settle: Settle<Value>) => TeardownLogic): Observable<Value> =>
   new Observable((subscriber) => begin(settleOf(subscriber)));
 
-/** Ends the call of whoever has subscribed. */
+/** Adapts an RxJS subscriber to `Settle`. */
 export const settleOf = <Value>(subscriber: Subscriber<Value>): Settle<Value> => ({
   resolve(value) {
     subscriber.next(value);
@@ -26,18 +26,18 @@ export const settleOf = <Value>(subscriber: Subscriber<Value>): Settle<Value> =>
   reject: (error) => subscriber.error(error),
 });
 
-/** What is asked for, in bytes. `most`: of them. Throws `RefusedError` (`TOO_LARGE`). */
+/** Encodes a command or query. Throws `RefusedError` (`TOO_LARGE`) if it exceeds `most` bytes. */
 export const encodedWithin = (codec: Codec<unknown>, value: unknown, most: number, what: string): Uint8Array => {
   const bytes = codec.encode(value, most);
   if (bytes.length <= most) return bytes;
   throw new RefusedError('TOO_LARGE', `a ${what} of ${bytes.length} bytes; at most ${most} are allowed. Nothing was sent`);
 };
 
-/** Ends a call with the result in these bytes. */
+/** Settles a call with the result decoded from `bytes`. */
 export const resolveWith = <Value>(settle: Settle<Value>, codec: Codec<Value>, bytes: Uint8Array): void =>
   resolveAs(settle, () => codec.decode(bytes));
 
-/** Ends a call with the result that `read` returns. */
+/** Settles a call with the result that `read` returns, or the error that it throws. */
 export const resolveAs = <Value>(settle: Settle<Value>, read: () => Value): void => {
   let value: Value;
   try {
@@ -50,17 +50,16 @@ export const resolveAs = <Value>(settle: Settle<Value>, read: () => Value): void
 
 /**
  * Why a call has no result:
- *
  * - `failed`: the state machine's `query` threw;
- * - `withheld`: it happened, and the result is too large to be told;
- * - `threw`: the state machine threw at the command, which has no effect;
- * - `unkept`: the command would have put something into the state that no snapshot keeps, and has no effect;
- * - `invalid`: no replica takes the command, or knows whether it did;
- * - `refused`, `overloaded`: nothing happened.
+ * - `withheld`: the call was executed, but its result is too large to send;
+ * - `threw`: the state machine threw on the command, which has no effect;
+ * - `unkept`: the command would have stored something that a snapshot cannot preserve, and has no effect;
+ * - `invalid`: no replica accepts the command, or knows whether it did;
+ * - `refused`, `overloaded`: the call had no effect.
  */
 export type NoResult = 'failed' | 'withheld' | 'threw' | 'unkept' | 'invalid' | 'refused' | 'overloaded';
 
-/** The error that tells it to the caller. */
+/** Returns the error for the caller of a call without a result. */
 export const errorOf = (why: NoResult, reason: string, door: Pick<ClientPort, 'obstacle'>): Error => {
   switch (why) {
     case 'failed':

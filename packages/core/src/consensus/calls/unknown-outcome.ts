@@ -5,33 +5,36 @@ import type { ClientPort } from '../../wiring/protocol.js';
 import { StopErrors, withObstacle } from '../stop-errors.js';
 import { outcome$, type Settle } from './settle.js';
 
-/** An operation that may have happened. */
+/** An in-doubt operation: one that may have taken effect. */
 export interface Doubtful<Result> {
-  /** For people: what may have become of it. */
+  /** Human-readable description of the possible outcomes. */
   readonly mayBe: string;
   /** See `UnknownOutcomeError`. */
   readonly settledIn?: number | undefined;
-  /** Asks what came of it, so that it cannot happen twice. Throws if nobody takes the question. */
+  /** Asks for the operation's outcome, in a way that cannot execute it twice. Throws if the request is not accepted. */
   ask(settle: Settle<Result>, options?: SubmitOptions): unknown;
 }
 
 type Door = Pick<ClientPort, 'soon' | 'obstacle' | 'failure'>;
 
-/** By the error of a caller, what it is about: whoever asks on asks through the last attempt, since earlier ones may be forgotten. */
+/**
+ * Maps an `UnknownOutcomeError` to its operation. A further retry goes through the latest attempt, because earlier ones may have been
+ * evicted.
+ */
 const doubts = new WeakMap<Error, Doubtful<never>>();
 
-/** The error for the caller of an operation whose outcome is unknown. */
+/** Builds the retryable error for the caller of an operation whose outcome is unknown. */
 export const unknownOutcome = <Result>(reason: string, operation: Doubtful<Result>, door: Door): UnknownOutcomeError<Result> =>
   new Inquiry(operation, door).unknown(reason);
 
 /**
- * What became of an operation, through all attempts to find out. Only an answer ends the doubt, and then for good: that a question is refused, as by a full
- * queue, says nothing of what it asks about. (`outcome-specification.ts`)
+ * Resolves the outcome of an in-doubt operation across all retries. Only an answer settles it, and then permanently. A refused retry, for
+ * example because of a full queue, reveals nothing about the operation. (`outcome-specification.ts`)
  */
 class Inquiry<Result> {
-  /** Tells the outcome, once it is known. */
+  /** Settles a caller with the final outcome. Set once that is known. */
   #known: ((settle: Settle<Result>) => void) | undefined;
-  /** Those who wait for the answer to one question. */
+  /** The callers that wait for the request in flight. */
   readonly #asking: Settle<Result>[] = [];
 
   constructor(
@@ -50,7 +53,7 @@ class Inquiry<Result> {
     return new UnknownOutcomeError(message, this.#retry$, { settledIn, ...(cause !== undefined && { cause }) });
   }
 
-  /** The question goes on if its caller does not wait any more: whoever asks after that is told the same answer. */
+  /** Asks for the outcome. The request continues if its caller unsubscribes, and later callers get the same answer. */
   readonly #retry$ = (options?: SubmitOptions): Observable<Result> =>
     outcome$((settle) => {
       if (this.#known !== undefined) return this.#known(settle);
@@ -66,7 +69,7 @@ class Inquiry<Result> {
       );
     } catch (error) {
       if (error instanceof RefusedError)
-        // Whoever asks again at once must not keep the node from its work, or the queue would stay full.
+        // Reject asynchronously: a caller that retries immediately must not starve the node, or the queue would stay full.
         return this.door.soon(() => this.#tell((settle) => settle.reject(this.unknown('nobody could be asked what came of it', error))));
       const why = error instanceof StoppedError ? new StopErrors(this.door).gone() : errorFrom(error);
       this.#tell((settle) => settle.reject(why));
