@@ -1,13 +1,13 @@
 import { type Random, randomBelow } from '../actor/random.js';
 
 /**
- * How long to wait before another attempt that others may disturb: twice as long each time, up to a bound, and random, so that one of
- * several rivals gets its turn alone. (`RULES.md` §2, S2.1)
+ * Exponential backoff with jitter, for attempts that others may preempt. The delay doubles up to a max, and is randomized so that one of
+ * several competitors can finish undisturbed. (`RULES.md` §2, S2.1)
  */
 export class BackOff {
   #bound: number;
 
-  /** `least` and `most` in ms. */
+  /** `least` and `most` are the initial and the max bound on the delay, in ms. */
   constructor(
     private readonly least: number,
     private readonly most: number,
@@ -16,14 +16,14 @@ export class BackOff {
     this.#bound = least;
   }
 
-  /** ms to wait now: from half the bound to the whole bound, which then grows. */
+  /** Returns the next delay in ms, between half the bound and the full bound, and then doubles the bound. */
   next(): number {
     const bound = this.#bound;
     this.#bound = Math.min(2 * bound, this.most);
     return bound / 2 + randomBelow(this.random, Math.ceil(bound / 2) + 1);
   }
 
-  /** The next wait is the shortest again. */
+  /** Resets the delay to its minimum. */
   reset(): void {
     this.#bound = this.least;
   }

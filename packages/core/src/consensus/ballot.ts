@@ -2,56 +2,59 @@ import { type ByteReader, type ByteWriter, MalformedError, sizeOfAscii } from '.
 import type { Field } from '../encoding/fields.js';
 
 /**
- * A ballot number: a round and the node that owns it, compared in that order. A node uses a round once, so a ballot names one
+ * A ballot number: a round and the node that owns it, compared in that order. A node uses each round only once, so a ballot identifies one
  * proposal. (Lamport, The Part-Time Parliament §2.1; van Renesse & Altinbuken, Paxos Made Moderately Complex §2.2)
  */
 export interface Ballot {
-  /** Counts up, from one era to the next too: those of an era are above `beginOf` it. */
+  /** The round number, which also increases across eras: all rounds of an era are above `beginOf(era)`. */
   readonly round: number;
   readonly node: string;
 }
 
 /**
- * The place of a vote in the order of votes: a ballot and a step of it. Step 0, the same as none, is the phase 2 of the ballot's owner. In
- * protocols whose acceptors vote before the owner proposes anything, these votes are at the steps before it: -2, then -1. Steps of one
- * ballot follow each other directly, so a promise, which is for a ballot, allows all of them. (Lamport, Fast Paxos §2.2 and §3.2, calls
- * steps rounds, and needs those that follow each other to have one coordinator)
+ * A position in the order of votes: a ballot and a step within it. Step 0, the default, is the phase 2 of the ballot's owner. In protocols
+ * whose acceptors vote before the owner proposes anything, those votes are at the earlier steps -2 and -1. The steps of a ballot are
+ * consecutive, so a promise for the ballot permits all of them. (Lamport, Fast Paxos §2.2 and §3.2, calls steps rounds, and requires
+ * consecutive ones to share a coordinator)
  */
 export interface Step extends Ballot {
   readonly step?: number;
 }
 
-/** Rounds of an era, at most. */
+/** Max number of rounds in an era. */
 const ROUNDS = 2 ** 36;
 
-/** The era that a ballot belongs to: it names the acceptors whose votes count. 0 where they never change. (`RULES.md` §4.5) */
+/** Returns a ballot's era, which determines the acceptors whose votes count. Always 0 if the acceptors never change. (`RULES.md` §4.5) */
 export const eraOf = ({ round }: Pick<Ballot, 'round'>): number => Math.floor(round / ROUNDS);
 
-/** Below every round of the era that a ballot may have. */
+/** Returns the base round of an era. All of the era's ballots have higher rounds. */
 export const beginOf = (era: number): number => era * ROUNDS;
 
-/** Below every ballot. */
+/** The null ballot, which is lower than every real ballot. */
 export const NO_BALLOT: Ballot = Object.freeze({ round: 0, node: '' });
 
-/** Negative, zero or positive as `a` is below, equal to or above `b`. Node ids compare by code unit, never by locale. */
+/**
+ * Returns a negative number, zero or a positive number if `a` is below, equal to or above `b`. Node ids compare by code unit, never by
+ * locale.
+ */
 export const compareBallots = (a: Ballot, b: Ballot): number => a.round - b.round || (a.node < b.node ? -1 : a.node > b.node ? 1 : 0);
 
-/** Whether both have the same round and node. */
+/** Returns true if both ballots have the same round and node. */
 export const sameBallot = (a: Ballot, b: Ballot): boolean => a.round === b.round && a.node === b.node;
 
-/** The higher of two; the first if they are the same. */
+/** Returns the higher of two ballots, or the first if they are equal. */
 export const higherBallot = (a: Ballot, b: Ballot): Ballot => (compareBallots(a, b) >= 0 ? a : b);
 
-/** The ballot that a step leads up to. */
+/** Returns the ballot that a step belongs to. */
 export const ballotOf = (at: Step): Ballot => (at.step === undefined ? at : { round: at.round, node: at.node });
 
-/** As `compareBallots`, and by step within a ballot. */
+/** Like `compareBallots`, but also compares the steps within a ballot. */
 export const compareSteps = (a: Step, b: Step): number => compareBallots(a, b) || (a.step ?? 0) - (b.step ?? 0);
 
-/** Whether both are the same step of the same ballot. */
+/** Returns true if both are the same step of the same ballot. */
 export const sameStep = (a: Step, b: Step): boolean => sameBallot(a, b) && (a.step ?? 0) === (b.step ?? 0);
 
-/** For people: `3.a`, at a step of it `3.a-1`, in era 2 `2:3.a`; `⊥` for no ballot. */
+/** Formats a ballot for display: `3.a`; `3.a-1` with a step; `2:3.a` in era 2; `⊥` for no ballot. */
 export const formatBallot = (at: Step): string => {
   const { round, node, step = 0 } = at;
   if (round === 0) return '⊥';
@@ -59,34 +62,34 @@ export const formatBallot = (at: Step): string => {
   return `${era === 0 ? '' : `${era}:`}${round - beginOf(era)}.${node}${step === 0 ? '' : step}`;
 };
 
-/** The ballot as text, for entries that were first proposed at it (`Entry.firstBallot`). */
+/** Returns the string form of a ballot, as stored in the entries first proposed at it (`Entry.firstBallot`). */
 export const ballotName = ({ round, node }: Ballot): string => `${round}.${node}`;
 
-/** The ballot of that name. */
+/** Parses a string from `ballotName`. */
 export const ballotNamed = (name: string): Ballot => ({ round: Number.parseInt(name, 10), node: name.slice(name.indexOf('.') + 1) });
 
-/** No honest node skips more rounds at once. Without this bound, one bad message could use up all rounds. */
+/** Max number of rounds that a correct node skips at once. Without this bound, one bad message could exhaust all rounds. */
 const LARGEST_LEAP = 2 ** 32;
 
 /**
- * Whether to believe in `ballot`, where `known` is the highest that was heard of: it is at most 2^32 rounds ahead, counted from the beginning
- * of its era if that is a later one. `newest`: the last era that there is.
+ * Returns true if `ballot` is at most 2^32 rounds ahead of `known`, the highest ballot seen, and its era is not after `newest`, the latest
+ * existing era. For a ballot of a later era, the distance is counted from the start of that era.
  */
 export const isPlausible = (ballot: Ballot, known: Ballot, newest = eraOf(known)): boolean =>
   eraOf(ballot) <= newest && ballot.round - Math.max(known.round, beginOf(eraOf(ballot))) <= LARGEST_LEAP;
 
-// Ballots and steps as bytes. `read…` throws `MalformedError`.
+// Binary encoding of ballots and steps. The `read…` functions throw `MalformedError`.
 
-/** The bytes that `writeBallot` writes. */
+/** Returns the number of bytes that `writeBallot` writes. */
 export const sizeOfBallot = ({ node }: Ballot): number => 8 + sizeOfAscii(node);
 
-/** Writes a ballot: `readBallot` reads it. */
+/** Encodes a ballot for `readBallot`. */
 export const writeBallot = (ballot: Ballot, writer: ByteWriter): void => {
   writer.f64(ballot.round);
   writer.ascii(ballot.node);
 };
 
-/** Reads what `writeBallot` wrote. */
+/** Decodes a ballot written by `writeBallot`. */
 export const readBallot = (reader: ByteReader): Ballot => {
   const round = reader.index();
   const node = reader.ascii();
@@ -94,19 +97,19 @@ export const readBallot = (reader: ByteReader): Ballot => {
   return round === 0 ? NO_BALLOT : { round, node };
 };
 
-/** A ballot as a field of a message or a record: its round in 8 bytes, then its node. */
+/** Codec for a ballot in a message or record: the round in 8 bytes, then the node. */
 export const ballotField: Field<Ballot> = { size: sizeOfBallot, write: writeBallot, read: readBallot };
 
-/** The bytes that `writeStep` writes. */
+/** Returns the number of bytes that `writeStep` writes. */
 export const sizeOfStep = (step: Step): number => sizeOfBallot(step) + 1;
 
-/** Writes a step of a ballot: `readStep` reads it. */
+/** Encodes a step of a ballot for `readStep`. */
 export const writeStep = (at: Step, writer: ByteWriter): void => {
   writeBallot(at, writer);
   writer.u8(-(at.step ?? 0));
 };
 
-/** Reads what `writeStep` wrote. */
+/** Decodes a step written by `writeStep`. */
 export const readStep = (reader: ByteReader): Step => {
   const ballot = readBallot(reader);
   const before = reader.u8();
@@ -114,5 +117,5 @@ export const readStep = (reader: ByteReader): Step => {
   return before === 0 ? ballot : { ...ballot, step: -before };
 };
 
-/** A step as a field: its ballot, then how many steps it is before 0, in a byte. */
+/** Codec for a step: its ballot, then the negated step number in one byte. */
 export const stepField: Field<Step> = { size: sizeOfStep, write: writeStep, read: readStep };

@@ -3,28 +3,29 @@ import { RefusedError } from '../errors.js';
 import { UnknownOutcomeError } from '../replication/client.js';
 import type { Settle } from './calls/settle.js';
 
-/** What callers ask for. */
+/** The kind of a call, for metrics. */
 export type Asked = 'command' | 'read';
 
 /**
+ * How a call ended:
  * - `done`: it has a result;
- * - `refused`: nothing happened;
- * - `unknown`: nobody can say;
- * - `failed`: it was executed, and has an error for a result.
+ * - `refused`: it had no effect;
+ * - `unknown`: its outcome is unknown;
+ * - `failed`: it was executed, and its result is an error.
  */
 export type CallEnd = 'done' | 'refused' | 'unknown' | 'failed';
 
-/** The names under which calls are counted: looked up, since they are needed for each. */
+/** Counter names by kind of call and outcome, precomputed because every call needs one. */
 const COUNTS: Readonly<Record<Asked, Readonly<Record<CallEnd, string>>>> = {
   command: { done: 'commands.done', refused: 'commands.refused', unknown: 'commands.unknown', failed: 'commands.failed' },
   read: { done: 'reads.done', refused: 'reads.refused', unknown: 'reads.unknown', failed: 'reads.failed' },
 };
 
-/** Counts `calls` that ended so. */
+/** Adds `calls` to the counter for this kind of call and outcome. */
 export const countCalls = (meter: Meter | undefined, asked: Asked, end: CallEnd, calls = 1): void =>
   meter?.count(COUNTS[asked][end], calls);
 
-/** The same, and the call is counted and its time measured. */
+/** Wraps `settle` so that the call's outcome is counted and its latency is recorded. */
 export const measured = <Value>(
   settle: Settle<Value>,
   { meter, now }: { readonly meter?: Meter | undefined; now(): number },

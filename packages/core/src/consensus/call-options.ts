@@ -6,13 +6,13 @@ const refuse = (option: string, found: unknown, allowed: string): never => {
 };
 
 /**
- * When a call that is made `now` ends: after `deadline` ms, by default 5,000. Throws `ConfigurationError` (`BAD_OPTION`) if `deadline` is
- * not a number, since the call would never end.
+ * Returns the time at which a call made at `now` times out: after `deadline` ms, by default 5,000. Throws `ConfigurationError`
+ * (`BAD_OPTION`) if `deadline` is not a number, because the call would never end.
  */
 export const endOfCall = (now: number, deadline = 5000): number =>
   typeof deadline === 'number' && !Number.isNaN(deadline) ? now + deadline : refuse('deadline', deadline, 'a number of ms');
 
-/** A place in the log. Throws `ConfigurationError` (`BAD_OPTION`). */
+/** Validates the log position given as `atLeast`. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const positionOf = (given = 0): number =>
   Number.isSafeInteger(given) && given >= 0
     ? given
@@ -20,6 +20,6 @@ export const positionOf = (given = 0): number =>
 
 const CONSISTENCIES = ['linearizable', 'sequential', 'local'] as const;
 
-/** Refuses a misspelt word, which must not result in a weaker read. Throws `ConfigurationError` (`BAD_OPTION`). */
+/** Validates a consistency level, so that a typo cannot result in a weaker read. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const consistencyOf = (given: (typeof CONSISTENCIES)[number]): (typeof CONSISTENCIES)[number] =>
   CONSISTENCIES.includes(given) ? given : refuse('consistency', given, CONSISTENCIES.join(', '));

@@ -5,14 +5,14 @@ import { index, list, structure, u32 } from '../encoding/fields.js';
 import { type BatchDigest, ExecutionError } from './machine-calls.js';
 import { recordOf } from './record.js';
 
-/** From the role to itself: `digestTimer` goes to `ExecutionDigests.timer`, and `digestsSynced` needs no action. */
+/** Messages from the role to itself: `digestTimer` goes to `ExecutionDigests.timer`, and `digestsSynced` needs no action. */
 export type DigestMessage = { readonly kind: 'digestTimer' } | { readonly kind: 'digestsSynced' };
 
-/** What executing one batch produced. */
+/** The recorded digest of one executed batch. */
 interface Recorded extends BatchDigest {
-  /** Its slot or instance. */
+  /** The batch's slot or instance. */
   readonly position: number;
-  /** Distinguishes the logs that may have been executed up to that position; 0 if only decided batches are executed. */
+  /** Distinguishes the logs that may have been executed up to `position`. 0 if only decided batches are executed. */
   readonly history: number;
 }
 
@@ -24,7 +24,7 @@ const IDLE_MS = 250;
 
 const digestsField = list(structure<Recorded>({ position: index, history: index, results: u32, writes: u32 }), DIGEST_BYTES);
 
-/** How a replay is compared. */
+/** Settings for comparing a replay with the recorded digests. */
 export interface DigestRules {
   readonly changedReplay: 'refuse' | 'accept';
   /** False if a replay may reorder batches that commute: their results are the same in any order, but their writes need not be. */
@@ -36,13 +36,13 @@ export interface DigestRules {
  * last snapshot, and compares the replay with it. Digests join the node's next log write, so they cost an fsync only when the node is idle.
  */
 export class ExecutionDigests {
-  /** By position. */
+  /** The recorded digests by position. */
   readonly #digests = new Map<number, Recorded>();
   /** The positions whose digests come from before this start and have not been compared yet. */
   readonly #unverified: Set<number>;
   #sync: 'done' | 'busy' | 'idle' = 'done';
 
-  /** Throws `MalformedError`. */
+  /** Loads the digests from the role's set-aside records. Throws `MalformedError`. */
   constructor(
     private readonly context: Pick<ActorContext, 'recovered' | 'logger'>,
     private readonly effects: Effects<DigestMessage>,
@@ -55,7 +55,10 @@ export class ExecutionDigests {
     this.#unverified = new Set(this.#digests.keys());
   }
 
-  /** Call it after each batch that has a digest. `describe` names the batch. Throws `ExecutionError` (`REPLAY_DIFFERS`). */
+  /**
+   * Verifies or records the digest of a batch. Call it after each batch that has one. `describe` names the batch. Throws `ExecutionError`
+   * (`REPLAY_DIFFERS`).
+   */
   executed(position: number, history: number, { results, writes }: BatchDigest, describe: () => string): void {
     const digest = { position, history, results, writes };
     const recorded = this.#digests.get(position);

@@ -1,9 +1,9 @@
 /**
- * `@synod/core/consensus`: parts for authors of protocols. `@synod/core/multi-paxos` and `@synod/core/synod` have the parts of these two.
- * `docs/write-a-protocol.md` shows how to use them.
+ * `@synod/core/consensus`: building blocks for protocol authors. `@synod/core/multi-paxos` and `@synod/core/synod` export the components of
+ * these two protocols. See `docs/write-a-protocol.md`.
  */
 
-// ── What a protocol is made of: roles, which are actors, and their messages.
+// ── The elements of a protocol: roles, which are actors, and their messages.
 
 export type { Actor, ActorContext, ActorDecorator, Pulse, RecoveredRole, RoleGauges } from '../actor/actor.js';
 export { type Address, AddressBook, formatAddress } from '../actor/address.js';
@@ -13,7 +13,7 @@ export type { Envelope, Message } from '../actor/envelope.js';
 export { extended, type Role, react } from '../actor/react.js';
 export { knowCopies } from '../copies.js';
 export { ByteReader, ByteWriter, MalformedError } from '../encoding/bytes.js';
-/** Codecs of the fields of messages. */
+/** Codecs for message fields. */
 export * as fields from '../encoding/fields.js';
 export type { MessageCodec, WireMessages } from '../encoding/message-codec.js';
 export type { GivesState, StateFragment } from '../wiring/gives-state.js';
@@ -21,14 +21,14 @@ export { type ClientPort, type Gauges, PROTOCOL, type Protocol, type RoleDefinit
 export type { Extract, Purpose, Remains, Salvage, Salvaged } from '../wiring/salvage.js';
 export { ONE_OF_MANY, QUORUMS_AT_FIRST, STATE_MACHINE, STATE_MACHINES, type StateMachines } from '../wiring/tokens.js';
 
-// ── What protocols share.
+// ── Components shared by protocols.
 
 export { sameBytes } from '../encoding/bytes.js';
 export { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 export { contextOf } from '../replication/command-context.js';
 export * from '../replication/entry.js';
 export {
-  /** @deprecated It is `MIN_ENTRY`. */
+  /** @deprecated Use `MIN_ENTRY`. */
   MIN_ENTRY as LEAST_ENTRY,
 } from '../replication/entry.js';
 export { plainData } from '../replication/plain-data.js';
@@ -50,7 +50,7 @@ export {
   type KnownMembers,
   NOT_ADMITTED,
   type TruncatedLog,
-  /** @deprecated It is `TruncatedLog`. */
+  /** @deprecated Use `TruncatedLog`. */
   type TruncatedLog as SettledLog,
 } from './enrolment/admission.js';
 export {
@@ -82,7 +82,7 @@ export * from './state-transfer/messages.js';
 export { StateReceiver, StateSender, StateTransfers } from './state-transfer/transfers.js';
 export * from './stop-errors.js';
 export {
-  /** @deprecated It is `StopErrors`. */
+  /** @deprecated Use `StopErrors`. */
   StopErrors as LastWords,
 } from './stop-errors.js';
 export * from './trace-events.js';

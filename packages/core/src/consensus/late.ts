@@ -1,10 +1,10 @@
 import type { ActorContext } from '../actor/actor.js';
 
-/** The most that being late counts for, ms. */
+/** Max extension of a timeout due to this node's lag, in ms. */
 const MOST = 500;
 
 /**
- * By how much longer a node waits for answers while it is late with its work, ms: they may be in its own queue. It is not as much as the node is
- * late: one that only stood still, for however long, has soon read what waits.
+ * Returns the extra time in ms that a lagging node waits for replies, which may be sitting in its own queue. It is capped below the full
+ * lag, because a node that merely stalled, for however long, soon drains its queue.
  */
 export const patienceWhileLate = ({ lag }: Pick<ActorContext, 'lag'>): number => Math.min(lag?.() ?? 0, MOST);

@@ -4,13 +4,13 @@ import type { StateMachine, StateMachineCodecs } from '../replication/state-mach
 import { CallSessions, type LoggedCalls } from './calls/call-sessions.js';
 import { type BatchDigest, CalledMachine } from './machine-calls.js';
 
-/** Which log a state is of. `hash`: a number that the protocol keeps with it, such as a hash of the log. */
+/** Identifies the log that a state corresponds to. `hash` is a number that the protocol stores with it, such as a hash of the log. */
 export interface LogPlace {
   readonly length: number;
   readonly hash: number;
 }
 
-/** A log that is only kept as the state that it leads to. */
+/** A snapshot: a log that is kept only as its resulting state. */
 export interface FrozenLog extends LogPlace {
   readonly pieces: Iterable<Uint8Array>;
 }
@@ -29,38 +29,38 @@ const headField = fields.structure<LogPlace & { readonly time: number }>({
   time: fields.index,
 });
 
-/** By the first piece of a frozen log. Throws `MalformedError`. */
+/** Reads the `LogPlace` from the first chunk of a frozen log. Throws `MalformedError`. */
 export const placeOfLog = (piece: Uint8Array): LogPlace => headField.read(new ByteReader(piece));
 
 /**
- * Executes a log of batches, in order: for protocols that decide on one in a way of their own. The state is that of the state machine, and what came of
- * the calls of each proposer, so a batch happens once, however often it is in the log.
+ * Executes a log of batches in order, for protocols that agree on a log by their own means. Its state consists of the state machine and a
+ * session per proposer, so a batch executes once even if the log contains duplicates.
  */
 export class LogExecutor {
   readonly sessions = new CallSessions();
   #length = 0;
-  /** The highest time of a command. */
+  /** The highest timestamp of any command so far. */
   #time = 0;
   readonly #called: CalledMachine;
-  /** What takes back the commands of the present batch, if that may be necessary. */
+  /** The undo functions of the current batch's commands, if the batch may have to be rolled back. */
   #undos: (() => void)[] | undefined;
 
   constructor(
     machine: StateMachine,
     codecs: StateMachineCodecs,
-    /** Of all results of a batch, since no message can carry more. */
+    /** Max total size of a batch's results, because a message cannot carry more. */
     private readonly resultBytes: number,
     private readonly onDigest?: DigestListener,
   ) {
     this.#called = new CalledMachine(machine, codecs, 'slot', machine.undo && ((command) => this.#prepareUndo(machine, command)));
   }
 
-  /** Whether the machine is a replicated value in format 8. */
+  /** True if the machine is a replicated value in format 8. */
   get isUpgraded(): boolean {
     return this.#called.isUpgraded;
   }
 
-  /** How many batches of the log are executed. */
+  /** Number of log entries executed so far. */
   get length(): number {
     return this.#length;
   }
@@ -81,7 +81,10 @@ export class LogExecutor {
     this.#length++;
   }
 
-  /** The same, where the state machine has `undo`. Returns what takes it back, unless later commands are there still. */
+  /**
+   * Executes the next batch speculatively; requires a state machine with `undo`. Returns a function that rolls it back, once all later
+   * commands have been rolled back.
+   */
   runForNow(calls: LoggedEntry): () => void {
     if (calls.type === 'upgrade') return this.#upgrade();
     const [time, undoSessions] = [this.#time, this.sessions.undo(calls)];
@@ -97,7 +100,7 @@ export class LogExecutor {
     };
   }
 
-  /** The present state, as a view that later batches do not change. */
+  /** Takes a snapshot of the current state, which later batches do not change. */
   freeze(hash = 0): FrozenLog {
     const head = { length: this.#length, hash, time: this.#time };
     const writer = new ByteWriter(headField.size(head));
@@ -110,7 +113,7 @@ export class LogExecutor {
     this.#called.release(pieces);
   }
 
-  /** Replaces the state by a frozen one. Throws `MalformedError`. */
+  /** Replaces the state with a frozen one. Throws `MalformedError`. */
   restore(frozen: Iterable<Uint8Array>): LogPlace {
     let head = { length: 0, hash: 0, time: 0 };
     this.#called.restore(
@@ -123,7 +126,7 @@ export class LogExecutor {
     return head;
   }
 
-  /** Returns the function that takes the entry back. */
+  /** Executes an upgrade entry, and returns a function that rolls it back. */
   #upgrade(): () => void {
     const revert = this.#called.upgrade();
     this.#length++;
@@ -133,7 +136,7 @@ export class LogExecutor {
     };
   }
 
-  /** Keeps the function that takes back the next command. */
+  /** Stores the function that rolls back the next command. */
   #prepareUndo(machine: StateMachine, command: unknown): void {
     if (this.#undos === undefined) return;
     const undo = machine.undo?.(command);

@@ -15,20 +15,23 @@ import { because, type CallOutcome, withinBytes } from './calls/call.js';
 import type { LoggedCalls } from './calls/call-sessions.js';
 import { exactCallOutcome } from './calls/exact-outcome.js';
 
-/** Those of the state machine, and for the rest msgpack, which refuses what cannot be sent. */
+/** Returns the state machine's codecs, with defaults for the missing ones: MessagePack, which rejects values that cannot be sent. */
 export const codecsOf = ({ codecs }: StateMachine): StateMachineCodecs => {
   const { command = plainData('command'), result = msgpack(), query = plainData('query'), answer = msgpack() } = codecs ?? {};
   return { command, result, query, answer };
 };
 
-/** The codecs of earlier releases, which replicas use until their value is upgraded. */
+/** Returns the codecs of earlier releases, which replicas use until their value is upgraded. */
 const releasedCodecs = (codecs: StateMachineCodecs): StateMachineCodecs => ({
   ...codecs,
   command: codecs.command.olderLogs?.codec ?? codecs.command,
   query: codecs.query.olderLogs?.codec ?? codecs.query,
 });
 
-/** Throws on a command that must not be sent: it is not valid, or may add to the state while memory is short. `now`: as the port tells it. */
+/**
+ * Returns a check that throws if a command must not be sent: it is invalid, or it may grow the state while memory is low. `now` is on the
+ * port's clock.
+ */
 export const checkOf =
   (port: Pick<ClientPort, 'isShortOfMemory' | 'now'>, machine: StateMachine) =>
   (command: unknown, now = port.now()): void => {
@@ -37,42 +40,41 @@ export const checkOf =
       throw new OverloadedError('this process has hardly any memory left: give it more, or store less (docs/performance.md)');
   };
 
-/** The state machine could not do what the others did: the node stops. */
+/** The state machine could not reproduce the other replicas' execution, so the node stops. */
 export class ExecutionError extends SynodError {
   override readonly name = 'ExecutionError';
 }
 
-/** Whether the machine is a value of `replicated` or `state`. Only such a machine needs `CalledMachine.upgrade`. */
+/** Returns true if the machine is a value of `replicated` or `state`. Only such a machine needs `CalledMachine.upgrade`. */
 export const isReplicatedValue = (machine: StateMachine): boolean => heldBy(machine) !== undefined;
 
-/** 32-bit digests of what a batch of commands produced. */
+/** 32-bit digests of the results and the writes of a batch of commands. */
 export interface BatchDigest {
   readonly results: number;
   readonly writes: number;
 }
 
-/** Precedes the state in a snapshot of an upgraded value. 0xc1 never begins MessagePack, so earlier releases refuse it. */
+/** Precedes the state in a snapshot of an upgraded value. MessagePack never starts with 0xc1, so earlier releases reject it. */
 const UPGRADED_MARK = Uint8Array.of(0xc1, ...new TextEncoder().encode('upgraded to format 8'));
 
 const MAX_DESCRIBED_CHARACTERS = 300;
 
 /**
- * Executes commands and queries as they were sent, and keeps what a protocol knows of the state in front of it.
- *
- * The log has no formats. A replicated value follows the rules of format 7 until the protocol calls `upgrade`.
+ * Command executor: runs encoded commands and queries on a state machine, and prefixes its snapshots with the protocol's metadata. The log
+ * has no formats, so a replicated value follows the rules of format 7 until the protocol calls `upgrade`.
  */
 export class CalledMachine {
   readonly #releasedCodecs: StateMachineCodecs;
   #isUpgraded = false;
   #resultDigest = 0;
   #writeDigest = 0;
-  /** By snapshot of an upgraded value, the pieces of the state machine. */
+  /** The state machine's chunks for each snapshot of an upgraded value. */
   readonly #openPieces = new WeakMap<Iterable<Uint8Array>, Iterable<Uint8Array>>();
 
   constructor(
     private readonly machine: StateMachine,
     private readonly codecs: StateMachineCodecs,
-    /** What `At.index` counts. */
+    /** The unit that `At.index` counts. */
     private readonly unit: 'slot' | 'instance' = 'slot',
     /** Called before each command, for a machine with `undo`. */
     private readonly prepareUndo?: (command: unknown) => void,
@@ -81,19 +83,19 @@ export class CalledMachine {
     heldBy(machine)?.useLegacyRules();
   }
 
-  /** Whether the machine is a replicated value in format 8. */
+  /** True if the machine is a replicated value in format 8. */
   get isUpgraded(): boolean {
     return this.#isUpgraded;
   }
 
-  /** Of the last batch of commands; undefined unless `isUpgraded`. */
+  /** The digests of the last batch of commands. Undefined unless `isUpgraded`. */
   get digest(): BatchDigest | undefined {
     return this.#isUpgraded ? { results: this.#resultDigest, writes: this.#writeDigest } : undefined;
   }
 
   /**
-   * Switches a replicated value to format 8, unless that has happened. All replicas must call it between the same commands. Returns the
-   * function that switches back, once all later commands are undone.
+   * Switches a replicated value to format 8, if it is not upgraded yet. All replicas must call this between the same two commands. Returns
+   * a function that reverts the switch, once all later commands are undone.
    */
   upgrade(): () => void {
     if (this.#isUpgraded) return () => {};
@@ -105,7 +107,7 @@ export class CalledMachine {
     };
   }
 
-  /** Throws `ExecutionError` if the state machine throws and the command cannot be refused. */
+  /** Executes one command. Throws `ExecutionError` if the state machine throws and the command cannot be refused. */
   apply(payload: Uint8Array, at: At): CallOutcome {
     const codecs = this.#codecs;
     let command: unknown;
@@ -124,7 +126,7 @@ export class CalledMachine {
     }
   }
 
-  /** Executes a batch. `resultBytes`: of all results; what has no room is withheld. Throws `ExecutionError`. */
+  /** Executes a batch. Results that exceed the total of `resultBytes` are withheld. Throws `ExecutionError`. */
   run({ type, payloads }: Pick<LoggedCalls, 'type' | 'payloads'>, at: At, resultBytes = Number.POSITIVE_INFINITY): readonly CallOutcome[] {
     if (type === 'query')
       return withinBytes(
@@ -132,10 +134,10 @@ export class CalledMachine {
         resultBytes,
       );
     const held = heldBy(this.machine);
-    // Settling replaces the objects that undo functions refer to.
+    // Skip normalization if undo is in use, because it replaces the objects that undo functions refer to.
     const legacy = this.prepareUndo === undefined ? held?.legacy : undefined;
     legacy?.track();
-    // Writes of an undo belong to no batch.
+    // Discard the writes of any undo, which belong to no batch.
     held?.takeWriteDigest();
     const outcomes = payloads.map((payload) => this.apply(payload, at));
     const lost = legacy?.settle(at.index);
@@ -147,7 +149,7 @@ export class CalledMachine {
     return withinBytes(outcomes, resultBytes);
   }
 
-  /** Names a batch and its commands in an error message. */
+  /** Describes a batch and its commands for an error message. */
   describe(payloads: readonly Uint8Array[], index: number): string {
     const commands = payloads.map((payload) => {
       try {
@@ -159,7 +161,7 @@ export class CalledMachine {
     return `${this.unit} ${index} (${shortText(commands.length === 1 ? commands[0] : commands, MAX_DESCRIBED_CHARACTERS)})`;
   }
 
-  /** The present state, as a view that later commands do not change: first each of the heads, then the pieces of the state machine. */
+  /** Takes a snapshot that later commands do not change. It yields each of `heads`, then the state machine's chunks. */
   snapshot(...heads: readonly (() => Uint8Array)[]): Iterable<Uint8Array> {
     const [pieces, isUpgraded] = [this.machine.snapshot(), this.#isUpgraded];
     const snapshot = (function* () {
@@ -171,13 +173,13 @@ export class CalledMachine {
     return snapshot;
   }
 
-  /** Closes a snapshot that will not be read. Until then, commands preserve for it whatever they overwrite. */
+  /** Closes a snapshot that will not be read. While it is open, commands preserve the values that they overwrite. */
   release(snapshot: Iterable<Uint8Array>): void {
     // A generator runs its cleanup only if it was started.
     for (const _ of this.#openPieces.get(snapshot) ?? []) break;
   }
 
-  /** Replaces the state by such a one, whose heads are read first. Throws `MalformedError`. */
+  /** Replaces the state with a snapshot, first passing its header chunks to `heads`. Throws `MalformedError`. */
   restore(snapshot: Iterable<Uint8Array>, ...heads: readonly ((reader: ByteReader) => void)[]): void {
     const pieces = snapshot[Symbol.iterator]();
     for (const read of heads) {
@@ -198,7 +200,7 @@ export class CalledMachine {
       })(),
     );
     this.#isUpgraded = false;
-    // A machine with versions has a new value now.
+    // A versioned machine has a new value after a restore, so set its format again.
     if (isUpgraded) this.upgrade();
     else heldBy(this.machine)?.useLegacyRules();
   }
@@ -234,13 +236,13 @@ export class CalledMachine {
   }
 
   /**
-   * Replicas do not compare throws, so this node must stop if others have probably executed the command: it ran out of stack or memory, or
-   * its program rejects a command that the sender's program validated.
+   * Returns true if other replicas have probably executed the command that threw here: this node ran out of stack or memory, or its program
+   * rejects a command that the sender's program validated. Replicas do not compare throws, so this node must then stop.
    */
   #mayThrowAlone(payload: Uint8Array, cause: unknown): boolean {
     if (cause instanceof RangeError && /call stack|allocation failed/i.test(cause.message)) return true;
     try {
-      // Decoded again, since the command may have changed its argument.
+      // Decode again, because the command may have mutated its argument.
       this.machine.validate?.(this.codecs.command.decode(payload));
       return false;
     } catch {
@@ -249,6 +251,6 @@ export class CalledMachine {
   }
 }
 
-/** The text of a reason is left out: it may differ between versions of Synod and of JavaScript. */
+/** Returns the digest of an outcome. Error messages are excluded, because they may differ between versions of Synod and of JavaScript. */
 const digestOfOutcome = ({ outcome, value }: CallOutcome): number =>
   outcome === 'done' || outcome === 'exact' ? digestBytes(value) : digestText(outcome);
