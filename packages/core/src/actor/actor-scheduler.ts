@@ -60,7 +60,7 @@ export class ActorScheduler implements SchedulerLike {
   }
 }
 
-/** Rescheduling reuses the action and replaces its timer, so recursive work needs constant memory. */
+/** A scheduled action of an actor. Rescheduling reuses the action and replaces its timer, so recursive work needs constant memory. */
 class ActorAction<T> extends Subscription implements SchedulerAction<T> {
   #timer: Subscription | undefined;
 

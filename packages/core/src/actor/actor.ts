@@ -6,60 +6,65 @@ import type { Logger } from './logger.js';
 import type { Meter } from './meter.js';
 import type { Random } from './random.js';
 
-/** What an actor persisted in its earlier lives, oldest first. */
+/** The data that an actor persisted in earlier incarnations, oldest first. */
 export interface RecoveredRole {
-  /** The newest durable checkpoint, in the pieces in which it was written. */
+  /** The newest durable checkpoint, in the chunks in which it was written. */
   readonly checkpoint?: Iterable<Uint8Array>;
-  /** What was persisted after that checkpoint. */
+  /** The records persisted after the checkpoint. */
   readonly records: Iterable<Uint8Array>;
-  /** What was set aside, and not cleared since. Storages leave it out: they keep it as the records of another role. */
+  /**
+   * The records written with `setAside` and not cleared since. Storages omit this field: they store these records under a separate role
+   * key.
+   */
   readonly aside?: Iterable<Uint8Array>;
 }
 
-/** A sign of life of another node: of the node itself, whatever its roles do. */
+/** The last heartbeat of another node. It shows that the node is alive, regardless of the activity of its roles. */
 export interface Pulse {
-  /** Drawn anew whenever the node starts. */
+  /** The sender's incarnation: a random number drawn at each start of the node. */
   readonly life: number;
-  /** When it came, on the clock of `now()`; or later, if it said that the next one need not have come yet. */
+  /** Arrival time on the `now()` clock, or a later time if the sender announced a longer interval until its next heartbeat. */
   readonly at: number;
 }
 
 /**
- * What a role shows of itself: plain fields, overwritten at will, or what `show` puts there. Operators' tools know those that are listed; they mean the same as in
- * `GroupStatus`.
+ * The status values that a role exposes: plain fields that it overwrites, or getters defined with `show`. Operator tools know the listed
+ * fields, which mean the same as in `GroupStatus`.
  */
 export interface RoleGauges {
   leader?: string | undefined;
   ballot?: string | undefined;
   chosen?: number | undefined;
   applied?: number | undefined;
-  /** Why it can decide nothing at present, in words. */
+  /** Human-readable reason why the role cannot decide anything at present. */
   obstacle?: string | undefined;
   [detail: string]: unknown;
 }
 
-/** What an actor may know of the world. Nothing here waits, and actors have only `shared` in common. */
+/** An actor's view of its environment. No member blocks, and actors share no state except through `shared`. */
 export interface ActorContext {
   readonly self: Address;
-  /** Drawn when the node's data was created. Another generation under the same name counts as another node. */
+  /**
+   * Random id of the node's data directory, drawn when it was created. The same name with another generation counts as a different node.
+   */
   readonly generation: string;
   readonly random: Random;
   readonly logger: Logger;
-  /** Whether anybody reads trace events. */
+  /** True if trace events are enabled. */
   readonly tracing: boolean;
   /**
-   * Whether to trace what happens at this number of something that counts up, such as the slots of a log, and happens thousands of times a second.
-   * Undefined: always.
+   * Returns true if a high-frequency event (thousands per second) with this sequence number, such as a log slot, should be traced. If the
+   * method is absent, all events are traced.
    */
   samples?(number: number): boolean;
   /**
-   * Only readable until the subscription to the actor has been made. Then it is released from memory, and reading it throws
-   * `ConfigurationError` (`LATE_ACTOR`).
+   * The actor's persisted data. Readable only until the actor has been subscribed to. After that it is released from memory, and reading it
+   * throws `ConfigurationError` (`LATE_ACTOR`).
    */
   readonly recovered: RecoveredRole;
-  /** What this actor shows of itself in the node's status. */
+  /** The values that this actor exposes in the node's status. */
   readonly gauges: RoleGauges;
-  /** For what this actor counts and measures; absent where a test calls a role without a node. */
+  /** Records this actor's metrics. Absent when a test calls a role without a node. */
   readonly meter?: Meter;
   /**
    * The node's scheduler, for time-based RxJS operators: `delay(20, context.scheduler)`. It runs in virtual time in a simulation. Its actions
@@ -67,31 +72,41 @@ export interface ActorContext {
    * always provides it (`NodeActorContext`); it is optional for tests that build a context by hand.
    */
   readonly scheduler?: SchedulerLike;
-  /** ms, monotonic; virtual in a simulation. Only differences mean anything. */
+  /** Returns monotonic time in ms, which is virtual in a simulation. Only differences are meaningful. */
   now(): number;
-  /** ms since 1970, as this machine believes; may jump. Never decide safety by it. */
+  /** Returns this machine's wall clock in ms since 1970. It may jump, so never base safety on it. */
   wallClock(): number;
-  /** `Storage.freeBytes` of this node's storage; Infinity if that cannot tell. */
+  /** Returns `Storage.freeBytes` of this node's storage, or Infinity if the storage does not report it. */
   freeBytes?(): number;
-  /** The last pulse of another node; undefined if none has come yet, or its version sends none. Nodes send them to whom they ask about. */
+  /**
+   * Returns the last heartbeat from another node, or undefined if none has arrived yet or its version sends none. Nodes send heartbeats to
+   * the peers that they query.
+   */
   pulseOf?(node: string): Pulse | undefined;
   /**
-   * There is something to do: for a second it is to be noticed soon if another node falls silent. While no node of the cluster says so, pulses
-   * come seldom.
+   * Requests fast failure detection for the next second, because there is work to do. While no node in the cluster requests it, heartbeats
+   * are infrequent.
    */
   watchNodes?(): void;
-  /** When the connection to another node was lost last, as `now`; undefined if it never was, or if the transport does not tell. */
+  /**
+   * Returns when the connection to another node was last lost, on the `now` clock. Undefined if it was never lost, or if the transport does
+   * not report it.
+   */
   lostAt?(node: string): number | undefined;
-  /** How late this node is at present with what it has to do, ms: then others may only seem to be silent. */
+  /** Returns this node's current processing lag in ms. While it lags, other nodes may only appear to be silent. */
   lag?(): number;
   /**
-   * The address of a role of the same group on all nodes at once, this one too. What is sent there comes to each, most often in one order;
-   * it may be lost on its way to some. Undefined if the transport has no `broadcast`. The role must say that it `hearsBroadcasts`.
+   * Returns the broadcast address of a role of this group on all nodes, including this one. Messages sent there usually reach all nodes in
+   * the same order, but may be lost on the way to some. Undefined if the transport has no `broadcast`. The role must declare
+   * `hearsBroadcasts`.
    */
   everywhere?(role: string): Address | undefined;
-  /** The one instance of a class for all actors of this node that run in this thread. Absent where a test calls a role without a node. */
+  /**
+   * Returns the instance of a class that is shared by all of this node's actors in this thread. Absent when a test calls a role without a
+   * node.
+   */
   shared?<T>(type: new () => T): T;
-  /** The address of a role; on this node and of the same group if no other is named. Frames to other nodes stay within a group. */
+  /** Returns the address of a role, by default on this node and in this group. Frames to other nodes stay within a group. */
   address(role: string, node?: string, group?: string): Address;
 }
 
@@ -100,11 +115,11 @@ export interface NodeActorContext extends ActorContext {
   readonly scheduler: SchedulerLike;
 }
 
-/** An actor is an operator: it turns the messages in its mailbox into effects. */
+/** An actor: an RxJS operator that turns the messages in its mailbox into effects. */
 export type Actor<In extends Message = Message, Out extends Message = Message> = (
   mailbox$: Observable<Envelope<In>>,
   context: ActorContext,
 ) => Observable<Effect<Out>>;
 
-/** Wraps an actor: to tap, delay, filter or meter it without touching it. */
+/** Wraps an actor to tap, delay, filter or meter it without modifying it. */
 export type ActorDecorator = (actor: Actor) => Actor;

@@ -1,11 +1,11 @@
-/** Where a message goes: one role of one group on one node. Interned: one object per address of an `AddressBook`. */
+/** The destination of a message: one role of one group on one node. Interned: an `AddressBook` has one object per address. */
 export interface Address {
   readonly node: string;
   readonly group: string;
   readonly role: string;
 }
 
-/** In place of a node in an address: all nodes that hear broadcasts. No node can have this name. */
+/** The broadcast node name: addresses all nodes that receive broadcasts. No node can have this name. */
 export const EVERY_NODE = '*';
 
 /** Interns addresses, so that dispatch compares objects and a hot path never builds a key. */
@@ -19,7 +19,8 @@ export class AddressBook {
     if (nodes === undefined) roles.set(role, (nodes = new Map()));
     let address = nodes.get(node);
     if (address === undefined) {
-      // Clients come and go under ever new names; whoever holds an address keeps it, so forgetting one is harmless.
+      // Clients keep arriving under new names, so evict old entries. That is harmless, because existing references to an address stay
+      // valid.
       if (nodes.size >= MAX_NODES) for (const key of nodes.keys()) if (!this.#kept.has(key)) nodes.delete(key);
       nodes.set(node, (address = Object.freeze({ node, group, role })));
     }
@@ -28,7 +29,7 @@ export class AddressBook {
 
   readonly #kept: ReadonlySet<string>;
 
-  /** `kept`: the nodes of the topology, whose addresses are never forgotten. */
+  /** `kept` lists the nodes of the topology, whose addresses are never evicted. */
   constructor(kept: Iterable<string> = []) {
     this.#kept = new Set(kept);
   }
@@ -36,5 +37,5 @@ export class AddressBook {
 
 const MAX_NODES = 10_000;
 
-/** An address as text: `NODE/GROUP/ROLE`. */
+/** Formats an address as `NODE/GROUP/ROLE`. */
 export const formatAddress = ({ node, group, role }: Address): string => `${node}/${group}/${role}`;

@@ -7,22 +7,22 @@ import { silentLogger } from './logger.js';
 import { type Random, systemRandom } from './random.js';
 import { type RoleOf, react } from './react.js';
 
-/** Where a role is played outside of a node. */
+/** Options of `agent`, which runs a role outside a node. */
 export interface AgentOptions {
-  /** Who plays it: its messages come from there. */
+  /** The node name that the role's messages come from. */
   readonly node: string;
-  /** `demo` unless said. */
+  /** The group name. Default: `demo`. */
   readonly group?: string;
-  /** For its timers: `asyncScheduler` unless said. A `VirtualTimeScheduler` makes time pass at will. */
+  /** The scheduler for the role's timers. Pass a `VirtualTimeScheduler` to control time. Default: `asyncScheduler`. */
   readonly scheduler?: SchedulerLike;
-  /** `systemRandom()` unless said. */
+  /** The source of randomness. Default: `systemRandom()`. */
   readonly random?: Random;
 }
 
 /**
- * Plays a role without a node: an operator from the messages of a network to those that the role sends. It has no disk, so its promises last as long
- * as the subscription. Messages are handled one after the other, each after all that the one before led to was handed to the network: a `Subject` is
- * network enough.
+ * Runs a role without a node, as an operator from a network's messages to the messages that the role sends. There is no storage, so the
+ * role's promises last only as long as the subscription. Messages are handled one at a time, each after all output of the previous one has
+ * been emitted, so a `Subject` can serve as the network.
  */
 export const agent = <In extends Message>(
   role: string,
@@ -39,7 +39,7 @@ export const agent = <In extends Message>(
     const soon = (work: () => void): void => {
       const act = queueScheduler.schedule(function () {
         work();
-        // Or the subscription would keep it, and each message with it, to its end.
+        // Otherwise the subscription would retain the action, and its message, until it ends.
         this.unsubscribe();
       });
       subscriber.add(act);
@@ -47,7 +47,7 @@ export const agent = <In extends Message>(
     const isSelf = (to: Address): boolean => to.node === node && to.role === role && to.group === group;
     const tell = (message: Message, from: Address = self): void => mailbox$.next({ from, to: self, message } as Envelope<In>);
     const perform = (effect: Effect): void => {
-      // What a role tells itself is never lost.
+      // A role's messages to itself bypass the network and are never lost.
       if (effect.effect === 'send' && isSelf(effect.to)) soon(() => tell(effect.message));
       else if (effect.effect === 'send') subscriber.next({ from: self, to: effect.to, message: effect.message });
       else if ((effect.effect === 'checkpoint' || effect.effect === 'setAside') && effect.then !== undefined) soon(() => tell(effect.then));
@@ -73,7 +73,7 @@ export const agent = <In extends Message>(
       wallClock: () => scheduler.now(),
       address: (other, of = node, within = group) => addresses.of(of, within, other),
     };
-    // Whatever it says at once is heard only after everybody who is subscribed by then was.
+    // Defer the start, so that the role's initial messages are handled only after the pending subscriptions have been made.
     soon(() => {
       subscriber.add(react(create)(mailbox$, context).subscribe({ next: perform, error: (error) => subscriber.error(error) }));
       subscriber.add(

@@ -4,14 +4,14 @@ import type { ActorContext, RecoveredRole } from './actor.js';
 import { type Address, EVERY_NODE } from './address.js';
 import type { SystemParts } from './system.js';
 
-/** What an actor persisted, until that is released. */
+/** Holds an actor's persisted data until it is released. */
 export interface Memory {
   recovered: RecoveredRole | undefined;
 }
 
 const MEMORY = Symbol('memory');
 
-/** One getter for all: objects that have one each are slow, and take several times as much memory. */
+/** The `recovered` getter, shared by all contexts. Objects with their own getter are slow and use several times as much memory. */
 const RECOVERED: PropertyDescriptor = {
   configurable: true,
   enumerable: true,
@@ -31,7 +31,7 @@ const sharedIn = <T>(parts: SystemParts, type: new () => T): T => {
   return instances.get(type) as T;
 };
 
-/** What the actor at `self` may know of its node. */
+/** Builds the `ActorContext` for the actor at `self`. */
 export const contextOf = (parts: SystemParts, self: Address, memory: Memory, scheduler: SchedulerLike): ActorContext => {
   const { sampling } = parts.tracer;
   const context: Omit<ActorContext, 'recovered'> & { readonly [MEMORY]: Memory } = {
@@ -60,7 +60,7 @@ export const contextOf = (parts: SystemParts, self: Address, memory: Memory, sch
   return context as typeof context & Pick<ActorContext, 'recovered'>;
 };
 
-/** Without its memory an acceptor would vote against its own promises. */
+/** Returns the error for a late subscription. Without its persisted state, an acceptor would vote against its own promises. */
 const subscribedLate = ({ node, group, role }: Address): ConfigurationError =>
   new ConfigurationError(
     'LATE_ACTOR',

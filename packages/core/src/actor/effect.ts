@@ -4,32 +4,35 @@ import type { Message } from './envelope.js';
 import { type MaybeInPieces, withPieces } from './pieces.js';
 
 /**
- * What a role did or learned, for people and for checkers: `event` names it, the rest is plain data. `node.trace$` adds when and where it
- * happened: a `TracedEvent`.
+ * Something that a role did or learned, for debugging and for checkers. `event` names it; the other fields are plain data. `node.trace$`
+ * adds the time and location, which gives a `TracedEvent`.
  */
 export interface TraceEvent {
   readonly event: string;
   readonly [detail: string]: unknown;
 }
 
-/** `node.trace$` tells these of every event: one has them for nothing else. */
+/** Reserved fields that `node.trace$` sets on every event. Roles must not use them. */
 type Untold = { readonly [Field in 'at' | 'node' | 'group' | 'role']?: undefined };
 
-/** What an operator wants to hear of: a leader change, a catch-up, a refusal with its reason. Rare. */
+/** An infrequent event for operators, such as a leader change, a catch-up, or a refusal with its reason. */
 export interface Notice {
   readonly event: string;
   readonly [detail: string]: unknown;
 }
 
-/** An action that an actor requests from its node. `Out`: the messages that the actor may send. */
+/** An action that an actor requests from its node. `Out` is the type of the messages that the actor may send. */
 export type Effect<Out extends Message = Message> =
-  /** Leaves once everything this actor persisted before it is durable. */
+  /** Sends a message once everything that this actor persisted before it is durable. */
   | { readonly effect: 'send'; readonly to: Address; readonly message: Out }
-  /** Joins the node's log. At the next start the actor finds it in `recovered.records`. Once it is durable, the actor receives `then`, if given. */
+  /**
+   * Appends a record to the node's log. At the next start the actor finds it in `recovered.records`. Once it is durable, the actor receives
+   * `then`, if given.
+   */
   | { readonly effect: 'persist'; readonly record: Uint8Array; readonly then?: Out }
   /**
-   * Replaces everything persisted before it, once durable; then the actor receives `then`. `state` is pulled little by little: see `Storage`. `after`: begins what
-   * must have ended before, for a state that lies elsewhere.
+   * Writes a checkpoint that, once durable, replaces everything persisted before it; the actor then receives `then`. `state` is read
+   * incrementally (see `Storage`). For state stored elsewhere, `after` starts work that must complete before the checkpoint is written.
    */
   | {
       readonly effect: 'checkpoint';
@@ -38,25 +41,25 @@ export type Effect<Out extends Message = Message> =
       readonly after?: () => ObservableInput<unknown>;
     }
   /**
-   * Joins the node's log apart from what else the actor persists, and from what that needs: nothing that it sends waits for the record, and no
-   * checkpoint replaces it. At the next start the actor finds it in `recovered.aside`; versions that do not set anything aside do not see it. Once it
-   * is durable, the actor receives `then`.
+   * Appends a record to the node's log, separately from the actor's other records: no send waits for it, and no checkpoint replaces it. At
+   * the next start the actor finds it in `recovered.aside`; versions without this effect do not see it. Once it is durable, the actor
+   * receives `then`.
    */
   | { readonly effect: 'setAside'; readonly record: Uint8Array; readonly then: Out }
-  /** As `setAside`, but causes no write of its own: the record joins the node's next append, and is lost if there is none. */
+  /** Like `setAside`, but causes no write of its own: the record joins the node's next append, and is lost if there is none. */
   | { readonly effect: 'setAsideLazily'; readonly record: Uint8Array }
-  /** Releases everything that was set aside. The records in `retain` replace it atomically; they are read as a checkpoint's state is. */
+  /** Discards all set-aside records, and atomically replaces them with `retain`, which is read like a checkpoint's state. */
   | { readonly effect: 'clearAside'; readonly retain?: Iterable<Uint8Array> }
-  /** After `delay` ms the actor receives `message`. A timer of the same name is replaced. */
+  /** Delivers `message` to the actor after `delay` ms. Replaces a timer of the same name. */
   | { readonly effect: 'startTimer'; readonly name: string; readonly delay: number; readonly message: Out }
   | { readonly effect: 'stopTimer'; readonly name: string }
-  /** Something an operator wants to hear of; appears on `node.events$`. */
+  /** Publishes a notice for operators on `node.events$`. */
   | { readonly effect: 'notify'; readonly notice: Notice }
   | { readonly effect: 'trace'; readonly event: TraceEvent };
 
 /**
- * How a role's rules have effects: one method for each. Effects happen in the order of the calls. `Out`: the messages that the role may
- * send.
+ * The interface through which a role emits effects, with one method per effect. Effects happen in call order. `Out` is the type of the
+ * messages that the role may send.
  */
 export class Effects<Out extends Message = Message> {
   constructor(private readonly emit: (effect: Effect) => void) {}
@@ -66,20 +69,20 @@ export class Effects<Out extends Message = Message> {
   }
 
   /**
-   * `then`: what the role is told once the record is durable. A message that it sends itself does not wait for that. A record with large parts may be
-   * in pieces: they are not copied, and nobody must change them.
+   * Persists a record, and delivers `then` to the role once it is durable. An ordinary message from the role to itself does not wait for
+   * that. A large record may be given as chunks, which are not copied and must not be modified.
    */
   persist(record: MaybeInPieces, then?: Out): void {
     if (record instanceof Uint8Array) this.emit({ effect: 'persist', record, ...(then && { then }) });
     else this.emit(withPieces({ effect: 'persist', ...(then && { then }) }, 'record', record));
   }
 
-  /** A role of a protocol must wait for `then` before its next checkpoint. A user actor may omit it. */
+  /** Writes a checkpoint. A protocol role must wait for `then` before its next checkpoint. A user actor may omit it. */
   checkpoint(state: Iterable<Uint8Array>, then?: Out, after?: () => ObservableInput<unknown>): void {
     this.emit({ effect: 'checkpoint', state, then, ...(after && { after }) } as Effect);
   }
 
-  /** For what can be had again, but not soon. */
+  /** Persists a record that no send waits for. Use it for data that can be obtained again, but only slowly. */
   setAside(record: Uint8Array, then: Out): void {
     this.emit({ effect: 'setAside', record, then });
   }
@@ -92,7 +95,7 @@ export class Effects<Out extends Message = Message> {
     this.emit({ effect: 'clearAside', ...(retain && { retain }) });
   }
 
-  /** `delay` in ms. */
+  /** Delivers `message` to the role after `delay` ms. */
   startTimer(name: string, delay: number, message: Out): void {
     this.emit({ effect: 'startTimer', name, delay, message });
   }
@@ -105,9 +108,9 @@ export class Effects<Out extends Message = Message> {
     this.emit({ effect: 'notify', notice });
   }
 
-  /** Call it only where `context.tracing` holds: an event that nobody reads must not be built. */
+  /** Emits a trace event. Call it only if `context.tracing` is true, so that unused events are not built. */
   trace(event: TraceEvent & Untold): void;
-  /** @deprecated Give these fields other names: `node.trace$` puts its own in their place. */
+  /** @deprecated Rename the fields `at`, `node`, `group` and `role`: `node.trace$` overwrites them. */
   trace(event: TraceEvent): void;
   trace(event: TraceEvent): void {
     this.emit({ effect: 'trace', event });

@@ -2,16 +2,16 @@ import type { RoleGauges } from './actor.js';
 import type { Address } from './address.js';
 import type { Envelope } from './envelope.js';
 
-/** The roles of this node whose actors run in another thread of its process. */
+/** The actors of this node that run in worker threads. */
 export interface Elsewhere {
-  /** Messages that those actors have taken from their mailboxes, and that wait there, as far as was told. */
+  /** Messages that the worker actors have handled (`handled`) and have yet to handle (`queued`), as last reported. */
   readonly handled: number;
   readonly queued: number;
   has(address: Address): boolean;
-  /** What the actor shows of itself, as far as it was told. */
+  /** Returns the actor's gauges, as last reported. */
   gauges(address: Address): Readonly<RoleGauges>;
-  /** Hands the message on: none is lost, and they stay in order. */
+  /** Forwards a message to its worker, reliably and in order. */
   send(envelope: Envelope): void;
-  /** So much waits there already that nothing from outside should be added. */
+  /** True if the worker's backlog is so large that no external message should be added. */
   isFull(address: Address): boolean;
 }

@@ -1,6 +1,6 @@
 import type { Envelope } from './envelope.js';
 
-/** First in, first out, without moving anything: what is taken is forgotten when the front half is empty. */
+/** FIFO queue of envelopes with amortized O(1) `shift`. The array is compacted once its front half is empty. */
 export class EnvelopeQueue {
   #envelopes: (Envelope | undefined)[] = [];
   #head = 0;

@@ -4,18 +4,19 @@ import type { Address } from './address.js';
 import type { Envelope, Message } from './envelope.js';
 import { lengthOf, type MaybeInPieces, withPieces } from './pieces.js';
 
-/** A record on its way to the node's log. */
+/** A record to be appended to the node's log. */
 export interface JournalRecord {
-  /** Names the actor, as `group/role`. */
+  /** The actor that wrote the record, as `group/role`. */
   readonly role: string;
   readonly bytes: Uint8Array;
 }
 
-/** What the gate asks of a storage. */
+/** The storage operations that the gate needs. */
 export interface Journal {
   /**
-   * Where `covers` of a checkpoint is in the log, if others write to that too, each with positions of its own. Asked as soon as all below it is durable;
-   * `checkpoint` is then called with what it returned, perhaps much later. Absent: there is no other writer.
+   * Translates a checkpoint's `covers` into a position in a log that is shared with other writers, each with its own positions. Called as
+   * soon as all records below `covers` are durable; the result is passed to `checkpoint`, possibly much later. Absent if there is no other
+   * writer.
    */
   placeOf?(covers: number): number;
   append(records: readonly JournalRecord[]): ObservableInput<unknown>;
@@ -23,14 +24,17 @@ export interface Journal {
   freeBytes?(): number;
 }
 
-/** What one actor has under way at the gate. */
+/** One actor's pending writes at the gate. */
 export class Persistence {
-  /** The batch that holds the actor's newest record; what it sends waits for that. */
+  /** The batch that holds the actor's newest record. The actor's sends wait for this batch. */
   batch: Batch | undefined;
-  /** The position after that record: a checkpoint covers what is below it, and no gathering record of another actor. */
+  /**
+   * The position after the actor's newest record. A checkpoint covers only records below it, and no record of another actor that is still
+   * being batched.
+   */
   end = 0;
   checkpointing = false;
-  /** Replaces what it persisted until now, as soon as no checkpoint is in progress. */
+  /** Records that replace everything the actor has persisted, as soon as no checkpoint is in progress. */
   replacement: Iterable<Uint8Array> | undefined;
 
   constructor(readonly role: string) {}
@@ -45,7 +49,10 @@ interface Checkpoint {
   readonly after?: () => ObservableInput<unknown>;
 }
 
-/** The most that waits for the disk, in bytes of records and in messages: beyond it, nothing is taken that would add to it. */
+/**
+ * Backpressure limits on the record bytes and the messages that wait for the disk. Beyond them, input that would add to the backlog is
+ * refused.
+ */
 const MOST_BYTES = 64 * 1024 * 1024;
 const MOST_SENDS = 65_536;
 
@@ -54,27 +61,29 @@ class Batch {
   bytes = 0;
   readonly sends: Envelope[] = [];
   readonly checkpoints: Checkpoint[] = [];
-  /** The position after its last record. */
+  /** The position after the batch's last record. */
   end = 0;
   durable = false;
 }
 
 /**
- * The write-ahead rule of every protocol, in one place: a send leaves only once everything its actor persisted before it, in any
- * turn, is durable. Records of all actors gather while an append is in flight and leave as the next one: group commit.
+ * Durability gate: enforces the write-ahead rule for all protocols. A message is sent only once everything that its actor persisted before
+ * it, in any turn, is durable. Implements group commit: records of all actors accumulate while an append is in flight, and form the next
+ * append.
  */
 export class Gate {
   #gathering = new Batch();
   #inFlight: Batch | undefined;
-  /** Records that wait for an append which something else causes. */
+  /** Lazy records, which wait for an append caused by another record. */
   readonly #lazy: { readonly owner: Persistence; readonly record: Uint8Array }[] = [];
   readonly #start: number;
   #position: number;
 
   /**
-   * `position`: of the next record. `release` is given each envelope that may leave and, if it had to wait, the position below which the
-   * records are that it waited for. `wake` asks for a turn; `fail` stops the node. `durable` is called after each append, with the position
-   * below which all records are durable now, and how many the append had.
+   * - `position` is the position of the next record.
+   * - `release` receives each envelope that may be sent and, if it had to wait, the position below which records had to be durable.
+   * - `wake` requests a turn, and `fail` stops the node.
+   * - `durable` is called after each append, with the position below which all records are durable, and the append's record count.
    */
   constructor(
     private readonly journal: Journal,
@@ -88,18 +97,18 @@ export class Gate {
     this.#position = position;
   }
 
-  /** Records that are not durable yet. */
+  /** Number of records that are not durable yet. */
   get pending(): number {
     return this.#gathering.records.length + (this.#inFlight?.records.length ?? 0);
   }
 
-  /** The disk takes less than is persisted, or nothing. */
+  /** True if the backlog has reached a limit, because the disk is too slow or has stalled. */
   get isFull(): boolean {
     const [next, now] = [this.#gathering, this.#inFlight];
     return next.bytes + (now?.bytes ?? 0) >= MOST_BYTES || next.sends.length + (now?.sends.length ?? 0) >= MOST_SENDS;
   }
 
-  /** Whether what the actor sends now would wait. */
+  /** Returns true if a message that the actor sends now would have to wait for the disk. */
   holds({ batch }: Persistence): boolean {
     return batch !== undefined && !batch.durable;
   }
@@ -139,13 +148,16 @@ export class Gate {
     else this.#write(checkpoint);
   }
 
-  /** Nothing that `owner` has persisted is needed any more, except `retain`. It may be called at any time. */
+  /** Replaces everything that `owner` has persisted with `retain`. May be called at any time, even during a checkpoint. */
   clear(owner: Persistence, self: Address, retain: Iterable<Uint8Array> = []): void {
     owner.replacement = owner.checkpointing ? retain : undefined;
     if (!owner.checkpointing) this.checkpoint(owner, self, retain);
   }
 
-  /** Starts an append of what gathered, if none is in flight. Releases before it returns if that completes synchronously. */
+  /**
+   * Appends the accumulated records, unless an append is in flight. If the append completes synchronously, its messages are released before
+   * this returns.
+   */
   flush(): void {
     while (this.#inFlight === undefined && this.#gathering.records.length > 0) {
       this.#gatherLazy();
@@ -174,7 +186,7 @@ export class Gate {
 
   #write({ owner, self, covers, state, then, after }: Checkpoint): void {
     const place = this.journal.placeOf?.(covers) ?? covers;
-    // Called outside a turn too: a throw must fail the node there as well.
+    // This also runs outside a turn, and `defer` makes a throw fail the node there too.
     const writing = defer(() => this.journal.checkpoint(owner.role, place, state));
     (after === undefined ? writing : concat(defer(after), writing)).subscribe({
       error: (error) => this.fail(storageFailure('write a checkpoint to', error)),
@@ -188,7 +200,7 @@ export class Gate {
   }
 }
 
-/** `what`: half a sentence, such as "append to". */
+/** Wraps a thrown value in a `StorageError`. `what` is the failed operation as a phrase, such as "append to". */
 export const storageFailure = (what: string, thrown: unknown): Error => {
   const cause = errorFrom(thrown);
   return cause instanceof StorageError

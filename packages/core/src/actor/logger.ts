@@ -1,8 +1,8 @@
 import { oneLine } from '../text/one-line.js';
 
 /**
- * Where a node says what an operator should know. `details` are plain data. `console` is one, and so are the loggers of pino and winston, as they
- * are.
+ * Receives a node's log messages for operators. `details` is plain data. `console` and the loggers of pino and winston can be used
+ * unchanged.
  */
 export interface Logger {
   debug(message: string, details?: object): void;
@@ -15,9 +15,9 @@ const nothing = (): void => {};
 
 export const silentLogger: Logger = { debug: nothing, info: nothing, warn: nothing, error: nothing };
 
-/** The default: warnings and errors go to the console, which is stderr where there is one. `node`: whose they are. */
+/** Creates the default logger, which writes warnings and errors to the console (stderr where there is one), prefixed with `node`. */
 export const consoleLogger = (node: string): Logger => {
-  // Of the first word the console would take "%s" for a place of the second.
+  // Pass the message as an argument, or the console would treat a "%s" in it as a placeholder for `details`.
   const line = (message: string, details?: object): unknown[] =>
     details ? ['%s', `synod, node ${node}: ${message}`, details] : [`synod, node ${node}: ${message}`];
   return {
@@ -27,7 +27,7 @@ export const consoleLogger = (node: string): Logger => {
   };
 };
 
-/** What pino's loggers have besides: they want the details first. */
+/** A pino logger, which takes the details first. It is recognized by its extra methods. */
 interface DetailsFirst extends Record<keyof Logger, (details: object, message: string) => void> {
   bindings(): object;
   child(bindings: object): unknown;
@@ -36,7 +36,7 @@ interface DetailsFirst extends Record<keyof Logger, (details: object, message: s
 const wantsDetailsFirst = (logger: object): logger is DetailsFirst =>
   typeof (logger as DetailsFirst).bindings === 'function' && typeof (logger as DetailsFirst).child === 'function';
 
-/** The logger that a deployment was given, as Synod calls it. A message may have text of callers in it, and stays one line. */
+/** Adapts the application's logger to Synod's calling convention. Keeps each message on one line, since it may contain caller input. */
 export const adapted = (logger: Logger | DetailsFirst): Logger => {
   if (logger === silentLogger) return logger;
   if (wantsDetailsFirst(logger))
@@ -48,7 +48,7 @@ export const adapted = (logger: Logger | DetailsFirst): Logger => {
   const own = levels(
     (level) => (message, details) => (details === undefined ? logger[level](oneLine(message)) : logger[level](oneLine(message), details)),
   );
-  // Services of a program may know more of its logger than Synod does.
+  // Inherit from the original logger, because the application's services may use its other methods.
   return Object.create(logger, Object.getOwnPropertyDescriptors(own)) as Logger;
 };
 

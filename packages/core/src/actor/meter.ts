@@ -1,8 +1,8 @@
-/** Where the parts of a group tell what they count and measure, for the metrics of the node. Each name is a few plain words with dots. */
+/** Records a group's counters and measurements in the node's metrics. A metric name is a few words separated by dots. */
 export interface Meter {
   count(name: string, by?: number): void;
-  /** How long something took, in ms. */
+  /** Records a duration in ms. */
   duration(name: string, ms: number): void;
-  /** How many there were, or how large something was. */
+  /** Records a quantity or a size. */
   size(name: string, size: number): void;
 }

@@ -2,18 +2,20 @@ import type { Address } from './address.js';
 import type { Envelope } from './envelope.js';
 import { EnvelopeQueue } from './envelope-queue.js';
 
-/** The most messages that wait. Beyond it frames are dropped, as a network may do. */
+/** Max number of queued messages. Beyond it, incoming frames are dropped, as a network may drop them. */
 const MOST = 262_144;
-/** With more messages than this the queue is long. */
+/** Queue length above which urgent messages get priority. */
 const LONG = 256;
 
-/** The messages that wait on a node, and for how long. */
+/** A node's message queue, with a priority lane for one address. Also measures the queueing delay. */
 export class NodeQueue {
   readonly #urgent = new EnvelopeQueue();
   readonly #others = new EnvelopeQueue();
-  /** What comes to this address does not wait for others when the queue is long. */
+  /** Messages to this address get priority when the queue is long. */
   first: Address | undefined;
-  /** One message after the other is followed through the queue: how many are before it, and since when it waits. */
+  /**
+   * The delay is measured on one sample message at a time: `#ahead` is its position in the queue, and `#since` is when its wait started.
+   */
   #ahead = 0;
   #since = 0;
   #lastWaited = 0;
@@ -42,20 +44,20 @@ export class NodeQueue {
     this.#others.clear();
   }
 
-  /** Call it when a turn begins. */
+  /** Picks the next sample message, once the previous one has left the queue. Call it at the start of a turn. */
   follow(now: number): void {
     if (this.#ahead > 0) return;
     this.#ahead = this.#others.length;
     this.#since = now;
   }
 
-  /** Call it when a turn ends. */
+  /** Updates the measured delay. Call it at the end of a turn. */
   measure(now: number): void {
     if (this.#others.length === 0) this.#lastWaited = this.#ahead = 0;
     else if (this.#ahead <= 0) this.#lastWaited = now - this.#since;
   }
 
-  /** How long a message waits at present, ms; 0 if the last turn handled all. */
+  /** Returns the current queueing delay in ms, or 0 if the last turn emptied the queue. */
   delay(now: number): number {
     return this.#ahead > 0 ? Math.max(this.#lastWaited, now - this.#since) : this.#lastWaited;
   }

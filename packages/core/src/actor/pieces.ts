@@ -1,8 +1,8 @@
 const known = new WeakMap<object, readonly Uint8Array[]>();
 
 /**
- * The same object with a property `name` of all these bytes. They are copied into one array only when somebody reads the property: what is large is
- * mostly written as it is, by those who ask for its pieces (`piecesOf`). A copy of the object has the one array alone.
+ * Adds to `holder` a property `name` that lazily concatenates `pieces` when it is first read. This avoids copying large data, which writers
+ * usually take as chunks from `piecesOf`. A copy of the object has only the concatenated array.
  */
 export const withPieces = <Holder extends object, Name extends string>(
   holder: Holder,
@@ -26,12 +26,12 @@ export const withPieces = <Holder extends object, Name extends string>(
   return holder as Holder & Readonly<Record<Name, Uint8Array>>;
 };
 
-/** The pieces of which it was made, if it was. Nobody must change them. */
+/** Returns the chunks that `withPieces` attached to `holder`, if any. They must not be modified. */
 export const piecesOf = (holder: object): readonly Uint8Array[] | undefined => known.get(holder);
 
-/** Bytes as one, or in pieces one after the other. */
+/** Bytes as a single array, or as consecutive chunks. */
 export type MaybeInPieces = Uint8Array | readonly Uint8Array[];
 
-/** How many bytes these are. */
+/** Returns the total number of bytes. */
 export const lengthOf = (bytes: MaybeInPieces): number =>
   bytes instanceof Uint8Array ? bytes.length : bytes.reduce((sum, { length }) => sum + length, 0);

@@ -4,7 +4,7 @@ import type { Address } from './address.js';
 import { type Effect, Effects } from './effect.js';
 import type { Message } from './envelope.js';
 
-/** The rules of a role: one method a message, named as its `kind`. A plain class; tested by calling it. */
+/** The rules of a role: one handler method per message, named after its `kind`. A role is a plain class, and tests call it directly. */
 export type Role<In extends Message> = {
   readonly [Kind in In['kind']]: (message: Extract<In, { readonly kind: Kind }>, from: Address) => void;
 } & {
@@ -16,8 +16,8 @@ type Handler = (message: Message, from: Address) => void;
 type Methods = Record<string, Handler>;
 
 /**
- * Adds messages to a role: those that `more` has a method for go to `more`, which may call `role` itself; all others go to `role`. So a
- * protocol extends the roles of another without knowing what is in them. `start` is called on both, on `role` first.
+ * Extends a role with more message handlers. Messages for which `more` has a method go to `more`, which may call `role` itself; all others
+ * go to `role`. This lets a protocol extend another's roles without knowing their internals. `start` is called on both, on `role` first.
  */
 export const extended = <In extends Message, More extends Message>(role: Role<In>, more: Role<More>): Role<In | More> => {
   const [ofRole, ofMore] = [ownerOfMethods(role), ownerOfMethods(more)];
@@ -28,11 +28,11 @@ export const extended = <In extends Message, More extends Message>(role: Role<In
   return new Both(role, more) as unknown as Role<In | More>;
 };
 
-/** Not names: a message may have any, and its method must not be hidden. */
+/** Symbol keys, because a string key could shadow the handler of a message with that `kind`. */
 const ROLE = Symbol('role');
 const MORE = Symbol('more');
 
-/** A role and what was added to it. The methods are those of its subclasses. */
+/** A role together with its extension. Subclasses provide the handler methods. */
 class Extended {
   readonly [ROLE]: object;
   readonly [MORE]: object;
@@ -48,10 +48,12 @@ class Extended {
   }
 }
 
-/** One for each pair of classes: a node may have thousands of such roles, whose methods are the same. */
+/** Cache of generated classes, one per pair of classes: a node may have thousands of extended roles with the same methods. */
 const classes = new WeakMap<object, WeakMap<object, typeof Extended>>();
 
-/** What all roles have in common that have the same methods: their class, or nothing but the role itself. */
+/**
+ * Returns the cache key shared by roles with the same methods: the prototype of a class instance, or the role itself for a plain object.
+ */
 const ownerOfMethods = (role: object): object => {
   const prototype = Object.getPrototypeOf(role);
   return prototype === Object.prototype ? role : prototype;
@@ -80,25 +82,25 @@ const methodsOf = (role: object): ReadonlyMap<string, Handler> => {
   return methods;
 };
 
-/** Each object may have another function of that name. */
+/** Returns a handler that looks up an own method at call time, because each instance may have a different function under that name. */
 const ownMethod = (name: string): Handler =>
   function (this: unknown, message, from) {
     ((this as Methods)[name] as Handler)(message, from);
   };
 
-/** Makes the rules of a role. */
+/** Factory that creates the rules of a role. */
 export type RoleOf<In extends Message, Out extends Message = Message> = (context: ActorContext, effects: Effects<Out>) => Role<In>;
 
 /**
- * Makes an actor of a role's rules. RxJS swallows what a `next` handler throws and rethrows it later from a timer;
- * here it becomes the error of the effect stream at once, so that the node halts before another message is handled.
+ * Turns a role's rules into an actor. RxJS swallows an error thrown by a `next` handler and rethrows it later from a timer. Here it becomes
+ * the error of the effect stream immediately, so that the node halts before another message is handled.
  */
 export const react =
   <In extends Message, Out extends Message = Message>(create: RoleOf<In, Out>): Actor<In, Out> =>
   (mailbox$, context) =>
     new Observable((subscriber) => {
       const role = create(context, new Effects<Out>((effect) => subscriber.next(effect as Effect<Out>)));
-      /** The rejection of an async method must fail the actor, not the process. */
+      /** Makes a rejection from an async method fail the actor rather than the process. */
       const watch = (result: unknown): void => {
         if (result instanceof Promise) result.catch((error) => subscriber.error(error));
       };

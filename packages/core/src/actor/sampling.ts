@@ -1,21 +1,22 @@
-/** Numbers that lie together are chosen together, so that what is told hangs together. */
+/** Consecutive numbers are sampled in blocks of this size, so that related events are traced together. */
 const TOGETHER = 64;
-/** About so many a second are chosen. */
+/** Approximate max number of samples per second. */
 const MOST = 300;
-/** Questions after which it looks how fast they come. */
+/** Number of calls to `has` between two measurements of the event rate. */
 const LOOKS = 512;
 
 /**
- * Chooses a part of what happens thousands of times a second, so small that telling it costs little. What happens has a number that counts up, the same on
- * all nodes. Nodes that are equally busy choose the same numbers, and of two others the busier one chooses some of those that the other does.
+ * Adaptive trace sampling: selects a fraction of high-frequency events, small enough that tracing them is cheap. Each event has a sequence
+ * number that is the same on all nodes. Equally busy nodes select the same numbers, and a busier node selects a subset of a less busy
+ * node's.
  */
 export class Sampling {
-  /** A power of 2: it chooses one in so many rows of numbers. */
+  /** One in this many blocks of numbers is sampled. Always a power of 2. */
   #every = 1;
   #asked = 0;
   #since: number;
 
-  /** `now`: ms. */
+  /** `now` returns the time in ms. */
   constructor(private readonly now: () => number) {
     this.#since = now();
   }

@@ -1,6 +1,8 @@
 import type { Random } from './random.js';
 
-/** The same integers for the same seed, two of 32 bits, on every machine (sfc32: C. Doty-Humphrey, PractRand). */
+/**
+ * Seeded PRNG that gives the same sequence on every machine for the same seed of two 32-bit integers (sfc32: C. Doty-Humphrey, PractRand).
+ */
 export class Sfc32 implements Random {
   #a: number;
   #b: number;

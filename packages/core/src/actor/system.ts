@@ -16,13 +16,14 @@ import type { Random } from './random.js';
 import { Timers } from './timers.js';
 import type { Tracer } from './tracer.js';
 
-/** Takes the messages for other nodes. */
+/** Buffers the messages for other nodes. */
 export interface Outbox {
   push(envelope: Envelope): void;
-  /** The turn ends: what was pushed leaves, one frame a peer. */
+  /** Sends the buffered messages at the end of a turn, as one frame per peer. */
   flush(): void;
 }
 
+/** The dependencies of an `ActorSystem`. */
 export interface SystemParts {
   readonly node: string;
   readonly generation: string;
@@ -36,25 +37,28 @@ export interface SystemParts {
   readonly logger: Logger;
   readonly wallClock: () => number;
   readonly tracer: Tracer;
-  /** For the actors of a group. */
+  /** Returns the meter for the actors of a group. */
   readonly meterOf?: (group: string) => Meter;
-  /** Told how many ms each turn took. */
+  /** Called with the duration of each turn in ms. */
   readonly turned?: (ms: number) => void;
-  /** As `ActorContext.pulseOf`. */
+  /** See `ActorContext.pulseOf`. */
   readonly pulseOf?: (node: string) => Pulse | undefined;
-  /** As `ActorContext.watchNodes`. */
+  /** See `ActorContext.watchNodes`. */
   readonly watchNodes?: () => void;
-  /** As `ActorContext.lostAt`. */
+  /** See `ActorContext.lostAt`. */
   readonly lostAt?: (node: string) => number | undefined;
-  /** As `ActorContext.lag`. */
+  /** See `ActorContext.lag`. */
   readonly lag?: () => number;
-  /** Whether the outbox takes messages for `EVERY_NODE`. */
+  /** True if the outbox accepts messages for `EVERY_NODE`. */
   readonly broadcasts?: boolean;
-  /** Absent if all actors of the node are in this system. */
+  /** The node's actors in worker threads. Absent if all of its actors are in this system. */
   readonly elsewhere?: Elsewhere | undefined;
 }
 
-/** The longest turn, in messages and ms. After it the event loop runs, so that a flood of messages does not hold up sockets and timers. */
+/**
+ * Max length of a turn, in messages and in ms. The turn then yields to the event loop, so that a flood of messages does not starve sockets
+ * and timers.
+ */
 const MAX_MESSAGES_A_TURN = 8192;
 const LONGEST_TURN = 10;
 
@@ -69,16 +73,16 @@ interface Cell {
 
 const NO_RECORDS: RecoveredRole = { records: [] };
 
-/** Under which key the storage has what the role with this key set aside. Who looks for data of roles does not take it for any. */
+/** Returns the storage key for a role's set-aside records. Code that looks for role data does not mistake it for a role's key. */
 const asideOf = (role: string): string => `${role}:aside`;
 
-/** The records that the last `clearAside` retained, then the later ones. */
+/** Yields the records that the last `clearAside` retained, then the later ones. */
 function* recordsOf({ checkpoint = [], records }: RecoveredRole): Generator<Uint8Array> {
   yield* checkpoint;
   yield* records;
 }
 
-/** What the storage has of the role with this key. */
+/** Returns the recovered data of the role with this storage key, including its set-aside records. */
 export const recoveredOf = (roles: ReadonlyMap<string, RecoveredRole>, role: string): RecoveredRole | undefined => {
   const [recovered, aside] = [roles.get(role), roles.get(asideOf(role))];
   if (aside === undefined) return recovered;
@@ -87,9 +91,8 @@ export const recoveredOf = (roles: ReadonlyMap<string, RecoveredRole>, role: str
 };
 
 /**
- * The actors of a node, their one queue, and the turn that drains it. A turn hands on messages breadth first; then all that
- * goes to other nodes leaves, one frame a peer; then all that was persisted becomes one append. Nothing here knows what a
- * message means.
+ * Actor runtime: a node's actors, their shared queue, and the turn that drains it. A turn dispatches messages breadth first, then sends all
+ * outgoing messages as one frame per peer, then writes all persisted records as one append. It does not interpret messages.
  */
 export class ActorSystem {
   readonly #cells = new Map<Address, Cell>();
@@ -98,7 +101,7 @@ export class ActorSystem {
   readonly #gate: Gate;
   readonly #deadLetters$ = new Subject<Envelope>();
   readonly #notices$ = new Subject<{ readonly from: Address; readonly notice: Notice }>();
-  /** Whether messages and records are traced: asked before each. */
+  /** True if messages and records are traced. Checked for each of them. */
   readonly #tracing: boolean;
   #state: 'starting' | 'running' | 'halted' = 'starting';
   #handled = 0;
@@ -108,7 +111,7 @@ export class ActorSystem {
   readonly deadLetters$: Observable<Envelope> = this.#deadLetters$;
   readonly notices$: Observable<{ readonly from: Address; readonly notice: Notice }> = this.#notices$;
 
-  /** `failed` is called once, synchronously, when an actor or the storage throws: by then no further message is handled. */
+  /** `failed` is called once, synchronously, when an actor or the storage throws. No further message is handled after that. */
   constructor(
     private readonly parts: SystemParts,
     private readonly failed: (error: Error) => void,
@@ -125,29 +128,29 @@ export class ActorSystem {
     );
   }
 
-  /** Messages that actors took from their mailboxes, since the start. */
+  /** Number of messages that actors have handled since the start. */
   get handled(): number {
     return this.#handled + (this.parts.elsewhere?.handled ?? 0);
   }
 
-  /** Messages waiting for a turn. */
+  /** Number of messages waiting for a turn. */
   get queued(): number {
     return this.#queue.length + (this.parts.elsewhere?.queued ?? 0);
   }
 
-  /** How long a message waits for its turn at present, ms. */
+  /** The current queueing delay of messages, in ms. */
   get delay(): number {
     return this.#queue.delay(this.parts.scheduler.now());
   }
 
-  /** Records that are not durable yet. */
+  /** Number of records that are not durable yet. */
   get unsynced(): number {
     return this.#gate.pending;
   }
 
   /**
-   * Adds an actor before `start`. It is subscribed to at once, in order, and may send and persist from then on. `urgent`: its messages do not
-   * wait for others when many do; one actor may have that.
+   * Adds an actor before `start`. Actors are subscribed to immediately, in the order added, and may send and persist from then on. `urgent`
+   * gives the actor's messages priority when the queue is long; only one actor can have it.
    */
   add(address: Address, actor: Actor, recovered: RecoveredRole = NO_RECORDS, urgent?: 'urgent'): void {
     if (this.#state === 'halted') return;
@@ -161,33 +164,35 @@ export class ActorSystem {
       run,
       persistence: new Persistence(`${address.group}/${address.role}`),
       aside: new Persistence(asideOf(`${address.group}/${address.role}`)),
-      // Even if the queue is full: the message of a timer that is lost never comes again.
+      // Enqueue even if the queue is full, because a lost timer message is never repeated.
       timers: new Timers(parts.scheduler, (message) => this.#enqueue({ from: address, to: address, message })),
       gauges: context.gauges,
     };
     this.#cells.set(address, cell);
     run.start(actor, context, (effect) => {
       this.#perform(cell, effect);
-      // An effect that a decorator has delayed may come when no turn runs.
+      // An effect that a decorator has delayed may arrive outside a turn.
       this.#wake();
     });
-    // Roles keep their context; the log that they were made from must not stay with it.
+    // Roles retain their context, so release the recovered log from it.
     memory.recovered = undefined;
   }
 
-  /** Adds a caller that is not an actor, before `start`. `take` is given what actors send to this address. */
+  /** Adds a caller that is not an actor, before `start`. `take` receives the messages that actors send to this address. */
   addCaller(address: Address, take: (message: Message) => void): void {
     this.#callers.set(address, take);
   }
 
-  /** From now on turns run; what actors sent while they started goes out with the first. */
+  /** Starts running turns. Messages that actors sent during startup go out with the first turn. */
   start(): void {
     if (this.#state !== 'starting') return;
     this.#state = 'running';
     this.#wake();
   }
 
-  /** Queues a message from outside: a frame, a client. False if the queue is full, or that of the disk, or the node does not run. */
+  /**
+   * Queues an external message, from a frame or a client. Returns false if the queue or the disk backlog is full, or the node has halted.
+   */
   deliver(envelope: Envelope): boolean {
     if (this.#state === 'halted' || this.#queue.isFull || (this.#gate.isFull && this.#addsToDisk(envelope))) return false;
     if (this.parts.elsewhere?.isFull(envelope.to)) return false;
@@ -195,22 +200,25 @@ export class ActorSystem {
     return true;
   }
 
-  /** Queues what an actor or caller of this node says in another thread. None of that may be lost. */
+  /**
+   * Queues a message from an actor or caller of this node in another thread. Ignores the queue limit, because local messages must not be
+   * lost.
+   */
   take(envelope: Envelope): void {
     if (this.#state !== 'halted') this.#enqueue(envelope);
   }
 
-  /** Whether this node has the actor. */
+  /** Returns true if this node has an actor at the address. */
   has(address: Address): boolean {
     return this.#cells.has(address) || (this.parts.elsewhere?.has(address) ?? false);
   }
 
-  /** The fields that an actor shows of itself. */
+  /** Returns the gauges that an actor exposes. */
   gauges(address: Address): Readonly<RoleGauges> {
     return this.#cells.get(address)?.gauges ?? this.parts.elsewhere?.gauges(address) ?? {};
   }
 
-  /** What an actor of another thread tells the operator. */
+  /** Publishes an operator notice from an actor in another thread. */
   notice(from: Address, notice: Notice): void {
     this.#notices$.next({ from, notice });
   }
@@ -231,7 +239,10 @@ export class ActorSystem {
     this.failed(errorFrom(error));
   }
 
-  /** An actor that waits for the disk could not even answer another node, whose messages may be lost. Those of this node may not. */
+  /**
+   * Returns true for a message from another node to an actor that waits for the disk, and so could not even reply. Remote messages may be
+   * dropped; local ones may not.
+   */
   #addsToDisk({ from, to }: Envelope): boolean {
     const cell = this.#cells.get(to);
     return cell !== undefined && from.node !== this.parts.node && this.#gate.holds(cell.persistence);
@@ -242,7 +253,7 @@ export class ActorSystem {
     this.#wake();
   }
 
-  /** `delay`: 0 for a microtask; above, the event loop has its turn first. */
+  /** Schedules a turn: as a microtask if `delay` is 0, otherwise after yielding to the event loop. */
   #wake(delay = 0): void {
     if (this.#awake || this.#state !== 'running') return;
     this.#awake = true;
@@ -256,7 +267,7 @@ export class ActorSystem {
   }
 
   #turn(): void {
-    // What became durable since the last turn leaves before anything else is looked at.
+    // First send the messages whose records became durable since the last turn.
     this.#flushOutgoing();
     const { scheduler } = this.parts;
     const begun = scheduler.now();
@@ -271,7 +282,7 @@ export class ActorSystem {
       }
       if (this.#state === 'halted') return;
       this.#flushOutgoing();
-      // An append may complete here and now: then what it released is handled by this turn too.
+      // The append may complete synchronously. This turn then also handles the messages that it releases.
       this.#gate.flush();
     } while (mayGoOn() && (this.#queue.length > 0 || this.#outgoing));
     this.#awake = false;
@@ -344,7 +355,10 @@ export class ActorSystem {
     else this.#gate.send(cell.persistence, envelope);
   }
 
-  /** The envelope may leave. It joins the queue's tail, never recursion: a re-entrant `next` would reorder. */
+  /**
+   * Routes an envelope that the gate has released. A local one is queued rather than delivered directly, because a re-entrant `next` would
+   * reorder messages.
+   */
   #route(envelope: Envelope, awaited?: number): void {
     if (this.#state === 'halted') return;
     if (this.#tracing && envelope.to !== envelope.from) this.parts.tracer.send(envelope, awaited);

@@ -1,7 +1,7 @@
 import type { SchedulerLike, Subscription } from 'rxjs';
 import type { Message } from './envelope.js';
 
-/** The named timers of one actor. Starting one replaces that of the same name. */
+/** The named timers of one actor. Starting a timer replaces any timer of the same name. */
 export class Timers {
   readonly #running = new Map<string, Subscription>();
 

@@ -5,33 +5,33 @@ import type { Envelope } from './envelope.js';
 import { Sampling } from './sampling.js';
 
 /**
- * How much of what happens `node.trace$` tells. `off`: nothing, and then nothing is built. `rules`: what roles trace of themselves,
- * such as a promise or a vote. `samples`: the same, but while the node is busy only a part of what commands do, so that it costs little.
- * `messages`: besides all rules, every message and record on its way.
+ * The level of detail of `node.trace$`.
+ * - `off`: nothing, and no events are built.
+ * - `rules`: the events that roles trace themselves, such as a promise or a vote.
+ * - `samples`: like `rules`, but a busy node traces only a sample of commands, to keep the cost low.
+ * - `messages`: all of `rules`, plus every message and record.
  */
 export type Tracing = 'off' | 'samples' | 'rules' | 'messages';
 
 export const TRACING_LEVELS: readonly Tracing[] = ['off', 'samples', 'rules', 'messages'];
 
 /**
- * Something that happened, as it is traced: plain data, the same on a node and in a simulation. What a role traced has its own fields
- * besides. At the level `messages` there are also:
- *
- * - `send`: `message` of `role` left the gate, for `to`; it binds from now on. `awaited`: it waited for all records below this position.
- *   A message of an actor to itself, such as a timer's, is told only when it is delivered.
- * - `deliver`: `role` takes `message`, which came `from` an address, from its mailbox.
- * - `drop`: a `message` was lost, for a `reason`. With `to`, `role` had sent it there; with `from`, `role` should have received it from
- *   there.
- *   Without a `message`: a frame that this node could not read.
+ * A traced event: plain data, identical on a real node and in a simulation. An event traced by a role also has its own fields. The level
+ * `messages` adds these events:
+ * - `send`: `message` from `role` left the gate for `to`, and is binding from now on. If `awaited` is set, it waited for all records below
+ *   that position. An actor's message to itself, such as a timer's, is traced only on delivery.
+ * - `deliver`: `role` takes `message`, sent by `from`, from its mailbox.
+ * - `drop`: a `message` was lost, for a `reason`. With `to`, `role` was the sender; with `from`, `role` was the recipient. Without
+ *   `message`, this node could not read a frame.
  * - `persist`: `role` gave `record` to the journal, at `position`.
- * - `durable`: an append of so many `records` ended: all `below` this position is durable.
+ * - `durable`: an append completed. `records` is its record count, and everything `below` this position is durable.
  *
- * Roles give their own events other names than these.
+ * Roles must not use these names for their own events.
  */
 export interface TracedEvent extends TraceEvent {
-  /** ms on the node's monotonic clock; in a simulated world's trace, since the world began. */
+  /** Time in ms on the node's monotonic clock or, in a simulated world's trace, since the world started. */
   readonly at: number;
-  /** `*` for all nodes of a simulated world. */
+  /** The node's name, or `*` for all nodes of a simulated world. */
   readonly node: string;
   readonly group?: string;
   readonly role?: string;
@@ -39,14 +39,14 @@ export interface TracedEvent extends TraceEvent {
 
 const MESSAGE_EVENTS: ReadonlySet<string> = new Set(['send', 'deliver', 'drop', 'persist', 'durable']);
 
-/** Whether only the level `messages` has this event. */
+/** Returns true if the event is traced only at the level `messages`. */
 export const isMessageEvent = ({ event }: TraceEvent): boolean => MESSAGE_EVENTS.has(event);
 
 /** Builds the events of a node's trace. Check `messages` before calling the methods for messages and records. */
 export class Tracer {
   readonly rules: boolean;
   readonly messages: boolean;
-  /** Undefined if all is traced. */
+  /** The sampler at the level `samples`. Undefined at other levels. */
   readonly sampling: Sampling | undefined;
   readonly #events$ = new Subject<TracedEvent>();
   readonly events$: Observable<TracedEvent> = this.#events$;
@@ -61,10 +61,10 @@ export class Tracer {
     this.sampling = level === 'samples' ? new Sampling(now) : undefined;
   }
 
-  /** What a role traced. */
+  /** Emits an event that a role traced. */
   rule({ group, role }: Address, event: TraceEvent): void {
     if (!this.rules) return;
-    // Roles build each event for this alone. To copy it took longer than all else that is done with it.
+    // Mutate the event, which the role built only for this call. Copying it costs more than all its other processing.
     const traced = event as { -readonly [Field in keyof TracedEvent]: TracedEvent[Field] };
     traced.at = this.now();
     traced.node = this.node;
@@ -89,7 +89,7 @@ export class Tracer {
     this.#events$.next({ at: this.now(), node: this.node, event: 'drop', group, role, ...other, message, reason });
   }
 
-  /** A frame that is not for this node, or that it cannot read. */
+  /** Traces a dropped frame that is addressed to another node or is unreadable. */
   dropFrame(reason: string): void {
     this.#events$.next({ at: this.now(), node: this.node, event: 'drop', reason });
   }
@@ -102,7 +102,7 @@ export class Tracer {
     this.#events$.next({ at: this.now(), node: this.node, event: 'durable', below, records });
   }
 
-  /** An event of this node, from another thread. */
+  /** Emits an event from another thread of this node. */
   relay(event: TracedEvent): void {
     this.#events$.next(event);
   }
