@@ -4,26 +4,27 @@ import { Moment } from './moment.js';
 import type { LineClient } from './places.js';
 import { pause } from './signals.js';
 
-/** ms between two attempts where nobody answers. */
+/** Delay in ms between two attempts while the cluster is unavailable. */
 const TRY_AGAIN = 100;
 
-/** How long a command is asked for. */
+/** Limits how long a command is retried. */
 export interface Patience {
-  /** By `performance.now()`. */
+  /** When to stop retrying, on the `performance.now()` clock. */
   end: number;
-  /** Nobody waits for the answer any more: what cannot have happened is not asked for again. */
+  /** True if the caller has abandoned the call. A command that cannot have taken effect is then not submitted again. */
   isGivenUp?: boolean;
 }
 
+/** The result of a command, with the time of its submission. */
 export interface Answer {
   readonly result: LineResult;
-  /** What was answered was not executed before. */
+  /** When the successful command was first submitted. It was not executed before this moment. */
   readonly since: Moment;
 }
 
-/** Commands whose callers want to know what became of them. */
+/** Submits lock commands, and retries them until their outcome is known. */
 export class Commands {
-  /** `deadline`: ms for an attempt. `waiting` is told why nobody answers. */
+  /** `deadline` is the timeout in ms for one attempt. `waiting` is called with the reason whenever the cluster refuses an attempt. */
   constructor(
     private readonly client: LineClient,
     private readonly deadline: number,
@@ -31,22 +32,22 @@ export class Commands {
   ) {}
 
   /**
-   * Until it is known what became of it, or patience ends. What is unknown is asked for again under its own number, with `retry`: to
-   * submit it anew might have it executed twice, and a second grant would wait for the first. What was refused never happened, and
-   * may be submitted anew; so may what nobody can tell any more, once a first grant would be over.
+   * Retries a command until its outcome is known or `patience` ends. After an unknown outcome it uses `retry`, which keeps the command's
+   * sequence number: a new submission could execute twice, and the second grant would wait for the first. A refused command never took
+   * effect, so it is submitted again. So is a command whose outcome can no longer be determined, once any grant from it has expired.
    */
   async submit(command: LineCommand, patience: Patience): Promise<Answer> {
     const options = { deadline: this.deadline };
     const submit = () => this.client.submit(command, options);
     let attempt = submit;
     let since = new Moment();
-    /** Of an earlier attempt that may have happened: a later one that did not proves nothing. */
+    /** The error of an earlier attempt that may have taken effect. The failure of a later attempt does not rule that out. */
     let doubt: UnknownOutcomeError | undefined;
     for (;;) {
       const asked = performance.now();
       try {
         const result = await attempt();
-        // The earlier attempt may have released it in time.
+        // The earlier attempt may have released the lock in time.
         if (doubt !== undefined && command.do === 'release' && result.is === 'lost') throw doubt;
         return { result, since };
       } catch (error) {
@@ -55,16 +56,16 @@ export class Commands {
         if (error === doubt || now >= patience.end || (isRefused && patience.isGivenUp)) throw isRefused ? (doubt ?? error) : error;
         if (error instanceof UnknownOutcomeError) {
           attempt = () => (error as UnknownOutcomeError<LineResult>).retry(options);
-          // Whoever waits for an answer uses all of the time. Timers may come a little early.
+          // An attempt that really waited for a reply uses the whole deadline. Compare with half of it, because timers may fire early.
           if (now - asked >= this.deadline / 2) continue;
           const mayLast = command.do === 'acquire' && since.ago < command.lease;
           await pause(TRY_AGAIN);
           if (mayLast) continue;
-          // Nobody wants it any more, and what came of it is over.
+          // The caller has abandoned the call, and any grant from it has expired.
           if (patience.isGivenUp) throw error;
           attempt = submit;
           since = new Moment();
-          // A grant from then would be over.
+          // An earlier `acquire` leaves no doubt, because its grant would have expired.
           if (command.do !== 'acquire') doubt = error;
         } else if (!isRefused || error.code === 'COMMAND_REFUSED') throw error;
         else {

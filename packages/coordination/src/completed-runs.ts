@@ -3,26 +3,29 @@ import { type Acquire, nodeOf } from './lock-commands.js';
 const DAY_MS = 86_400_000;
 /** How long a job is remembered after its last run. Instances do not start older runs. */
 export const RETENTION_MS = 7 * DAY_MS;
-/** A difference between clocks up to this is no sign of a wrong date. */
+/** Max clock skew that is not treated as a sign of a wrong date. */
 export const CLOCK_TOLERANCE_MS = 60_000;
-/** Runs that are skipped before a record that nobody advances is dropped. One could be a race with an instance whose clock is right. */
+/**
+ * Number of runs to skip before dropping a record that no instance advances. A single skip could be a race with an instance whose clock is
+ * right.
+ */
 const MAX_SKIPPED = 2;
 
 /** The newest completed run of a job. */
 export interface CompletedRun {
-  /** When it was due. */
+  /** The time at which the run was due. */
   readonly run: number;
-  /** The log time of its completion. */
+  /** The log time at which the run completed. */
   readonly at: number;
-  /** The node that completed it; absent in records of earlier versions. */
+  /** The node that completed the run. Absent in records of earlier versions. */
   readonly node?: string;
-  /** The earlier runs that were refused since then: how many, and the last one. */
+  /** Runs with an earlier due time that were refused since this one completed: their count, and the due time of the last. */
   readonly skipped?: readonly [count: number, last: number];
 }
 
 /** Records how far each job has run, so that a run completes once. Due times are compared only with each other, never with log time, which may be wrong. */
 export class CompletedRuns {
-  /** In the order of completion. */
+  /** The newest completed run of each job, in order of completion. */
   readonly #jobs: Map<string, CompletedRun>;
 
   constructor(entries: Iterable<readonly [job: string, CompletedRun]> = []) {
@@ -43,8 +46,8 @@ export class CompletedRuns {
   }
 
   /**
-   * Handles a record that is in the future by the caller's clock: either that clock is behind, or the record was made under a wrong date. Drops it in the
-   * second case, and otherwise returns its run.
+   * Handles a record that is in the future by the caller's clock: either that clock is slow, or the record was made under a wrong date. In
+   * the first case returns the record's run; in the second drops the record.
    */
   reconcile({ lock: job, holder, run, now }: Acquire, isRunning: boolean): number | undefined {
     const record = this.#jobs.get(job);
@@ -61,7 +64,7 @@ export class CompletedRuns {
     return record.run;
   }
 
-  /** Forgets the jobs that have not run within the retention time. */
+  /** Evicts the jobs that have not run within the retention time. */
   prune(time: number): void {
     for (const [job, { at }] of this.#jobs) {
       if (at > time - RETENTION_MS) return;

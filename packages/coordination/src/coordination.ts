@@ -16,15 +16,15 @@ import { checkPatience } from './given.js';
 import { LockClient } from './lock-client.js';
 import { lockTable } from './lock-table-part.js';
 
-/** What `coordination` takes. */
+/** Options of `coordination`. */
 export interface CoordinationOptions {
-  /** The name of the group that keeps the locks; by default `coordination`. */
+  /** The name of the group that stores the locks. Default: `coordination`. */
   readonly name?: string;
-  /** ms that a node which stops waits for its work to end before it goes on without; by default 10,000. */
+  /** Max time in ms that a stopping node waits for its running work to end. Default: 10,000. */
   readonly patience?: number;
 }
 
-/** The locks of a deployment as a part: `node.of(part)` returns the node's `Coordinator`. */
+/** The part that provides distributed locks: `node.of(part)` returns the node's `Coordinator`. */
 export class Coordination extends ContainerModule implements OffersClient<Coordinator> {
   readonly #coordinators = new WeakMap<Node, Coordinator>();
   readonly #loggers = new WeakMap<Node, Logger>();
@@ -51,7 +51,7 @@ export class Coordination extends ContainerModule implements OffersClient<Coordi
   on(node: Node): Coordinator {
     let coordinator = this.#coordinators.get(node);
     if (coordinator === undefined) {
-      // Two lives of a node are two holders.
+      // Each incarnation of a node is a different holder.
       const holder = `${node.id}/${randomHex(systemRandom(), 4)}`;
       coordinator = new Coordinator(new LockClient(node.of(this.#locks), holder), this.#loggers.get(node) ?? silentLogger);
       this.#coordinators.set(node, coordinator);
@@ -60,7 +60,10 @@ export class Coordination extends ContainerModule implements OffersClient<Coordi
   }
 }
 
-/** Locks, singletons and scheduled jobs for the instances of a program: a part, given to every node. Throws `ConfigurationError` (`BAD_OPTION`). */
+/**
+ * Creates the part that provides distributed locks, singletons and scheduled jobs to the instances of a program. Give it to every node.
+ * Throws `ConfigurationError` (`BAD_OPTION`).
+ */
 export const coordination = (options: CoordinationOptions = {}): Coordination => {
   const unknown = Object.keys(options).find((name) => name !== 'name' && name !== 'patience');
   if (unknown !== undefined)

@@ -9,30 +9,30 @@ import { Schedule } from './schedule.js';
 import { firstOf, pause, whenAborted } from './signals.js';
 import { type JobTurn, LeaseLostError, Tenure, type Turn } from './tenure.js';
 
-/** What every turn takes, whether a lock or a time begins it. */
+/** Options shared by locks, singletons and scheduled jobs. */
 export interface TurnOptions {
   /**
-   * ms after which others may have the lock if this process dies or stands still; by default 10,000. While the work lasts, it is renewed three times
-   * in that time.
+   * Lease duration in ms: if this process dies or stalls, others can acquire the lock after this time. While the work runs, the lease is
+   * renewed three times per duration. Default: 10,000.
    */
   readonly lease?: number;
 }
 
-/** What `lock` of a `Coordinator` takes. */
+/** Options of `Coordinator.lock`. */
 export interface LockOptions extends TurnOptions {
-  /** ms to wait for the lock; unless said, as long as it takes. */
+  /** Max time in ms to wait for the lock. Default: unlimited. */
   readonly patience?: number;
-  /** Ends the wait. */
+  /** Aborts the wait for the lock. */
   readonly signal?: AbortSignal;
 }
 
-/** What `schedule` of a `Coordinator` takes. */
+/** Options of `Coordinator.every`. */
 export interface ScheduleOptions extends TurnOptions {
-  /** In which the schedule is read, such as `Europe/Berlin`. By default UTC, which is the same at all instances. */
+  /** The time zone of the schedule, such as `Europe/Berlin`. Default: UTC, which is the same on all instances. */
   readonly timezone?: string;
 }
 
-/** The lock was not free within the caller's patience. The work did not begin. */
+/** The lock did not become free within the caller's `patience` timeout. The work was not started. */
 export class LockTakenError extends SynodError {
   static {
     knowCopies(LockTakenError, 'LockTakenError');
@@ -40,42 +40,42 @@ export class LockTakenError extends SynodError {
 
   override readonly name = 'LockTakenError';
 
-  /** `by`: the instance that had it when it was asked for. */
+  /** `by` is the instance that held the lock when it was requested. */
   constructor(name: string, patience: number, by?: string) {
     const first = by === undefined ? '' : `, node ${by} at first`;
     super('LOCK_TAKEN', `others held the lock ${JSON.stringify(name)} for all of ${patience} ms${first}; the work did not begin`);
   }
 }
 
-/** The instance that does some work now. */
+/** The instance that currently holds a lock or runs a singleton or job. */
 export interface Holder {
   readonly node: string;
-  /** How many wait for their turn. */
+  /** Number of callers waiting for the lock. */
   readonly waiting: number;
 }
 
-/** Work that this instance stands ready for. */
+/** Handle of a singleton or job that this instance is ready to run. */
 export interface Standby {
-  /** Leaves it to the other instances. Resolves once what goes on here has ended. */
+  /** Withdraws this instance, leaving the work to the others. Resolves once any work running here has ended. */
   stop(): Promise<void>;
 }
 
 type Work<Result> = (turn: Turn) => Result | Promise<Result>;
 
-/** What the locks are called of the work that each call begins. */
+/** Prefix of the lock names used by each method. */
 const LOCKS = { lock: 'lock', singleton: 'singleton', every: 'job' } as const;
 
 const LEASE = 10_000;
-/** ms between a failure of a singleton and the next instance's turn: it grows up to the second. */
+/** Backoff in ms after a singleton fails, before this instance requests it again. Doubles from `least` up to `most`. */
 const PAUSE = { least: 1_000, most: 30_000 };
-/** ms: a longer timer would end at once. */
+/** Max timer delay in ms. A timer with a longer delay would fire immediately. */
 const LONGEST_TIMER = 2 ** 31 - 1;
 
-/** Of several instances of a program, one does it. */
+/** Distributed locks, singletons and scheduled jobs: lets one of several instances of a program do a piece of work. */
 export class Coordinator {
   readonly #ending = new AbortController();
   readonly #underWay = new Set<Promise<unknown>>();
-  /** What stands ready here, by its call and name: nothing else has this object. */
+  /** The singletons and jobs registered on this instance, keyed by method and name. Each value is a unique identity token. */
   readonly #standbys = new Map<string, object>();
 
   constructor(
@@ -84,9 +84,9 @@ export class Coordinator {
   ) {}
 
   /**
-   * Does the work while nobody else holds the lock of that name, and resolves with its result. Callers have their turns in the order in which they asked,
-   * at whichever instance. Rejects with what the work throws, `LockTakenError`,
-   * `LeaseLostError`, `ConfigurationError` (`BAD_OPTION`), or what `submit` of a group rejects with if the cluster does not answer.
+   * Runs `work` while holding the lock `name`, and resolves with its result. Callers on all instances get the lock in the order in which
+   * they requested it. Rejects with the error that `work` throws, `LockTakenError`, `LeaseLostError`, `ConfigurationError` (`BAD_OPTION`),
+   * or the errors of a group's `submit` if the cluster is unavailable.
    */
   async lock<Result>(name: string, work: Work<Result>, { lease = LEASE, patience, signal }: LockOptions = {}): Promise<Result> {
     checkGiven('lock', name, work, lease, patience);
@@ -105,8 +105,8 @@ export class Coordinator {
   }
 
   /**
-   * Does the work on one instance, and on another when that one stops, dies or fails. The work may last, or begin something and return: it
-   * keeps its turn until `signal` aborts. Throws `ConfigurationError` (`BAD_OPTION`, `SAME_NAME`).
+   * Runs `work` on one instance, and fails over to another when that instance stops, dies or fails. `work` may keep running, or start
+   * something and return: either way it keeps its turn until `signal` aborts. Throws `ConfigurationError` (`BAD_OPTION`, `SAME_NAME`).
    */
   singleton(name: string, work: Work<unknown>, { lease = LEASE }: TurnOptions = {}): Standby {
     checkGiven('singleton', name, work, lease);
@@ -130,9 +130,10 @@ export class Coordinator {
   }
 
   /**
-   * Does the work whenever it is due, once for all instances. If the one that does it dies, stops or loses the others, another begins it again, so it
-   * may happen in part, and again. If it throws, that is logged, and it is not tried again before it is next due. What comes due several times while it
-   * lasts happens once afterwards. Throws `ConfigurationError` (`BAD_SCHEDULE`, `BAD_OPTION`, `SAME_NAME`).
+   * Runs `work` on a cron schedule, once per due time across all instances. If the instance running it dies, stops or is cut off, another
+   * starts it again, so a run may execute partially and then be repeated. If `work` throws, the error is logged and the job is not retried
+   * until it is next due. Due times that pass during a run are coalesced into one run afterwards. Throws `ConfigurationError`
+   * (`BAD_SCHEDULE`, `BAD_OPTION`, `SAME_NAME`).
    */
   every(
     schedule: string,
@@ -167,8 +168,8 @@ export class Coordinator {
   }
 
   /**
-   * Which instance does the work of that name now that `lock`, `singleton` or `every` was called for; undefined if none does. Rejects with
-   * `ConfigurationError` (`BAD_OPTION`), or what `query` of a group rejects with if the cluster does not answer.
+   * Resolves with the instance that currently runs the `lock`, `singleton` or `every` work called `name`, or with undefined if there is
+   * none. Rejects with `ConfigurationError` (`BAD_OPTION`), or the errors of a group's `query` if the cluster is unavailable.
    */
   async holderOf(call: 'lock' | 'singleton' | 'every', name: string): Promise<Holder | undefined> {
     if (!Object.hasOwn(LOCKS, call))
@@ -180,12 +181,12 @@ export class Coordinator {
     return held === null ? undefined : { node: nodeOf(held.holder), waiting: held.waiting ?? 0 };
   }
 
-  /** One attempt to get a lock that stays taken for `lease` ms, whatever becomes of this process. */
+  /** Tries once to acquire a lock that stays held for `lease` ms, even if this process dies. */
   async claim(name: string, lease: number): Promise<boolean> {
     return (await this.locks.acquire(`claim/${name}`, { lease, patience: 0 })) !== undefined;
   }
 
-  /** The node stops: tells all work to end, and resolves once its locks are given back, or after `patience` ms. */
+  /** Shuts down with the node: aborts all work, and resolves once its locks are released, or after `patience` ms. */
   async leave(patience: number): Promise<void> {
     this.end();
     const late = new AbortController();
@@ -194,14 +195,14 @@ export class Coordinator {
     late.abort();
   }
 
-  /** Tells all work to end. */
+  /** Aborts the signals of all work. */
   end(): void {
     this.#ending.abort(new StoppedError('NODE_STOPS', 'the node stops, so this instance gives back its locks'));
   }
 
   #standby(call: string, name: string, follow: (signal: AbortSignal) => Promise<void>): Standby {
     const id = `${call}/${name}`;
-    // Of two that have one name, one would never get its turn.
+    // If two had the same name, one of them would never get its turn.
     if (this.#standbys.has(id))
       throw new ConfigurationError(
         'SAME_NAME',
@@ -213,7 +214,7 @@ export class Coordinator {
     const { signal, free } = firstOf(this.#ending.signal, stopped.signal);
     const end = (): void => {
       free();
-      // Another may have the name by now.
+      // Another standby may have registered the name in the meantime.
       if (this.#standbys.get(id) === own) this.#standbys.delete(id);
     };
     const done = this.#counted(() => follow(signal))
@@ -230,7 +231,10 @@ export class Coordinator {
     };
   }
 
-  /** Works while the lock is held, and gives it back. `run`: the run of a job, which is done unless the work was told to end. */
+  /**
+   * Runs `work` while the lock is held, then releases the lock. `run` identifies a job's run, which is marked done unless the work was
+   * aborted.
+   */
   async #turn<Result>(name: string, grant: Grant, lease: number, ending: AbortSignal, work: Work<Result>, run?: number): Promise<Result> {
     const tenure = new Tenure(this.locks, name, lease, grant);
     const free = whenAborted(ending, () => tenure.end(ending.reason));

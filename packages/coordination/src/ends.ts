@@ -1,19 +1,22 @@
 import TinyQueue from 'tinyqueue';
 
-/** When something ends, by log time, that has a lock or waits for it. */
+/** The expiry, in log time, of a grant or of a waiter's ticket. */
 export interface End {
   readonly until: number;
-  /** Of what ends: no two have the same. */
+  /** The unique number of the grant or ticket that expires. */
   readonly number: number;
   readonly lock: string;
 }
 
 const byTime = (a: End, b: End): number => a.until - b.until || a.number - b.number;
 
-/** What ends when, the earliest first, and of those that end together the lowest number: the same at every replica, however it came to its state. */
+/** Expiry queue, ordered by time and then by number. The order is the same on every replica, however it reached its state. */
 export class Ends {
   readonly #current = new Map<number, End>();
-  /** Also what was set anew or deleted since: it is passed over when its time comes, or when that is most of the queue. */
+  /**
+   * Priority queue that also holds stale entries, which were replaced or deleted. They are skipped when they reach the front, or purged
+   * when they make up most of the queue.
+   */
   #queue = new TinyQueue<End>([], byTime);
 
   set(end: End): void {

@@ -4,12 +4,12 @@ import { checkLease, checkLock, type Held, type LockCommand, type LockResult } f
 import { tokenFloorAfterRestore } from './tokens.js';
 
 /**
- * Version 1 of the rules, exported as `LockTable`. Existing logs replay under them, so they must not change: leases end by log time, and the names of
- * jobs are never forgotten. New programs use `lockTable()`.
+ * Version 1 of the lock state machine, exported as `LockTable`. Leases expire by log time, and job names are never evicted. Existing logs
+ * replay under these rules, so they must not change. New programs use `lockTable()`.
  */
 export class FirstLockTable implements StateMachine<LockCommand, LockResult, string, Held | null> {
   #held = new Map<string, Held>();
-  /** By job, when the newest run that is done was due. */
+  /** The due time of the newest completed run of each job. */
   #done = new Map<string, number>();
   #tokens = 0;
   readonly #ends = new Ends();
@@ -31,7 +31,7 @@ export class FirstLockTable implements StateMachine<LockCommand, LockResult, str
     return this.#held.get(lock) ?? null;
   }
 
-  /** The log has a tick when the next lease ends, if nothing else happens then. */
+  /** Returns the next lease expiry, so that the log gets a tick at that time even if it is idle. */
   deadline(): number | undefined {
     return this.#ends.first?.until;
   }
@@ -46,7 +46,7 @@ export class FirstLockTable implements StateMachine<LockCommand, LockResult, str
     if (command.do !== 'release') checkLease(command.lease);
   }
 
-  /** Whoever has a lock keeps it while memory is short, and can give it back. */
+  /** Lets holders renew and release their locks while memory is low. */
   removes(command: LockCommand): boolean {
     return command.do !== 'acquire';
   }
@@ -72,7 +72,7 @@ export class FirstLockTable implements StateMachine<LockCommand, LockResult, str
 
   #acquire({ lock, holder, lease, run }: Extract<LockCommand, { do: 'acquire' }>, held: Held | undefined, time: number): LockResult {
     if (run !== undefined && run <= (this.#done.get(lock) ?? Number.NEGATIVE_INFINITY)) return { is: 'done' };
-    // A clock that is a year ahead would otherwise end the job for a year.
+    // Otherwise a clock that is a year ahead would suppress the job for a year.
     if (run !== undefined && run > time) return { is: 'early', left: run - time };
     if (held !== undefined) return { is: 'taken', by: held.holder, left: held.until - time };
     const token = ++this.#tokens;
@@ -91,5 +91,5 @@ export class FirstLockTable implements StateMachine<LockCommand, LockResult, str
   }
 }
 
-/** What a snapshot of version 1 holds. */
+/** Codec for a snapshot of version 1. */
 export const contents = msgpack<[tokens: number, held: [lock: string, held: Held][], done: [job: string, run: number][]]>();

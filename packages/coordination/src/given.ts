@@ -9,7 +9,10 @@ const refuse = (call: string, what: string): never => {
 
 const shown = (value: unknown): string => (typeof value === 'string' ? JSON.stringify(value) : String(value));
 
-/** Refuses what callers without types give: otherwise they hear of it when the work is due. Throws `ConfigurationError` (`BAD_OPTION`). */
+/**
+ * Validates the arguments of untyped callers up front, so that a mistake does not surface only when the work is due. Throws
+ * `ConfigurationError` (`BAD_OPTION`).
+ */
 export const checkGiven = (call: string, name: unknown, work: unknown, lease: unknown, patience: unknown = 0): void => {
   if (typeof name !== 'string' || name === '' || name.length > LONGEST_NAME)
     refuse(call, `the name is ${shown(name)}; it must be a text of 1 to ${LONGEST_NAME} characters`);
@@ -19,12 +22,12 @@ export const checkGiven = (call: string, name: unknown, work: unknown, lease: un
   checkPatience(call, patience);
 };
 
-/** Throws `ConfigurationError` (`BAD_OPTION`). */
+/** Throws `ConfigurationError` (`BAD_OPTION`) unless `patience` is a non-negative number. */
 export const checkPatience = (call: string, patience: unknown): void => {
   if (typeof patience !== 'number' || !(patience >= 0)) refuse(call, `patience is ${shown(patience)}; it must be a number of ms`);
 };
 
-/** Throws `ConfigurationError` (`BAD_OPTION`). */
+/** Throws `ConfigurationError` (`BAD_OPTION`) unless `signal` is undefined or an `AbortSignal`. */
 export const checkSignal = (call: string, signal: unknown): void => {
   if (signal !== undefined && typeof (signal as AbortSignal | null)?.addEventListener !== 'function')
     refuse(call, `signal is ${shown(signal)}; it must be an AbortSignal, such as AbortSignal.timeout(5_000)`);

@@ -2,10 +2,10 @@ import { CLOCK_TOLERANCE_MS, RETENTION_MS } from './completed-runs.js';
 import type { Schedule } from './schedule.js';
 import { pause } from './signals.js';
 
-/** The longest sleep: the wall clock may be set meanwhile. */
+/** Max time to sleep before reading the wall clock again, since it may be adjusted. */
 const MAX_SLEEP_MS = 60_000;
 
-/** A run that is due, and for how many ms to wait for another instance that has begun it. */
+/** A run that is due, and the max time in ms to wait for another instance that has started it. */
 interface DueRun {
   readonly due: number;
   readonly patience: number;
@@ -13,16 +13,21 @@ interface DueRun {
 
 const iso = (time: number): string => new Date(time).toISOString();
 
-/** Decides which run of a job this instance requests next, and when. Follows a clock that is set, and reports runs that a wrong date delays or skips. */
+/**
+ * Decides which run of a job this instance requests next, and when. Follows adjustments of the wall clock, and reports runs that a wrong
+ * date delays or skips.
+ */
 export class JobTimer {
   #due: number | undefined;
-  /** By how many ms this clock is ahead of log time, if the last request was too early: no run starts before log time reaches it. */
+  /**
+   * How far in ms this clock is ahead of log time, if the last request was too early. No run starts before log time reaches its due time.
+   */
   #ahead = 0;
   /** The newest run that the log has granted, or that others completed. */
   #last: number | undefined;
   /** The last reading of the wall clock. */
   #clock = Date.now();
-  /** So that each problem is reported once. */
+  /** Problems already logged, so that each is reported once. */
   #reported: { latest?: number; isLate?: boolean } = {};
 
   constructor(
@@ -32,7 +37,7 @@ export class JobTimer {
     this.#due = schedule.next(Date.now());
   }
 
-  /** Resolves when the next run is due; with undefined if the schedule has ended. */
+  /** Resolves with the next run when it is due, or with undefined if the schedule has ended. */
   async next(signal: AbortSignal): Promise<DueRun | undefined> {
     for (let due = this.#due; due !== undefined; due = this.#due) {
       const before = this.#clock;
@@ -48,7 +53,7 @@ export class JobTimer {
     return undefined;
   }
 
-  /** Log time reaches `due` only in `left` ms. */
+  /** Reschedules after a request that came too early: log time reaches `due` only in `left` ms. */
   early(due: number, left: number): void {
     const now = due - left;
     this.#ahead = Date.now() - now;
@@ -58,19 +63,19 @@ export class JobTimer {
     this.warn(`runs by log time, which is ${Math.round(this.#ahead / 1000)} s behind this clock; check the clocks with "synod clocks"`);
   }
 
-  /** The run was refused, since the one at `latest` is recorded as done. */
+  /** Warns that the run at `due` was refused because the run at `latest` is recorded as done. */
   superseded(due: number, latest: number): void {
     if (this.#reported.latest === latest) return;
     this.#reported.latest = latest;
     this.warn(`skips its run of ${iso(due)} here, since that of ${iso(latest)} is done already; check the clocks of all instances`);
   }
 
-  /** The log has granted the run, or others have it. */
+  /** Records that the run at `due` was granted to this instance or taken by another. */
   accepted(due: number): void {
     this.#last = due;
   }
 
-  /** This instance has nothing more to do for the run. */
+  /** Schedules the next run, once this instance is finished with the run at `due`. */
   finished(due: number): void {
     // Log time may have caught up meanwhile.
     this.#ahead = 0;

@@ -1,10 +1,10 @@
 import type { ReplicatedClient } from '@synod/core';
 import { type ExpireCommand, type ExpireResult, LEASES, type LeaseSummary } from './lease-queue.js';
 
-/** The pause between two polls while leases exist, and while there are none. A lease ends later by at most as much. */
+/** Poll interval while leases exist (`busy`) and while there are none (`idle`). A lease expires late by at most this much. */
 const POLL_MS = { busy: 100, idle: 500 };
 const CALL_DEADLINE_MS = 1000;
-/** Bounds the size of a command. */
+/** Max number of lease lengths in one `expire` command, which bounds its size. */
 const MAX_LENGTHS_PER_COMMAND = 1000;
 
 export type MonitorClient = Pick<ReplicatedClient<ExpireCommand, ExpireResult, typeof LEASES, LeaseSummary | null>, 'query$' | 'submit$'>;
@@ -15,18 +15,22 @@ export interface MonotonicClock {
   schedule(work: () => void, delay: number): { unsubscribe(): void };
 }
 
-/** All leases of one length up to `revision` had begun when this node saw it, so they have lasted their full length at `endsAt`. */
+/**
+ * A sighting of leases of one length. All of them up to `revision` had started when this node saw it, so they have lasted their full length
+ * at `endsAt`.
+ */
 interface Observation {
   readonly revision: number;
   readonly endsAt: number;
 }
 
 /**
- * Measures leases on the monotonic clock of its node, from the moment when it first sees them in the replica, and ends them through the log. A stale replica,
- * a restart or a delay can only make a lease longer. Every member runs one, so a change of the leader prolongs no lease.
+ * Expires leases. Measures each lease on this node's monotonic clock, from when it first appears in the local replica, and then submits an
+ * `expire` command. A stale replica, a restart or a delay can only lengthen a lease. Every member runs a monitor, so a leader change
+ * extends no lease.
  */
 export class LeaseMonitor {
-  /** By length, oldest first. */
+  /** Observations by lease length, oldest first. */
   #observed = new Map<number, Observation[]>();
   #timer: { unsubscribe(): void } | undefined;
   #isStopped = false;
@@ -49,7 +53,9 @@ export class LeaseMonitor {
     if (!this.#isStopped) this.#timer = this.clock.schedule(() => this.#poll(), delay);
   }
 
-  /** Errors are dropped: the node is starting, overloaded or cut off, and the next poll tries again. */
+  /**
+   * Queries the local replica for its leases. Errors are ignored: the node is starting, overloaded or cut off, and the next poll retries.
+   */
   #poll(): void {
     this.client.query$(LEASES, { consistency: 'sequential', deadline: CALL_DEADLINE_MS }).subscribe({
       next: (summary) => {

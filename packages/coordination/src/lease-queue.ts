@@ -1,32 +1,32 @@
 import type { Next } from './lock-commands.js';
 
-/** The time for which a grant, or a place in line, is kept. A renewal replaces it with a new lease. */
+/** The period for which a grant or a waiter's ticket is kept. A renewal replaces it with a new lease. */
 export interface Lease {
-  /** Increases with every lease. A node that has seen a revision knows that all leases up to it have begun. */
+  /** Increases with every lease. A node that has seen a revision knows that all leases up to it have started. */
   readonly revision: number;
-  /** In ms. */
+  /** Duration of the lease in ms. */
   readonly length: number;
 }
 
-/** The query for a `LeaseSummary`. Earlier versions of the rules take it for the name of a free lock, and answer null. */
+/** The query for a `LeaseSummary`. Earlier versions of the state machine treat it as the name of a free lock, and return null. */
 export const LEASES = { leases: true } as const;
 
-/** For each length that is in use, the range of the revisions of its leases. */
+/** The range of lease revisions for each lease length in use. */
 export type LeaseSummary = readonly (readonly [length: number, oldest: number, newest: number])[];
 
-/** A node saw each `revision` at least `length` ms ago, so the leases of that length up to it end. Safe to repeat, and to execute late. */
+/** Expires the leases of each `length` up to `revision`, which a node saw at least `length` ms ago. Safe to repeat, and to execute late. */
 export interface ExpireCommand {
   readonly do: 'expire';
   readonly elapsed: readonly (readonly [length: number, revision: number])[];
 }
 
-/** `next`: the waiters that got a lock as a result. */
+/** The result of an `ExpireCommand`. `next` lists the waiters that got a lock because of it. */
 export interface ExpireResult {
   readonly is: 'expired';
   readonly next: readonly Next[];
 }
 
-/** Leases grouped by length. Those of one length end in the order of their revisions, so a summary does not grow with the number of locks. */
+/** Leases grouped by length. Leases of one length expire in revision order, so a summary does not grow with the number of locks. */
 export class LeaseQueue<Item extends Lease> {
   readonly #byLength = new Map<number, { newest: number; readonly items: Map<number, Item> }>();
 
@@ -34,7 +34,7 @@ export class LeaseQueue<Item extends Lease> {
     return Array.from(this.#byLength, ([length, { items, newest }]) => [length, items.keys().next().value as number, newest]);
   }
 
-  /** Call it in the order of revisions. */
+  /** Adds an item. Items must be added in revision order. */
   add(item: Item): void {
     const { length, revision } = item;
     const items = this.#byLength.get(length)?.items ?? new Map<number, Item>();
@@ -52,7 +52,7 @@ export class LeaseQueue<Item extends Lease> {
     if (items?.size === 0) this.#byLength.delete(length);
   }
 
-  /** The items of this length with a revision up to `last`, oldest first. */
+  /** Returns the items of this length with a revision up to `last`, oldest first. */
   upTo(length: number, last: number): readonly Item[] {
     const found: Item[] = [];
     for (const item of this.#byLength.get(length)?.items.values() ?? []) {

@@ -5,54 +5,60 @@ import type { Moment } from './moment.js';
 import { type LineClient, type Place, Places, type Turn, untilNextLook } from './places.js';
 import { pause, unlessAborted } from './signals.js';
 
-/** A lock that was granted. Whatever is done under it carries its token. */
+/** A granted lock. Every operation done under the lock should carry its fencing token. */
 export interface Grant {
   readonly lock: string;
   readonly token: number;
-  /** Until then, by `performance.now()`, nobody else can have it. */
+  /** The time, on the `performance.now()` clock, before which no other holder can acquire the lock. */
   readonly until: number;
 }
 
-/** How to ask for a lock. */
+/** Options for acquiring a lock. */
 export interface AcquireOptions {
-  /** ms that the lock is held if it is not renewed. */
+  /** Time in ms for which the lock is held unless it is renewed. */
   readonly lease: number;
-  /** ms to wait while others hold it; unless said, for ever. */
+  /** Max time in ms to wait while others hold the lock. Default: unlimited. */
   readonly patience?: number;
-  /** Ends the wait. */
+  /** Aborts the wait for the lock. */
   readonly signal?: AbortSignal | undefined;
-  /** Told who has the lock, whenever this caller finds it taken. */
+  /** Called with the current holder whenever this caller finds the lock taken. */
   readonly heldBy?: (holder: string) => void;
-  /** Called if the run of a job is refused because the run at `latest` is recorded as done, which is in the future by this clock. */
+  /** Called if a job's run is refused because the run at `latest`, which is in the future by this clock, is recorded as done. */
   readonly superseded?: (latest: number) => void;
 }
 
-/** The run of a job is due in `left` ms by the time of the log, which is behind the clock of who asked. */
+/** The result for a job's run that is due only in `left` ms of log time, because log time lags the caller's clock. */
 export type Early = Extract<LockResult, { is: 'early' }>;
 
-/** What a `LockClient` takes. */
+/** Options of `LockClient`. */
 export interface LockClientOptions {
-  /** ms that one attempt may take before its outcome is taken for unknown, and asked for again; 1,000 unless said. */
+  /** Timeout in ms for one attempt, after which its outcome counts as unknown and it is retried. Default: 1,000. */
   readonly deadline?: number;
-  /** ms to wait for an answer of the cluster, even if there is no patience left for other holders; 5,000 unless said. */
+  /** Time in ms to wait for the cluster's reply, even if the `patience` for other holders has expired. Default: 5,000. */
   readonly answerWithin?: number;
-  /** Told of what is in the way: who holds the lock, or why nobody answered. Each time, so it may be the same as before. */
+  /** Called with the reason for each wait: the lock's holder, or why the cluster is unavailable. The same reason may be repeated. */
   readonly waiting?: (why: string) => void;
 }
 
 /**
- * The part of a lease on which its holder relies. Two clocks drift by up to 5 % each, and versions 1 and 2 of the rules measure in log time, which runs up to
- * an eighth faster.
+ * The fraction of a lease that its holder relies on. Each of two clocks may drift by up to 5 %, and versions 1 and 2 of the state machine
+ * measure leases in log time, which runs up to an eighth faster.
  */
 export const CERTAIN = 0.8;
-/** ms that a place in line lasts: as long as the lease within these bounds. Whoever dies in line holds up the others no longer. */
+/**
+ * Bounds in ms for the lifetime of a waiter's ticket, which otherwise equals the lease. A waiter that dies blocks the queue for at most
+ * this lifetime.
+ */
 const PLACE = { least: 5_000, most: 10_000 };
 
 /**
- * Locks for one holder, whose name nobody else has. A lease says when others may have the lock, not that its holder is alone: it may
- * be frozen between looking at its clock and writing. So what a lock protects must refuse a token below the highest that it has seen.
+ * Client for distributed locks with leases and fencing tokens. It acts for one holder, whose name must be unique.
  *
- * Whoever waits stands in line, if the group replicates `lockTable()`. With a `LockTable`, whoever asks first after a release gets the lock.
+ * A lease determines when others may acquire the lock; it does not guarantee mutual exclusion, because the holder may be paused between
+ * checking its clock and writing. The protected resource must therefore reject any token below the highest that it has seen.
+ *
+ * If the group replicates `lockTable()`, waiters are served in FIFO order. With a `LockTable`, the first request after a release gets the
+ * lock.
  */
 export class LockClient {
   readonly #client: LineClient;
@@ -61,7 +67,7 @@ export class LockClient {
   readonly #deadline: number;
   readonly #answerWithin: number;
   readonly #waiting: (why: string) => void;
-  /** What callers got, or will get, after they had given up. */
+  /** Pending releases of grants and tickets that arrived, or will arrive, after their callers aborted. */
   readonly #returned = new Set<Promise<void>>();
 
   constructor(
@@ -78,39 +84,39 @@ export class LockClient {
   }
 
   /**
-   * Undefined if somebody else has it until `patience` is over. Rejects as `submit` does, and with the reason of `signal`. After an
-   * `UnknownOutcomeError` the lock may have been granted, and is free again when the lease is over.
+   * Acquires a lock. Resolves with undefined if others hold it until `patience` expires. Rejects as `submit` does, or with the reason of
+   * `signal`. After an `UnknownOutcomeError` the lock may have been granted; it is free again when the lease expires.
    */
   acquire(lock: string, options: AcquireOptions): Promise<Grant | undefined> {
     const { holder } = this;
     return this.#acquire({ do: 'acquire', lock, holder, lease: options.lease }, options) as Promise<Grant | undefined>;
   }
 
-  /** The same for a run of the job, named by the time at which it is due. Undefined, too, if it is done. */
+  /** Like `acquire`, for the run of a job that is identified by its due time. Also resolves with undefined if that run is done. */
   acquireRun(lock: string, run: number, options: AcquireOptions): Promise<Grant | Early | undefined> {
     const { holder } = this;
     return this.#acquire({ do: 'acquire', lock, holder, lease: options.lease, run, now: Date.now() }, options);
   }
 
-  /** From now on `lease` ms; undefined if it is held no more. */
+  /** Extends the lease to `lease` ms from now. Resolves with undefined if the lock is no longer held. */
   async renew({ lock, token }: Grant, lease: number): Promise<Grant | undefined> {
     const { result, since } = await this.#commands.submit({ do: 'renew', lock, token, lease }, { end: performance.now() + lease });
-    // Not `certainly`: whoever sets the time of day would end the lease.
+    // Avoid `certainly` here: an adjustment of the wall clock would end the lease.
     return result.is === 'renewed' ? { lock, token, until: since.time + lease * CERTAIN } : undefined;
   }
 
-  /** False if it was held no more. `run`: it is done. */
+  /** Releases a lock, and marks `run` as done if it is given. Resolves with false if the lock was no longer held. */
   async release({ lock, token }: Grant, patience = 5000, run?: number): Promise<boolean> {
     const command: LockCommand = { do: 'release', lock, token, ...(run !== undefined && { run }) };
     return (await this.#commands.submit(command, { end: performance.now() + patience })).result.is === 'released';
   }
 
-  /** Who holds it now. */
+  /** Resolves with the current grant of the lock, or with null if it is free. */
   holderOf(lock: string): Promise<Held | null> {
     return this.#client.query(lock);
   }
 
-  /** Resolves once all that callers got after they had given up is given back, or cannot be. */
+  /** Resolves once every grant and ticket that arrived after its caller aborted has been released, or its release has failed. */
   async returned(): Promise<void> {
     await Promise.all(this.#returned);
   }
@@ -148,7 +154,7 @@ export class LockClient {
     }
   }
 
-  /** The answer to a command that acquires. If the caller gives up, what comes of it is given back later. */
+  /** Submits an `acquire` command and resolves with the reply. If the caller aborts, the resulting grant or ticket is released later. */
   async #unlessAborted(command: LineCommand & Acquire, end: number, signal: AbortSignal | undefined): Promise<Answer> {
     const patience: Patience = { end: Math.max(end, performance.now() + this.#answerWithin) };
     const answer = this.#commands.submit(command, patience);
@@ -157,7 +163,7 @@ export class LockClient {
     } catch (error) {
       if (signal?.aborted) {
         const { lock, lease } = command;
-        // Later it would be free again anyway.
+        // Stop retrying after one lease, when the lock would be free again anyway.
         Object.assign(patience, { end: Math.min(patience.end, performance.now() + lease), isGivenUp: true } satisfies Patience);
         const giveBack = async ({ result }: Answer): Promise<unknown> => {
           if (result.is === 'waiting') return this.#leave({ lock, number: result.place }, lease);
@@ -169,7 +175,7 @@ export class LockClient {
     }
   }
 
-  /** The lock when it is the turn of this place; `late` if that was not before `end`. */
+  /** Waits until a ticket's turn comes and resolves with the grant, or with `late` if `end` passes first. */
   async #turnOf(
     place: Place,
     lease: number,
@@ -197,19 +203,19 @@ export class LockClient {
       clearTimeout(timer);
       this.#places.forget(number);
     }
-    // Its turn may just have come.
+    // The lock may have been granted just now.
     const { result } = await this.#commands.submit({ do: 'leave', lock, place: number }, { end: performance.now() + this.#answerWithin });
     return result.is === 'holding' ? grant(result.token) : 'late';
   }
 
-  /** Whatever has become of it. */
+  /** Leaves the queue, and releases the lock if it was granted in the meantime. */
   async #leave({ lock, number }: Pick<Place, 'lock' | 'number'>, patience: number): Promise<void> {
     const { result } = await this.#commands.submit({ do: 'leave', lock, place: number }, { end: performance.now() + patience });
     this.#places.forget(number);
     if (result.is === 'holding') await this.release({ lock, token: result.token, until: 0 }, patience);
   }
 
-  /** If nobody can be told, places and leases run out. */
+  /** Tracks a background release. Failures are ignored, because tickets and leases expire on their own. */
   #return(given: Promise<unknown>): void {
     const done = given.then(
       () => {},
@@ -220,8 +226,8 @@ export class LockClient {
   }
 
   /**
-   * The grant; or, if its answer took so long that little or nothing is left of it, a renewed one. Undefined if it is over, or if that stays unknown and
-   * there is time to ask anew.
+   * Returns the grant, renewing it first if the reply took so long that little or none of the lease is left. Returns undefined if the lease
+   * has expired, or if its state remains unknown and there is time to acquire the lock again.
    */
   async #lasting(grant: Grant, lease: number, end: number): Promise<Grant | undefined> {
     const left = grant.until - performance.now();
@@ -233,32 +239,32 @@ export class LockClient {
     return renewed !== undefined && performance.now() < renewed.until ? renewed : undefined;
   }
 
-  /** Only the renewal was refused: the lock was granted, and nobody else can have it before the lease is over. */
+  /** Builds the error for a lock that was granted but whose renewal was refused. The lock stays taken until the lease expires. */
   #notRenewed({ lock, token }: Grant, lease: number, cause: RefusedError): UnknownOutcomeError<LineResult> {
     const reason = `${JSON.stringify(lock)} was granted, and could not be renewed; it is free again when its lease is over`;
     return new UnknownOutcomeError(reason, (options) => this.#client.submit$({ do: 'renew', lock, token, lease }, options), { cause });
   }
 
   /**
-   * Looks at the replica of this node, which costs the others nothing. Its answer is a hint: whoever wants the lock asks the log. Counts the looks, which
-   * become rarer.
+   * Polls the local replica, at no cost to other nodes, until the lock appears free. That is only a hint: acquiring goes through the log.
+   * Returns the updated poll count, which drives the backoff.
    */
   async #untilFree(lock: string, end: number, looks: number, signal: AbortSignal | undefined): Promise<number> {
     while (performance.now() < end) {
       const longest = untilNextLook(looks);
-      // Those who wait for one lock do not all come back at the same moment.
+      // Add jitter, so that the waiters for one lock do not all retry at the same moment.
       await pause(Math.min(longest * (0.5 + Math.random() / 2), Math.max(1, end - performance.now())), signal);
       looks++;
       const held = await this.#client.query(lock, { consistency: 'sequential', deadline: this.#deadline }).catch(() => null);
-      // Since all nodes know lines, it is never seen free while others wait.
+      // Once all nodes support wait queues, the lock never appears free while others wait, so stop polling.
       if (held === null || held.waiting !== undefined) break;
     }
     return looks;
   }
 }
 
-/** Until when, by `performance.now()`, something lasts that was granted for `ms`, and not before `since`. */
+/** Returns the time, on the `performance.now()` clock, until which a lease of `ms` granted no earlier than `since` is certain to last. */
 const certainly = (ms: number, since: Moment): number => performance.now() + ms * CERTAIN - since.ago;
 
-/** ms: a longer timer would end at once. */
+/** Max timer delay in ms. A timer with a longer delay would fire immediately. */
 const LONGEST_TIMER = 2 ** 31 - 1;

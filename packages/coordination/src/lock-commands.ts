@@ -1,6 +1,6 @@
-/** Times in ms. `lease`: how long the lock is held if it is not renewed. */
+/** A command on a lock. Times are in ms. `lease` is how long the lock is held unless it is renewed. */
 export type LockCommand =
-  /** `run`: only if that run of a job, named by the time at which it is due, is not done yet. `now`: the caller's wall clock, for such runs. */
+  /** With `run`, the due time of a job's run, acquires the lock only if that run is not done yet. `now` is then the caller's wall clock. */
   | {
       readonly do: 'acquire';
       readonly lock: string;
@@ -10,45 +10,45 @@ export type LockCommand =
       readonly now?: number;
     }
   | { readonly do: 'renew'; readonly lock: string; readonly token: number; readonly lease: number }
-  /** `run`: it is done, and so are all that were due before. */
+  /** With `run`, also marks that run and all earlier ones as done. */
   | { readonly do: 'release'; readonly lock: string; readonly token: number; readonly run?: number };
 
-/** What a command on a lock returns. */
+/** The result of a `LockCommand`. */
 export type LockResult =
   | { readonly is: 'granted'; readonly token: number }
-  /** Somebody has it, for about `left` ms more unless it is renewed. */
+  /** The lock is held by `by`, for about `left` more ms unless it is renewed. */
   | { readonly is: 'taken'; readonly by: string; readonly left: number }
   /** The run is due in `left` ms: the caller's clock is fast. */
   | { readonly is: 'early'; readonly left: number }
-  /** `latest`: the newest completed run, if that is in the future by the caller's clock. */
+  /** The run is already done. `latest` is the newest completed run, if that is in the future by the caller's clock. */
   | { readonly is: 'done'; readonly latest?: number }
   | { readonly is: 'renewed' | 'released' }
-  /** The lease is over, or the lock was released: who asks does not hold it any more. */
+  /** The caller no longer holds the lock: the lease has expired, or the lock was released. */
   | { readonly is: 'lost' };
 
-/** A grant of a lock that is not over. */
+/** The current grant of a lock. */
 export interface Held {
   readonly holder: string;
-  /** The fencing token: above that of every earlier grant, of whichever lock. */
+  /** The fencing token: greater than that of every earlier grant of any lock. */
   readonly token: number;
-  /** The log time at which the lease is expected to end. Only an estimate, except in `LockTable`. */
+  /** The log time at which the lease is expected to expire. Only an estimate, except in `LockTable`. */
   readonly until: number;
-  /** How many others wait in line. Absent where no line is kept, as in `LockTable`. */
+  /** Number of waiters in the lock's queue. Absent if there are no wait queues, as in `LockTable`. */
   readonly waiting?: number;
-  /** The place in line that its holder had, if any. */
+  /** The ticket with which the holder waited in the queue, if any. */
   readonly place?: number;
 }
 
 const LONGEST_NAME = 256;
 const LONGEST_LEASE = 86_400_000;
 
-/** Throws `RangeError`. */
+/** Throws `RangeError` unless `lock` is a valid lock name. */
 export const checkLock = (lock: unknown): void => {
   if (typeof lock === 'string' && lock !== '' && lock.length <= LONGEST_NAME) return;
   throw new RangeError(`the lock is ${JSON.stringify(lock)}; allowed is a text of 1 to ${LONGEST_NAME} characters`);
 };
 
-/** Throws `RangeError`. */
+/** Throws `RangeError` unless `lease` is a whole number of ms between 1 ms and one day. */
 export const checkLease = (lease: number, what = 'the lease'): void => {
   if (Number.isInteger(lease) && lease >= 1 && lease <= LONGEST_LEASE) return;
   throw new RangeError(`${what} is ${lease} ms; allowed is a whole number from 1 to ${LONGEST_LEASE}, which is a day`);
@@ -56,36 +56,40 @@ export const checkLease = (lease: number, what = 'the lease'): void => {
 
 export type Acquire = Extract<LockCommand, { do: 'acquire' }>;
 
-/** Times in ms. */
+/** A command on a lock with a wait queue. Times are in ms. */
 export type LineCommand =
   | LockCommand
-  /** `place`: if others have the lock, it waits in line, and has its place for so long unless it says `stay`. `LockTable` gives it no place. */
+  /**
+   * If the lock is taken, joins its wait queue with a ticket that lasts `place` ms unless `stay` renews it. `LockTable` issues no tickets.
+   */
   | (Acquire & { readonly place: number })
-  /** Keeps these places for as long again. */
+  /** Renews these tickets for their original duration. */
   | { readonly do: 'stay'; readonly places: readonly (readonly [lock: string, places: readonly number[]])[] }
-  /** Gives up a place, unless its turn has come. */
+  /** Leaves the wait queue, unless the ticket has already been granted the lock. */
   | { readonly do: 'leave'; readonly lock: string; readonly place: number };
 
-/** Whose turn it is now. */
+/** The waiter that was granted the lock next. */
 export interface Next {
   readonly holder: string;
   readonly place: number;
   readonly token: number;
 }
 
-/** What a command on a lock with a line returns. */
+/** The result of a `LineCommand`. */
 export type LineResult =
   | LockResult
   | { readonly is: 'released'; readonly next?: Next }
-  /** In line: `by` has the lock. */
+  /** The caller is queued with the ticket `place`; `by` holds the lock. */
   | { readonly is: 'waiting'; readonly place: number; readonly by: string }
-  /** `granted`: the turn of these places has come. `gone`: they are in no line. All others stay. */
+  /**
+   * The result of `stay`. The tickets in `granted` have got their lock, and the ones in `gone` are in no queue. All others were renewed.
+   */
   | { readonly is: 'staying'; readonly granted: readonly (readonly [place: number, token: number])[]; readonly gone: readonly number[] }
   | { readonly is: 'left' }
-  /** Whoever leaves has had his turn: he is to release the lock. */
+  /** The result of `leave` if the ticket was already granted the lock. The caller must release it. */
   | { readonly is: 'holding'; readonly token: number };
 
-/** Throws `RangeError`. */
+/** Throws `RangeError` if a lock name or duration in the command is invalid. */
 export const checkCommand = (command: LineCommand): void => {
   if (command.do === 'stay') {
     for (const [lock] of command.places) checkLock(lock);
@@ -96,5 +100,5 @@ export const checkCommand = (command: LineCommand): void => {
   if ('place' in command && command.do === 'acquire') checkLease(command.place, 'the time of a place');
 };
 
-/** The holder's node, without the suffix that distinguishes its restarts. */
+/** Returns the holder's node id, without the suffix that distinguishes its incarnations. */
 export const nodeOf = (holder: string): string => holder.replace(/\/[^/]*$/, '');

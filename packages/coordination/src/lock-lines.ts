@@ -4,7 +4,7 @@ import { type FirstLockTable, contents as firstContents } from './first-lock-tab
 import { type Acquire, checkCommand, type Held, type LineCommand, type LineResult, type Next } from './lock-commands.js';
 import { tokenFloorAfterRestore } from './tokens.js';
 
-/** Somebody in line. */
+/** A waiter's ticket in the queue of a lock. */
 interface Place {
   readonly lock: string;
   readonly number: number;
@@ -18,23 +18,25 @@ interface HeldLock extends Omit<Held, 'waiting'> {
   readonly lock: string;
 }
 
-/** ms for which it is kept which run of a job is done. Older ones are not begun any more. */
+/** Time in ms for which a job's completed run is remembered. Older runs are not started. */
 const KEPT = 7 * 86_400_000;
-/** Entries of each kind in a piece of a snapshot. */
+/** Max entries of each kind in a snapshot chunk. */
 const PIECE = 500;
 
 /**
- * Who holds which lock, and who waits for it in which order: version 2 of the rules. Existing logs replay under them, so they must not change.
+ * Version 2 of the lock state machine: the holder and the FIFO wait queue of each lock. Existing logs replay under these rules, so they
+ * must not change.
  *
- * Whoever waits has a place, which ends like a lease unless he says that he is there. When it is his turn, the place becomes the lock, for as long as the
- * place had left: so who has died in line holds up the others no longer than until then, however many locks it waited for. A lock that is free has no line.
- * One count numbers grants and places.
+ * Each waiter has a ticket (`Place`), which expires like a lease unless the waiter renews it. When its turn comes, the ticket becomes the
+ * grant and keeps its expiry time. A dead waiter therefore blocks others only until then, however many locks it waited for.
+ *
+ * A free lock has no queue. One counter numbers both grants and tickets.
  */
 export class LockLines implements StateMachine<LineCommand, LineResult, string, Held | null> {
   #held = new Map<string, HeldLock>();
-  /** By lock, those in line by their numbers, in order. */
+  /** The wait queue of each lock: its tickets by number, in order. */
   #lines = new Map<string, Map<number, Place>>();
-  /** By job, when the newest run that is done was due; those that were done first come first. */
+  /** The due time of the newest completed run of each job, in order of completion. */
   #done = new Map<string, number>();
   #count = 0;
   readonly #ends = new Ends();
@@ -69,7 +71,7 @@ export class LockLines implements StateMachine<LineCommand, LineResult, string, 
     return this.#ends.first?.until;
   }
 
-  /** One after the other, each as at its own time: so it does not matter how many are due at once. */
+  /** Processes expiries one by one, each as of its own time, so that the result does not depend on how many are due at once. */
   advance(time: number): void {
     for (let end = this.#ends.first; end !== undefined && end.until <= time; end = this.#ends.first) {
       const held = this.#held.get(end.lock);
@@ -82,7 +84,7 @@ export class LockLines implements StateMachine<LineCommand, LineResult, string, 
     checkCommand(command);
   }
 
-  /** As in the first version. */
+  /** Lets holders renew and release their locks while memory is low, as in version 1. */
   removes(command: LineCommand): boolean {
     return command.do !== 'acquire';
   }
@@ -116,7 +118,7 @@ export class LockLines implements StateMachine<LineCommand, LineResult, string, 
     this.#count = tokenFloorAfterRestore(this.#count);
   }
 
-  /** Goes on from the state of the first version. */
+  /** Migrates from the state of version 1. */
   follow(table: FirstLockTable): void {
     for (const piece of table.snapshot()) {
       const [tokens, held, done] = firstContents.decode(piece);
@@ -129,7 +131,7 @@ export class LockLines implements StateMachine<LineCommand, LineResult, string, 
   #acquire(command: Acquire & { readonly place?: number }, time: number): LineResult {
     const { lock, holder, lease, run, place: lasts } = command;
     if (run !== undefined && this.#isDone(lock, run, time)) return { is: 'done' };
-    // A clock that is a year ahead would otherwise end the job for a year.
+    // Otherwise a clock that is a year ahead would suppress the job for a year.
     if (run !== undefined && run > time) return { is: 'early', left: run - time };
     const held = this.#held.get(lock);
     if (held === undefined) {
@@ -169,7 +171,7 @@ export class LockLines implements StateMachine<LineCommand, LineResult, string, 
     this.#ends.set({ until: held.until, number: held.token, lock: held.lock });
   }
 
-  /** Gives the lock to the first in line whose run is not done, if there is one. */
+  /** Frees the lock, and grants it to the first waiter whose run is not done, if there is one. */
   #free({ lock, token }: HeldLock, time: number): Next | undefined {
     this.#held.delete(lock);
     this.#ends.delete(token);
@@ -201,7 +203,7 @@ export class LockLines implements StateMachine<LineCommand, LineResult, string, 
     return run <= Math.max(this.#done.get(job) ?? Number.NEGATIVE_INFINITY, time - KEPT);
   }
 
-  /** What `isDone` knows without them. */
+  /** Evicts records so old that `isDone` treats their runs as done anyway. */
   #forgetRuns(time: number): void {
     for (const [job, run] of this.#done) {
       if (run > time - KEPT) return;
@@ -210,6 +212,6 @@ export class LockLines implements StateMachine<LineCommand, LineResult, string, 
   }
 }
 
-/** A piece of a snapshot of version 2. */
+/** Codec for a snapshot chunk of version 2. */
 export const contents =
   msgpack<[count: number, held: readonly HeldLock[], places: readonly Place[], done: readonly (readonly [job: string, run: number])[]]>();

@@ -7,8 +7,9 @@ import { LockLines } from './lock-lines.js';
 import { LockTable } from './lock-table.js';
 
 /**
- * The locks as the state machine of a group: `group('locks', multiPaxos(), lockTable())`. The newest rules begin once all nodes know them, so it can
- * replace `stateMachine(() => new LockTable())` one node at a time. Each member that can submit commands also runs a `LeaseMonitor`.
+ * Creates the lock state machine for a group: `group('locks', multiPaxos(), lockTable())`. The newest version activates once all nodes
+ * support it, so this part can replace `stateMachine(() => new LockTable())` in a rolling upgrade. Each member that can submit commands
+ * also runs a `LeaseMonitor`.
  */
 export const lockTable = (): StateMachinePart<LineCommand, LineResult, string, Held | null> => {
   const second = stateMachine(() => new LockLines(), {
@@ -25,7 +26,7 @@ export const lockTable = (): StateMachinePart<LineCommand, LineResult, string, H
     options.onActivation(PROTOCOL, (context, protocol) => {
       const { self, topology, joins } = context.get(NODE_IDENTITY);
       const submits = (node: string): boolean => topology.plays(node, protocol.entry);
-      // If the group can serve clients while no member that submits commands is up, the clients must measure too.
+      // If the group can serve clients while no member that submits commands is up, the clients must monitor leases too.
       const membersSuffice = topology.nodes.some(submits) && topology.playing('leader').every(submits);
       const measures = topology.nodes.includes(self) ? submits(self) : joins === true || !membersSuffice;
       // A restore resolves the protocol without a scheduler, and creates no client.

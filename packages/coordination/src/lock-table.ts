@@ -5,15 +5,15 @@ import { type Acquire, checkCommand, type Held, type LineCommand, type LineResul
 import { type LockLines, contents as secondContents } from './lock-lines.js';
 import { tokenFloorAfterRestore } from './tokens.js';
 
-/** A grant, or a place in line. */
+/** A grant, or a waiter's ticket. */
 interface Claim extends Lease {
   readonly lock: string;
   readonly holder: string;
-  /** The log time at which the lease is expected to end. Nothing ends because of it. */
+  /** The log time at which the lease is expected to expire. Informational only: it triggers no expiry. */
   readonly until: number;
-  /** Absent while it waits. */
+  /** The fencing token. Absent while the claim is waiting. */
   readonly token?: number;
-  /** Its number in line, if it waits or has waited. */
+  /** The ticket number, if the claim is waiting or has waited. */
   readonly place?: number;
   readonly run?: number;
 }
@@ -21,7 +21,7 @@ interface Claim extends Lease {
 type Grant = Claim & { readonly token: number };
 type Place = Claim & { readonly place: number };
 
-/** Entries of each kind in a piece of a snapshot. */
+/** Max entries of each kind in a snapshot chunk. */
 const PIECE = 500;
 
 const contents =
@@ -30,25 +30,26 @@ const contents =
   >();
 
 /**
- * Who holds which lock, and who waits for it in which order: version 3 of the rules, the current one. (The package exports version 1 under this name, for
- * programs that replicate it directly.)
+ * Version 3, the current version, of the lock state machine: the holder and the FIFO wait queue of each lock. (The package exports version
+ * 1 under this name, for programs that replicate it directly.)
  *
- * Time ends no lease here. A lease ends by an `expire` command, with which a node states that it has measured the full length (`LeaseMonitor`).
+ * Log time expires no lease here. A lease ends only by an `expire` command, with which a node states that it has measured the full length
+ * (`LeaseMonitor`).
  *
- * A place in line has a lease too. When its turn comes, the place becomes the grant and keeps that lease, so waiters that have died delay the others by one
- * lease at most. A free lock has no line. One counter numbers grants and places.
+ * A waiter's ticket has a lease too. When its turn comes, the ticket becomes the grant and keeps that lease, so dead waiters delay the
+ * others by one lease at most. A free lock has no queue. One counter numbers both grants and tickets.
  */
 export class LockTable
   implements StateMachine<LineCommand | ExpireCommand, LineResult | ExpireResult, string | typeof LEASES, Held | null | LeaseSummary>
 {
   #held = new Map<string, Grant>();
-  /** By lock, the places by number, in order. */
+  /** The wait queue of each lock: its tickets by number, in order. */
   #lines = new Map<string, Map<number, Place>>();
   #leases = new LeaseQueue<Claim>();
   #runs = new CompletedRuns();
   #count = 0;
   #revision = 0;
-  /** Grants of version 2 still lack their length, which follows from the log time of the next slot. */
+  /** True while grants migrated from version 2 lack a lease length, which is derived from the log time of the next slot. */
   #isMigrating = false;
 
   apply(command: LineCommand | ExpireCommand, { time }: At): LineResult | ExpireResult {
@@ -92,7 +93,7 @@ export class LockTable
     if (command.do !== 'expire') checkCommand(command);
   }
 
-  /** While memory is short, holders can still renew and release, and leases still end. */
+  /** Lets holders renew and release, and leases expire, while memory is low. */
   removes(command: LineCommand | ExpireCommand): boolean {
     return command.do !== 'acquire';
   }
@@ -123,7 +124,7 @@ export class LockTable
     this.#count = tokenFloorAfterRestore(this.#count);
   }
 
-  /** Takes over the state of version 2. */
+  /** Migrates from the state of version 2. */
   migrate(before: LockLines): void {
     const decoded = Array.from(before.snapshot(), (piece) => secondContents.decode(piece));
     for (const [count, held, places] of decoded) {
@@ -141,7 +142,7 @@ export class LockTable
     if (run !== undefined) {
       const latest = this.#runs.reconcile(command, held !== undefined);
       if (this.#runs.isDone(lock, run)) return { is: 'done', ...(latest !== undefined && { latest }) };
-      // One clock that is ahead must not complete the runs of the future.
+      // A single fast clock must not complete future runs.
       if (run > time) return { is: 'early', left: run - time };
     }
     if (held === undefined) {
@@ -177,14 +178,14 @@ export class LockTable
     return { is: 'left' };
   }
 
-  /** Places end first, so that no lock goes to a waiter whose lease ends with the same command. */
+  /** Expires tickets before grants, so that no lock goes to a waiter whose lease expires in the same command. */
   #expire({ elapsed }: ExpireCommand): ExpireResult {
     const ended = new Set(elapsed.flatMap(([length, revision]) => this.#leases.upTo(length, revision)));
     for (const claim of ended) if (!isGrant(claim)) this.#dropPlace(claim as Place);
     return { is: 'expired', next: [...ended].filter(isGrant).flatMap((grant) => this.#free(grant) ?? []) };
   }
 
-  /** Gives the lock to the first in line whose run is not done, if there is one. */
+  /** Frees the lock, and grants it to the first waiter whose run is not done, if there is one. */
   #free(grant: Grant): Next | undefined {
     const { lock } = grant;
     this.#held.delete(lock);

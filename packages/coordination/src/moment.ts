@@ -1,10 +1,10 @@
-/** A moment by two clocks: that of the process stands still while a machine is suspended, and the time of day may be set. */
+/** A timestamp on two clocks, because the process clock stops while the machine is suspended, and the wall clock may be adjusted. */
 export class Moment {
-  /** By `performance.now()`. */
+  /** The moment on the `performance.now()` clock. */
   readonly time = performance.now();
   readonly #timeOfDay = Date.now();
 
-  /** ms since then, by the clock that says more. */
+  /** Time in ms elapsed since this moment: the larger value of the two clocks. */
   get ago(): number {
     return Math.max(performance.now() - this.time, Date.now() - this.#timeOfDay);
   }

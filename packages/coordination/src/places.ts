@@ -4,21 +4,24 @@ import type { Held, LineCommand, LineResult, Next } from './lock-commands.js';
 import { Moment } from './moment.js';
 import { pause } from './signals.js';
 
-/** Some protocols keep no log, and tell no changes. */
+/** The client of a lock group. `changes` is optional, because protocols without a log have no change feed. */
 export type LineClient = ReplicatedClient<LineCommand, LineResult, string, Held | null> & Partial<Pick<LogClient, 'changes'>>;
 
-/** A place in the line of a lock. */
+/** A waiter's ticket in the queue of a lock. */
 export interface Place {
   readonly lock: string;
   readonly number: number;
-  /** ms that it is kept. */
+  /** Time in ms for which the ticket is kept unless it is renewed. */
   readonly lasts: number;
-  /** When the table was last asked to keep it, and did. */
+  /** When the last successful request to create or renew the ticket was submitted. */
   since: Moment;
   readonly run: number | undefined;
 }
 
-/** What became of a place: the lock, held for what is left of its time; or the run is done; or it is in no line any more. */
+/**
+ * The outcome of a ticket: the lock was `granted` for the ticket's remaining time, the job's run is `done`, or the ticket is `gone` from
+ * the queue.
+ */
 export type Turn = { readonly is: 'granted'; readonly token: number } | { readonly is: 'done' | 'gone' };
 
 type TableChange = Change<LineCommand | ExpireCommand, LineResult | ExpireResult> | ChangedState;
@@ -28,35 +31,35 @@ interface Waiting extends Place {
   reject(error: unknown): void;
 }
 
-/** ms between two looks at locks that others hold. Changes report whose turn it is, but may be unavailable. */
+/** Min and max interval in ms for polling locks that others hold. The change feed reports grants, but may be unavailable. */
 const LOOK_AGAIN = { least: 50, most: 1_000 };
-/** ms until the next look, after so many. */
+/** Returns the delay in ms before the next poll, with exponential backoff over `looks` earlier polls. */
 export const untilNextLook = (looks: number): number => Math.min(LOOK_AGAIN.most, LOOK_AGAIN.least * 2 ** looks);
-/** ms after the end of a lease in which it looks often: the log may be a little late to say so. */
+/** Time in ms after a lease's expected expiry during which polling stays frequent, because the log may record the expiry late. */
 const SOON = 500;
-/** How often a place is kept anew within its time. */
+/** Number of times that a ticket is renewed within its lifetime. */
 const STAYS = 3;
-/** Places in a command, whose names have room in it however long they are. */
+/** Max tickets per `stay` command, so that the command fits even with the longest lock names. */
 const AT_ONCE = 200;
-/** ms for which the changes are followed after the last turn: where several want a lock, somebody waits again soon. */
+/** Time in ms for which the change feed stays open after the last wait ends. A contended lock soon has waiters again. */
 const FOLLOWED = 5_000;
-/** Nobody ever asks for some of them: they were known otherwise, or the answer was lost. */
+/** Max number of early grants to buffer. Some are never collected, because the caller learned of them another way or the reply was lost. */
 const MOST_EARLY = 10_000;
 
-/** The places in which the callers of one client wait. It says that they are there, and hears whose turn it is. */
+/** Manages the wait-queue tickets of one client's callers: renews them, and detects when they are granted the lock. */
 export class Places {
   readonly #waiting = new Map<number, Waiting>();
-  /** Turns of which the changes told before the answer came that there is such a place. */
+  /** Grants that the change feed reported before the reply that issued their ticket arrived. */
   readonly #early = new Map<number, Turn>();
   #changes: ReturnType<LogClient['changes']> | undefined;
   #isAttended = false;
   #unfollow: NodeJS.Timeout | undefined;
-  /** By the log, when the first lease ends on which somebody waits, as of the last look. */
+  /** The log time at which the first awaited lease expires, as of the last poll. */
   #leaseEnds = Number.POSITIVE_INFINITY;
-  /** ms by which the time of the log was ahead of `performance.now()` when a change was heard last. */
+  /** Offset in ms of log time from `performance.now()`, as of the last change received. */
   #ahead = Number.NaN;
 
-  /** `deadline`: ms for an attempt. */
+  /** `deadline` is the timeout in ms for one attempt. */
   constructor(
     private readonly client: LineClient,
     private readonly holder: string,
@@ -72,7 +75,7 @@ export class Places {
     });
   }
 
-  /** Nobody waits in it any more. */
+  /** Drops a ticket that no caller waits on any more. */
   forget(place: number): void {
     this.#waiting.delete(place);
     this.#early.delete(place);
@@ -99,14 +102,14 @@ export class Places {
     return left > -SOON ? Math.min(longest, Math.max(LOOK_AGAIN.least, left)) : longest;
   }
 
-  /** For all at once, if it is time for any: instances that stand by for a hundred singletons write no more than for one. */
+  /** Renews all tickets together if any is due, so that standing by for a hundred singletons costs no more writes than for one. */
   #stays(): readonly Promise<void>[] {
     const all = [...this.#waiting.values()];
     if (!all.some(({ since, lasts }) => since.ago >= lasts / STAYS)) return [];
     return Array.from({ length: Math.ceil(all.length / AT_ONCE) }, (_, i) => this.#stay(all.slice(i * AT_ONCE, (i + 1) * AT_ONCE)));
   }
 
-  /** What does not come through is said again after the next look. */
+  /** Renews the tickets. A failed renewal is retried after the next poll. */
   async #stay(asked: readonly Waiting[]): Promise<void> {
     const since = new Moment();
     const byLock = new Map<string, number[]>();
@@ -119,10 +122,10 @@ export class Places {
       const result = await this.client.submit({ do: 'stay', places: [...byLock] }, { deadline: this.deadline });
       const stays = result.is === 'staying' ? result : undefined;
       for (const [place, token] of stays?.granted ?? []) this.#turn(place, { is: 'granted', token });
-      // A table that knows no lines was restored from a backup: nobody has a place any more.
+      // Any other result means that a table without wait queues was restored from a backup, so all tickets are gone.
       const gone = stays === undefined ? asked.map(({ number }) => number) : stays.gone;
       for (const place of gone) this.#turn(place, { is: 'gone' });
-      // Those whose turn has come were not kept for longer.
+      // Tickets that were granted the lock have not been renewed.
       for (const place of asked) if (this.#waiting.has(place.number)) place.since = since;
     } catch (error) {
       if (error instanceof RefusedError || error instanceof UnknownOutcomeError) return;
@@ -134,16 +137,16 @@ export class Places {
     }
   }
 
-  /** Asks the replica of this node, which costs the others nothing. */
+  /** Polls the local replica, at no cost to other nodes. */
   async #look(): Promise<void> {
     const locks = new Set(Array.from(this.#waiting.values(), ({ lock }) => lock));
     let leaseEnds = Number.POSITIVE_INFINITY;
     const look = async (lock: string): Promise<void> => {
       const held = await this.client.query(lock, { consistency: 'sequential', deadline: this.deadline }).catch(() => undefined);
-      // A lock that is free has no line. If nobody answers, nothing is known.
+      // A free lock has no queue. A failed query (undefined) gives no information.
       if (held === null) return this.#end({ is: 'gone' }, (place) => place.lock === lock);
       leaseEnds = Math.min(leaseEnds, held?.until ?? Number.POSITIVE_INFINITY);
-      // It may be held by another caller of this client, who knows.
+      // The holder may be another caller of this client, which already knows of its grant.
       if (held?.place !== undefined && this.#waiting.has(held.place)) this.#turn(held.place, { is: 'granted', token: held.token });
     };
     await Promise.all(Array.from(locks, look));
@@ -157,7 +160,7 @@ export class Places {
     const hear = async (): Promise<void> => {
       for await (const change of changes) this.#hear(change as TableChange);
     };
-    // Without them it looks, and begins anew.
+    // If the change feed fails, polling continues and reopens it.
     void hear()
       .catch(() => {})
       .finally(() => (this.#changes = undefined));

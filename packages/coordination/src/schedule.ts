@@ -1,15 +1,15 @@
 import { ConfigurationError, errorFrom } from '@synod/core';
 import { Cron } from 'croner';
 
-/** When a job is due, in ms since the epoch. */
+/** A cron schedule: computes when a job is due, in ms since the epoch. */
 export class Schedule {
   readonly #cron: Cron;
 
-  /** Throws `ConfigurationError` (`BAD_SCHEDULE`). */
+  /** Throws `ConfigurationError` (`BAD_SCHEDULE`) if the pattern or the time zone is invalid. */
   constructor(pattern: string, timezone: string) {
     try {
       this.#cron = new Cron(pattern, { timezone, paused: true });
-      // A wrong time zone shows here only.
+      // Only this call detects an invalid time zone.
       this.#cron.nextRun();
     } catch (thrown) {
       const cause = errorFrom(thrown);
@@ -21,14 +21,14 @@ export class Schedule {
     }
   }
 
-  /** Undefined if there is none any more. */
+  /** Returns the first due time after `after`, or undefined if the schedule has ended. */
   next(after: number): number | undefined {
     return this.#cron.nextRun(new Date(after))?.getTime();
   }
 
-  /** The next after `due`; of several that have passed by `now`, the last. */
+  /** Returns the next due time after `due`. If several have passed by `now`, returns the last of them. */
   following(due: number, now: number): number | undefined {
-    // The library leaves out what is due at the very moment that it is asked about.
+    // Add 1 ms, because the library excludes a run that is due exactly at the given time.
     const last = this.#cron.previousRuns(1, new Date(now + 1))[0]?.getTime();
     return last !== undefined && last > due ? last : this.next(due);
   }

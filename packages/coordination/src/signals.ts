@@ -1,4 +1,4 @@
-/** Of a signal, everybody who wants to hear of it, and what hears for them. */
+/** The callbacks registered for one signal, and the single listener that calls them. */
 interface Heard {
   readonly calls: Set<() => void>;
   readonly listener: () => void;
@@ -7,8 +7,9 @@ interface Heard {
 const HEARD = new WeakMap<AbortSignal, Heard>();
 
 /**
- * Calls `call` when the signal aborts, or at once if it has. Returns what takes that back. A signal has one listener, however many want to hear of it, and
- * none once nobody does: so Node sees no leak where many locks share a signal, and there is none where a signal outlives them.
+ * Calls `call` when the signal aborts, or immediately if it already has. Returns a function that unregisters it. All callbacks of a signal
+ * share one listener, which is removed with the last of them. So Node does not warn of a leak when many locks share a signal, and nothing
+ * leaks when a signal outlives its locks.
  */
 export const whenAborted = (signal: AbortSignal | undefined, call: () => void): (() => void) => {
   if (signal?.aborted) call();
@@ -34,7 +35,10 @@ const listenTo = (signal: AbortSignal): Heard => {
   return heard;
 };
 
-/** A signal that aborts with the first of others, until it is freed: those that `AbortSignal.any` makes stay with their sources for ever. */
+/**
+ * Returns a signal that aborts with the first of `signals`, and `free` to detach it. Signals from `AbortSignal.any` stay attached to their
+ * sources forever.
+ */
 export const firstOf = (...signals: readonly (AbortSignal | undefined)[]): { readonly signal: AbortSignal; free(): void } => {
   const first = new AbortController();
   const frees = signals.map((signal) => whenAborted(signal, () => first.abort(signal?.reason)));
@@ -46,7 +50,7 @@ export const firstOf = (...signals: readonly (AbortSignal | undefined)[]): { rea
   };
 };
 
-/** Resolves as `promise` does, and rejects with the reason of the signal if that aborts before. */
+/** Settles like `promise`, or rejects with the signal's reason if the signal aborts first. */
 export const unlessAborted = async <T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> => {
   let free = (): void => {};
   const aborted = new Promise<never>((_, reject) => {
@@ -59,7 +63,7 @@ export const unlessAborted = async <T>(promise: Promise<T>, signal: AbortSignal 
   }
 };
 
-/** Rejects with the reason of the signal if that aborts before. */
+/** Resolves after `ms`, or rejects with the signal's reason if the signal aborts first. */
 export const pause = async (ms: number, signal?: AbortSignal): Promise<void> => {
   let timer: NodeJS.Timeout | undefined;
   try {

@@ -2,7 +2,7 @@ import { SynodError } from '@synod/core';
 import { knowCopies } from '@synod/core/consensus';
 import { CERTAIN, type Grant, type LockClient } from './lock-client.js';
 
-/** The lease ended before the work did: others may have had the lock meanwhile. */
+/** The lease expired before the work ended, so others may have held the lock in the meantime. */
 export class LeaseLostError extends SynodError {
   static {
     knowCopies(LeaseLostError, 'LeaseLostError');
@@ -18,24 +18,27 @@ export class LeaseLostError extends SynodError {
   }
 }
 
-/** What work is told that holds a lock. */
+/** The context passed to work that holds a lock. */
 export interface Turn {
-  /** Grows with every grant of any lock. Whoever stores something for the work refuses a token below the highest that it has seen. */
+  /**
+   * The fencing token, which increases with every grant of any lock. A resource that the work writes to must reject a token below the
+   * highest that it has seen.
+   */
   readonly token: number;
-  /** Aborts when the lock is lost, or is to be given back since the node stops. */
+  /** Aborts when the lock is lost, or must be released because the node is stopping. */
   readonly signal: AbortSignal;
 }
 
-/** The turn of a job. */
+/** The context passed to a run of a scheduled job. */
 export interface JobTurn extends Turn {
-  /** When it was due. Whoever begins it again after a failure is told the same. */
+  /** When the run was due. A run that is restarted after a failure gets the same value. */
   readonly due: Date;
 }
 
-/** How often it is renewed within its time. */
+/** Number of times that a lease is renewed within its duration. */
 const RENEWALS = 3;
 
-/** Holds a lock for as long as its work lasts, and tells the work if that fails. */
+/** Lease keep-alive: renews a lock's lease while its work runs, and aborts the work's signal if the lease is lost. */
 export class Tenure implements Turn {
   readonly token: number;
   readonly #end = new AbortController();
@@ -44,7 +47,7 @@ export class Tenure implements Turn {
   #renewal: NodeJS.Timeout | undefined;
   #isOver = false;
   #isLost = false;
-  /** The end of the lease by the time of day, which goes on while a machine is suspended. Somebody may set it. */
+  /** The lease's expiry on the wall clock, which keeps running while the machine is suspended, but may be adjusted. */
   #timeOfDay = 0;
 
   constructor(
@@ -63,32 +66,35 @@ export class Tenure implements Turn {
   }
 
   get isLost(): boolean {
-    // A process that stood still finds its timers late.
+    // Check the clock directly, because timers fire late after the process has stalled.
     if (!this.#isOver && performance.now() >= this.#grant.until) this.#lose();
     return this.#isLost;
   }
 
-  /** The work is to end; the lock is held until `release`. */
+  /** Aborts the work's signal. The lock stays held until `release`. */
   end(reason: Error): void {
     this.#end.abort(reason);
   }
 
-  /** The work has ended: `isLost` says for good whether it held the lock all the time. `run`: it is done. */
+  /**
+   * Releases the lock after the work has ended, and marks `run` as done if it is given. Afterwards `isLost` is final: false if the lock was
+   * held throughout.
+   */
   async release(run?: number): Promise<void> {
     const wasLost = this.isLost;
     const isLate = Date.now() >= this.#timeOfDay;
     this.#stop();
     const released = this.locks.release(this.#grant, this.lease, run);
-    // A renewal may have come through after all, so the others are told, but nobody waits for that.
+    // A renewal may have succeeded after all, so send the release, but do not wait for it.
     if (wasLost) return void released.catch(() => {});
-    // If nobody can be told, the lease runs out.
+    // If the cluster cannot be reached, the lease expires on its own.
     if (!(await released.catch(() => !isLate))) this.#lose();
   }
 
   #hold(grant: Grant): void {
     this.#grant = grant;
     clearTimeout(this.#lastMoment);
-    // The answer may have taken a part of the lease.
+    // Waiting for the reply may have used up part of the lease.
     const left = grant.until - performance.now();
     this.#timeOfDay = Date.now() + left;
     this.#lastMoment = setTimeout(() => this.#lose(), left);

@@ -1,10 +1,16 @@
-/** No cluster grants this many locks per millisecond for long, and the product with a date is a safe integer until the year 2255. */
+/**
+ * Tokens reserved per ms of wall-clock time. No cluster sustains this grant rate, and the product with a timestamp is a safe integer until
+ * the year 2255.
+ */
 const TOKENS_PER_MS = 1000;
-/** Keeps tokens increasing if the restoring machine's clock is behind that of an earlier restore. */
+/**
+ * Min increase of the token counter at a restore. Keeps tokens increasing if the restoring machine's clock is behind that of an earlier
+ * restore.
+ */
 const MIN_GAP = 2 ** 40;
 
 /**
- * The token counter of a cluster that is restored from a state with `count`. The old cluster granted an unknown number of tokens after the backup, and
- * the same backup may have been restored before, so only the clock gives a number above all of them.
+ * Returns the fencing-token counter for a cluster that is restored from a state with `count`. The old cluster granted an unknown number of
+ * tokens after the backup, and the same backup may have been restored before, so only the clock gives a number above all of them.
  */
 export const tokenFloorAfterRestore = (count: number): number => Math.max(count + MIN_GAP, Math.floor(Date.now()) * TOKENS_PER_MS);
