@@ -2,28 +2,31 @@ import { sameBytes } from '../../encoding/bytes.js';
 import type { Codec } from '../../replication/codec.js';
 import type { RegisterState, Versions } from './state.js';
 
-/** What a change returns to leave the state as it is. The state is written back unchanged before the caller is told. */
+/** The value that a change returns to leave the state as it is. The state is written back unchanged before the caller is notified. */
 export class Rejected {
   constructor(readonly reason: string) {}
 }
 
-/** For a change to return: do not change anything, for this reason. */
+/** Creates the value that a change returns to refuse the update, with a reason. */
 export const reject = (reason: string): Rejected => new Rejected(reason);
 
-/** What a change returns that has nothing to change: the state stays as it is, however its bytes were made. */
+/** The value that a change returns if it has nothing to change. The state stays as it is, regardless of how it was encoded. */
 export const UNCHANGED = Symbol('unchanged');
 
-/** An operation on a register: pure functions, which may run several times. */
+/** The functions of an operation on a register. They must be pure, since they may run several times. */
 export interface Work {
-  /** The new value; undefined to empty the register. A value that encodes to the same bytes as the old one counts as no change, as does `UNCHANGED`. */
+  /**
+   * Returns the new value, or undefined to empty the register. `UNCHANGED`, or a value that encodes to the same bytes as the old one,
+   * counts as no change.
+   */
   change(value: unknown, version: number): unknown;
-  /** The answer to the caller, from the value after the change. */
+  /** Returns the caller's result, computed from the value after the change. */
   query(value: unknown, version: number): unknown;
 }
 
 export type Outcome =
   | { readonly status: 'done'; readonly value: unknown }
-  /** Nothing was changed, and nothing will be. */
+  /** The operation changed nothing, and never will. */
   | { readonly status: 'rejected'; readonly reason: string };
 
 /** The state to propose, and the outcome for the caller once it is chosen. */
@@ -33,16 +36,16 @@ export interface Decision {
 }
 
 /**
- * One change of one register, through all its attempts. It is made at most once, whatever became of earlier attempts: if the state that
- * phase 1 found contains the change already, the attempt proposes that state as it is; otherwise it makes the change.
+ * One change to one register, across all its attempts. The change is applied at most once, regardless of the fate of earlier attempts. If
+ * the state found in phase 1 already contains the change, the attempt proposes that state unchanged; otherwise it applies the change.
  * (`RULES.md` §3, S3.2)
  */
 export class Operation {
-  /** By the version that an attempt made, ascending. */
+  /** The outcome of each attempt, keyed by the version that it created, in ascending order. */
   readonly #attempts = new Map<number, Outcome>();
   /**
-   * The age of its proposer when it was first proposed. If that is higher now, a key was deleted, and this change may have been lost with
-   * it.
+   * The proposer's age when the operation was first proposed. If that age has risen since, a key was deleted, and this change may have been
+   * lost with it.
    */
   age: number | undefined;
 
@@ -51,14 +54,14 @@ export class Operation {
     private readonly codec: Codec<unknown>,
   ) {}
 
-  /** Whether an attempt was proposed that changes something: then it cannot be said any more that nothing happened. */
+  /** True if an attempt that changes the state was proposed, so the operation may have taken effect. */
   get proposed(): boolean {
     return this.#attempts.size > 0;
   }
 
   /**
-   * What to propose after phase 1 found this state. `version`: that of the new state, above those of earlier attempts. Undefined if it
-   * cannot be known whether the change was made already.
+   * Decides which state to propose after phase 1 found `found`. `version` is the version for a new state, above that of all earlier
+   * attempts. Returns undefined if it cannot be determined whether the change was already applied.
    */
   decide(found: RegisterState, version: number, versions: Versions): Decision | undefined {
     const made = versions.find(found, [...this.#attempts.keys()]);
@@ -84,11 +87,11 @@ export class Operation {
 
   #isSame(value: Uint8Array | undefined, found: RegisterState): boolean {
     if (value === undefined || found.value === undefined) return value === found.value;
-    // What was written first may have had other bytes, such as with its keys in another order.
+    // The stored value may have been encoded differently, for example with its keys in another order, so also compare after re-encoding it.
     return sameBytes(value, found.value) || sameBytes(value, this.codec.encode(this.#valueOf(found)));
   }
 
-  /** A copy each time, so that a change cannot alter what others see. */
+  /** Decodes a fresh copy of the value, so that a change cannot mutate shared state. */
   #valueOf({ value }: RegisterState): unknown {
     return value === undefined ? undefined : this.codec.decode(value.slice());
   }

@@ -1,21 +1,25 @@
 import { SettingsCheck } from '../settings.js';
 
-/** The options of a deployment. Times in ms, sizes in bytes; the defaults suit a local network. */
+/** Register options. Times are in ms and sizes in bytes. The defaults suit a local network. */
 export interface RegisterOptions {
-  /** How long to wait for an answer before a message is sent again. */
+  /** Time in ms to wait for a response before resending a message. */
   readonly retry: number;
-  /** A proposer that met a higher ballot waits for up to this long, and twice as long each time, until `most`. */
+  /**
+   * Exponential backoff in ms for a proposer that meets a higher ballot. It waits for up to `least`, doubling with each attempt up to
+   * `most`.
+   */
   readonly backoff: { readonly least: number; readonly most: number };
-  /** The largest value, encoded. */
+  /** Max size of an encoded value in bytes. */
   readonly valueBytes: number;
-  /** Keys of which a proposer remembers the last state, for changes in one round trip; 0 for none. */
+  /** Max number of keys whose last state a proposer caches, for changes in one round trip; 0 disables the cache. */
   readonly cachedKeys: number;
-  /** The most changes that wait in a proposer. */
+  /** Max number of changes queued in a proposer. */
   readonly queue: number;
-  /** An acceptor writes a checkpoint when its log has grown by this much, or by the size of all its keys if that is more. */
+  /** An acceptor writes a checkpoint when its log has grown by this many bytes, or by the total size of its keys if that is larger. */
   readonly checkpointBytes: number;
 }
 
+/** The default register options. */
 export const DEFAULTS: RegisterOptions = {
   retry: 200,
   backoff: { least: 10, most: 1000 },
@@ -25,19 +29,19 @@ export const DEFAULTS: RegisterOptions = {
   checkpointBytes: 16 * 1024 * 1024,
 };
 
-/** What a deployment sets of the options; the rest keeps its default. */
+/** A deep partial of the options. Omitted options keep their defaults. */
 export type RegisterSettings = {
   readonly [Name in keyof RegisterOptions]?: RegisterOptions[Name] extends object ? Partial<RegisterOptions[Name]> : RegisterOptions[Name];
 };
 
-/** Room in a frame for what is sent with a value: a key, ballots, the versions in a state. */
+/** Bytes reserved in a frame for the data that accompanies a value: the key, ballots, and the versions in a state. */
 export const ENVELOPE_BYTES = 16 * 1024;
 
 const check = new SettingsCheck('register', ['retry', 'backoff.least', 'backoff.most'], [], ['cachedKeys']);
 
-/** Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
+/** Merges the settings with the defaults and validates them. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
 export const withDefaults = (settings: RegisterSettings): RegisterOptions => {
-  // Whatever else stands in `backoff` was never refused.
+  // Unknown keys in `backoff` are ignored rather than rejected, for backward compatibility.
   const { least, most } = { ...DEFAULTS.backoff, ...settings.backoff };
   const whole = check.merged({ ...settings, backoff: { least, most } }, DEFAULTS);
   check.ordered(whole.backoff, 'backoff');
@@ -45,8 +49,8 @@ export const withDefaults = (settings: RegisterSettings): RegisterOptions => {
 };
 
 /**
- * The options on a transport that carries frames of `maxFrameBytes`. Throws `ConfigurationError` (`BAD_OPTION`) if what was set does not
- * fit.
+ * Fits the options to a transport with frames of at most `maxFrameBytes`. Throws `ConfigurationError` (`BAD_OPTION`) if an explicit size
+ * does not fit.
  */
 export const fitted = (options: RegisterOptions, settings: RegisterSettings, maxFrameBytes: number): RegisterOptions => {
   const room = maxFrameBytes - ENVELOPE_BYTES;

@@ -10,7 +10,7 @@ const tellState = ({ state }: Fields): string => {
 
 const andNext = ({ next }: Fields): string => ((next as Ballot).round === 0 ? '' : `, next ${say(next)}`);
 
-/** Registers in the words of the paper, for transcripts. `⊥` is no ballot. */
+/** Human-readable templates for register messages and events in transcripts, using the terms of the paper. `⊥` stands for no ballot. */
 export const registerPhrases: Phrasebook = {
   messages: {
     prepare: 'prepare {ballot} for {key}',

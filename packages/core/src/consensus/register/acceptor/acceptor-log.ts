@@ -9,39 +9,40 @@ import { recordOf, unknownRecord } from '../../record.js';
 import type { ProposerAge } from '../messages.js';
 import { ages as agesField } from '../wire.js';
 
-/** What an acceptor holds of one key; replaced, never changed. */
+/** An acceptor's state for one key. Immutable: updates replace it. */
 export interface Register {
-  /** No ballot below it will be voted for again. */
+  /** The highest promised ballot. The acceptor never votes for a lower one. */
   readonly promised: Ballot;
-  /** The last vote: its ballot and what it was for. */
+  /** The ballot of the last vote, which was for `state`. */
   readonly accepted: Ballot;
   readonly state: Uint8Array;
 }
 
+/** The initial state of a key, with no promise and no vote. */
 export const NO_REGISTER: Register = Object.freeze({ promised: NO_BALLOT, accepted: NO_BALLOT, state: new Uint8Array() });
 
-/** What an acceptor must never forget. */
+/** The durable state of a register acceptor. */
 export interface AcceptorState {
   readonly registers: Map<string, Register>;
-  /** By proposer: what is younger is taken from it, and nothing older. */
+  /** By proposer, the min age that its messages must carry to be accepted. */
   readonly ages: Map<string, number>;
-  /** The highest round that was ever promised, of any key, deleted ones included. */
+  /** The highest round ever promised for any key, including deleted keys. */
   round: number;
-  /** No tombstone above this round was erased. */
+  /** Upper bound on the rounds of all erased tombstones. */
   erased: number;
   readonly admission: AdmissionState;
-  /** Once members have changed. */
+  /** The known membership; set once the membership has changed. */
   members?: KnownMembers;
 }
 
-/** What an acceptor knows of the members. */
+/** An acceptor's persisted view of the membership. */
 export interface KnownMembers {
   readonly membership: Membership;
-  /** It answers at no ballot of an earlier term, for any key. */
+  /** The earliest term in which the acceptor still responds, for any key. */
   readonly least: number;
 }
 
-/** The first byte of a record; those of admission have others. */
+/** Record kinds, stored in a record's first byte. Admission records use other values. */
 const Kind = { Register: 1, Erase: 2, Head: 5, Members: 11 } as const;
 
 const registerField = structure<Register>({ promised: ballotField, accepted: ballotField, state: blob });
@@ -58,7 +59,7 @@ const head = structure<{ round: number; ages: readonly ProposerAge[]; admission:
 
 const membersField = structure<KnownMembers>({ membership: membershipField, least: index });
 
-/** About what it takes in memory and in a checkpoint, bytes. */
+/** Returns the approximate size in bytes of a key and its register, in memory and in a checkpoint. */
 export const bytesOf = (key: string, register: Register): number => text.size(key) + registerField.size(register);
 
 const writeRegister = (key: string, register: Register, writer: ByteWriter): void => {
@@ -67,33 +68,33 @@ const writeRegister = (key: string, register: Register, writer: ByteWriter): voi
   registerField.write(register, writer);
 };
 
-/** All of a key in one record: a vote and the promises that go with it are durable together or not at all. */
+/** Encodes a key's whole state as one record, so that a vote and its accompanying promises become durable atomically. */
 export const registerRecord = (key: string, register: Register): Uint8Array => {
   const writer = new ByteWriter(1 + bytesOf(key, register));
   writeRegister(key, register, writer);
   return writer.bytes;
 };
 
-/** The ages, and the key if it still was the tombstone of `ballot`, in one record. */
+/** Encodes an erasure as one record: the new ages, and the removal of the key if it still holds the tombstone of `ballot`. */
 export const eraseRecord = (key: string, ballot: Ballot, ages: readonly ProposerAge[]): Uint8Array =>
   recordOf(Kind.Erase, erasure, { key, ballot, ages });
 
 /**
- * What it holds of a key. Of one that it does not hold, it may have erased the tombstone: then it keeps the promise not to vote below that. The
- * ages alone do not ensure this: a proposer whose data were replaced by an old copy, or lost, may reach the same age again.
+ * Returns the acceptor's state for a key. A missing key may be an erased tombstone, so it gets a promise above all erased rounds. The ages
+ * are not enough to ensure this: a proposer whose data was lost or replaced by an old copy may reach the same age again.
  */
 export const registerOf = ({ registers, erased }: AcceptorState, key: string): Register =>
   registers.get(key) ?? { ...NO_REGISTER, promised: { round: erased + 1, node: '' } };
 
-/** Puts it in. A promise, too, counts for the highest round. */
+/** Stores a key's register, and raises the highest round to that of its promise. */
 export const keep = (state: AcceptorState, key: string, register: Register): void => {
   state.registers.set(key, register);
   state.round = Math.max(state.round, register.promised.round);
 };
 
 /**
- * Raises the ages; forgets the key if nothing was promised or voted for since the tombstone of `ballot`. A promise above it would be
- * forgotten with it, and the proposer that was promised might lose what another writes below. True if nothing is left of the key.
+ * Raises the ages, and erases the key if it has had no promise or vote since the tombstone of `ballot`. A higher promise must not be
+ * erased, because its proposer might lose a value that another writes at a lower ballot. Returns true if nothing is left of the key.
  */
 export const erase = (state: AcceptorState, key: string, ballot: Ballot, ages: readonly ProposerAge[]): boolean => {
   for (const { node, age } of ages) state.ages.set(node, Math.max(age, state.ages.get(node) ?? 0));
@@ -105,12 +106,12 @@ export const erase = (state: AcceptorState, key: string, ballot: Ballot, ages: r
   return !state.registers.has(key);
 };
 
-/** What it must know of the members before it answers at a ballot of a new term. */
+/** Encodes the membership, which must be durable before the acceptor responds in a new term. */
 export const membersRecord = (members: KnownMembers): Uint8Array => recordOf(Kind.Members, membersField, members);
 
 /**
- * Puts in what is known of the members, and removes the keys whose votes count no more: what was chosen in them was written again since, or
- * deleted. Returns the removed ones.
+ * Stores the membership, and removes the keys whose votes no longer count because their chosen values have since been rewritten or deleted.
+ * Returns the removed keys.
  */
 export const keepMembers = (state: AcceptorState, members: KnownMembers): readonly [string, Register][] => {
   state.members = members;
@@ -120,14 +121,14 @@ export const keepMembers = (state: AcceptorState, members: KnownMembers): readon
   return old;
 };
 
-/** All but the keys and the members. */
+/** Encodes all acceptor state except the keys and the membership. */
 export const headRecord = ({ round, ages, admission }: AcceptorState): Uint8Array =>
   recordOf(Kind.Head, head, { round, ages: Array.from(ages, ([node, age]) => ({ node, age })), admission });
 
-/** A checkpoint is pulled in pieces of about this many bytes: small, so that none holds up the node. */
+/** Approximate size in bytes of a checkpoint chunk. Chunks are small so that producing one does not stall the node. */
 const CHECKPOINT_PIECE_BYTES = 64 * 1024;
 
-/** The whole state in pieces, from a view that later votes do not change. */
+/** Returns the whole state in chunks, from a point-in-time view that later votes do not affect. */
 export const acceptorCheckpoint = (state: AcceptorState): Iterable<Uint8Array> => {
   const { members } = state;
   const first = headRecord(state);
@@ -152,8 +153,8 @@ export const acceptorCheckpoint = (state: AcceptorState): Iterable<Uint8Array> =
 };
 
 /**
- * Puts together what was persisted. Throws `MalformedError` if that was not written by an acceptor, and `StorageError`
- * (`UNKNOWN_FORMAT`) if by that of another version.
+ * Rebuilds the acceptor state from its checkpoint and records. Throws `MalformedError` if an acceptor did not write them, and
+ * `StorageError` (`UNKNOWN_FORMAT`) if an acceptor of another version did.
  */
 export const recoverAcceptor = ({ checkpoint = [], records }: RecoveredRole): AcceptorState => {
   const state: AcceptorState = { registers: new Map(), ages: new Map(), round: 0, erased: 0, admission: noAdmission() };
@@ -168,7 +169,7 @@ const replay = (state: AcceptorState, reader: ByteReader): void => {
     case Kind.Register: {
       const key = text.read(reader);
       const register = registerField.read(reader);
-      // A copy: what is read here lies in pieces that are larger than it.
+      // Copy the state, so that it does not keep the larger chunk in memory.
       keep(state, key, { ...register, state: register.state.slice() });
       break;
     }
@@ -179,7 +180,7 @@ const replay = (state: AcceptorState, reader: ByteReader): void => {
     }
     case Kind.Head: {
       const { round, ages, admission } = head.read(reader);
-      // Which tombstones were erased is not written here, but all of them were promised.
+      // The record does not list the erased tombstones, but all their rounds were promised, so `round` is an upper bound.
       Object.assign(state, { round, erased: round, admission });
       for (const { node, age } of ages) state.ages.set(node, age);
       break;

@@ -27,8 +27,8 @@ import { KeyList } from './key-list.js';
 import { Standing } from './standing.js';
 
 /**
- * The acceptor: a promise and a vote for every key. (Rystsov, CASPaxos §2.2; `RULES.md` §2 and §3) Its promises and votes are
- * durable before its answers leave: the gate ensures that.
+ * The CASPaxos acceptor: keeps a promise and a vote for every key. (Rystsov, CASPaxos §2.2; `RULES.md` §2 and §3) The gate ensures that
+ * promises and votes are durable before responses are sent.
  */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #state: AcceptorState;
@@ -36,7 +36,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #members: TermMembers;
   readonly #standing: Standing;
   readonly #keyList: KeyList;
-  /** The size of all keys; and below, how much was added to the node's log since the last checkpoint. */
+  /** Total size of all keys in bytes. `#loggedBytes` counts the bytes appended to the node's log since the last checkpoint. */
   #bytes = 0;
   #loggedBytes = 0;
   #checkpointing = false;
@@ -91,13 +91,14 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (sameBallot(register.accepted, ballot)) {
       if (!sameBytes(register.state, state))
         return this.#ignore('accept', `a second proposal for ${JSON.stringify(key)} at ballot ${formatBallot(ballot)}`);
-      // A repetition. Since the vote it may have promised a higher ballot, so that `next` is no longer its promise.
+      // This is a duplicate request. The acceptor may have promised a higher ballot since its vote, in which case `next` is no longer its
+      // promise.
       const stands = sameBallot(register.promised, next);
       return this.effects.send(proposer, { kind: 'accepted', key, ballot, nonce, next: stands ? next : NO_BALLOT });
     }
     if (this.#refused('accept', key, register, ballot, nonce, proposer)) return;
     const promised = compareBallots(next, ballot) > 0 ? next : ballot;
-    // A copy, so that the whole frame does not stay in memory.
+    // Copy the state, so that it does not keep the whole frame in memory.
     this.#keep(key, { promised, accepted: ballot, state: state.slice() });
     if (this.context.tracing) this.effects.trace({ event: 'vote', key, ballot, next, state } satisfies RegisterEvent);
     this.effects.send(proposer, { kind: 'accepted', key, ballot, nonce, next });
@@ -105,7 +106,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#show();
   }
 
-  /** An acceptor that may have forgotten promises must not answer. */
+  /** Reports the highest promised round and the proposer's min age. An acceptor that may have lost promises must not respond. */
   survey({ nonce, term = 0 }: Survey, proposer: Address): void {
     if (term < this.#standing.least) this.#standing.tell(proposer);
     const obstacle = this.#standing.obstacle(term, 'may promise');
@@ -114,7 +115,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.effects.send(proposer, { kind: 'surveyed', nonce, round, age: ages.get(proposer.node) ?? 0, by: this.#standing.by });
   }
 
-  /** Whoever takes over the states of all keys must not miss what is chosen meanwhile: so this ends all terms before. */
+  /**
+   * Returns a page of keys for a key migration. It also ends all earlier terms, so that the migration cannot miss a value chosen in the
+   * meantime.
+   */
   list({ nonce, term, list, from }: List, proposer: Address): void {
     const obstacle = this.#standing.obstacle(term, 'may promise');
     if (obstacle !== undefined) return this.#ignore('list', obstacle);
@@ -152,8 +156,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   /**
-   * Whether it may answer at this ballot, as far as that depends on the members and not on the key. A proposer that does not know yet that
-   * its term has ended is told so.
+   * True if the membership allows the acceptor to respond at this ballot, regardless of the key. Notifies a proposer whose term has ended.
    */
   #answers(message: 'prepare' | 'accept', key: string, ballot: Ballot, nonce: number, proposer: Address): boolean {
     const term = this.#members.termOf(ballot);
@@ -170,7 +173,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     return false;
   }
 
-  /** Whether its proposer sent it before it was made to forget a key: then it may be based on that key's old state. */
+  /** True if the proposer sent the message before it was made to forget a deleted key, so that it may be based on that key's old state. */
   #outdated(message: string, age: number, proposer: Address): boolean {
     const least = this.#state.ages.get(proposer.node) ?? 0;
     if (age >= least) return false;
@@ -179,7 +182,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     return true;
   }
 
-  /** Whether the ballot is below the promise, and then tells its proposer so; or so far above that no honest node can have sent it. */
+  /**
+   * True if the ballot is below the promise, in which case the proposer is sent a nack, or so far above it that no correct node can have
+   * sent it.
+   */
   #refused(message: string, key: string, { promised }: Register, ballot: Ballot, nonce: number, proposer: Address): boolean {
     if (!isPlausible(ballot, this.#state.round, this.#members.termOf(ballot))) {
       this.#ignore(message, 'an implausible leap of rounds');
@@ -205,7 +211,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.admission.used();
   }
 
-  /** Writes a checkpoint once the log has grown by as much as that takes, so that the cost stays proportional to the changes. */
+  /** Writes a checkpoint once the log has grown by at least a checkpoint's size, so that the cost stays proportional to the changes. */
   #checkpointIfDue(): void {
     if (this.#checkpointing || this.#loggedBytes < Math.max(this.options.checkpointBytes, this.#bytes)) return;
     this.#checkpointing = true;

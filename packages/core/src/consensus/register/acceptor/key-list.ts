@@ -3,10 +3,10 @@ import { text } from '../../../encoding/fields.js';
 import type { Listed } from '../messages.js';
 import type { AcceptorState } from './acceptor-log.js';
 
-/** A page of keys has at most this many bytes. */
+/** Size in bytes at which a page of keys is closed. */
 const PAGE_BYTES = 8 * 1024;
 
-/** The keys that an acceptor had voted for when it was asked first in a term, told in pages. */
+/** A paginated listing of the keys that an acceptor had voted for when it was first asked in a term. */
 export class KeyList {
   #list: { readonly term: number; readonly id: number; readonly keys: readonly string[] } | undefined;
 
@@ -15,7 +15,10 @@ export class KeyList {
     private readonly state: Pick<AcceptorState, 'registers'>,
   ) {}
 
-  /** The page at `from` of the list `id`; the first page if that is another one, of an earlier life perhaps. */
+  /**
+   * Returns the page at offset `from` of list `id`. Returns the first page if `id` is not the current list, for example one of an earlier
+   * incarnation.
+   */
   page(term: number, id: number, from: number): Pick<Listed, 'list' | 'from' | 'keys' | 'all'> {
     if (this.#list?.term !== term) {
       const keys = [...this.state.registers].filter(([, { accepted }]) => accepted.round > 0).map(([key]) => key);
@@ -28,7 +31,7 @@ export class KeyList {
     return { list, from: begin, keys: keys.slice(begin, end), all: keys.length };
   }
 
-  /** Nobody asks for it any more. */
+  /** Releases the list once it is no longer needed. */
   forget(): void {
     this.#list = undefined;
   }

@@ -10,11 +10,14 @@ import type { RegisterEvent } from '../events.js';
 import type { RegisterMessage } from '../messages.js';
 import { type AcceptorState, headRecord, type KnownMembers, keepMembers, membersRecord, type Register } from './acceptor-log.js';
 
-/** At which ballots an acceptor may answer, for any key, as its members change. All of it is durable before the next answer. */
+/**
+ * Tracks the ballots at which a register acceptor may respond, for all keys, across membership changes. Every update is durable before the
+ * next response.
+ */
 export class Standing {
   readonly #rights: EraRights;
 
-  /** `removed`: is given the keys whose votes count no more. */
+  /** `removed` is called with the keys whose votes no longer count. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<RegisterMessage>,
@@ -26,32 +29,33 @@ export class Standing {
     this.#rights = new EraRights(context, members, admission, () => state.admission.formed);
   }
 
-  /** What admission must know of the members. */
+  /** The acceptor's voting eligibility, as needed by admission. */
   get rights(): EraRights {
     return this.#rights;
   }
 
-  /** Takes up what it knew in its last life. */
+  /** Restores the membership that the previous incarnation knew. */
   recover(): void {
     if (this.state.members !== undefined) this.#rights.learn(this.state.members.membership);
   }
 
-  /** It answers at no ballot of an earlier term. */
+  /** The earliest term in which the acceptor still responds. */
   get least(): number {
     return this.state.members?.least ?? 0;
   }
 
-  /** Its generation, if it came in after the cluster was formed. */
+  /** The acceptor's generation, if it joined after the cluster was formed. */
   get by(): string | undefined {
     return this.#rights.by;
   }
 
-  /** True if that is new. */
+  /** Records a membership. Returns true if it is new. */
   learn(membership: Membership): boolean {
     const was = this.by;
     if (!this.#rights.learn(membership)) return false;
     if (was === undefined && this.by !== undefined) {
-      // From now on others believe its records of them, and those that it made before may be of old copies, which the members had refused.
+      // Other nodes trust this acceptor's enrolment records from now on. Clear the earlier ones, which may describe old copies that the
+      // members had refused.
       this.state.admission.enrolled.clear();
       this.effects.persist(headRecord(this.state));
     }
@@ -59,18 +63,21 @@ export class Standing {
     return true;
   }
 
-  /** Tells a proposer whose term has ended who the members are. */
+  /** Sends the membership to a proposer whose term has ended. */
   tell(proposer: Address): void {
     const { membership } = this.state.members as KnownMembers;
     this.effects.send(proposer, { kind: 'members', membership });
   }
 
-  /** Answers at no ballot of a term before this one any more. */
+  /** Stops responding at the ballots of all terms before `term`. */
   seal(term: number): void {
     if (term > this.least) this.#keep(term);
   }
 
-  /** Why it does not answer at ballots of that term. An answer may count there as a vote, or as a promise alone. */
+  /**
+   * Returns the reason why the acceptor may not respond in `term`, if there is one. `counts` specifies whether the response would count as
+   * a vote or only as a promise.
+   */
   obstacle(term: number, counts: Extract<Right, 'may vote' | 'may promise'>): string | undefined {
     const right = this.#rights.at(eraOfTerm(term));
     if (right === 'may vote' || right === counts) return undefined;

@@ -1,34 +1,37 @@
 import type { Settle } from '../../calls/settle.js';
 import type { Operation } from '../operation.js';
 
-/** The content of a register. `version` 0: it was never written. Versions repeat after old data directories are put back, so they are no fencing tokens. */
+/**
+ * A register's value and version. Version 0 means that it was never written. Versions can repeat after old data directories are put back,
+ * so they must not be used as fencing tokens.
+ */
 export interface Versioned<State = unknown> {
   readonly value: State | undefined;
   readonly version: number;
 }
 
-/** Pure functions, which run at the proposer of the caller's node and are never sent. */
+/** Pure functions that run at the proposer of the caller's node and are never sent to other nodes. */
 export interface Closures {
   readonly change: (value: unknown, version: number) => unknown;
   readonly query: (value: unknown, version: number) => unknown;
 }
 
-/** The names of a registered change and query, with the encoded argument. The query '' answers with value and version. */
+/** The names of a registered change and query, with the encoded argument. The query '' returns the value and version. */
 export interface Named {
   readonly change: string;
   readonly query: string;
   readonly argument: Uint8Array;
 }
 
-/** A call that waits. The client creates it, and gets the same object back with the outcome; it never leaves the node. */
+/** A pending register call. The client creates it and gets the same object back with the outcome; it never leaves the node. */
 export class Call {
   constructor(
     readonly key: string,
     readonly work: Closures | Named,
-    /** On this node's clock. */
+    /** The call's deadline, on this node's clock. */
     readonly deadline: number,
     readonly settle: Settle,
-    /** An earlier attempt to continue. */
+    /** The operation of an earlier attempt, which this call continues. */
     readonly operation?: Operation,
   ) {}
 }

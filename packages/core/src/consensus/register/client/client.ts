@@ -14,29 +14,36 @@ import type { Operation, Rejected } from '../operation.js';
 import { isKey, MAX_KEY_BYTES } from '../text.js';
 import { Call, type Closures, type Named, type Versioned } from './calls.js';
 
-/** What changes of a register take. */
+/** Options for operations on a register. */
 export interface ChangeOptions {
-  /** ms after which the call ends with what is known by then; by default 5,000. */
+  /** Timeout in ms, after which the call ends with the outcome known by then; 5,000 by default. */
   readonly deadline?: number;
 }
 
-/** What calls of a register take. */
+/** Options for calling a registered change. */
 export interface CallOptions extends ChangeOptions {
-  /** The name of a registered query that makes the answer, from the state after the change; by default value and version. */
+  /**
+   * The name of a registered query that computes the result from the state after the change. By default, the result is the value and
+   * version.
+   */
   readonly query?: string;
 }
 
 /**
- * What `node.of(group)` offers for registers, one for each key. Each method has a twin with a `$` that returns an Observable, which
- * begins when subscribed to. All reject with `RefusedError` if nothing happened and nothing will: code `REJECTED` if the change returned
- * `reject(reason)` or threw, `UNAVAILABLE` if no quorum answered in time. All but `read` reject with `UnknownOutcomeError` if the change
- * may have been made, may still be made when another change finds a vote for it, or may never be. To find out, `read`: if the answer does
- * not contain the change, it will never be made. Or call `retry()` of the error, which cannot make the change twice.
+ * The client that `node.of(group)` returns for a group of registers, one register per key. Each method has a `$` variant that returns an
+ * Observable, which starts on subscription.
+ *
+ * All methods reject with `RefusedError` if the call had no effect and never will. The code is `REJECTED` if the change returned
+ * `reject(reason)` or threw, and `UNAVAILABLE` if no quorum responded in time.
+ *
+ * All methods except `read` reject with `UnknownOutcomeError` if the change may have been made, may still be made when another change finds
+ * a vote for it, or may never be made. To find out, call `read`: if its result does not contain the change, the change will never be made.
+ * Alternatively, call the error's `retry()`, which cannot apply the change twice.
  */
 export interface RegisterClient<State = unknown> {
   /**
-   * Replaces the state by the result of `change`, and answers with the result of `query` on the new state, or with value and version.
-   * Both must be pure. They run at the proposer of this node, perhaps several times. Refused on a node without a proposer.
+   * Replaces the state with the result of `change`. Returns the result of `query` on the new state, or else the value and version. Both
+   * functions must be pure: they run at this node's proposer, possibly several times. Refused on a node without a proposer.
    */
   change(
     key: string,
@@ -50,14 +57,14 @@ export interface RegisterClient<State = unknown> {
     query: (state: State | undefined, version: number) => Result,
     options?: ChangeOptions,
   ): Promise<Result>;
-  /** Runs a registered change, at the proposer of this node or, on a node without one, at another's. */
+  /** Runs a registered change at this node's proposer or, if it has none, at another node's. */
   call(key: string, change: string, argument?: unknown, options?: CallOptions): Promise<unknown>;
   read(key: string, options?: ChangeOptions): Promise<Versioned<State>>;
   /** Writes `value` if the register still has this version. A key that was never written has version 0. */
   compareAndSet(key: string, version: number, value: State, options?: ChangeOptions): Promise<Versioned<State>>;
-  /** Writes `value` if the register has none yet, and answers with the value that it has then. */
+  /** Writes `value` if the register is empty, and returns the register's resulting value. */
   setOnce(key: string, value: State, options?: ChangeOptions): Promise<Versioned<State>>;
-  /** Empties the register. What is left of it is removed once every proposer and every acceptor can be reached. */
+  /** Empties the register. Its tombstone is removed once every proposer and every acceptor is reachable. */
   delete(key: string, options?: ChangeOptions): Promise<void>;
 
   change$<Result = Versioned<State>>(
@@ -73,12 +80,15 @@ export interface RegisterClient<State = unknown> {
   delete$(key: string, options?: ChangeOptions): Observable<void>;
 }
 
-/** What the client needs of its node. */
+/** The node functions that the client needs. */
 export interface Door extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Submit): void;
 }
 
-/** Turns calls into messages to the role `caller` of this node, and its answers into results and typed errors. */
+/**
+ * The `RegisterClient` implementation. Turns calls into messages to this node's `caller` role, and that role's responses into results and
+ * typed errors.
+ */
 export class RegisterCalls implements RegisterClient {
   readonly #waiting = new Set<Call>();
   readonly #arguments: Codec<unknown> = plainData('argument');
@@ -138,14 +148,14 @@ export class RegisterCalls implements RegisterClient {
     return firstValueFrom(this.delete$(key, options));
   }
 
-  /** The outcome of a call. */
+  /** Resolves or rejects a call with its outcome. */
   settled({ call, settlement }: Settled): void {
     if (!this.#waiting.delete(call)) return;
     if (settlement.status === 'done') call.settle.resolve(settlement.value);
     else call.settle.reject(this.#errorOf(settlement, call));
   }
 
-  /** The node stops or has failed: nobody answers any more. */
+  /** Rejects all pending calls, because the node is stopping or has failed. */
   stop(): void {
     const unsent = new Set(this.#unsent);
     this.#unsent = [];
@@ -183,12 +193,12 @@ export class RegisterCalls implements RegisterClient {
       const settle = measured(waiting, this.door, asked.change === READ ? 'read' : 'command');
       const call = new Call(key, asked, endOfCall(this.door.now(), deadline), settle);
       this.#send(call);
-      // Unsubscribing gives up the outcome, but does not stop the change.
+      // Unsubscribing discards the outcome, but does not cancel the change.
       return () => this.#waiting.delete(call);
     });
   }
 
-  /** After the code that runs now, so that all calls of this turn are together. */
+  /** Queues a call and sends it after the currently running code, so that all calls of this turn are batched. */
   #send(call: Call): void {
     if (this.#unsent.length === 0) this.door.soon(() => this.#flush());
     this.#unsent.push(call);
@@ -218,7 +228,7 @@ export class RegisterCalls implements RegisterClient {
     }
   }
 
-  /** `operation`: undefined if nobody can tell any more what came of it. */
+  /** Creates the error for an unknown outcome. `operation` is undefined if the outcome can no longer be determined. */
   #unknown(reason: string, { key, work }: Call, operation: Operation | undefined): Error {
     const change: Doubtful<unknown> = {
       mayBe: 'it may have happened, and may still until the key is read',
@@ -234,5 +244,5 @@ export class RegisterCalls implements RegisterClient {
   }
 }
 
-/** Room for what an argument needs besides the value in it. */
+/** Extra bytes allowed in an argument in addition to the value that it contains. */
 const MIN_ROOM = 64;

@@ -14,7 +14,9 @@ import type { Accepted, Promised } from '../messages.js';
 import { acceptorOf, type Electorate, NOTHING, registerSpecification, type State, type Steps, type Value } from '../specification.js';
 import { decodeState } from '../state.js';
 
-/** AsSpecified: every step that the roles take is one that the specification of registers allows in that state (`../specification.ts`). */
+/**
+ * The AsSpecified invariant: every step that the roles take is allowed in that state by the register specification (`../specification.ts`).
+ */
 export const asSpecified = (members: Electorate | BesideLog): Invariant => ({
   name: 'AsSpecified',
   overhears: ['proposer'],
@@ -25,14 +27,14 @@ export const asSpecified = (members: Electorate | BesideLog): Invariant => ({
       : new AsSpecified(() => members, BY_NAME, report),
 });
 
-/** What is known of a key. */
+/** The checker's state for one key. */
 interface Key {
   readonly follower: Follower<State, Steps>;
-  /** By version. */
+  /** The key's values, by version. */
   readonly values: Map<number, Value>;
-  /** By acceptor, the highest promise that others have received: no crash takes that back. */
+  /** By acceptor, the highest promise that other nodes have received. A crash cannot roll that back. */
   readonly told: Map<string, Ballot>;
-  /** By proposer and age, up to where it had to forget the key then. */
+  /** By proposer and age, the ballot up to which the proposer had to forget the key at that age. */
   readonly forgotten: Map<string, Ballot>;
 }
 
@@ -40,7 +42,7 @@ class AsSpecified implements TermObserver {
   readonly traces = ['promise', 'propose', 'vote', 'choose', 'fence', 'erase', 'end'];
   readonly hears = ['promise', 'accepted'];
   readonly #keys = new Map<string, Key>();
-  /** The last term that has begun; below, those that acceptors have ended all before of. */
+  /** The latest term that has started. `#ended` holds, by acceptor, the term before which it has ended all others. */
   #term = 0;
   readonly #ended = new Map<string, number>();
 

@@ -4,8 +4,8 @@ import { termOf } from '../../membership/term.js';
 import type { ProposeEvent } from '../events.js';
 
 /**
- * InTerm (`RULES.md` §3.6): a proposer proposes only in the term that it is in. Who promised it a ballot of an earlier one may count no
- * more.
+ * The InTerm invariant (`RULES.md` §3.6): a proposer proposes only in its current term. Acceptors that promised it a ballot of an earlier
+ * term may no longer count.
  */
 export const inTerm: Invariant = {
   name: 'InTerm',

@@ -10,16 +10,16 @@ import { inTerm } from './in-term.js';
 import { lineage } from './lineage.js';
 import { oneProposal } from './one-proposal.js';
 
-/** What the invariants of a register need to know. */
+/** The group configuration that the register invariants need. */
 export interface RegisterInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'>;
-  /** As the group was given; `majority` unless said. */
+  /** The quorum rule that the group was given; `majority` by default. */
   readonly quorums?: Quorums;
 }
 
 /**
- * What must hold of every history of one group of registers, beside a log or without one. Without options it is not
- * judged whether each step is allowed, for which its members must be known. Throws `ConfigurationError` (`BAD_QUORUMS`).
+ * Returns the invariants that every history of a register group must satisfy, whether or not the group follows a log. Without options,
+ * steps are not checked against the specification, since that requires the membership. Throws `ConfigurationError` (`BAD_QUORUMS`).
  */
 export const registerInvariants = (options?: RegisterInvariantsOptions | BesideLog): readonly Invariant[] => {
   if (options === undefined) return [lineage, oneProposal, inTerm];
@@ -45,7 +45,7 @@ const onEvent = (name: string, event: RegisterEvent['event'], when: (event: Regi
   }),
 });
 
-/** What histories of registers should contain. */
+/** Returns the coverage goals: situations that simulated register histories should contain. */
 export const registerCoverage = (): readonly Coverage[] => [
   onEvent('next ballot promised with a vote', 'vote', (event) => event.event === 'vote' && event.next.round > 0),
   onEvent('proposer made to forget a key', 'fence'),

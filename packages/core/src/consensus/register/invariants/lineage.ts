@@ -5,19 +5,19 @@ import type { ChooseEvent, EraseEvent, ProposeEvent, RegisterEvent } from '../ev
 import { decodeState } from '../state.js';
 
 /**
- * Lineage (Rystsov, CASPaxos, appendix A): of two chosen states of a key, the one at the higher ballot was made
- * from the other, by one or more changes.
+ * The Lineage invariant (Rystsov, CASPaxos, appendix A): of two chosen states of a key, the one at the higher ballot was derived from the
+ * other by one or more changes.
  */
 export const lineage: Invariant = { name: 'Lineage', watch: (report) => new Lineage(report) };
 
 interface Key {
-  /** By the version of a state, the version of the state from which it was made. */
+  /** Maps the version of each state to the version that it was derived from. */
   readonly made: Map<number, number>;
-  /** What was chosen, ascending by ballot. */
+  /** The chosen versions, in ascending ballot order. */
   readonly chosen: { readonly ballot: Ballot; readonly version: number }[];
-  /** Versions of tombstones that were erased: a state made from nothing may follow them. */
+  /** Versions of erased tombstones, which may be followed by a state derived from an empty register. */
   readonly erased: Set<number>;
-  /** By ballot, the version proposed at it. */
+  /** The version proposed at each ballot. */
   readonly proposed: Map<string, number>;
 }
 
@@ -70,13 +70,14 @@ class Lineage implements Observer {
   }
 }
 
-/** Whether `version` is `ancestor`, or was made from it by changes. */
+/** True if `version` equals `ancestor` or was derived from it by changes. */
 const descends = ({ made, erased }: Key, version: number, ancestor: number): boolean => {
   for (let at = version; ; ) {
     if (at === ancestor || ancestor === 0) return true;
     if (at < ancestor && at !== 0) return false;
     if (at !== 0) at = made.get(at) ?? 0;
-    // Made from nothing: either the key was never written before, or a tombstone was erased that is `ancestor` or was made from it.
+    // The state was derived from an empty register. Either the key was never written before, or an erased tombstone equals or descends from
+    // `ancestor`.
     else {
       const tombstone = [...erased].filter((other) => other >= ancestor && (version === 0 || other < version));
       return tombstone.some(

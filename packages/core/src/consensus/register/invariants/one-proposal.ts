@@ -5,8 +5,8 @@ import type { Invariant, Observer, Report } from '../../invariants/observer.js';
 import type { ProposeEvent, RegisterEvent, VoteEvent } from '../events.js';
 
 /**
- * OneValuePerBallot (Lamport, The Part-Time Parliament, §2.1), for registers: at each ballot one state of a key
- * is proposed and voted for.
+ * The OneValuePerBallot invariant (Lamport, The Part-Time Parliament, §2.1) for registers: at each ballot, only one state of a key is
+ * proposed and voted for.
  */
 export const oneProposal: Invariant = { name: 'OneValuePerBallot', watch: (report) => new OneProposal(report) };
 

@@ -1,22 +1,23 @@
 import type { Ballot } from '../../ballot.js';
 
-/** A ballot whose phase 1 is done, and what it found. */
+/** A ballot that has completed phase 1, and the state that it found. */
 export interface Prepared {
   readonly ballot: Ballot;
   readonly state: Uint8Array;
-  /** The acceptors that have promised it. */
+  /** The acceptors that promised the ballot. */
   readonly by: ReadonlySet<string>;
 }
 
 /**
- * The fast path: a change in one round trip. A proposer skips phase 1 for the keys that it changed last, since it holds a ballot that a
- * phase-1 quorum promised when it voted for the last change. That is only a hint: if another proposer has used a higher ballot since, a
- * Nack says so. Each ballot is taken out once, since it is for one proposal. (Rystsov, CASPaxos §2.2.1; `RULES.md` §3.4)
+ * Cache of prepared ballots, for the fast path that makes a change in one round trip. A proposer skips phase 1 for recently changed keys,
+ * since a phase-1 quorum promised its next ballot when voting for the last change. An entry is only a hint: if another proposer has used a
+ * higher ballot since, acceptors respond with a Nack. Each ballot is taken only once, since it is valid for one proposal. (Rystsov,
+ * CASPaxos §2.2.1; `RULES.md` §3.4)
  */
 export class Cache {
   readonly #prepared = new Map<string, Prepared>();
 
-  /** `most`: how many keys it holds; the oldest are dropped. */
+  /** `most` is the max number of keys; the oldest are evicted. */
   constructor(private readonly most: number) {}
 
   get size(): number {

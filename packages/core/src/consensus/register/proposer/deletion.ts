@@ -8,16 +8,16 @@ import type { Erased, Forgotten, RegisterMessage } from '../messages.js';
 import { reject } from '../operation.js';
 import type { ProposerLog } from './proposer-log.js';
 
-/** ms that a step of a deletion may take before another key has its turn. */
+/** Timeout in ms for one step of a deletion, after which the key is postponed in favour of the next. */
 const PATIENCE = 2000;
 
-/** Writes a tombstone again, unchanged. */
+/** The operation that rewrites a tombstone unchanged. */
 export const SWEEP: Closures = {
   change: (value) => (value === undefined ? undefined : reject('the key is in use')),
   query: () => undefined,
 };
 
-/** Makes the proposer write the tombstone again, unchanged, so that every acceptor votes for it. */
+/** Makes the proposer rewrite the tombstone unchanged, so that every acceptor votes for it. */
 export type Sweep = (key: string, deadline: number, done: (result: { readonly ballot: Ballot } | 'in use' | 'not yet') => void) => void;
 
 type Step =
@@ -26,17 +26,20 @@ type Step =
   | { readonly step: 'erase'; readonly ballot: Ballot; readonly ages: ReadonlyMap<string, number>; readonly gone: Map<string, boolean> };
 
 /**
- * Removes the tombstones of deleted keys, one key at a time: every acceptor votes for the tombstone (b); every proposer forgets what it
- * knew of the key, and raises its age, so that its earlier messages are refused from then on (c); every acceptor records the new ages,
- * and erases the key if it still holds that tombstone (d, e). A node that is away only delays this. Every step may be repeated; after a
- * restart it begins again at (b). (`RULES.md` §3.5)
+ * Tombstone garbage collection: removes the tombstones of deleted keys, one key at a time. (`RULES.md` §3.5)
+ *
+ * - (b) Every acceptor votes for the tombstone.
+ * - (c) Every proposer forgets its state for the key and raises its age, so that its earlier messages are refused from then on.
+ * - (d, e) Every acceptor records the new ages, and erases the key if it still holds that tombstone.
+ *
+ * An unreachable node only delays the removal. Every step may be repeated; after a restart, the removal starts again at (b).
  */
 export class Deletion {
-  /** Also the key whose tombstone is being removed, if it is deleted once more meanwhile. */
+  /** The keys waiting for removal. Includes the current key if it is deleted again in the meantime. */
   readonly #queue: Set<string>;
   #key: string | undefined;
   #step: Step = { step: 'sweep' };
-  /** In which the step was begun. */
+  /** The term in which the current removal was started. */
   #term: Term | undefined;
   #until = 0;
 
@@ -51,19 +54,22 @@ export class Deletion {
     this.#queue = new Set(log.deleting);
   }
 
-  /** A tombstone is chosen, or the last life had not finished: removes the next key, unless one is being removed. */
+  /**
+   * Starts removing the next key, unless a removal is in progress. Called when a tombstone is chosen, and at startup for unfinished
+   * removals.
+   */
   begin(): void {
     this.#next();
   }
 
-  /** Other proposers and acceptors count from now on: all of them must take part from the first step. */
+  /** Restarts the current removal after a term change, because all the new proposers and acceptors must take part from the first step. */
   beginAnew(): void {
     if (this.#key !== undefined) this.#putOff(this.#key);
   }
 
   /**
-   * A tombstone is about to be written for this key. Persists that it must be removed, whatever happens. If its turn comes before the tombstone is
-   * chosen, the sweep waits for that, as for all that was asked of the key before.
+   * Durably schedules the removal of a tombstone that is about to be written for `key`. If the removal starts before the tombstone is
+   * chosen, its sweep waits for that, as for any earlier operation on the key.
    */
   expect(key: string): void {
     this.log.toDelete(key);
@@ -83,12 +89,12 @@ export class Deletion {
     if (key !== this.#key || step.step !== 'erase' || !sameBallot(step.ballot, ballot)) return;
     step.gone.set(node, gone);
     if (!this.#term?.quorum.members.every((acceptor) => step.gone.has(acceptor))) return;
-    // If an acceptor has not erased it, the key was read or written meanwhile: the next sweep finds out.
+    // If an acceptor did not erase the key, it was read or written in the meantime. The next sweep finds out which.
     if ([...step.gone.values()].every(Boolean)) this.#done(key);
     else this.#putOff(key);
   }
 
-  /** By timer. */
+  /** Called by the timer. Starts the next removal, resends the current step, or postpones a key that has timed out. */
   tick(): void {
     if (this.#key === undefined) return this.#next();
     if (this.context.now() >= this.#until) this.#putOff(this.#key);
@@ -102,7 +108,7 @@ export class Deletion {
     const [key] = this.#queue;
     if (this.#key !== undefined || key === undefined) return;
     const term = this.term();
-    // While states are taken over, an acceptor that counts may hold an older one, and votes no more.
+    // Wait during a key migration: an acceptor that still counts may hold an older state, but no longer votes.
     if (term === undefined || isTakingOver(term.number)) return this.#tickIn(PATIENCE / 2);
     this.#queue.delete(key);
     this.#key = key;

@@ -1,10 +1,10 @@
 import { sameBallot } from '../../ballot.js';
 import type { Forget, Forgotten } from '../messages.js';
 
-/** The most answers that are remembered. */
+/** Max number of cached responses. */
 const MOST = 1024;
 
-/** What a proposer answered when it was made to forget a key, for questions that come again: it forgets, and grows older, once for each. */
+/** Caches a proposer's responses to `Forget`, so that it forgets the key and raises its age only once even if the request is repeated. */
 export class ForgottenKeys {
   readonly #answers = new Map<string, Forgotten>();
 

@@ -14,11 +14,11 @@ import type { ProposerLog } from './proposer-log.js';
 import { Phase1, Phase2 } from './round.js';
 import type { Task } from './task.js';
 
-/** What all keys of a proposer share. */
+/** The proposer context shared by the work on all keys. */
 export interface Proposing {
   readonly context: ActorContext;
   readonly effects: Effects<RegisterMessage>;
-  /** In which it may have ballots now; undefined while it waits for another. */
+  /** Returns the term in which the proposer may currently use ballots; undefined while it waits for the next one. */
   readonly term: () => Term | undefined;
   readonly options: RegisterOptions;
   readonly log: ProposerLog;
@@ -47,18 +47,17 @@ interface Proposed {
   sentAt: number;
 }
 
-/** The back-off is doubled at most this often. */
+/** Max number of times that the backoff is doubled. */
 const DOUBLINGS = 10;
 
 /**
- * The work of a proposer on one key: one operation after the other, each with as many ballots as it needs. (`RULES.md` §3.1 to
- * §3.4)
+ * A proposer's work queue for one key. Runs the operations one at a time, each with as many ballots as it needs. (`RULES.md` §3.1 to §3.4)
  */
 export class KeyWork {
   #waiting: Task[] = [];
   #task: Task | undefined;
   #round: Preparing | Proposed | undefined;
-  /** The last round whose state was chosen. With further votes, its next ballot may still be promised by a phase-1 quorum. */
+  /** The last round whose state was chosen. Further votes may still complete a phase-1 quorum for its next ballot. */
   #chosen: Proposed | undefined;
   #tries = 0;
   #backingOff = false;
@@ -72,14 +71,14 @@ export class KeyWork {
     return this.#waiting.length + (this.#task === undefined ? 0 : 1);
   }
 
-  /** Whether there is neither work nor any answer to wait for. */
+  /** True if there is no task and no response to wait for. */
   get idle(): boolean {
     return this.#task === undefined && this.#chosen === undefined;
   }
 
   add(task: Task): void {
     this.#waiting.push(task);
-    // A unanimous task waits for acceptors that may be down, and must not hold up others.
+    // A unanimous task waits for acceptors that may be down, so it must not block other tasks.
     if (this.#task?.unanimous === true) this.#settle({ status: 'refused', reason: 'the key is in use' });
     else this.#begin();
   }
@@ -89,9 +88,9 @@ export class KeyWork {
   promise(node: string, promise: Promised): void {
     const round = this.#round;
     if (round?.phase !== 1 || round.nonce !== promise.nonce || !sameBallot(round.ballot, promise.ballot)) return;
-    // No honest acceptor has voted at a ballot at which nothing is proposed yet.
+    // No correct acceptor can have voted at a ballot at which nothing has been proposed yet.
     if (compareBallots(promise.accepted, round.ballot) >= 0) return;
-    // Other members count by now, and it may not be known any more who proposed in this term: it begins anew in the next.
+    // The membership has changed, and the proposers of this round's term may no longer be known. The task restarts in the next term.
     if (round.term !== this.shared.term()) return;
     const found = round.tally.promise(node, promise);
     if (found !== undefined) this.#propose(round.term, { ballot: round.ballot, state: found, by: round.tally.promisers });
@@ -111,7 +110,7 @@ export class KeyWork {
     log.seen(promised.round);
     const round = this.#round;
     if (round === undefined || this.#backingOff || round.nonce !== nonce || !sameBallot(round.ballot, ballot)) return;
-    // After one Nack a quorum may still vote, and its votes may come before the next attempt.
+    // Back off without abandoning the round: after one Nack a quorum may still vote, possibly before the next attempt.
     this.#backingOff = true;
     const { least, most } = options.backoff;
     const longest = Math.min(least * 2 ** Math.min(this.#tries, DOUBLINGS), most);
@@ -120,7 +119,7 @@ export class KeyWork {
 
   // ── time ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** By timer: another attempt, at a higher ballot. */
+  /** Retries at a higher ballot when the backoff timer fires. */
   again(): void {
     if (!this.#backingOff) return;
     this.#backingOff = false;
@@ -129,12 +128,12 @@ export class KeyWork {
     this.#prepare();
   }
 
-  /** By timer: ends tasks whose deadline has passed, and sends again what was not answered. */
+  /** Called periodically. Fails the tasks whose deadline has passed, and resends unanswered messages. */
   look(now: number): void {
     const late = this.#waiting.filter(({ deadline }) => deadline <= now);
     if (late.length > 0) this.#waiting = this.#waiting.filter(({ deadline }) => deadline > now);
     for (const task of late) giveUp(task, TOO_LATE);
-    // The missing votes of the last round are not awaited for ever.
+    // Stop waiting for the last round's missing votes after the retry interval.
     if (this.#chosen !== undefined && this.#chosen.sentAt + this.shared.options.retry <= now) this.#chosen = undefined;
     const task = this.#task;
     if (task === undefined) return;
@@ -145,8 +144,8 @@ export class KeyWork {
   // ── forgetting ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * The key is being deleted: states found before must not be used, and of changes proposed before nobody can tell any more whether they
-   * were made.
+   * Fences the key because it is being deleted. States found earlier must not be used, and the outcome of changes proposed earlier can no
+   * longer be determined.
    */
   fence(): void {
     this.shared.cache.drop(this.key);
@@ -159,7 +158,9 @@ export class KeyWork {
     else this.#prepare();
   }
 
-  /** The proposer has entered another term: what was begun in the last one may find no quorum any more. */
+  /**
+   * Restarts the current task after the proposer has entered a new term, since a round of the previous term may no longer find a quorum.
+   */
   renew(): void {
     this.#chosen = undefined;
     if (this.#task === undefined) return;
@@ -168,7 +169,7 @@ export class KeyWork {
     this.#prepare();
   }
 
-  /** The proposer has no ballots any more: nobody else can tell what was proposed here. */
+  /** Fails all tasks because the proposer may no longer use ballots. No other proposer can determine the outcome of its proposals. */
   leave(reason: string): void {
     this.#chosen = undefined;
     const tasks = this.#task === undefined ? this.#waiting : [this.#task, ...this.#waiting];
@@ -195,7 +196,7 @@ export class KeyWork {
   #prepare(): void {
     const term = this.shared.term();
     this.#round = undefined;
-    // It goes on when the proposer has entered the next term.
+    // The task resumes once the proposer has entered the next term.
     if (term === undefined) return;
     const nonce = this.shared.context.random.uint32();
     const tally = new Phase1(term.electorate, beginOf(firstThatCounts(term.number)));
@@ -206,7 +207,7 @@ export class KeyWork {
   #propose(term: Term, { ballot, state: bytes, by }: Prepared): void {
     const { context, effects, options, versions } = this.shared;
     const task = this.#task as Task;
-    // Timers may come late: of a node that was suspended, or busy.
+    // Check the deadline here too, since timers fire late on a node that was suspended or busy.
     if (task.deadline <= context.now()) return this.#tooLate(task);
     const found = decodeState(bytes);
     const decision = task.operation.decide(found, versions.at(ballot), versions);
@@ -217,7 +218,7 @@ export class KeyWork {
       });
     if (task.operation.proposed) task.operation.age ??= this.shared.log.age;
     const state = decision.state === found ? bytes : encodeState(decision.state);
-    // A ballot of another term needs the promises of others.
+    // Prepare the next ballot only within the same term, since another term needs promises from other acceptors.
     const next = options.cachedKeys > 0 && !task.unanimous && this.shared.term() === term ? this.#newBallot() : NO_BALLOT;
     const nonce = context.random.uint32();
     if (context.tracing) {
@@ -268,7 +269,7 @@ export class KeyWork {
     return { round: this.shared.log.take(), node: this.shared.context.self.node };
   }
 
-  /** To those who have not answered. */
+  /** Sends the round's message to the acceptors that have not responded. */
   #send(round: Preparing | Proposed): void {
     const { context, effects, log } = this.shared;
     const { term, ballot, nonce } = round;
@@ -288,6 +289,6 @@ const FENCED = { status: 'unknown', reason: 'the key was deleted meanwhile' } as
 
 const TOO_LATE = 'no quorum answered in time';
 
-/** If it was never proposed, it never happens. */
+/** Fails a task: with an unknown outcome if its operation was proposed, otherwise as refused, since it can never take effect. */
 export const giveUp = ({ operation, settle }: Pick<Task, 'operation' | 'settle'>, reason: string): void =>
   settle(operation.proposed ? { status: 'unknown', reason, operation } : { status: 'refused', reason });

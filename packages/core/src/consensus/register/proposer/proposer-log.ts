@@ -4,16 +4,17 @@ import { ByteReader, ByteWriter } from '../../../encoding/bytes.js';
 import { text } from '../../../encoding/fields.js';
 import { type Checkpointed, SmallState } from '../../small-state.js';
 
-/** Rounds are reserved in blocks of this size, so that most changes need no record of their own. */
+/** Number of rounds reserved at a time, so that most changes need no storage record. */
 const BLOCK = 4096;
 
 /**
- * Everything that a proposer must remember: which rounds it may have used, how often it was made to forget (its age), and which keys it
- * has still to delete. So it uses no round twice, however often it restarts. (`RULES.md` §1) Each record holds all of this.
+ * A register proposer's durable state: the rounds that it may have used, its age (how often it was made to forget a key), and the keys that
+ * it still has to delete. This ensures that it never reuses a round, however often it restarts. (`RULES.md` §1) Each record holds the
+ * complete state.
  */
 export class ProposerLog {
   #used = 0;
-  /** The last record says that no round above it was used. */
+  /** The end of the reserved block: the last record guarantees that no higher round was used. */
   #ceiling = 0;
   #age = 0;
   readonly #deleting = new Set<string>();
@@ -32,29 +33,29 @@ export class ProposerLog {
     return this.#age;
   }
 
-  /** The highest round that it has used or heard of. */
+  /** Returns the highest round that the proposer has used or seen. */
   used(): number {
     return this.#used;
   }
 
-  /** Keys whose tombstones it has still to remove. */
+  /** The keys whose tombstones the proposer still has to remove. */
   get deleting(): ReadonlySet<string> {
     return this.#deleting;
   }
 
-  /** Takes a round that was never used. Its record is durable before anything that is sent from now on. */
+  /** Allocates an unused round. Its reservation is durable before any later message is sent. */
   take(): number {
     this.#used++;
     if (this.#used > this.#ceiling) this.#persist(() => (this.#ceiling = this.#used + BLOCK));
     return this.#used;
   }
 
-  /** Others have used this round: it takes only higher ones. */
+  /** Records a round that another node has used, so that only higher rounds are allocated. */
   seen(round: number): void {
     this.#used = Math.max(this.#used, round);
   }
 
-  /** Persists a new age, and that it uses only rounds above this one. */
+  /** Persists a new age, and that only rounds above `round` are used from now on. */
   growOlder(round: number, age = this.#age + 1): void {
     this.seen(round);
     this.#persist(() => {

@@ -40,15 +40,15 @@ import { type Asked, RemoteCallers } from './remote-callers.js';
 import { TakingOver } from './taking-over.js';
 import type { Task } from './task.js';
 
-/** ms between two checks of deadlines and of messages that were not answered. */
+/** Interval in ms between checks for expired deadlines and unanswered messages. */
 const LOOK_EVERY = 25;
 
-/** Finds the functions for a registered change or query; undefined if there are none. Throws if the argument does not decode. */
+/** Looks up the functions for a registered change and query; undefined if there are none. Throws if the argument cannot be decoded. */
 export type Lookup = (named: Named) => Closures | undefined;
 
 /**
- * The proposer: changes registers, each by itself, at ballots of its own. (Rystsov, CASPaxos §2.2; `RULES.md` §3)
- * Functions run here; only the state travels.
+ * The CASPaxos proposer: changes each register independently, using its own ballots. (Rystsov, CASPaxos §2.2; `RULES.md` §3) Change
+ * functions run here; only the state is sent to acceptors.
  */
 export class Proposer implements Role<ProposerMessage> {
   readonly #log: ProposerLog;
@@ -61,13 +61,13 @@ export class Proposer implements Role<ProposerMessage> {
   readonly #remoteCallers: RemoteCallers;
   readonly #works = new Map<string, KeyWork>();
   readonly #forgotten = new ForgottenKeys();
-  /** Operations of callers that are not settled. */
+  /** Number of callers' operations that have not settled yet. */
   #size = 0;
-  /** Tasks that came before it knew which rounds were used: they wait for that. */
+  /** Tasks that wait until the proposer has learned which rounds are already used. */
   #early: { readonly key: string; readonly task: Task }[] = [];
   #ready = false;
   #looking = false;
-  /** This node is no member any more, or none yet. */
+  /** True if this node is not a member, either yet or any more. */
   #isOutside = false;
 
   constructor(
@@ -107,7 +107,7 @@ export class Proposer implements Role<ProposerMessage> {
     this.#show();
   }
 
-  // ── what is asked for ──────────────────────────────────────────────────────────────────────────────────────────────
+  // ── requests ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   operate({ calls }: Operate): void {
     const client = this.context.address('client');
@@ -121,14 +121,14 @@ export class Proposer implements Role<ProposerMessage> {
   #operate({ key, work, deadline, operation }: Asked, settle: (settlement: Settlement) => void): void {
     if (this.#size >= this.options.queue) {
       const reason = `${this.#size} changes wait in the proposer already`;
-      // What was proposed before may have happened, whether or not there is room to find out.
+      // A retried operation may already have taken effect, so its outcome is unknown even if the queue is full.
       return settle(operation === undefined ? { status: 'overloaded', reason } : { status: 'unknown', reason, operation });
     }
-    // Only what is new can be refused.
+    // Only a new operation can be refused.
     const change = operation ?? this.#operationOf(work);
     if (typeof change === 'string') return settle({ status: 'refused', reason: change });
     const deletes = work.change === DELETE;
-    // Persisted before the tombstone is written, so that this is removed whatever happens.
+    // Persist the pending removal before writing the tombstone, so that the tombstone is removed even after a crash.
     if (deletes) this.#deletion.expect(key);
     this.#size++;
     this.#add(key, {
@@ -143,7 +143,7 @@ export class Proposer implements Role<ProposerMessage> {
     });
   }
 
-  /** Or why there is none. */
+  /** Builds the operation, or returns an error message if the change is unknown or building it throws. */
   #operationOf(work: Asked['work']): Operation | string {
     try {
       const closures = isNamed(work) ? this.lookUp(work) : work;
@@ -169,14 +169,14 @@ export class Proposer implements Role<ProposerMessage> {
     this.#lookLater();
   }
 
-  // ── what acceptors say ─────────────────────────────────────────────────────────────────────────────────────────────
+  // ── responses from acceptors ───────────────────────────────────────────────────────────────────────────────────────
 
   surveyed(answer: Surveyed, { node }: Address): void {
     this.#own.surveyed(node, answer);
     this.#takingOver.surveyed(node, answer);
   }
 
-  /** It may have ballots in another term, or for the first time in its life. */
+  /** Called when the proposer may use ballots in a new term, or for the first time in this incarnation. */
   #entered(age: number): void {
     if (age > this.#log.age) this.#log.growOlder(0, age);
     if (this.#ready) {
@@ -212,9 +212,9 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   outdated({ age }: Outdated): void {
-    // A message from before it was made to forget: if it still matters, it is sent again, with the new age.
+    // The rejected message predates the proposer's current age. If it still matters, it is resent with the new age.
     if (age <= this.#log.age) return;
-    // Its data are an old copy, in which it was not made to forget yet.
+    // The proposer's data is an old copy, from before it was made to forget a key.
     this.#log.growOlder(0, age);
     this.#cache.clear();
     for (const work of this.#works.values()) work.fence();
@@ -253,7 +253,7 @@ export class Proposer implements Role<ProposerMessage> {
 
   // ── members ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** The group that decides on the members says who they are, or an acceptor that knows. */
+  /** Handles a membership update from the group that decides the membership, or from an acceptor that knows it. */
   members(told: MembersTold, { node }: Address): void {
     if (!this.#members.learn(told.membership)) return;
     if (node !== this.context.self.node) this.effects.send(this.context.address('caller'), told);

@@ -5,21 +5,21 @@ export type Answer = Pick<Reply, 'status' | 'result'>;
 
 interface Origin {
   floor: number;
-  /** By id; `undefined` while it is under way. */
+  /** The response to each request, by id; `undefined` while the request is in flight. */
   readonly answers: Map<number, Answer | undefined>;
 }
 
-/** The most callers whose requests are remembered. */
+/** Max number of callers whose requests are tracked. */
 const MAX_ORIGINS = 4096;
 
 /**
- * The requests of remote callers in this life of a proposer, and their answers: a request that comes a second time is answered again, but
- * not run again.
+ * Deduplicates the requests of remote callers within one incarnation of a proposer. A repeated request gets the cached response and is not
+ * run again.
  */
 export class Requests {
   readonly #origins = new Map<string, Origin>();
 
-  /** Whether there is no room for this caller. Forgetting others is only safe if the proposer begins another life. */
+  /** True if there is no capacity for this caller. Evicting other callers is safe only if the proposer starts a new incarnation. */
   isFull(from: Address, { caller }: Request): boolean {
     return this.#origins.size >= MAX_ORIGINS && !this.#origins.has(keyOf(from, caller));
   }
@@ -29,8 +29,8 @@ export class Requests {
   }
 
   /**
-   * 'new' if the request must be run, 'too late' if its last moment was before `now`, or its answer if there is one; undefined if there is nothing to
-   * do.
+   * Registers a request. Returns 'new' if it must be run, 'too late' if its deadline has passed at `now`, its cached response if there is
+   * one, or undefined if there is nothing to do.
    */
   take(
     from: Address,
@@ -56,5 +56,8 @@ export class Requests {
   }
 }
 
-/** After a restart a node is another caller. So late copies of the former one's requests are still recognized. */
+/**
+ * Returns the key of a caller. A node gets a new caller id at each restart, so delayed copies of the previous caller's requests are still
+ * recognized.
+ */
 const keyOf = ({ node }: Address, caller: number): string => `${node} ${caller}`;

@@ -6,19 +6,21 @@ import type { Accepted, Promised } from '../messages.js';
 
 const NOTHING = new Uint8Array();
 
-/** Phase 1 of one ballot: who promised it, and the state with the highest vote among them. (`RULES.md` §3.1 and §3.6) */
+/**
+ * Tallies phase 1 of one ballot: the acceptors that promised it, and the state with the highest vote among them. (`RULES.md` §3.1 and §3.6)
+ */
 export class Phase1 {
   readonly #promised = new Set<string>();
   #highest: Ballot = NO_BALLOT;
   #state: Uint8Array = NOTHING;
 
-  /** `first`: votes at lower rounds count no more. */
+  /** Votes at rounds below `first` no longer count. */
   constructor(
     private readonly electorate: Pick<Term['electorate'], 'isPhase1' | 'hasAnswered'>,
     private readonly first = 0,
   ) {}
 
-  /** By `voterKey`. */
+  /** The `voterKey`s of the acceptors that have promised. */
   get promisers(): ReadonlySet<string> {
     return this.#promised;
   }
@@ -27,7 +29,7 @@ export class Phase1 {
     return this.electorate.hasAnswered(node, this.#promised);
   }
 
-  /** The state to go on from, once a quorum has promised. */
+  /** Records a promise. Returns the state to continue from once a quorum has promised. */
   promise(node: string, { accepted, state, by }: Pick<Promised, 'accepted' | 'state' | 'by'>): Uint8Array | undefined {
     const voter = voterKey(node, by);
     if (!this.#promised.has(voter) && accepted.round >= this.first && compareBallots(accepted, this.#highest) > 0) {
@@ -39,10 +41,10 @@ export class Phase1 {
   }
 }
 
-/** Phase 2 of one ballot: who voted, and who has promised the next ballot with it. (`RULES.md` §3.3 and §3.4) */
+/** Tallies phase 2 of one ballot: the acceptors that voted, and which of them also promised the next ballot. (`RULES.md` §3.3 and §3.4) */
 export class Phase2 {
   readonly #accepted = new Set<string>();
-  /** By name. */
+  /** The names of the acceptors that promised the next ballot. */
   readonly promisedNext = new Set<string>();
 
   constructor(
@@ -59,7 +61,7 @@ export class Phase2 {
     if (next.round !== 0 && compareBallots(next, this.next) === 0) this.promisedNext.add(node);
   }
 
-  /** What was proposed is chosen. */
+  /** True if the proposal is chosen. */
   get chosen(): boolean {
     return this.quorum.isPhase2(this.#accepted);
   }
@@ -68,7 +70,7 @@ export class Phase2 {
     return this.#accepted.size === this.quorum.members.length;
   }
 
-  /** The state is chosen, and a phase-1 quorum of those who voted has promised the next ballot: so that needs no phase 1 of its own. */
+  /** True if the state is chosen and a phase-1 quorum of the voters has promised the next ballot, which then needs no phase 1. */
   get prepared(): boolean {
     return this.chosen && this.quorum.isPhase1(this.promisedNext);
   }

@@ -11,40 +11,43 @@ import type { Listed, RegisterMessage, Surveyed } from '../messages.js';
 import { Operation, reject } from '../operation.js';
 import type { Task } from './task.js';
 
-/** Keys that are written again at the same time. */
+/** Max number of keys that are rewritten concurrently. */
 const AT_ONCE = 32;
 
-/** ms for a key to be written again, before others have their turn. */
+/** Timeout in ms for rewriting one key, after which other keys go first. */
 const PATIENCE = 2000;
 
-/** Writes whatever is there again, unchanged. */
+/** The operation that rewrites the current state unchanged. */
 const KEEP: Closures = { change: () => reject('kept'), query: () => undefined };
 
-/** What it needs of its proposer. */
+/** The proposer functions that the key migration needs. */
 interface Proposing {
-  /** There are ballots of this round. */
+  /** Informs the proposer that ballots of this round exist. */
   heard(round: number): void;
   add(key: string, task: Task): void;
 }
 
-/** What one of the old acceptors has told of its keys. */
+/** The progress of one old acceptor's key listing. */
 interface Source {
   readonly voter: string;
   readonly list: number;
-  /** How many of them were told. */
+  /** Number of keys received so far. */
   readonly told: number;
   readonly all: number;
 }
 
-/** One change of members. */
+/** The state of the key migration for one membership change. */
 class Move {
-  /** Acceptors that are ready for ballots of the term. */
+  /** The acceptors that are ready for ballots of the new term. */
   readonly ready = new Set<string>();
-  /** Enough of them are: the terms before it end. */
+  /** True once enough acceptors are ready, so that the earlier terms are being ended. */
   hasBegun = false;
-  /** By node. */
+  /** The listing progress of each old acceptor, by node. */
   readonly sources = new Map<string, Source>();
-  /** The keys that they told of; below, those that are still to be written again, and for which that has just failed. */
+  /**
+   * All keys that the old acceptors have listed. `left` holds the keys still to be rewritten, and `failed` the keys whose rewrite has just
+   * failed.
+   */
   readonly found = new Set<string>();
   readonly left = new Set<string>();
   readonly failed = new Set<string>();
@@ -60,7 +63,7 @@ class Move {
     return this.term.electorate.nodes.filter((node) => !this.term.electorate.hasAnswered(node, this.ready));
   }
 
-  /** Who has told of all its keys. */
+  /** The old acceptors that have listed all their keys. */
   get told(): ReadonlySet<string> {
     return new Set([...this.sources.values()].filter(({ told, all }) => told === all).map(({ voter }) => voter));
   }
@@ -69,16 +72,16 @@ class Move {
     return this.found.size - this.left.size - this.failed.size - this.writing;
   }
 
-  /** Whether every key is found for which something may have been chosen in an earlier term, and is written again. */
+  /** True if every key that may have a value chosen in an earlier term has been found and rewritten. */
   get isDone(): boolean {
     return this.written === this.found.size && this.term.before?.isPhase1(this.told) === true;
   }
 }
 
 /**
- * Takes over the states of all keys from the acceptors before a change of members, so that these may be turned off: when the new ones are
- * ready, a phase-1 quorum of the old ones ends the terms before, and tells which keys it holds. Each of them is written again, unchanged.
- * Whoever comes next may begin anew at any time. (`RULES.md` §3.6)
+ * Key migration for reconfiguration: copies the states of all keys from the old acceptors, so that these may be shut down. Once the new
+ * acceptors are ready, a phase-1 quorum of the old ones ends the earlier terms and lists its keys. Each key is then rewritten unchanged.
+ * Another proposer may restart the migration at any time. (`RULES.md` §3.6)
  */
 export class TakingOver {
   #move: Move | undefined;
@@ -92,7 +95,7 @@ export class TakingOver {
     private readonly proposer: Proposing,
   ) {}
 
-  /** Goes on with it, and answers how far it is. */
+  /** Advances the migration, and reports its progress to the log's leader. */
   takeStates({ membership }: TakeStates, leader: Address): void {
     const { group } = this.context.self;
     this.effects.send(leader, { kind: 'statesTaken', group, era: membership.newest.era, waitsFor: this.#goOn() });
@@ -113,7 +116,7 @@ export class TakingOver {
     const move = this.#move;
     if (move === undefined || move.nonce !== nonce) return;
     const known = move.sources.get(node);
-    // Another list, of another life perhaps, begins anew.
+    // A different listing, possibly from another incarnation of the acceptor, starts at offset 0.
     const told = known?.list === list ? known.told : 0;
     if (from !== told) return;
     move.sources.set(node, { voter: voterKey(node, by), list, told: told + keys.length, all });
@@ -126,7 +129,7 @@ export class TakingOver {
     this.#write(move);
   }
 
-  /** Returns what it waits for, in words; undefined if nothing is left to do. */
+  /** Advances the migration. Returns a human-readable reason why it is incomplete; undefined if nothing is left to do. */
   #goOn(): string | undefined {
     const { newest, settled } = this.members.membership;
     if (settled.era >= newest.era) {
@@ -174,7 +177,8 @@ export class TakingOver {
         unanimous: false,
         settle: ({ status }) => {
           move.writing--;
-          // What was rejected is written back as it was found; at a ballot of this term, since the proposer has heard that it has begun.
+          // A rejected operation writes the state back unchanged. It does so at a ballot of this term, since the proposer knows that the
+          // term has started.
           if (status !== 'rejected') move.failed.add(key);
           else if (move === this.#move) this.#write(move);
         },

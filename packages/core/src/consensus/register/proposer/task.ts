@@ -2,13 +2,13 @@ import type { Ballot } from '../../ballot.js';
 import type { Settlement } from '../messages.js';
 import type { Operation } from '../operation.js';
 
-/** An operation that a proposer works on, and for which somebody waits. */
+/** An operation that a proposer is working on, with its deadline and completion callback. */
 export interface Task {
   readonly operation: Operation;
-  /** On this node's clock. */
+  /** The task's deadline, on this node's clock. */
   readonly deadline: number;
-  /** Every acceptor must vote for it, not just a quorum. */
+  /** True if every acceptor must vote for the operation, not just a quorum. */
   readonly unanimous: boolean;
-  /** `ballot`: the one at which its state was chosen, if it was. */
+  /** Delivers the outcome. `ballot` is the ballot at which the state was chosen, if it was. */
   readonly settle: (settlement: Settlement, ballot?: Ballot) => void;
 }
