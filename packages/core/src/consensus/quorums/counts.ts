@@ -2,16 +2,16 @@ import type { Quorums } from '../quorum.js';
 import { named } from './named.js';
 import { describeGap, refuse, wholeNumber } from './refuse.js';
 
-/** How many acceptors are a quorum. */
+/** The number of acceptors in a quorum of each phase. */
 export interface Counts {
   readonly phase1: number;
   readonly phase2: number;
 }
 
 /**
- * Any `phase1` acceptors are a phase-1 quorum, any `phase2` a phase-2 quorum. Together the two numbers must be more than there are
- * acceptors. With a small `phase2`, commands wait for fewer acceptors and are on fewer disks, but elections need more acceptors. (Howard,
- * Malkhi & Spiegelman, Flexible Paxos §3)
+ * Flexible quorums by size: any `phase1` acceptors are a phase-1 quorum, and any `phase2` acceptors a phase-2 quorum. The sum of the two
+ * must exceed the number of acceptors. With a small `phase2`, commands wait for fewer acceptors and are stored on fewer disks, but
+ * elections need more acceptors. (Howard, Malkhi & Spiegelman, Flexible Paxos §3)
  */
 export const counts = (given: Counts): Quorums =>
   named('counts', given, (members) => {
@@ -31,7 +31,10 @@ export const counts = (given: Counts): Quorums =>
     };
   });
 
-/** Whether a set has at least `needed` of `members`: the `isPhase1` or `isPhase2` of a system that counts. */
+/**
+ * Returns a predicate that is true if a set contains at least `needed` of `members`. It serves as `isPhase1` or `isPhase2` of a size-based
+ * quorum system.
+ */
 export const atLeast =
   (members: readonly string[], needed: number) =>
   (nodes: ReadonlySet<string>): boolean => {

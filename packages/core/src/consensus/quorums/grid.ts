@@ -3,9 +3,9 @@ import { named } from './named.js';
 import { onlyMembers, refuse } from './refuse.js';
 
 /**
- * Acceptors in rows of equal length: a whole column is a phase-1 quorum, a whole row a phase-2 quorum, and each row crosses each
- * column. So commands wait for a row, and an election for one acceptor of each. (Cheung, Ammar & Ahamad, The Grid Protocol, 1992;
- * Howard, Malkhi & Spiegelman, Flexible Paxos §3)
+ * Grid quorums. The acceptors are arranged in rows of equal length; a full column is a phase-1 quorum, a full row is a phase-2 quorum, and
+ * every row crosses every column. Commands therefore wait for one row, and an election for one acceptor of each row. (Cheung, Ammar &
+ * Ahamad, The Grid Protocol, 1992; Howard, Malkhi & Spiegelman, Flexible Paxos §3)
  */
 export const grid = (rows: readonly (readonly string[])[]): Quorums =>
   named('grid', rows, (members) => {

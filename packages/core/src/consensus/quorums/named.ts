@@ -2,20 +2,27 @@ import type { QuorumRule } from '../../replication/membership.js';
 import type { QuorumSystem, Quorums } from '../quorum.js';
 import { refuse } from './refuse.js';
 
-/** On a rule that other nodes can make again: its name, and what it was given. The same in every copy of this package. */
+/**
+ * The property under which a serializable quorum rule stores its name and arguments. The symbol is shared by all copies of this package.
+ */
 const NAME = Symbol.for('@synod/core/quorums/name');
 
-/** The rule `make`, which every node makes of its name and what it was given: that must be plain JSON. */
+/** Tags the quorum rule `make` with a name and arguments from which every node can rebuild it. `given` must be plain JSON. */
 export const named = <Q extends Quorums>(name: string, given: unknown, make: Q): Q =>
   Object.assign(make, { [NAME]: { name, ...(given !== undefined && { given }) } satisfies QuorumRule });
 
-/** How the log tells a rule; undefined of a function of the user's own, which other nodes might not have. */
+/**
+ * Returns the serializable form of a rule, as stored in the log; undefined for a user-defined function, which other nodes might not have.
+ */
 export const nameOf = (rule: Quorums): QuorumRule | undefined => (rule as { readonly [NAME]?: QuorumRule })[NAME];
 
-/** Rules by name: each makes one of what it is given. */
+/** Quorum rule factories by name. Each builds a rule from its arguments. */
 export type Rules = Readonly<Record<string, (given: never) => Quorums>>;
 
-/** Throws `ConfigurationError` (`BAD_QUORUMS`) if there is no such rule, or it does not take what it is given. */
+/**
+ * Rebuilds a rule from its serialized form. Throws `ConfigurationError` (`BAD_QUORUMS`) if the name is unknown or the arguments are
+ * invalid.
+ */
 export const ruleOf = ({ name, given }: QuorumRule, rules: Rules): Quorums => {
   const make = Object.hasOwn(rules, name) ? rules[name] : undefined;
   if (make === undefined) {
@@ -26,11 +33,12 @@ export const ruleOf = ({ name, given }: QuorumRule, rules: Rules): Quorums => {
 };
 
 /**
- * Makes the quorums of the acceptors of a group whose members can change: by the rule that its log names, or by that which the group was given.
- * Throws `ConfigurationError` (`BAD_QUORUMS`).
+ * Builds the quorum system of a reconfigurable group, from the rule named in its log or else the rule that the group was given. Throws
+ * `ConfigurationError` (`BAD_QUORUMS`).
  */
 export type GroupQuorums = (acceptors: readonly string[], rule?: QuorumRule) => QuorumSystem;
 
+/** Creates a `GroupQuorums` that resolves named rules through `rules`, and falls back to `given`. */
 export const groupQuorums =
   (quorumsOf: (acceptors: readonly string[], rule?: Quorums) => QuorumSystem, rules: Rules, given?: Quorums): GroupQuorums =>
   (acceptors, rule) =>

@@ -4,12 +4,12 @@ import { gapOf } from './gap.js';
 import { majority } from './majority.js';
 import { describeGap, refuse } from './refuse.js';
 
-/** Makes a group's quorums; by default `majority`. */
+/** Container token for a group's quorum rule; the default is `majority`. */
 export const QUORUMS = Symbol.for('@synod/core/quorums') as ServiceIdentifier<Quorums>;
 
 /**
- * The quorums of a group, as a part of it: `group('counters', multiPaxos(), counter, quorums(counts({ phase1: 4, phase2: 2 })))`.
- * Every node of the group must be given the same; nodes with others do not understand each other.
+ * The part that sets a group's quorum rule: `group('counters', multiPaxos(), counter, quorums(counts({ phase1: 4, phase2: 2 })))`. Every
+ * node of the group must be given the same rule; nodes with different rules cannot communicate.
  */
 export const quorums = (rule: Quorums): ContainerModule =>
   new ContainerModule(({ bind }) => {
@@ -17,8 +17,8 @@ export const quorums = (rule: Quorums): ContainerModule =>
   });
 
 /**
- * The quorums of these acceptors. Throws `ConfigurationError` (`BAD_QUORUMS`), also if a user's own rule makes none, or two that do not
- * overlap.
+ * Builds and validates the quorum system for `acceptors`. Throws `ConfigurationError` (`BAD_QUORUMS`), also if a user-defined rule has no
+ * quorum, or has quorums that do not intersect.
  */
 export const quorumsOf = (acceptors: readonly string[], rule: Quorums = majority): QuorumSystem => {
   const system = rule(acceptors);

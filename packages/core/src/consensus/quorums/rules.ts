@@ -5,5 +5,5 @@ import type { Rules } from './named.js';
 import { sets } from './sets.js';
 import { weighted } from './weighted.js';
 
-/** The rules that the log of Multi-Paxos can name. Once released, a name goes on meaning the same. */
+/** The quorum rules that a Multi-Paxos log can refer to by name. The meaning of a released name must never change. */
 export const RULES: Rules = { majority: () => majority, counts, weighted, grid, sets };

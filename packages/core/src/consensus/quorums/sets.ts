@@ -2,13 +2,13 @@ import type { Quorums } from '../quorum.js';
 import { named } from './named.js';
 import { describeGap, onlyMembers, refuse } from './refuse.js';
 
-/** The smallest quorums, one by one. Every set that contains one of them is a quorum too. */
+/** An explicit list of the minimal quorums of each phase. Every superset of a quorum is a quorum too. */
 export interface Sets {
   readonly phase1: readonly (readonly string[])[];
   readonly phase2: readonly (readonly string[])[];
 }
 
-/** The quorums are those that are listed: each of phase 1 must have an acceptor in common with each of phase 2. */
+/** Explicitly listed quorums. Every phase-1 quorum must intersect every phase-2 quorum. */
 export const sets = ({ phase1, phase2 }: Sets): Quorums =>
   named('sets', { phase1, phase2 }, (members) => {
     for (const [phase, quorums] of Object.entries({ phase1, phase2 })) {
@@ -34,7 +34,7 @@ export const sets = ({ phase1, phase2 }: Sets): Quorums =>
     };
   });
 
-/** The same for the same sets in any order. */
+/** Returns a canonical string for the sets, independent of their order. */
 const textOf = (quorums: Sets['phase1']): string =>
   quorums
     .map((quorum) => [...new Set(quorum)].sort().join(','))

@@ -1,6 +1,6 @@
 import type { QuorumSystem } from '../quorum.js';
 
-/** The quorums of acceptors where this node cannot tell them: nothing is one, so it decides nothing with them. */
+/** A placeholder for a quorum system that this node cannot construct. No set is a quorum, so the node decides nothing with it. */
 export class UnknownQuorums implements QuorumSystem {
   constructor(
     readonly members: readonly string[],
@@ -16,7 +16,7 @@ export class UnknownQuorums implements QuorumSystem {
     return false;
   }
 
-  /** For protocols whose quorums can do more. */
+  /** Always false. Provided for protocols whose quorum systems also have fast quorums. */
   isFast(): boolean {
     return false;
   }

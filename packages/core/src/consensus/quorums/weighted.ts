@@ -5,17 +5,20 @@ import { describeGap, onlyMembers, refuse, wholeNumber } from './refuse.js';
 
 /** The weight of each acceptor, and the weight that a quorum needs. */
 export interface Weights {
-  /** For every acceptor, a whole number from 1. */
+  /** The weight of every acceptor, a positive integer. */
   readonly weights: Readonly<Record<string, number>>;
-  /** By default more than half of the total weight. */
+  /** The weight of a phase-1 quorum; by default more than half of the total. */
   readonly phase1?: number;
-  /** By default more than half of the total weight. */
+  /** The weight of a phase-2 quorum; by default more than half of the total. */
   readonly phase2?: number;
 }
 
 const HEAVIEST = 1_000_000;
 
-/** Acceptors are a quorum of a phase if together they weigh as much as it needs. (Gifford, Weighted Voting for Replicated Data, §2) */
+/**
+ * Weighted quorums: a set of acceptors is a quorum if its total weight reaches the phase's threshold. (Gifford, Weighted Voting for
+ * Replicated Data, §2)
+ */
 export const weighted = ({ weights, phase1, phase2 }: Weights): Quorums =>
   named('weighted', { weights, phase1, phase2 }, (members) => {
     onlyMembers('weighted: weights', Object.keys(weights), members);
@@ -40,8 +43,8 @@ export const weighted = ({ weights, phase1, phase2 }: Weights): Quorums =>
   });
 
 /**
- * Quorums may overlap even if their weights together are not above the total: with three acceptors of weight 3, weights of 4 and 5 both
- * need two acceptors. So the sets themselves are checked.
+ * Checks intersection on the actual sets. Quorums may intersect even if the sum of the thresholds does not exceed the total weight: with
+ * three acceptors of weight 3, thresholds of 4 and 5 both need two acceptors.
  */
 const check = (system: QuorumSystem, [phase1, phase2]: readonly [number, number], whole: number): void => {
   const gap = gapOf(system);
