@@ -2,19 +2,19 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { NodeFacts } from '../leader/node-facts.js';
 import type { MultiPaxosOptions } from '../options.js';
 
-/** In units of the option `retry`: how long a node that is responsive may take to report its format. */
+/** Time, in multiples of the `retry` option, that a responsive node may take to report its format. */
 const RESPONSIVE_RETRIES = 2;
-/** The same for a node that sends nothing at all. */
+/** Time, in multiples of the `retry` option, to wait for a node that sends nothing at all. */
 const SILENT_RETRIES = 32;
 
 /**
- * Chooses the format of a new log: the newest that all nodes support. The first release does not answer the question for its format, so
- * silence is ambiguous. A node counts as that release only if it sends other messages meanwhile. A silent node is slow or down: the leader
- * waits for it, and finally starts without it.
+ * Chooses the format of a new log: the newest that all nodes support. The first release does not answer format queries, so silence is
+ * ambiguous. A node is assumed to run that release only if it sends other messages meanwhile. A completely silent node is slow or down: the
+ * leader waits for it, and eventually starts without it.
  */
 export class FirstFormat {
   readonly #startedAt: number;
-  /** By node, when it first responded to a heartbeat. */
+  /** By node, the time at which it first responded to a heartbeat. */
   readonly #respondingSince = new Map<string, number>();
   readonly #responsive = new Set<string>();
 
@@ -33,7 +33,10 @@ export class FirstFormat {
     if (now - since >= RESPONSIVE_RETRIES * this.options.retry) this.#responsive.add(node);
   }
 
-  /** Undefined while the leader must wait. `programsAgree`: all learners have reported the same version of the state machine. */
+  /**
+   * Returns the format, or undefined while the leader must wait. `programsAgree` is true if all learners have reported the same state
+   * machine version.
+   */
   choose(acceptors: readonly string[], learners: readonly string[], programsAgree: boolean): number | undefined {
     const { context, facts, options } = this;
     const missing = facts.missing([...new Set([...acceptors, ...learners])], options.format);
@@ -41,7 +44,7 @@ export class FirstFormat {
     if (retries < RESPONSIVE_RETRIES && (missing.length > 0 || !programsAgree)) return undefined;
     const isKnown = (node: string): boolean => facts.answers(node) || this.#responsive.has(node);
     if (retries < SILENT_RETRIES && !missing.every(isKnown)) return undefined;
-    // A node that only learns gets no heartbeats.
+    // A node that is only a learner gets no heartbeats.
     const older = missing.filter((node) => isKnown(node) || (!acceptors.includes(node) && facts.hasReportedProgress(node)));
     const silent = missing.filter((node) => !older.includes(node));
     const format = older.length === 0 ? options.format : Math.min(options.format, facts.commonFormat(older));

@@ -5,20 +5,23 @@ import { thrownText } from '../../../replication/thrown.js';
 import type { Roster } from '../members/roster.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
-/** ms between two messages that this program knows a newer version than the one in force: the first ones, and later ones. */
+/**
+ * Interval in ms between announcements that this program supports a newer version than the active one: for the first `FIRST` announcements,
+ * and for later ones.
+ */
 const TELL_EVERY = { first: 500, later: 5000 };
 const FIRST = 20;
-/** ms after a start with data until the migration is tried: before, the learner may not know what else was chosen. */
+/** Delay in ms before the trial migration after a start with existing data. Until then, the learner may not know of all chosen entries. */
 const FIRST_TRY = 2000;
 /**
- * ms until the migration is tried again, whatever came of it: the state may be another by then. That of a large state holds up the node for a moment, as
- * the switch will.
+ * Interval in ms between trial migrations, whatever their outcome, since the state may have changed. Migrating a large state stalls the
+ * node briefly, as the real switch will.
  */
 const TRY_AGAIN = { small: 10_000, large: 60_000 };
 
-/** Tells the leaders that this program knows a newer version of the state machine than the one in force, until the log goes to that. */
+/** Announces to the leaders that this program supports a newer state machine version than the active one, until the log switches to it. */
 export class ProgramVersion {
-  /** Whether the migration did not throw when it was last tried. */
+  /** True if the last trial migration did not throw. */
   #worked = false;
   #told = 0;
   #tryAt: number;
@@ -33,7 +36,7 @@ export class ProgramVersion {
     this.#tryAt = replica.next === 0 ? Number.NEGATIVE_INFINITY : context.now() + FIRST_TRY;
   }
 
-  /** By timer, too. */
+  /** Announces the newer version, if there is one and its trial migration succeeds. Repeats on a timer. */
   tell(): void {
     const { version, newestVersion } = this.replica;
     if (newestVersion <= version) return;
@@ -44,7 +47,7 @@ export class ProgramVersion {
       this.effects.send(this.context.address('leader', node), { kind: 'canExecute', version: newestVersion, waits });
   }
 
-  /** Whether it would, as far as that can be tried: at the switch, a throw would stop every node. */
+  /** True if the migration succeeds in a trial run. An exception at the real switch would stop every node. */
   get #migrates(): boolean {
     const now = this.context.now();
     if (now < this.#tryAt || this.catchingUp.behind > 0) return this.#worked;
@@ -58,7 +61,7 @@ export class ProgramVersion {
       this.context.logger.warn(reason);
     }
     const again = this.replica.isSmall ? TRY_AGAIN.small : TRY_AGAIN.large;
-    // The log may not be a new one after all.
+    // Retry soon if nothing is executed yet, since the log may turn out not to be new.
     this.#tryAt = now + (this.replica.next === 0 ? FIRST_TRY : again);
     return this.#worked;
   }

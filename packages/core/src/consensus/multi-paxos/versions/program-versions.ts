@@ -3,10 +3,10 @@ import type { Peers } from '../leader/peers.js';
 import type { CanExecute } from '../messages.js';
 import type { Placement } from '../placement.js';
 
-/** ms for which what a learner said is valid: it says so again within half of that. */
+/** Time in ms after which a learner's announcement expires. The learner repeats it within half that time. */
 const LASTS = 10_000;
 
-/** Which versions of the state machine the programs of the learners know, while some know one that is not in force. */
+/** Tracks which state machine versions the learners' programs support, while some support a version that is not active yet. */
 export class ProgramVersions {
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'pulseOf'>,
@@ -18,22 +18,22 @@ export class ProgramVersions {
     this.peers.of(node).program = { version, waits, at: this.context.now(), life: this.#lifeOf(node) };
   }
 
-  /** The newest that all learners have lately said to know. */
+  /** The newest version that all learners have recently announced. */
   get common(): number {
     return Math.min(...this.#known);
   }
 
-  /** Whether all learners know the same versions, as far as they have said. */
+  /** True if all learners support the same versions, according to their announcements. */
   get areSame(): boolean {
     return Math.max(...this.#known) === this.common;
   }
 
-  /** Whether somebody wants to wait for the word of an operator. */
+  /** True if some learner wants the switch to wait for an operator's approval. */
   get waits(): boolean {
     return [...this.peers.all].some(([, { program }]) => program?.waits);
   }
 
-  /** A node that has started again may run an older program. */
+  /** Returns the node's incarnation. A node that has restarted may run an older program. */
   #lifeOf(node: string): number | undefined {
     return this.context.pulseOf?.(node)?.life;
   }

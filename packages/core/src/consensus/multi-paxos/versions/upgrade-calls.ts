@@ -4,13 +4,13 @@ import { endOfCall } from '../../call-options.js';
 import type { Settle } from '../../calls/settle.js';
 import type { Upgrade, Upgraded } from '../messages.js';
 
-/** What the client needs of its node. */
+/** The node functions that the client needs. */
 interface Door {
   now(): number;
   send(message: Upgrade): void;
 }
 
-/** Calls for the newest format of the log. One answer is for all that wait. */
+/** Client-side calls to upgrade the log to the newest format. One response settles all pending calls. */
 export class UpgradeCalls {
   readonly #waiting: Settle[] = [];
 
@@ -23,7 +23,7 @@ export class UpgradeCalls {
     });
   }
 
-  /** What the proposer says. */
+  /** Settles all pending calls with the proposer's response. */
   told({ isDone, known }: Upgraded): void {
     for (const { resolve, reject } of this.#waiting.splice(0))
       if (known === undefined)
@@ -50,7 +50,7 @@ export class UpgradeCalls {
         );
   }
 
-  /** The node stops. */
+  /** Rejects all pending calls because the node is stopping. */
   stop(error: Error): void {
     for (const { reject } of this.#waiting.splice(0)) reject(error);
   }

@@ -3,13 +3,13 @@ import type { Effects } from '../../../actor/effect.js';
 import type { FormatIs, MultiPaxosMessage, Upgrade, Upgraded } from '../messages.js';
 import type { LeaderBelief } from '../proposer/leader-belief.js';
 
-/** An operator's request for the newest log format: asks the leader repeatedly, until the log has it. */
+/** An operator's pending log format upgrade at a proposer. Resends the request to the leader until the log has the newest format. */
 export class UpgradeUnderWay {
   #deadline: number | undefined;
   #askAt = 0;
   #known: Upgraded['known'];
 
-  /** `format`: the newest that this node may use. `retry` in ms. */
+  /** `options.format` is the newest format that this node may use. `options.retry` is the resend interval in ms. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -21,21 +21,21 @@ export class UpgradeUnderWay {
     return this.#deadline !== undefined;
   }
 
-  /** A second request joins the first. */
+  /** Starts an upgrade. A second request joins the pending one. */
   begin({ deadline }: Upgrade): void {
     this.#deadline = Math.max(deadline, this.#deadline ?? 0);
     this.look(this.context.now());
   }
 
-  /** The leader's answer. */
+  /** Handles the leader's response. */
   formatIs({ format, missing }: FormatIs): void {
-    // What was told too late for one call is not told to the next: the format may be another by then.
+    // Do not keep a late response for the next call, since the format may have changed by then.
     if (this.#deadline === undefined) return;
     this.#known = { format, missing };
     if (format >= this.options.format) this.#end(true);
   }
 
-  /** By timer. */
+  /** Called periodically. Resends the request when due, or ends it at its deadline. */
   look(now: number): void {
     if (this.#deadline === undefined) return;
     if (now >= this.#deadline) return this.#end(false);

@@ -2,12 +2,12 @@ import { map, type Observable } from 'rxjs';
 import { RefusedError } from '../../../errors.js';
 import type { SubmitOptions } from '../../../replication/client.js';
 
-/** Holds back commands that need a version of the state machine which is not in force, as far as this client knows. */
+/** Holds back commands that need a state machine version which, as far as this client knows, is not active yet. */
 export class VersionGate {
-  /** Versions never go down. */
+  /** The highest version known to be active. Versions never decrease. */
   #inForce = 1;
 
-  /** `needs`: which version a command needs. `ask` reads which one is in force. */
+  /** `needs` returns the version that a command requires. `ask` reads the active version. */
   constructor(
     private readonly needs: (command: unknown) => number,
     private readonly ask: (options?: SubmitOptions) => Observable<number>,
@@ -17,7 +17,10 @@ export class VersionGate {
     return this.needs(command) > this.#inForce;
   }
 
-  /** Emits once the command may be sent, or ends with a `RefusedError`. No promise is in it: in simulations, time stands still until one is settled. */
+  /**
+   * Emits once the command may be sent, or errors with a `RefusedError`. Uses no promises, because in simulations time is paused until a
+   * promise settles.
+   */
   open$(command: unknown, options?: SubmitOptions): Observable<void> {
     return this.ask(options).pipe(
       map((inForce) => {
