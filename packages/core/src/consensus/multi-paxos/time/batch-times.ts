@@ -5,22 +5,25 @@ import type { MultiPaxosOptions } from '../options.js';
 import type { Batch } from '../proposer/outstanding.js';
 import { LastLogTimes, type LastMoment, LastMoments } from './last-moments.js';
 
-/** What a request says of its commands, and until when they may be proposed. */
+/** The payload of a request, with the ballot and deadline under which it may be proposed. */
 export type Sent = Pick<Request, 'payload' | 'ballot' | 'until'>;
 
 const NOTHING = new Uint8Array();
 
 /**
- * Until when the batches of a proposer may have an effect: each request says so, in the time of the leader that it is meant for, or in log time, by which
- * older leaders judge, and others than the leader. (`RULES.md` §4.6)
+ * Computes the deadlines after which a proposer's batches can no longer take effect. Each request carries its deadline, either on the
+ * target leader's clock or in log time. Log time is used by older leaders and by receivers other than the leader. (`RULES.md` §4.6)
  */
 export class BatchTimes {
   readonly #lastMoments: LastMoments;
   readonly #lastLogTimes: LastLogTimes;
-  /** Nodes that have said how long they lead; and those that did not answer, perhaps since their version does not know what was asked. */
+  /**
+   * `#reigns`: nodes that have reported their time in office. `#old`: nodes that did not respond, possibly because their version does not
+   * support the request.
+   */
   readonly #reigns = new Set<string>();
   readonly #old = new Set<string>();
-  /** Whether the log has a format that no such version knows. */
+  /** True if the log has a format that none of these older versions supports. */
   #areAllNew = false;
 
   constructor(options: Pick<MultiPaxosOptions, 'clockDrift' | 'election'>) {
@@ -28,22 +31,22 @@ export class BatchTimes {
     this.#lastLogTimes = new LastLogTimes(options);
   }
 
-  /** ms after its caller gave up at its deadline, when a command has happened or never will. */
+  /** Time in ms after a caller's deadline by which its command has either taken effect or never will. */
   get settledIn(): number {
     return this.#lastMoments.settledIn;
   }
 
-  /** Whether replies tell the log time: from format 2 on. */
+  /** True if replies carry the log time, which they do from format 2 on. */
   get areKnown(): boolean {
     return this.#lastLogTimes.areKnown;
   }
 
-  /** A reply has told the log time. */
+  /** Records the log time from a reply received at `at`. */
   told(time: number, at: number): void {
     this.#lastLogTimes.told(time, at);
   }
 
-  /** A leader tells how long it leads. False if a later one is known. */
+  /** Records a leader's time in office. Returns false if a later leader is known. */
   reignIs(reign: ReignIs, at: number): boolean {
     const { node } = ballotNamed(reign.ballot);
     this.#reigns.add(node);
@@ -52,22 +55,22 @@ export class BatchTimes {
     return this.#lastMoments.told(reign, at);
   }
 
-  /** That leader did not answer. Perhaps it does not know what it was sent. */
+  /** Records that `leader` did not respond, possibly because it does not support the request. */
   isSilent(leader: string): void {
     if (!this.#reigns.has(leader)) this.#old.add(leader);
   }
 
   /**
-   * Whether there is an end to the time in which copies of the batch may have an effect. Where replies tell no log time, the log has format 1, in which
-   * nothing can be too late: a copy from then may always come.
+   * True if there is a time limit for copies of the batch to take effect. If replies carry no log time, the log has format 1, which has no
+   * deadlines, so a copy sent then may take effect at any time.
    */
   hasEnd({ until }: Batch): boolean {
     return this.areKnown && until !== Number.POSITIVE_INFINITY;
   }
 
   /**
-   * What the leader is sent that judges by its own clock; undefined if it judges by log time. After its deadline nobody wants a batch to happen any more,
-   * but only to know whether it has.
+   * Returns the request fields for a leader that checks deadlines on its own clock; undefined if it uses log time. After the batch's
+   * deadline, the request only asks for the outcome.
    */
   byLeader(batch: Batch): (Sent & LastMoment) | undefined {
     const moment = this.#lastMoments.of(batch.deadline);
@@ -82,23 +85,29 @@ export class BatchTimes {
     return { payload: batch.payload, ...batch.last };
   }
 
-  /** For those that judge by log time. If that has fallen back since, this moment has passed in any case. */
+  /**
+   * Returns the request fields for receivers that check deadlines against log time. Well after the deadline, `until` is 0, which has passed
+   * even if log time has fallen back since.
+   */
   byLogTime(batch: Batch): Sent {
-    // Copies that were sent before any log time was known have no end.
+    // Copies sent before any log time was known have no deadline.
     batch.until ??= this.#lastLogTimes.of(batch.deadline) ?? Number.POSITIVE_INFINITY;
     if (batch.until === Number.POSITIVE_INFINITY) return { payload: batch.payload };
     const isOver = batch.sentAt >= batch.deadline + this.settledIn / 2;
     return { payload: batch.payload, until: isOver ? 0 : batch.until };
   }
 
-  /** The leader has refused what it was sent last: it was meant for another ballot, or came too late and may still be wanted. */
+  /**
+   * True if the leader has refused the batch's last request: it named another ballot, or arrived too late although its callers may still be
+   * waiting.
+   */
   isRefused({ named, sentAt, deadline }: Batch, { ballot, time }: ReignIs): boolean {
     return named !== undefined && (named.ballot !== ballot || (named.until < time && sentAt < deadline));
   }
 
   /**
-   * A copy of the batch came too late at log time `time`. Whether none will have an effect: not if one was sent for a later ballot, or is judged by log
-   * time and still in time.
+   * True if no copy of the batch can take effect any more, given that one was too late at log time `time`. False if a copy was sent for a
+   * later ballot, or one that is checked against log time has not expired.
    */
   isOver({ last, lateAt, until }: Batch, time: number): boolean {
     // conclude: it has sent the commands to no higher ballot than the answer tells

@@ -6,15 +6,16 @@ import type { Phase2 } from '../leader/phase-2/phase-2.js';
 import type { LeaderTime } from './log-time.js';
 
 /**
- * What an active leader does when an operator says that the clocks are right: it asks for them anew, since machines may have been suspended
- * after they told them, sets log time forward, and has that chosen, so that later leaders go on from there.
+ * Resyncs log time to the wall clocks at an active leader, when an operator confirms that the clocks are correct. Polls the clocks again,
+ * since machines may have been suspended after their last report. Then steps log time forward and commits that to the log, so that later
+ * leaders continue from there.
  */
 export class BelievedClocks {
   #askedAt: number | undefined;
-  /** By how many ms log time went forward, and the slot after the entry that says so. */
+  /** The step in ms by which log time moved forward, and the slot after the entry that records it. */
   #set: { readonly by: number; readonly end: number } | undefined;
 
-  /** `propose`: writes the log time to the log. */
+  /** `propose` writes the current log time to the log. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects,
@@ -24,7 +25,7 @@ export class BelievedClocks {
     private readonly propose: () => void,
   ) {}
 
-  /** Whether it waits for others. */
+  /** True while a resync is waiting for other nodes. */
   get isBusy(): boolean {
     return this.#askedAt !== undefined || this.#set !== undefined;
   }
@@ -35,7 +36,7 @@ export class BelievedClocks {
     this.known.facts.askClocks();
   }
 
-  /** Called with each heartbeat. */
+  /** Advances a pending resync. Called on each heartbeat. */
   look(): void {
     if (this.#askedAt !== undefined) this.#setForward(this.known.clocks.timeSince(this.#askedAt));
     if (this.#set === undefined || this.phase2.commit < this.#set.end) return;

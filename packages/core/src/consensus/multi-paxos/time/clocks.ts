@@ -4,18 +4,18 @@ import { lowerMedian } from '../../log-clock.js';
 import type { Peer, Peers } from '../leader/peers.js';
 import type { Placement } from '../placement.js';
 
-/** ms for which a clock counts. Later it may have been set. */
+/** Time in ms for which a clock reading is valid. After that, the clock may have been adjusted. */
 const LASTS = 5000;
-/** ms after which those of a majority will do. */
+/** Time in ms after which the readings of a majority suffice. */
 const ENOUGH = 500;
-/** A clock that differs from the others by this much is reported, ms. */
+/** Clock skew in ms at which a node's clock is reported as wrong. */
 export const OFF = 2000;
 
 type Facts = NonNullable<Peer['facts']>;
 
-/** What the clocks of the acceptors say to a leader, together: so that one wrong clock is outvoted. */
+/** Combines the acceptors' wall clocks at a leader, so that one wrong clock is outvoted, and reports clock skew. */
 export class Clocks {
-  /** The time of day minus this node's monotonic clock; undefined while too few have answered. */
+  /** The cluster's wall-clock time minus this node's monotonic clock; undefined while too few acceptors have responded. */
   #clock: number | undefined;
 
   constructor(
@@ -26,14 +26,17 @@ export class Clocks {
   ) {}
 
   /**
-   * The time of day, ms since 1970: the lower median of the acceptors' clocks. Until a majority has answered, whatever the quorums are, it is the
-   * clock of this node.
+   * The cluster's wall-clock time in ms since the Unix epoch: the lower median of the acceptors' clocks. Falls back to this node's clock
+   * until a majority has responded, regardless of the quorum system.
    */
   get time(): number {
     return this.#clock === undefined ? this.context.wallClock() : this.#clock + this.context.now();
   }
 
-  /** The time of day by the clocks that were told since `at`: all of them, or after a while those of a majority. Undefined until then. */
+  /**
+   * Returns the wall-clock time based only on readings received since `at`. Undefined until all acceptors have responded or, after `ENOUGH`
+   * ms, a majority.
+   */
   timeSince(at: number): number | undefined {
     const now = this.context.now();
     const told = this.#toldSince(at);
@@ -41,7 +44,7 @@ export class Clocks {
     return clock === undefined ? undefined : clock + now;
   }
 
-  /** A node has told its clock. */
+  /** Recomputes the time and checks for skew after node `by` has reported its clock. */
   told(by: string): void {
     if (!this.placement.acceptors.includes(by)) return;
     const told = this.#toldSince(this.context.now() - LASTS);
@@ -61,12 +64,12 @@ export class Clocks {
     return this.placement.acceptors.flatMap((node) => this.peers.of(node).facts ?? []).filter((facts) => facts.at >= at);
   }
 
-  /** The lower median of these clocks; undefined unless a majority of the acceptors has told them. */
+  /** Returns the lower median of the readings; undefined unless they come from a majority of the acceptors. */
   #medianOf(told: readonly Facts[]): number | undefined {
     return 2 * told.length > this.placement.acceptors.length ? lowerMedian(told.map(({ clock }) => clock)) : undefined;
   }
 
-  /** Reports once that a clock is wrong, and once that it is right again. */
+  /** Emits one event when a node's clock becomes wrong, and one when it is correct again. */
   #judge(node: string, by: number): void {
     const peer = this.peers.of(node);
     const isOff = Math.abs(by) >= OFF;

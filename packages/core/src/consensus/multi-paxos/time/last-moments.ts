@@ -3,20 +3,23 @@ import { SLOWEST } from '../../log-clock.js';
 import type { ReignIs } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 
-/** In election timeouts, how long after its caller gave up a command may have an effect: then the next leader has begun without it. */
+/**
+ * Number of election timeouts after a caller's deadline during which its command may still take effect. By then the next leader has started
+ * without it.
+ */
 const SETTLED = 2;
 
 type Reign = Omit<ReignIs, 'kind'>;
 
-/** Under which ballot a request may be proposed, and until when: in ms since its leader began. */
+/** The ballot under which a request may be proposed, and its deadline in ms since that ballot's leader took office. */
 export interface LastMoment {
   readonly ballot: string;
   readonly until: number;
 }
 
 /**
- * Until when commands may be proposed: their callers are told how long after giving up nothing can happen any more. The leader judges that by
- * its own clock, and tells how long it has led. (`RULES.md` §4.6)
+ * Computes proposal deadlines on the leader's clock, so that callers can be given a time after which a timed-out command can no longer take
+ * effect. The leader enforces the deadlines on its own clock, and reports its time in office. (`RULES.md` §4.6)
  */
 export class LastMoments {
   #told: (Reign & { readonly at: number }) | undefined;
@@ -26,28 +29,28 @@ export class LastMoments {
     this.#drift = Math.min(options.clockDrift, 0.5);
   }
 
-  /** ms after its caller gave up at its deadline, when a command has happened or never will. */
+  /** Time in ms after a caller's deadline by which its command has either taken effect or never will. */
   get settledIn(): number {
     return SETTLED * this.options.election.most;
   }
 
-  /** This came at `at`. False if a later leader is known. */
+  /** Records a leader's time in office, received at `at`. Returns false if a later leader is known. */
   told({ ballot, time, format }: Reign, at: number): boolean {
     const known = this.reignAt(at);
     if (known !== undefined && isLowerBallot(ballot, known.ballot)) return false;
-    // What was long on its way says less.
+    // Ignore a delayed report, which gives a weaker bound.
     if (ballot !== known?.ballot || time > known.time) this.#told = { ballot, time, format, at };
     return true;
   }
 
-  /** The clock of the leader shows that much at least; undefined while none has told how long it leads. */
+  /** Returns a lower bound on the leader's time in office at local time `now`; undefined until a leader has reported it. */
   reignAt(now: number): Reign | undefined {
     if (this.#told === undefined) return undefined;
     const { ballot, time, format, at } = this.#told;
     return { ballot, time: whole(time + (now - at) * (1 - 2 * this.#drift)), format };
   }
 
-  /** Of a request whose caller gives up at `deadline`. */
+  /** Converts a caller's `deadline` to a ballot and a deadline on the leader's clock. */
   of(deadline: number): LastMoment | undefined {
     // send: with a last moment that is not after its deadline
     // send: with a last moment that is not before its deadline
@@ -56,17 +59,19 @@ export class LastMoments {
   }
 }
 
-/** In election timeouts, how long after that a leader may still propose it, where log time runs as slowly as it can. */
+/**
+ * Grace period, in election timeouts, for which a leader may still propose a command after its deadline if log time runs at its slowest.
+ */
 const GRACE = 1 / 4;
 
-/** The same for leaders of versions up to 3ac3ade5, which judge by log time. */
+/** Computes proposal deadlines in log time, for leaders of versions up to 3ac3ade5. The counterpart of `LastMoments`. */
 export class LastLogTimes {
-  /** The log time of the last reply, and when that came. */
+  /** The log time of the last reply, and the local time at which that reply arrived. */
   #told: { readonly time: number; readonly at: number } | undefined;
 
   constructor(private readonly options: Pick<MultiPaxosOptions, 'clockDrift' | 'election'>) {}
 
-  /** Whether replies tell the log time: from format 2 on. */
+  /** True if replies carry the log time, which they do from format 2 on. */
   get areKnown(): boolean {
     return this.#told !== undefined;
   }
@@ -84,5 +89,5 @@ export class LastLogTimes {
   }
 }
 
-/** A caller may wait for ever, and a message has no number for that. */
+/** Clamps a time to a non-negative safe integer. A caller may wait forever, but messages cannot encode infinity. */
 const whole = (moment: number): number => Math.min(Math.max(0, Math.floor(moment)), Number.MAX_SAFE_INTEGER);

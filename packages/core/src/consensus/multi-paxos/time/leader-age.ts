@@ -3,14 +3,14 @@ import type { Barrier } from '../leader/phase-2/barrier.js';
 import type { Phase2Context } from '../leader/phase-2/phase-2.js';
 import type { ReignIs, Request } from '../messages.js';
 
-/** ms after which a proposer that asks for something is told again how long this node has led. */
+/** Interval in ms after which a proposer that sends a request is sent the leader's time in office again. */
 const TELL_AGAIN = 1000;
-/** The most proposers of which it remembers that. Those outside the topology may be new ones again and again. */
+/** Max number of proposers to track. Proposers outside the topology may keep appearing under new names. */
 const MOST_REMEMBERED = 1024;
 
 /**
- * How long an active leader has led, by its own clock. It tells proposers, whose requests say until when in that time they may be proposed, and
- * judges those. (`RULES.md` §4.6) The other side is `LastMoments`.
+ * An active leader's time in office, on its own clock. Reports it to proposers, which express request deadlines in that time, and enforces
+ * these deadlines. (`RULES.md` §4.6) The proposer's side is `LastMoments`.
  */
 export class LeaderAge {
   readonly #since: number;
@@ -24,7 +24,7 @@ export class LeaderAge {
     this.#since = leader.context.now();
   }
 
-  /** ms since it began to lead, and one more: 0 is past from the beginning. */
+  /** Time in ms since the leader took office, plus one so that a deadline of 0 has always passed. */
   get #age(): number {
     // hear: no more than the clock of that leader has shown
     return Math.floor(this.leader.context.now() - this.#since) + 1;
@@ -35,24 +35,27 @@ export class LeaderAge {
   }
 
   /**
-   * Whether the request is meant for this leader. What was meant for another ballot may be old: whoever still wants it sends it again. Its proposer is told
-   * how long this node leads, if it may not know that.
+   * True if the request is addressed to this leader. A request for another ballot may be stale; its proposer resends it if it is still
+   * wanted. Also sends the proposer the time in office if it may not know it.
    */
   isMeant({ seq, origin, ballot }: Request): boolean {
     // propose: it leads at the ballot that the request names
     const isMeant = ballot === undefined || ballot === ballotName(this.leader.ballot);
-    // What the proposer knows grows old: clocks run at different speeds.
+    // Refresh the proposer's estimate periodically, because clocks drift.
     if (seq === 0 || !isMeant || this.leader.context.now() >= (this.#toldAt.get(origin) ?? 0) + TELL_AGAIN) this.tell(origin);
     return isMeant;
   }
 
-  /** Commands are proposed until their last moment, and the question what has become of them after it. Who is too late is told so. */
+  /**
+   * True if the request may be proposed now: commands until their deadline, and an outcome query only after it. Notifies a proposer whose
+   * commands are too late.
+   */
   isInTime({ origin, seq, ballot, until, payload }: Request): boolean {
     if (seq === 0 || ballot === undefined || until === undefined) return true;
     // propose: commands while it has led for no longer than the request says
     // propose: a question once it has led for longer than the request says
     const isOver = until < this.#age;
-    // In format 1 it would count as the commands.
+    // In format 1, an outcome query would be mistaken for the batch itself.
     if (payload.length === 0) return isOver && this.barrier.firstBallot !== undefined;
     if (isOver) this.tell(origin);
     return !isOver;
@@ -65,7 +68,7 @@ export class LeaderAge {
     effects.send(context.address('proposer', proposer), this.#message);
   }
 
-  /** What to tell the others that may lead; undefined if they were told lately. */
+  /** Returns the message for the other nodes that may lead; undefined if it was sent recently. */
   forLeaders(): ReignIs | undefined {
     const now = this.leader.context.now();
     if (now < this.#leadersToldAt + TELL_AGAIN) return undefined;

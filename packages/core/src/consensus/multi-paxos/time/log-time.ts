@@ -4,15 +4,15 @@ import { LogClock } from '../../log-clock.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { Clocks } from './clocks.js';
 
-/** Log time is wrong if it is this far from the clocks, ms. */
+/** Distance in ms from the wall clocks beyond which log time counts as wrong. */
 const FAR = 2000;
 
-/** The log time of an active leader, which stamps its proposals with it. */
+/** An active leader's log time, which it uses to timestamp its proposals. */
 export class LeaderTime {
   readonly #clock: LogClock;
   #wrong: 'ahead' | 'behind' | undefined;
 
-  /** `last`: the latest log time in the log. `time`: what it should be now, as phase 1 has told. */
+  /** `last` is the latest log time in the log. `time` is the estimate of the current log time from phase 1. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -23,29 +23,30 @@ export class LeaderTime {
     this.#clock = new LogClock(last, time, context.now());
   }
 
-  /** The log time now. */
+  /** Returns the current log time. */
   stamp(): number {
     return this.#clock.stamp(this.clocks.time, this.context.now());
   }
 
-  /** By how many ms it is ahead of the clock of this node. */
+  /** The offset in ms of log time from this node's wall clock; positive if log time is ahead. */
   get ahead(): number {
     return this.stamp() - Math.floor(this.context.wallClock());
   }
 
-  /** `wall`: the time of day, which is right. Returns by how many ms log time went forward. */
+  /** Steps log time forward to `wall`, a trusted wall-clock time. Returns the size of the step in ms. */
   believe(wall: number): number {
     return this.#clock.believe(wall, this.context.now());
   }
 
-  /** Called with each heartbeat. */
+  /** Checks log time against the wall clocks. Called on each heartbeat. */
   look(): void {
     this.#compare(this.stamp() - this.clocks.time);
   }
 
   /**
-   * A wrong clock of an earlier leader may have put log time ahead: it never goes back, but runs slower until the clocks have caught up. It falls behind
-   * if all clocks are set forward, or all machines were suspended: it must not believe them at once, since everything would expire if they were wrong.
+   * Reports when log time departs from the wall clocks, and when it is correct again. An earlier leader's wrong clock may have put it
+   * ahead; it never goes back, but runs slower until the clocks catch up. It lags if all clocks are set forward or all machines were
+   * suspended; it must not jump to them, since everything would expire if they were wrong.
    */
   #compare(ahead: number): void {
     const wrong = ahead > FAR ? 'ahead' : ahead < -FAR ? 'behind' : undefined;

@@ -3,7 +3,7 @@ import { ballotName, compareBallots } from '../../ballot.js';
 import { lowerMedian } from '../../log-clock.js';
 import type { LearnerState, TimeSource } from '../messages/leader.js';
 
-/** The log time by one acceptor, and the vote from which it counts, if that is known. */
+/** One acceptor's estimate of log time, and the vote that it is based on, if known. */
 export interface TimeEstimate {
   readonly time: number;
   readonly source: TimeSource | undefined;
@@ -12,10 +12,10 @@ export interface TimeEstimate {
 const compareSources = (a: TimeSource, b: TimeSource): number => compareBallots(a.ballot, b.ballot) || a.end - b.end;
 
 /**
- * The log time at which a new leader starts, from the estimates of a phase-1 quorum; undefined if there are none. (`RULES.md` §4.6)
+ * Returns the log time at which a new leader starts, from the estimates of a phase-1 quorum; undefined if there are none. (`RULES.md` §4.6)
  *
- * Log time may have fallen back while most of the quorum was away. Only the voters of the newest entry know that, so the others must not outvote them.
- * An acceptor without a source may be one of these voters.
+ * Log time may have fallen back while most of the quorum was away. Only the voters of the newest entry know that, so the others must not
+ * outvote them. An acceptor without a source may be one of these voters.
  */
 export const startTime = (estimates: readonly TimeEstimate[]): number | undefined => {
   // lead: no later than the lower median of what they tell

@@ -1,25 +1,25 @@
 import type { Effects } from '../../../actor/effect.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
-/** The longest timer, ms: after it the clock is checked again. */
+/** Max timer delay in ms, after which the clock is checked again. */
 const LONGEST = 60_000;
 
 /**
- * When to write a tick to the log. Log time only advances by entries, so without commands the state machine would never reach its
- * deadline: a tick is an entry that only carries the time.
+ * Schedules ticks: log entries that carry only the time. Log time advances only through entries, so without commands the state machine
+ * would never reach its deadline.
  */
 export class Ticks {
   #deadline: number | undefined;
-  /** A tick for this deadline is proposed already. */
+  /** True if a tick was already proposed for the current deadline. */
   #proposed = false;
 
-  /** `time`: the log time now. */
+  /** `time` returns the current log time. */
   constructor(
     private readonly effects: Pick<Effects<MultiPaxosMessage>, 'startTimer' | 'stopTimer'>,
     private readonly time: () => number,
   ) {}
 
-  /** The state machine wants a tick at this log time; undefined for none. */
+  /** Sets the log time at which the state machine wants a tick; undefined for none. */
   want(deadline: number | undefined): void {
     if (deadline === this.#deadline) return;
     this.#deadline = deadline;
@@ -28,7 +28,7 @@ export class Ticks {
     else this.#waitFor(deadline, this.time());
   }
 
-  /** By timer: the time of the tick that is to be proposed now, if its deadline has come. */
+  /** Called by the timer. Returns the time of the tick to propose now, if the deadline has been reached. */
   due(): number | undefined {
     if (this.#deadline === undefined || this.#proposed) return undefined;
     const time = this.time();

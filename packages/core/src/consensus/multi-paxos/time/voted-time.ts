@@ -5,12 +5,15 @@ import { type Ballot, ballotName, NO_BALLOT } from '../../ballot.js';
 import { type AcceptorState, aheadRecord, keepsAhead } from '../acceptor/acceptor-log.js';
 import type { TimeSource } from '../messages/leader.js';
 
-/** ms by which log time and the time of day must change against each other to be recorded. */
+/** Min change in ms of the offset between log time and the wall clock for it to be persisted. */
 const NOTABLE = 250;
 
-/** Log time as an acceptor reckons it, by what it has voted for: the next leader goes on from there. (`RULES.md` §4.6) */
+/**
+ * An acceptor's estimate of log time, based on the entries that it voted for. The next leader continues from these estimates. (`RULES.md`
+ * §4.6)
+ */
 export class VotedTime {
-  /** Log time less this node's monotonic clock; undefined before the first vote of this life. */
+  /** Log time minus this node's monotonic clock; undefined before this incarnation's first vote. */
   #counted: number | undefined;
   #last = 0;
   #source: TimeSource | undefined;
@@ -23,12 +26,15 @@ export class VotedTime {
     this.#source = recoveredSource(state);
   }
 
-  /** The vote from which `now` counts; undefined if a restart has lost that. */
+  /** The vote that `now` is based on; undefined if it was lost in a restart. */
   get source(): TimeSource | undefined {
     return this.#source;
   }
 
-  /** What log time should be now: it has gone on since the last vote; before the first of this life, as the time of day has. */
+  /**
+   * The estimated current log time: the time of the last vote plus the time elapsed since. Before this incarnation's first vote, it is the
+   * wall clock plus the persisted offset.
+   */
   get now(): number {
     // start: by its time of day, and how far log time was ahead of that
     return Math.floor(
@@ -36,17 +42,17 @@ export class VotedTime {
     );
   }
 
-  /** The time of the last entry that it voted for in this life; 0 if there was none. */
+  /** The time of the last entry that this incarnation voted for; 0 if there was none. */
   get last(): number {
     return this.#last;
   }
 
-  /** It is about to vote for these. */
+  /** Updates the estimate from entries that the acceptor is about to vote for. */
   saw(ballot: Ballot, first: number, entries: readonly Entry[]): void {
-    // Of old entries too: a barrier can come after what was proposed later.
+    // Check old entries too, since a barrier can come after entries that were proposed later.
     const keeps = keepsAhead(this.state, entries);
     // vote: old entries tell no log time
-    // What was proposed before is old, and so is what comes again, or late.
+    // Entries first proposed at an earlier ballot are old, and so are resent or reordered ones.
     const end = this.state.log.endAt(ballot);
     const at = entries.findLastIndex(({ firstBallot }, i) => firstBallot === ballotName(ballot) && first + i >= end);
     const entry = entries[at];
@@ -66,13 +72,16 @@ export class VotedTime {
 
 const NO_SOURCE: TimeSource = { ballot: NO_BALLOT, end: 0 };
 
-/** The newest vote on disk is the source if it carried a log time. Earlier votes may have been replaced or truncated, so they prove nothing. */
+/**
+ * Returns the source of the estimate after a restart: the newest vote on disk, if it carried a log time. Earlier votes may have been
+ * replaced or truncated, so they prove nothing.
+ */
 const recoveredSource = ({ log, promised }: AcceptorState): TimeSource | undefined => {
   if (log.size === 0 && log.truncatedBelow === 0) return NO_SOURCE;
   const end = log.endAt(promised);
   const entry = log.get(end - 1)?.entry;
   if (entry === undefined) return undefined;
-  // A log of format 1 has no entries from which acceptors count.
+  // A format 1 log has no entries that acceptors base their estimate on.
   if (entry.firstBallot === undefined && entry.type === EntryType.Batch) return NO_SOURCE;
   return entry.firstBallot === ballotName(promised) ? { ballot: promised, end } : undefined;
 };
