@@ -4,30 +4,30 @@ import { passedOverEntry } from '../../../replication/passed-over.js';
 import type { CancelBatch, ExtendLog, PassOver } from '../messages.js';
 import type { Term } from '../parts.js';
 
-/** The leader's side of `Throws`: writes to the log which commands have no effect, since the state machine throws at them. */
+/** The leader's side of `Throws`: writes the log entry (mark) that cancels the commands at which the state machine throws. */
 export class PassingOver {
-  /** The slot in which the log last says so. Learners ask for that until they know it. */
+  /** The slot of the last mark written. Learners repeat their request until they see the mark. */
   #mark = -1;
   /** The slot of the last no-op that `extendLog` wrote. */
   #filler = -1;
 
   constructor(private readonly leader: Pick<Term, 'context' | 'roster' | 'options' | 'commit' | 'write'>) {}
 
-  /** The log may say it twice, but not before the first is chosen. */
+  /** Handles a learner's request for a mark. The log may get a duplicate mark, but not before the first is chosen. */
   passOver({ slot, commands }: PassOver, { node }: Address): void {
     const { context, roster } = this.leader;
-    // The learner of this node answers callers: only if it throws too, it has told nobody that they have an effect.
+    // The local learner replies to callers. Only if it throws too is it certain that no caller was given a result.
     const own = context.self.node;
     if (node === own || !roster.runs(own, 'learner')) this.cancelBatch({ slot, commands });
   }
 
-  /** Writes the mark, unless the last one is not chosen yet. */
+  /** Writes the mark, unless the previous mark is not chosen yet. */
   cancelBatch({ slot, commands }: Omit<CancelBatch, 'kind'>): void {
     if (this.#mark >= this.leader.commit) return;
     this.#mark = this.leader.write((time, firstBallot) => passedOverEntry(time, firstBallot, { slot, commands })) ?? this.#mark;
   }
 
-  /** Writes no-ops up to that slot, at most one window at a time. The learner repeats its request. */
+  /** Writes no-ops up to `slot`, at most one window at a time. The learner repeats its request. */
   extendLog({ slot }: ExtendLog): void {
     const { commit, options } = this.leader;
     if (slot < commit || this.#filler >= commit) return;

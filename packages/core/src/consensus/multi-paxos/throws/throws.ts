@@ -14,10 +14,10 @@ import type { CrashGuard } from '../quarantine/crash-guard.js';
 /** The part of the crash guard that remembers a throw across a restart. */
 export type ThrowGuard = Pick<CrashGuard, 'threwBefore' | 'recordThrow' | 'withdrawThrow' | 'isWriting' | 'quarantineThrowing'>;
 
-/** The kind of its records. */
+/** The type tag of the records that list commands which this learner executed and other replicas skipped. */
 const ASTRAY = 1;
 
-/** What a learner has executed and others have passed over, as its records say. Throws `StorageError` and `MalformedError`. */
+/** Decodes a learner's records of the commands that it executed and other replicas skipped. Throws `StorageError` and `MalformedError`. */
 export const astrayIn = (records: Iterable<Uint8Array>): readonly PassedOver[] =>
   Array.from(records, (record) => {
     const reader = new ByteReader(record);
@@ -26,50 +26,54 @@ export const astrayIn = (records: Iterable<Uint8Array>): readonly PassedOver[] =
     return passedOverField.read(reader);
   });
 
-/** The batch below which this learner waits. */
+/** The batch before which this learner has paused. */
 interface Held {
   readonly slot: number;
-  /** When it began to wait. */
+  /** The time at which the learner started waiting. */
   readonly since: number;
   readonly ahead: LookAhead;
-  /** It waits for what the log says up to this slot; without it, until the log says something. */
+  /** The last slot to search for a mark. If undefined, the learner waits until a mark appears. */
   readonly upTo?: number;
-  /** What the state machine throws at; undefined if that was not tried. */
+  /** The commands at which the state machine throws; undefined if the batch was not tried. */
   readonly threw?: readonly Threw[];
-  /** What each node said last: whether it throws at the same commands, and counts. */
+  /** The latest report of each node: true if it throws at the same commands and counts towards the quorum. */
   readonly said: Map<string, boolean>;
-  /** Whether another node has executed the batch, or throws at other commands. */
+  /** True if another node has executed the batch, or throws at different commands. */
   isDisputed: boolean;
 }
 
 /**
- * What becomes of a batch at which the state machine throws: the log says in a later slot which of its commands have no effect. So it is the same
- * for whoever executes the log, now or after a restart, by this program or by one that was repaired.
+ * Handles exceptions from the state machine's `apply`. A later log entry (a mark) records which commands of the batch have no effect. The
+ * outcome is therefore the same for every replica, now or after a restart, with this program or a fixed one.
  *
- * A learner that throws waits below the batch, and tells the others. Once it knows that a phase-1 quorum of acceptors' nodes throw at the same
- * commands, it asks the leader to say so in the log. A node does not count for that if it
+ * A learner that throws pauses before the batch and notifies the others. Once it knows that the nodes of a phase-1 quorum of acceptors
+ * throw at the same commands, it asks the leader for the mark. A node does not count towards that quorum if it:
  *
- * - has executed the batch: if it has answered the callers, or the others are no such quorum, who throws is alone with it, and stops;
- * - has found the batch in its log when it started. An earlier program may have executed it, and told its caller so; each phase-1 quorum has a
- *   node that knows of it. It does count if it has recorded that the batch threw when it was new.
+ * - has executed the batch. If it has replied to the callers, or the remaining nodes are no such quorum, the nodes that throw have
+ *   diverged, and stop.
+ * - found the batch in its log at startup. An earlier program may have executed it and replied to the caller, and every phase-1 quorum
+ *   contains a node that knows the batch. The node does count if it recorded that the batch threw when it was new.
  *
- * If too few nodes count, but none is known to have executed the batch, it is quarantined: only an operator knows whether the program has changed.
+ * If too few nodes count, but none is known to have executed the batch, the batch is quarantined: only an operator knows whether the
+ * program has changed.
  */
 export class Throws {
-  /** Below it stands what this life found. Until the acceptor of this node tells, that may be anything: others may be ready sooner. */
+  /**
+   * The slots below this one were in the log at startup. Infinite until the local acceptor reports, since other nodes may be ready sooner.
+   */
   #found: number;
-  /** The batches of which a later entry may say that not all of them has an effect; and the slot of that. */
+  /** Maps the slot of each batch that may be partly or wholly cancelled to the later slot that holds its mark. */
   readonly #marked = new Map<number, number>();
   #held: Held | undefined;
   #isAstray = false;
   /** The error with which this node stops as soon as its records are durable. */
   #failure: Error | undefined;
-  /** What others have passed over and an earlier life had executed. */
+  /** By slot, the commands that an earlier incarnation executed and other replicas skipped. */
   readonly #astray = new Map<number, ReadonlySet<number>>();
-  /** The first slot that this life has executed itself, and not taken over. */
+  /** The first slot that this incarnation executed itself, rather than restored from a snapshot. */
   #first: number;
 
-  /** `retry` in ms. Throws `StorageError` and `MalformedError`. */
+  /** `retry` is in ms. Throws `StorageError` and `MalformedError`. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -77,9 +81,9 @@ export class Throws {
     private readonly retry: number,
     private readonly replica: Replica,
     private readonly guard: ThrowGuard,
-    /** Whether this learner is the one to answer those who asked for what is in that slot. */
+    /** Returns true if this learner is responsible for replying to the callers of `slot`. */
     private readonly answers: (slot: number) => boolean,
-    /** A command of a batch that was executed lately, in words. */
+    /** Returns a human-readable description of a command in a recently executed batch. */
     private readonly describe: (slot: number, command: number) => string | undefined,
   ) {
     this.#first = replica.next;
@@ -90,25 +94,26 @@ export class Throws {
     }
   }
 
-  /** The acceptor of this node tells what it began with. */
+  /** Handles the local acceptor's report of the log that it recovered at startup. */
   found({ end, marked }: Found): void {
     this.#found = end;
     for (const [slot, by] of marked) this.mark(slot, by);
   }
 
-  /** The entry of slot `by` says something of the batch in `slot`, unless it was given up. */
+  /** Records that slot `by` holds a mark for the batch in `slot`, unless that mark turns out to be abandoned. */
   mark(slot: number, by: number): void {
     if (slot >= this.replica.next) this.#marked.set(slot, Math.max(by, this.#marked.get(slot) ?? 0));
   }
 
-  /** The state came from another learner. */
+  /** Resets after a snapshot from another learner was installed. */
   installed(): void {
     this.#first = this.replica.next;
     this.#letGo();
   }
 
   /**
-   * Which commands of the next entry are to be passed over; 'wait' if that is not known yet. `entryAt` returns chosen entries of later slots.
+   * Returns the commands of the next entry to skip, or 'wait' if that is not known yet. `entryAt` returns the chosen entries of later
+   * slots.
    */
   next(entryAt: (slot: number) => Entry | undefined): ReadonlySet<number> | undefined | 'wait' {
     const slot = this.replica.next;
@@ -129,7 +134,10 @@ export class Throws {
     return new Set(commands);
   }
 
-  /** The state machine throws at the next entry, without the commands `but`. Throws `ApplyError` if the log has its say already. */
+  /**
+   * Handles an exception at the next entry, which was executed without the commands in `but`. Throws `ApplyError` if the log already has a
+   * mark for the entry.
+   */
   threw(threw: readonly Threw[], but: ReadonlySet<number> | undefined): void {
     const slot = this.replica.next;
     const [{ command, cause, what }] = threw as [Threw];
@@ -142,8 +150,8 @@ export class Throws {
   }
 
   /**
-   * By timer: the others may not have been there yet, or the leader may be another. Those that throw say so again. Who does not may have executed the
-   * batch since, by a program that was repaired.
+   * Resends on a timer, since peers may not have reached the batch yet, or the leader may have changed. Earlier agreement from peers is
+   * discarded. Nodes that still throw repeat it, and the others may have since executed the batch with a fixed program.
    */
   ask(): void {
     const { said = new Map<string, boolean>() } = this.#held ?? {};
@@ -152,7 +160,10 @@ export class Throws {
     this.#askToExtend();
   }
 
-  /** The mark that this node voted for may have been given up, and an idle log would never reach its slot. */
+  /**
+   * Asks the leaders to extend the log to the slot of the mark that this node voted for. The mark may have been abandoned, and an idle log
+   * would never reach its slot.
+   */
   #askToExtend(): void {
     const slot = this.#held?.upTo;
     if (slot === undefined) return;
@@ -172,7 +183,7 @@ export class Throws {
     this.effects.startTimer('throws', this.retry, { kind: 'throwsTimer' });
   }
 
-  /** Another learner throws. Throws `ApplyError` if this one must stop. */
+  /** Handles another learner's report that it throws. Throws `ApplyError` if this learner must stop. */
   throwsAt(told: ThrowsAt, node: string): void {
     const { slot } = told;
     const hasExecuted = slot >= this.#first && slot < this.replica.next && !this.replica.passed.has(slot);
@@ -183,36 +194,39 @@ export class Throws {
     if (!before && this.#mayAsk) this.#tell();
   }
 
-  /** Throws `ApplyError` if this one must stop. */
+  /** Handles another learner's report that it executed the batch. Throws `ApplyError` if this learner must stop. */
   hasExecuted({ slot, answered }: HasExecuted, node: string): void {
     if (slot !== this.#held?.slot) return;
     this.#held.isDisputed = true;
     this.#refute(node, answered);
   }
 
-  /** A record of the crash guard is durable. Throws `ApplyError` if this node was waiting for that to stop. */
+  /** Called when a crash guard record is durable. Throws `ApplyError` if this node was waiting for the record before stopping. */
   recorded(): void {
     if (this.#failure !== undefined && !this.guard.isWriting) throw this.#failure;
   }
 
-  /** Whether it waits for a mark that is known to stand further on. */
+  /** True if the learner is waiting for a mark at a known later slot. */
   get awaitsMark(): boolean {
     return this.#held?.upTo !== undefined;
   }
 
-  /** The commands of the next batch that throw, and why. */
+  /** The commands of the next batch that throw, with their errors. */
   get thrown(): readonly Threw[] {
     return this.#held?.threw ?? [];
   }
 
-  /** This learner has executed what has no effect, and is about to stop. A snapshot now would replace the record that says so. */
+  /**
+   * True if this learner executed commands that were cancelled, and is about to stop. It must not snapshot, since that would replace the
+   * record of this divergence.
+   */
   get isAstray(): boolean {
     return this.#isAstray;
   }
 
   /**
-   * The next entry says that commands have no effect. False if the state has their effect, whether this learner has executed them or another one from
-   * which it took the state over: it must not go on.
+   * Checks the mark in the next entry against the state. Returns false if the state contains the cancelled commands' effects, whether this
+   * learner or its snapshot donor executed them. The learner must then not continue.
    */
   heeds({ slot, commands }: PassedOver): boolean {
     if (this.replica.passed.has(slot)) return true;
@@ -222,7 +236,7 @@ export class Throws {
     return false;
   }
 
-  /** That is durable. */
+  /** Stops the node once the record of its divergence is durable. */
   wentAstray(passed: PassedOver): never {
     throw astray(passed, 'memory', this.describe(passed.slot, passed.commands[0] as number));
   }
@@ -231,7 +245,7 @@ export class Throws {
     this.#held = { ...held, since: this.context.now(), ahead: this.replica.lookAhead(), said: new Map(), isDisputed: false };
   }
 
-  /** Whether an earlier start of this node may have executed the batch. */
+  /** True if an earlier run of this node may have executed the batch. */
   #mayHaveExecuted(slot: number): boolean {
     return slot < this.#found && !this.guard.threwBefore(slot);
   }
@@ -250,7 +264,10 @@ export class Throws {
     else this.#refute(node);
   }
 
-  /** There is nothing to wait for if those who are left are not enough, or callers were told that the batch has its effect. */
+  /**
+   * Records that `node` does not count towards the mark. Quarantines the batch or stops this node if the remaining nodes are no quorum, or
+   * if callers already received the batch's results.
+   */
   #refute(node: string, answered = false): void {
     const { slot, threw, said, isDisputed } = this.#held as Held;
     if (threw === undefined || this.#failure !== undefined) return;
@@ -264,7 +281,7 @@ export class Throws {
     if (!this.guard.withdrawThrow()) throw this.#failure;
   }
 
-  /** Enough nodes throw, and whoever has executed the batch and answers has had the time to say so. */
+  /** True if the mark may be requested: enough nodes throw, and any reachable node that executed the batch has had time to report it. */
   get #mayAsk(): boolean {
     if (this.#held === undefined) return false;
     const { said, since } = this.#held;
