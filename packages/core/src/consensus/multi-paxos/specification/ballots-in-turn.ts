@@ -3,10 +3,10 @@ import { type Ballot, ballotName, compareBallots, higherBallot, NO_BALLOT, sameB
 import { leaderOf, type Proposal, type State, type Steps } from './specification.js';
 
 /**
- * The same world with ballots that take turns: first all that happens at one, then all that happens at the next. What happens at a ballot
- * depends on nothing that happens at a higher one, so each history has one that ends alike in which they do; and between two turns most can
- * be forgotten, which leaves far fewer states. Not for worlds in which knowledge flows down: leases, deposed leaders that answer reads, and
- * acceptors that let go of votes.
+ * State-space reduction: restricts a model so that ballots run one after another, all steps of one before any step of the next. No step at
+ * a ballot depends on a step at a higher ballot, so every history has an equivalent one in this order. Most state can be dropped between
+ * two ballots, which leaves far fewer states. Not valid for models in which information flows to lower ballots: leases, deposed leaders
+ * that serve reads, and acceptors that truncate votes.
  */
 export const ballotsInTurn = (world: World<State, Steps>): World<State, Steps> => {
   const { promise, lead, propose, vote, read } = world.tries;
@@ -26,14 +26,14 @@ export const ballotsInTurn = (world: World<State, Steps>): World<State, Steps> =
         const promised = Object.keys(state.promises[ballotName(newest)] ?? {});
         return all(lead, state).filter(({ ballot, by }) => sameBallot(ballot, newest) && by.length === promised.length);
       },
-      // Whatever a leader proposes is there before anybody votes for it.
+      // A leader makes all its proposals before any acceptor votes for one.
       propose: (state) => {
         const newest = newestOf(state);
         return proposalsAt(state, newest).some(({ by }) => by.length > 0)
           ? []
           : all(propose, state).filter(({ ballot }) => sameBallot(ballot, newest));
       },
-      // Slot by slot: what an acceptor leaves out, it never voted for.
+      // Acceptors vote in slot order, and never vote for a slot that they skipped.
       vote: (state) => {
         const newest = newestOf(state);
         const open = all(vote, state).filter(({ ballot }) => sameBallot(ballot, newest));
@@ -57,7 +57,7 @@ const newestOf = ({ acceptors }: State): Ballot =>
 const proposalsAt = ({ slots }: State, ballot: Ballot): readonly Proposal[] =>
   Object.values(slots).flatMap((proposals) => proposals.filter((one) => sameBallot(one.ballot, ballot)));
 
-/** Of past ballots only what was chosen matters, and the last vote of each acceptor. */
+/** Drops the irrelevant history of past ballots. Only their chosen values and each acceptor's last vote matter. */
 const withoutPast = (state: State): State => {
   const newest = newestOf(state);
   const name = ballotName(newest);

@@ -1,95 +1,101 @@
 import type { Specification } from '../../../specification/specification.js';
 
-/** What an entry of the log is to one command: the command itself, the question what has become of it, the barrier of a leader, or nothing. */
+/**
+ * A log entry, classified relative to the one modelled command: the command itself, a query for its outcome (`question`), a leader's
+ * barrier, or a no-op.
+ */
 export interface Entry {
   readonly is: 'command' | 'question' | 'barrier' | 'nothing';
-  /** The ballot at which it was first proposed. */
+  /** The ballot at which the entry was first proposed. */
   readonly first: number;
 }
 
 /** A slot whose value is not chosen yet. */
 export interface OpenSlot {
-  /** What earlier leaders have proposed there: the next one may find any of it, or nothing. */
+  /** Entries that earlier leaders proposed in this slot. The next leader may find any of them, or none. */
   readonly voted: readonly Entry[];
   readonly proposed?: Entry | undefined;
 }
 
-/** The leader with the highest ballot. At lower ones nothing is chosen any more, so those who led at them are left out. */
+/** The leader with the highest ballot. Leaders of lower ballots are not modelled, since they can no longer choose anything. */
 export interface Reign {
   readonly ballot: number;
   readonly is: 'up' | 'suspended' | 'down';
   readonly began: number;
-  /** For how long it has led, on its own clock, which stands still while the machine is suspended. */
+  /** The leader's time in office on its own clock, which pauses while the machine is suspended. */
   readonly age: number;
-  /** It was suspended after the proposer had heard of it. */
+  /** True if the leader was suspended after the proposer had learned of it. */
   readonly wasSuspended: boolean;
 }
 
+/** A leader's ballot and time in office, as received by the proposer at time `at`. */
 export interface Told {
   readonly ballot: number;
   readonly age: number;
   readonly at: number;
-  /** It came without delay. */
+  /** True if the message arrived without delay. */
   readonly isNew: boolean;
 }
 
+/** The deadline that a request named. `byNew` is true if it was computed from an undelayed `Told`. */
 export interface Sent {
   readonly until: number;
   readonly byNew: boolean;
 }
 
-/** All objects in it are frozen. Times are in ticks, and ballots are plain numbers. */
+/** The state of the late-commands model. All objects in it are frozen. Times are in ticks, and ballots are plain numbers. */
 export interface State {
   now: number;
   reign: Reign;
-  /** Ticks since the leader was up. */
+  /** Ticks since the leader was last up. */
   silent: number;
-  /** From the first slot on that is not chosen. */
+  /** The open slots, starting at the first unchosen one. */
   slots: readonly OpenSlot[];
   /** The highest ballot whose barrier is chosen. */
   barrier: number;
 
-  /** What the proposer has heard last of a leader. */
+  /** The proposer's latest information about a leader. */
   told: Told | undefined;
-  /** By ballot, the latest moment that a request with the commands names. Requests arrive at any time, again and again, or never. */
+  /** By ballot, the latest deadline named in a request that carries the command. Requests may arrive at any time, repeatedly, or never. */
   sent: Readonly<Record<number, Sent>>;
-  /** By ballot, the earliest moment that a question names. */
+  /** By ballot, the earliest deadline named in an outcome query. */
   asked: Readonly<Record<number, number>>;
-  /** The highest ballot that came with the answer "late"; 0 if none did. */
+  /** The highest ballot reported with a "late" reply; 0 if there was none. */
   late: number;
 
-  /** When the command had its effect. */
+  /** The time at which the command took effect. */
   happened: number | undefined;
-  /** The caller was told that it never will. */
+  /** True if the caller was informed that the command will never take effect. */
   never: boolean;
 }
 
 type Nothing = Readonly<Record<string, never>>;
-/** A request names the ballot of the leader that may propose it, and a moment on the clock of that reign. */
+/** A request names the ballot of the leader that may propose it, and a deadline on that leader's clock. */
 type Request = { readonly ballot: number; readonly until: number };
 
+/** The steps of the late-commands specification, with their parameters. */
 export interface Steps {
   readonly pass: Nothing;
   readonly fail: { readonly how: 'suspended' | 'down' };
   readonly goOn: Nothing;
-  /** Another node leads. `finds`: by open slot, what those who promised had voted for. */
+  /** Another node becomes leader. `finds` holds, for each open slot, the vote that its phase 1 finds. */
   readonly lead: { readonly finds: readonly (Entry | undefined)[] };
-  /** The proposer hears for how long a node has led, from that node or from another. */
+  /** The proposer learns a leader's time in office, directly or through another node. */
   readonly hear: { readonly ballot: number; readonly age: number };
   readonly send: Request;
   readonly ask: Request;
   readonly propose: Request & { readonly is: 'command' | 'question' };
-  /** The next slot is chosen and executed. `tells`: the ballot that goes with the answer "late", if it does. */
+  /** The next slot is chosen and executed. `tells` is the ballot reported with the "late" reply, if any. */
   readonly choose: { readonly tells?: number | undefined };
-  /** The proposer tells its caller that the command never happened. */
+  /** The proposer reports to its caller that the command never took effect. */
   readonly conclude: Nothing;
 }
 
-/** Ticks. */
+/** Timing parameters of the model, in ticks. */
 export interface Times {
-  /** When the caller gives up. */
+  /** The time at which the caller times out. */
   readonly deadline: number;
-  /** A silent leader is replaced within that. */
+  /** Max time until a silent leader is replaced. */
   readonly election: number;
 }
 
@@ -104,7 +110,7 @@ const votedFor = ({ voted, proposed }: OpenSlot): readonly Entry[] =>
     ? voted
     : freeze([...voted, proposed].sort((one, other) => (rank(one) < rank(other) ? -1 : 1)));
 
-/** Puts an entry into the first slot that has none of this leader. */
+/** Puts an entry into the first slot in which the current leader has not proposed one. */
 const append = (slots: readonly OpenSlot[], proposed: Entry): readonly OpenSlot[] => {
   const next = slots.findIndex((slot) => slot.proposed === undefined);
   const at = next < 0 ? slots.length : next;
@@ -112,11 +118,11 @@ const append = (slots: readonly OpenSlot[], proposed: Entry): readonly OpenSlot[
 };
 
 /**
- * What becomes of a command whose caller gives up. A request may travel for as long as it likes, a leader may be suspended with the request in a queue,
- * and the next leader may find the vote of a minority. Yet after two elections nothing happens any more, and what "never happened" did not.
- * (`RULES.md` §4.6)
+ * Specification of the outcome of a command whose caller times out. A request may be delayed indefinitely, a leader may be suspended with
+ * the request queued, and the next leader may find a minority's vote. Even so, the command cannot take effect later than two elections
+ * after its deadline, and a "never happened" verdict is correct. (`RULES.md` §4.6)
  *
- * Rules of `pass` and `fail` are what is assumed of machines and elections. That "never" is final does not need them.
+ * The rules of `pass` and `fail` are assumptions about machines and elections. The finality of "never" does not depend on them.
  */
 export const lateCommandsSpecification = ({ deadline, election }: Times): Specification<State, Steps> => ({
   name: 'late commands',
@@ -235,7 +241,7 @@ export const lateCommandsSpecification = ({ deadline, election }: Times): Specif
         const { is, first: ballot } = first.proposed as Entry;
         state.slots = freeze(slots);
         if (is === 'barrier') state.barrier = Math.max(state.barrier, ballot);
-        // What an earlier leader than that of the highest barrier had proposed was given up.
+        // A command first proposed at a ballot below the highest barrier was abandoned, and has no effect.
         if (is === 'command' && ballot === state.barrier) state.happened ??= state.now;
         if (state.happened === undefined) state.late = Math.max(state.late, tells);
       },

@@ -1,20 +1,20 @@
 import type { World } from '../../../specification/explore.js';
 import type { Entry, OpenSlot, State, Steps, Times } from './late-commands-specification.js';
 
-/** What there is in a small world of requests that come late. */
+/** Parameters of the bounded model of late requests. */
 export interface LateCommandsWorld extends Times {
-  /** Leaders, one after the other. */
+  /** Number of successive leaders. */
   readonly ballots: number;
-  /** Slots that are open at the same time, at most. */
+  /** Max number of concurrently open slots. */
   readonly slots: number;
-  /** What may happen besides requests, and other leaders. */
+  /** Optional behaviours to model in addition to requests and leader changes. */
   readonly with: readonly ('failures' | 'questions')[];
 }
 
-/** A small world in which commands come after their deadlines. */
+/** Builds a bounded model in which commands arrive after their deadlines. */
 export const lateCommandsWorld = ({ deadline, election, ballots, slots: most, with: also }: LateCommandsWorld): World<State, Steps> => {
   const end = deadline + 1 + (also.includes('failures') ? 2 * election : 0);
-  /** Nothing more to see. */
+  /** True if the command has taken effect, so there is nothing left to explore. */
   const isOver = ({ happened }: State): boolean => happened !== undefined;
   const mayAppend = ({ reign, slots }: State): boolean =>
     reign.is === 'up' && slots.filter(({ proposed }) => proposed !== undefined).length < most;
@@ -29,7 +29,7 @@ export const lateCommandsWorld = ({ deadline, election, ballots, slots: most, wi
       lead: (state) =>
         state.reign.ballot < ballots && state.slots.length < most && !isOver(state) ? ways(state.slots).map((finds) => ({ finds })) : [],
 
-      // What is old, what is true, and what somebody would say who counts by another clock.
+      // Try a stale age, the true age, and the age measured by another node's clock.
       hear: ({ now, reign: { ballot, age, began }, never }) =>
         never || (now > deadline && !also.includes('questions'))
           ? []
@@ -73,7 +73,7 @@ export const lateCommandsWorld = ({ deadline, election, ballots, slots: most, wi
   };
 };
 
-/** All that a new leader may find in these slots. */
+/** Returns every combination of votes that a new leader may find in these slots. */
 const ways = (slots: readonly OpenSlot[]): readonly (readonly (Entry | undefined)[])[] =>
   slots.reduce<readonly (readonly (Entry | undefined)[])[]>(
     (before, { voted, proposed }) =>
@@ -81,7 +81,10 @@ const ways = (slots: readonly OpenSlot[]): readonly (readonly (Entry | undefined
     [[]],
   );
 
-/** The same state without what makes no difference any more after the deadline: when a leader had begun, and when the proposer heard of it. */
+/**
+ * Normalizes the state by dropping values that are irrelevant after the deadline: when the leader started, and when the proposer learned of
+ * it.
+ */
 const forgetful = (state: State, deadline: number): State => {
   const { now, reign, told } = state;
   if (now <= deadline) return state;

@@ -1,29 +1,32 @@
 import type { Specification } from '../../../specification/specification.js';
 import { lowerMedian } from '../../log-clock.js';
 
-/** Times are told less the real time, so they stay the same as long as clocks are right. */
+/** An acceptor's clocks. Times are offsets from real time, so they stay constant while clocks are correct. */
 export interface Acceptor {
   readonly isUp: boolean;
-  /** Its time of day. */
+  /** The acceptor's wall clock. */
   readonly day: number;
-  /** What log time should be now: the time of the newest entry that it voted for, and what its monotonic clock has counted since. */
+  /**
+   * The acceptor's estimate of log time: the time of the newest entry that it voted for, plus the time since elapsed on its monotonic
+   * clock.
+   */
   readonly log: number;
-  /** On its disk: by how much log time was ahead of its time of day when it voted. */
+  /** The persisted offset of log time from the acceptor's wall clock at the time of its vote. */
   readonly ahead: number;
-  /** It has taken its log time from the last chosen entry, or from a later one. */
+  /** True if the estimate is based on the last chosen entry or a later one. */
   readonly isCurrent: boolean;
 }
 
-/** All objects in it are frozen, but for the record. */
+/** The state of the log time model. All objects in it are frozen, except the `acceptors` record. */
 export interface State {
   readonly acceptors: Record<string, Acceptor>;
-  /** Its node, and its log time. */
+  /** The leader's node and log time. */
   leader: { readonly at: string; readonly time: number } | undefined;
   /** The time of the last entry. */
   last: number;
-  /** If log time is later than that, it ends one of the leases early that were granted so far. */
+  /** The latest log time that does not expire any lease granted so far early. */
   latest: number;
-  /** No clock was ever wrong, and no vote late. */
+  /** True if no clock was ever wrong and no vote was late. */
   areRight: boolean;
   /** An entry that only a minority voted for. `isSuperseded`: a later leader has chosen an entry before it. */
   unchosen?: { readonly time: number; readonly isSuperseded: boolean } | undefined;
@@ -31,19 +34,24 @@ export interface State {
 
 type At = { readonly at: string };
 
+/** The steps of the log time specification, with their parameters. */
 export interface Steps {
-  /** A tick. `time`: that of the leader after it, if there is one. `stops`: a node whose clocks have stood still. */
+  /**
+   * One tick passes. `time` is the leader's log time afterwards, if there is a leader. `stops` is a node whose clocks paused during the
+   * tick.
+   */
   readonly pass: { readonly time?: number | undefined; readonly stops?: string | undefined };
-  /** A time of day jumps. */
+  /** A node's wall clock jumps. */
   readonly set: At & { readonly day: number };
   readonly crash: At;
-  /** `log`: what it now takes log time for. */
+  /** An acceptor restarts. `log` is its new estimate of log time. */
   readonly start: At & { readonly log: number };
   /** A node leads by the promises of the acceptors `by`, and goes on from that log time. */
   readonly lead: At & { readonly by: readonly string[]; readonly time: number; readonly countsUnchosen?: boolean };
   /**
-   * Acceptors vote for an entry of that time, which is an old one if the leader has found it. `learns`: whether that tells them the log time; `saves`: whether
-   * it is durable then how far that is ahead. `isLate`: the entry is a new one of the leader, but was long under way.
+   * The acceptors `by` vote for an entry stamped `time`, which is old if the leader found the entry in phase 1. `learns`: they update their
+   * estimate of log time from it. `saves`: they persist its offset from their wall clock. `isLate`: the entry is a new one from the leader,
+   * but was delayed in transit.
    */
   readonly vote: {
     readonly by: readonly string[];
@@ -56,25 +64,30 @@ export interface Steps {
   };
 }
 
-/** Who there is, and how they count time. */
+/** Parameters of the log time specification: the acceptors and their clocks. */
 export interface LogTimes {
-  /** The time of day of each acceptor in the beginning. */
+  /** The initial wall clock of each acceptor. */
   readonly clocks: Readonly<Record<string, number>>;
-  /** So many acceptors, in phase 1 as in phase 2. */
+  /** Quorum size, for both phase 1 and phase 2. */
   readonly quorum: number;
   readonly tick: number;
-  /** In a tick, log time gains or loses at most that much on the clock of the leader: an eighth. A lease may end earlier by as much. */
+  /**
+   * Max amount by which log time may gain or lose against the leader's clock in one tick: an eighth. A lease may expire early by as much.
+   */
   readonly most: number;
 }
 
-/** The invariants hold under this many faults at a time. Each wrong clock is one; late votes together are one. */
+/**
+ * Max number of concurrent faults under which the invariants hold. Each wrong clock counts as one, and all late votes together count as
+ * one.
+ */
 export const MAX_TIME_FAULTS = 1;
 
 const { freeze } = Object;
 
 export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] as Acceptor;
 
-/** What the promises of these tell. */
+/** Returns the lower median of the log time estimates that the acceptors `by` send with their promises. */
 export const toldBy = (state: State, by: readonly string[]): number => lowerMedian(by.map((at) => acceptorOf(state, at).log)) as number;
 
 /** The latest time of the entries that a new leader counts. */
@@ -86,13 +99,13 @@ export const dayOf = ({ acceptors }: State): number =>
   lowerMedian(Object.values(acceptors).flatMap(({ isUp, day }) => (isUp ? [day] : []))) as number;
 
 /**
- * Log time: state machines expire keys by it, which are called leases here. It continues from leader to leader, however often nodes restart, under
- * `MAX_TIME_FAULTS`. (`RULES.md` §4.6)
+ * Specification of log time, which state machines use to expire keys (called leases here). Log time continues from leader to leader across
+ * any number of restarts, given at most `MAX_TIME_FAULTS` faults. (`RULES.md` §4.6)
  *
- * Here `ahead` is written at every change. An acceptor may leave out small ones: after a restart, it is wrong by as much.
+ * This model persists `ahead` on every change. A real acceptor may skip small changes, and is then off by that much after a restart.
  */
 export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): Specification<State, Steps> => {
-  /** By how much the leader's log time can change in a tick, less the real time. */
+  /** Returns the range by which the leader's log time can change in one tick, relative to real time. */
   const gains = ({ leader }: State, { stops }: Steps['pass']): readonly [least: number, most: number] =>
     stops !== undefined && stops === leader?.at ? [-tick, -tick] : [-most, most];
   const change = (state: State, at: string, to: Partial<Acceptor>): void => {
@@ -186,7 +199,7 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
       vote: {
         when: {
           'old entries tell no log time': ({ leader }, { time, learns, isLate }) => !learns || isLate === true || time === leader?.time,
-          // To an acceptor, an entry that was long under way looks like one of a leader whose clock has stood still, and that one may grant a lease.
+          // An acceptor cannot distinguish a delayed entry from one of a leader whose clock paused, and such a leader may grant a lease.
           'new entries tell the log time, even an earlier one than they had reckoned': ({ leader }, { time, learns }) =>
             learns || time !== leader?.time,
           'how far log time is ahead is durable before they answer, if that has changed': (state, { by, time, learns, saves }) =>

@@ -2,13 +2,13 @@ import type { World } from '../../../specification/explore.js';
 import { subsetsOf } from '../../../specification/subsets.js';
 import { type Acceptor, acceptorOf, dayOf, type LogTimes, type State, type Steps, toldBy } from './log-time-specification.js';
 
-/** What there is in a small world of clocks. */
+/** Parameters of the bounded model of clocks. */
 export interface LogTimeWorld extends LogTimes {
-  /** What happens to the clocks of one acceptor. */
+  /** The clock fault to inject at one acceptor. */
   readonly fault?: { readonly at: string; readonly is: 'jumps' | 'stands still'; readonly by: number } | undefined;
-  /** One entry may be under way for a tick. */
+  /** True if one entry may be delayed by a tick. */
   readonly late?: boolean;
-  /** The acceptors that may crash; by default all. Fewer keep a world of five small. */
+  /** The acceptors that may crash; all by default. Listing fewer keeps a five-node model tractable. */
   readonly crashing?: readonly string[];
   /** True if one entry may remain unchosen, so that later leaders can find it. */
   readonly unchosen?: boolean;
@@ -29,28 +29,28 @@ export const logTimeWorld = ({
   const up = (state: State): readonly string[] => acceptors.filter((at) => acceptorOf(state, at).isUp);
   const off = Math.max(tick, ...Object.values(clocks).map(Math.abs), Math.abs(fault?.by ?? 0));
   const groups = subsetsOf(acceptors);
-  /** Acceptors that differ only in their names, so that one order of them stands for all. */
+  /** Symmetric acceptors, which differ only in name, so one ordering of them represents all. */
   const alike = acceptors.filter((at) => at !== fault?.at && clocks[at] === 0 && (crashing === undefined || !crashing.includes(at)));
   const keyOf = (state: State, at: string): string => {
     const { isUp, day, log, ahead, isCurrent } = acceptorOf(state, at);
     return `${isUp} ${day} ${log} ${ahead} ${isCurrent} ${crashing === undefined && state.leader?.at === at}`;
   };
-  /** The sets of running acceptors with one of these sizes, without those that mirror another. */
+  /** Returns the sets of running acceptors with one of the given sizes, omitting symmetric duplicates. */
   const here = (state: State, ...sizes: readonly number[]) => {
     const twins = alike.slice(1).flatMap((at, i) => (keyOf(state, at) === keyOf(state, alike[i] as string) ? [[alike[i], at]] : []));
     const isMirror = (by: readonly string[]): boolean =>
       twins.some(([first = '', second = '']) => by.includes(second) && !by.includes(first));
     return groups.filter((by) => sizes.includes(by.length) && by.every((at) => acceptorOf(state, at).isUp) && !isMirror(by));
   };
-  /** Who leads matters only if it can crash, or its clock can stand still. */
+  /** Returns the nodes to try as leader. The choice matters only if the leader can crash or its clock can pause. */
   const candidates = (state: State): readonly string[] =>
     up(state).filter((at) => crashing === undefined || !alike.includes(at) || at === alike[0]);
 
   const isAheadOf = (state: State, by: readonly string[], time: number): boolean => by.some((at) => acceptorOf(state, at).log > time);
 
   /**
-   * Counts more acceptors as current, which only allows more steps: those that agree with a current one, and all where the lower median of a quorum is
-   * its lowest estimate.
+   * Merges states by marking more acceptors as current, which only allows more steps. Marks the acceptors that agree with a current one, or
+   * all if a quorum's lower median is its lowest estimate.
    */
   const merged = (state: State): State => {
     const known = alike.map((at) => acceptorOf(state, at)).filter(({ isCurrent }) => isCurrent);
@@ -115,7 +115,7 @@ export const logTimeWorld = ({
         ]);
       },
     },
-    // What is long ago makes no difference any more.
+    // Clamp times in the distant past, which no longer make a difference.
     representative: (state) => ({
       ...sorted(merged(state)),
       last: Math.max(state.last, -3 * off),

@@ -2,36 +2,47 @@ import type { World } from '../../../specification/explore.js';
 import type { Specification } from '../../../specification/specification.js';
 import { subsetsOf } from '../../../specification/subsets.js';
 
-/** The durable stance of a replica towards one chosen batch. `promised`: it will not try the batch, so that it can be skipped. */
+/**
+ * A replica's durable status with respect to one chosen batch. `promised` means that it will not retry the batch, so that the batch can be
+ * skipped.
+ */
 export type Stance = 'running' | 'quarantined' | 'promised' | 'executed';
 
+/** The state of the skip specification. */
 export interface State {
   readonly stances: Record<string, Stance>;
   /** The replicas that have ever announced a promise. An announcement may arrive at any later time. */
   announced: readonly string[];
-  /** Whether a leader was asked for the mark. It may be chosen at any later time. */
+  /** True if the mark was requested from a leader. It may be chosen at any later time. */
   isRequested: boolean;
-  /** The replicas whose silence the operator has overridden. */
+  /** The unresponsive replicas that the operator overrode by forcing the skip. */
   ignored: readonly string[];
 }
 
 type At = { readonly at: string };
 
+/** The steps of the skip specification, with their parameters. */
 export interface Steps {
-  /** The batch finishes at a replica: its program was repaired, it has more memory, or it had died for another reason. */
+  /** The batch finishes at a replica, because its program was fixed, it has more memory, or it had died for another reason. */
   readonly finish: At;
-  /** A replica starts after it has died in the batch twice, or the batch throws after a crash and too few replicas count for a mark. */
+  /**
+   * A replica quarantines the batch: it starts after dying in the batch twice, or the batch throws after a crash and too few replicas count
+   * for a mark.
+   */
   readonly quarantine: At;
-  /** A quarantined replica tries the batch again: after a restart, after a timeout, or because another one has executed it. */
+  /** A quarantined replica retries the batch: after a restart, after a timeout, or because another replica has executed it. */
   readonly retry: At;
   readonly pledge: At;
-  /** The mark is requested on the answers of `answered`. */
+  /** The mark is requested based on the responses of the replicas in `answered`. */
   readonly skip: { readonly answered: readonly string[]; readonly force: boolean };
 }
 
 const union = (a: readonly string[], b: readonly string[]): readonly string[] => Object.freeze([...new Set([...a, ...b])].sort());
 
-/** When an operator may cancel a chosen batch that never finishes. The mark itself is an ordinary log entry. (`RULES.md` §4.9) */
+/**
+ * Specification of when an operator may skip a chosen batch that never finishes (a poison batch). The mark itself is an ordinary log entry.
+ * (`RULES.md` §4.9)
+ */
 export const skipSpecification = (replicas: readonly string[]): Specification<State, Steps> => {
   const becomes =
     (stance: Stance) =>
@@ -93,7 +104,7 @@ export const skipSpecification = (replicas: readonly string[]): Specification<St
   };
 };
 
-/** Every step of every replica, and every set of answers. */
+/** Builds a bounded model that tries every step of every replica, and every set of responders. */
 export const skipWorld = (replicas: readonly string[]): World<State, Steps> => {
   const each = () => replicas.map((at) => ({ at }));
   const skip = () => [...subsetsOf(replicas)].flatMap((answered) => [false, true].map((force) => ({ answered, force })));

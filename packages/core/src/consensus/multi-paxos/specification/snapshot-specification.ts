@@ -3,68 +3,70 @@ import type { Specification } from '../../../specification/specification.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
 import { hasEffect, type Value } from './specification.js';
 
-/** What the log leads to, up to a slot. A snapshot holds all of it. */
+/** The state that results from executing the log up to a slot. A snapshot contains all of it. */
 export interface Reached {
-  /** All slots below it are executed. */
+  /** The next slot to execute. */
   readonly next: number;
-  /** The highest ballot whose barrier is executed: from there on, what earlier leaders had proposed has no effect. */
+  /** The highest ballot whose barrier is executed. From that barrier on, proposals of earlier leaders have no effect. */
   readonly leader: Ballot;
-  /** How many entries have changed what is known of the members. */
+  /** Number of entries that have changed the membership state. */
   readonly members: number;
-  /** Commands whose results the sessions remember: if they come again, they have no effect. */
+  /** Commands whose results the sessions retain, so that duplicates have no effect. */
   readonly answered: readonly string[];
-  /** The state of the state machine: the commands that had an effect, in order. */
+  /** The state machine's state, modelled as the ordered list of commands that took effect. */
   readonly effects: readonly string[];
 }
 
 export interface Replica {
   readonly state: Reached;
-  /** Its last durable snapshot. */
+  /** The replica's last durable snapshot. */
   readonly saved: Reached;
-  /** It has told leaders that all below it is in a durable snapshot. */
+  /** The replica has reported to the leaders that all slots below this one are in a durable snapshot. */
   readonly told: number;
-  /** How far its callers have seen the state since it started. */
+  /** The highest log position that the replica's callers have observed since it started. */
   readonly seen: number;
 }
 
-/** All objects in it are frozen, but for the record. */
+/** The state of the snapshot model. All objects in it are frozen, except the `replicas` record. */
 export interface State {
-  /** What is chosen, slot by slot, by the rules of `./specification.ts`. */
+  /** The chosen value of each slot, under the rules of `./specification.ts`. */
   log: readonly Value[];
-  /** What that leads to, by position: the first is the beginning. */
+  /** The resulting state at each log position, starting with the initial state. */
   led: readonly Reached[];
   readonly replicas: Record<string, Replica>;
-  /** Acceptors have let go of all votes below it. */
+  /** Acceptors have truncated all votes below this slot. */
   forgotten: number;
-  /** Replicas whose disks were lost, or replaced by older copies. */
+  /** Replicas whose disks were lost or replaced by older copies. */
   lost: readonly string[];
 }
 
 type At = { readonly at: string };
 
-/** Every step that the specification allows, with what it is given. */
+/** The steps of the snapshot specification, with their parameters. */
 export interface Steps {
-  /** The next slot has its value. */
+  /** A value is chosen for the next slot. */
   readonly choose: { readonly value: Value };
   readonly execute: At;
-  /** A snapshot is durable. */
+  /** A replica's snapshot becomes durable. */
   readonly save: At;
   /**
-   * A replica replaces its state by that of another one, which has come in two pieces: what it remembers, and the state of its state machine. `of`: the
-   * positions of the states that they were taken from. Pieces may have come in an earlier life: that they are on the disk is no progress of the replica.
+   * A replica installs another replica's state, which arrives in two chunks: the replica's metadata and the state machine's state. `of`
+   * holds the log positions that the chunks were taken at. Chunks may have arrived in an earlier incarnation; having them on disk does not
+   * count as progress of the replica.
    */
   readonly install: At & { readonly of: readonly [number, number] };
-  /** A replica begins a new life with the snapshot on its disk, which may be an old copy. */
+  /** A replica restarts from the snapshot on its disk, which may be an old copy. */
   readonly restart: At & { readonly from: number };
-  /** Acceptors let go of their votes below a slot. Nothing else makes them do so, whatever the replica of their node takes over. */
+  /** Acceptors truncate their votes below a slot. No other step does so, not even a snapshot install by the replica on the same node. */
   readonly forget: { readonly below: number };
 }
 
 const { freeze } = Object;
 
+/** The initial state, before any slot is executed. */
 export const BEGINNING: Reached = freeze({ next: 0, leader: NO_BALLOT, members: 0, answered: freeze([]), effects: freeze([]) });
 
-/** What the next value leads to: it changes the members, or has the effect of a command, once. */
+/** Returns the state after executing `value`, which may change the membership or apply a command at most once. */
 export const after = ({ next, leader, members, answered, effects }: Reached, value: Value): Reached => {
   const { is, first = NO_BALLOT, command = value.id } = value;
   const isCommand = is === 'command' && hasEffect(value, leader) && !answered.includes(command);
@@ -78,10 +80,11 @@ export const after = ({ next, leader, members, answered, effects }: Reached, val
 };
 
 /**
- * What replicas make of a log that is chosen: they execute it, save snapshots, and take over the state of others if acceptors have forgotten what
- * they need. (van Renesse and Altinbuken, Paxos Made Moderately Complex, §4.2; Ongaro, Consensus: Bridging Theory and Practice, §5)
+ * Specification of snapshots over a chosen log. Replicas execute the log, save snapshots, and install another replica's state if acceptors
+ * have truncated the entries that they need. (van Renesse and Altinbuken, Paxos Made Moderately Complex, §4.2; Ongaro, Consensus: Bridging
+ * Theory and Practice, §5)
  *
- * `needed`: so many replicas must have said that they hold something before acceptors forget it. Fewer disks may be lost.
+ * `needed` is the number of replicas that must report a slot as saved before acceptors truncate it. Fewer than `needed` disks may be lost.
  */
 export const snapshotSpecification = (members: readonly string[], needed: number): Specification<State, Steps> => {
   const replicaOf = ({ replicas }: State, at: string): Replica => replicas[at] as Replica;

@@ -3,14 +3,14 @@ import type { World } from '../../../specification/explore.js';
 import type { Replica, State, Steps } from './snapshot-specification.js';
 import type { Value } from './specification.js';
 
-/** What there is in a small world of replicas. */
+/** Parameters of the bounded model of snapshots. */
 export interface SnapshotWorld {
   readonly replicas: readonly string[];
-  /** What is chosen, slot by slot. */
+  /** The chosen value of each slot. */
   readonly log: readonly Value[];
 }
 
-/** A small world in which replicas take and send snapshots. */
+/** Builds a bounded model in which replicas take and transfer snapshots. */
 export const snapshotWorld = ({ replicas, log }: SnapshotWorld): World<State, Steps> => {
   const each = () => replicas.map((at) => ({ at }));
   const positions = Array.from({ length: log.length + 1 }, (_, next) => next);
@@ -19,7 +19,7 @@ export const snapshotWorld = ({ replicas, log }: SnapshotWorld): World<State, St
       choose: ({ log: { length } }) => log.slice(length, length + 1).map((value) => ({ value })),
       execute: each,
       save: each,
-      // The first piece may be of any state, and the other one of the same, or of a later one.
+      // The first chunk may come from any state, and the second from the same state or a later one.
       install: ({ log: { length } }) =>
         replicas.flatMap((at) =>
           positions.slice(1, length + 1).flatMap((one) => [one, length].map((other) => ({ at, of: [one, other] as const }))),
@@ -32,7 +32,7 @@ export const snapshotWorld = ({ replicas, log }: SnapshotWorld): World<State, St
   };
 };
 
-/** The same state with the replicas, which may change places, in an order of what they have. */
+/** Symmetry reduction: returns the state with the interchangeable replicas sorted by their contents. */
 const sorted = (state: State, names: readonly string[]): State => {
   const has = (at: string): number => fingerprint(state.replicas[at]) + Number(state.lost.includes(at));
   const order = [...names].sort((one, other) => has(one) - has(other));

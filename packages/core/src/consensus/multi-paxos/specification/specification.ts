@@ -14,106 +14,113 @@ import {
   sameStep,
 } from '../../ballot.js';
 
-/** What may stand in a slot. */
+/** A value that may occupy a log slot. */
 export interface Value {
-  /** Values are the same if this is. */
+  /** The value's identity: two values are equal if their ids are. */
   readonly id: string;
   readonly is: 'nothing' | 'barrier' | 'command' | 'members' | 'settled';
-  /** The ballot at which it was first proposed; undefined if that does not matter. */
+  /** The ballot at which the value was first proposed; undefined if that is irrelevant. */
   readonly first?: Ballot | undefined;
-  /** What a client asked for. A later leader may propose it again, as another value, until the client gives up. */
+  /** The client's command. A later leader may propose it again as a different value, until the client times out. */
   readonly command?: string;
-  /** Of `settled`: all that was chosen before its era is below this slot. */
+  /** For a `settled` value: all slots chosen before its era are below this slot. */
   readonly floor?: number;
 }
 
-/** What a ballot proposes in a slot, or at a step of it, and the acceptors that have ever voted for it. */
+/** The value that a ballot, or one step of a ballot, proposes for a slot, and all acceptors that have ever voted for it. */
 export interface Proposal {
   readonly ballot: Step;
   readonly value: Value;
   readonly by: readonly string[];
-  /** A phase-2 quorum has voted for it, or its leader takes it for chosen. */
+  /** True if a phase-2 quorum has voted for the proposal, or its leader considers it chosen. */
   readonly isChosen: boolean;
 }
 
 export interface Acceptor {
   readonly promised: Ballot;
-  /** It has let go of its votes below this slot. */
+  /** The acceptor has truncated its votes below this slot. */
   readonly forgotten: number;
-  /** As long as the leader of this ballot has its lease, it promises no ballot of another node; but it votes for a leader that there is. */
+  /**
+   * The ballot whose leader holds a lease. While it does, the acceptor promises no ballot of another node, but still votes for any
+   * established leader.
+   */
   readonly lease?: Ballot | undefined;
 }
 
-/** Who has completed phase 1. */
+/** A ballot that has completed phase 1. */
 export interface Leader {
   readonly ballot: Ballot;
-  /** All below is chosen: it proposes nothing there. */
+  /** All slots below this one are chosen, so the leader proposes nothing for them. */
   readonly from: number;
-  /** The slot of its barrier. */
+  /** The slot of the leader's barrier. */
   readonly barrier?: number;
 }
 
-/** All objects in it are frozen, but for the records by name or slot. */
+/** The state of the Multi-Paxos model. All objects in it are frozen, except the records keyed by name or slot. */
 export interface State {
   readonly acceptors: Record<string, Acceptor>;
-  /** By ballot, who has promised it, and below which slot that acceptor had no votes any more by then. */
+  /** By ballot, the acceptors that promised it, each with the slot below which it had truncated its votes at the time. */
   readonly promises: Record<string, Readonly<Record<string, number>>>;
   readonly leaders: Record<string, Leader>;
-  /** Whatever was proposed and voted for since the beginning: a value stays chosen when the votes for it are overwritten. */
+  /** The full history of proposals and votes. It is kept because a value stays chosen even if the votes for it are overwritten. */
   readonly slots: Record<number, readonly Proposal[]>;
-  /** The last era whose acceptors are enough without those of the one before: all that was chosen before it is below the floor. */
+  /** The last settled era, whose acceptors suffice without the previous era's. All slots chosen before that era are below `floor`. */
   settled: { readonly era: number; readonly floor: number };
 
-  // The log, as far as anybody has executed it.
+  // The fields from here on describe the log, as far as any replica has executed it.
   executed: number;
   /** The highest ballot whose barrier is executed. */
   leader: Ballot;
-  /** What had an effect. */
+  /** The commands that took effect. */
   effects: readonly string[];
-  /** The last era that the log has decided on, and the slot after the entry that says so. */
+  /** The last era that the log has decided, and (`eraSince`) the slot after the entry that decided it. */
   era: number;
   eraSince: number;
 
-  // What clients were told.
-  /** Commands that were given up and had no effect when something newer was answered. */
+  // The fields from here on describe the responses that clients received.
+  /** Commands that had timed out without effect when a newer request was answered. */
   never: readonly string[];
-  /** Somebody was answered, or another cluster begun, without all that was chosen. */
+  /** True if a read was answered, or a cluster was restored, without some entry that was already chosen. */
   isStale: boolean;
 }
 
 type At = { readonly at: string; readonly ballot: Ballot };
 
-/** Every step that the specification allows, with what it is given. */
+/** The steps of the Multi-Paxos specification, with their parameters. */
 export interface Steps {
   /** Phase 1b. */
   readonly promise: At;
-  /** Phase 1 is complete: the acceptors `by` have promised, and told what they had voted for from slot `from` on. */
+  /** Phase 1 completes: the acceptors `by` have promised and reported their votes from slot `from` on. */
   readonly lead: {
     readonly ballot: Ballot;
     readonly by: readonly string[];
     readonly from: number;
-    /** The last era that the leader knows to be settled, if that is told. */
+    /** The last era that the leader knows to be settled, if reported. */
     readonly settled?: number | undefined;
   };
   /** Phase 2a. */
   readonly propose: { readonly ballot: Ballot; readonly slot: number; readonly value: Value };
   /** Phase 2b. */
   readonly vote: { readonly at: string; readonly ballot: Step; readonly slot: number; readonly value: Value };
-  /** The leader takes what it has proposed in a slot for chosen. */
+  /** The leader considers its proposal for a slot chosen. */
   readonly choose: { readonly ballot: Ballot; readonly slot: number };
-  /** At the word of a leader, an acceptor lets go of its votes below a slot. */
+  /** An acceptor truncates its votes below a slot, as instructed by a leader. */
   readonly forget: At & { readonly below: number };
-  /** The next slot is executed; `effect`: whether its value has one. */
+  /** The next slot is executed. `effect` is true if its value takes effect. */
   readonly execute: { readonly slot: number; readonly value: Value; readonly effect: boolean };
-  /** A leader answers a read after a quorum has confirmed that it follows no other: the acceptors `by`, or any. */
+  /**
+   * A leader serves a read after a quorum has confirmed its leadership. The quorum is taken from `by` if given, otherwise from all
+   * acceptors.
+   */
   readonly read: { readonly ballot: Ballot; readonly by?: readonly string[] | undefined };
   readonly grantLease: At;
-  /** The time of a lease is over. Assumed of clocks: not before the leader stops relying on it. */
+  /** A lease expires. The clock assumption is that this does not happen before the leader stops relying on it. */
   readonly endLease: { readonly at: string };
   readonly readByLease: { readonly ballot: Ballot };
   /**
-   * The acceptors `by` tell a reader how far they have voted, and no leader is asked. A learner answers that has executed everything below
-   * `next`: there `era` is the last one, and `leader` has the highest barrier, if barriers tell.
+   * A quorum read: the acceptors `by` report to a reader where their votes end, without involving a leader. A learner answers after
+   * executing all slots below `next`. At that position, `era` is the latest era and `leader` is the ballot of the highest barrier, if
+   * barriers carry ballots.
    */
   readonly readByQuorum: {
     readonly by: readonly string[];
@@ -121,11 +128,11 @@ export interface Steps {
     readonly era: number;
     readonly leader?: Ballot | undefined;
   };
-  /** Another cluster begins with copies of the data of these acceptors, which are said to hold all that is chosen. */
+  /** A new cluster is restored from copies of these acceptors' data, which are claimed to contain all chosen entries. */
   readonly restore: { readonly by: readonly string[] };
 }
 
-/** Who votes at the ballots of an era, and which of them are a quorum. */
+/** The acceptors that vote in an era, and their quorums. */
 export interface Electorate {
   readonly members: readonly string[];
   isPhase1(acceptors: ReadonlySet<string>): boolean;
@@ -134,18 +141,18 @@ export interface Electorate {
 
 const { freeze } = Object;
 
-/** What fills a slot for which phase 1 has found no vote. */
+/** The no-op that fills a slot for which phase 1 found no vote. */
 export const NOTHING: Value = freeze({ id: 'nothing', is: 'nothing' });
 const NEWCOMER: Acceptor = freeze({ promised: NO_BALLOT, forgotten: 0 });
 
 export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? NEWCOMER;
-/** Who leads at a ballot, if anybody does. */
+/** Returns the leader of `ballot`, if it has completed phase 1. */
 export const leaderOf = ({ leaders }: State, ballot: Ballot): Leader | undefined => leaders[ballotName(ballot)];
-/** What was proposed for a slot at a step. */
+/** Returns the proposals for a slot at a step. */
 export const proposalsOf = ({ slots }: State, at: Step, slot: number): readonly Proposal[] =>
   (slots[slot] ?? []).filter(({ ballot }) => sameStep(ballot, at));
 
-/** The slot after the last one for which it has ever voted, or of which it has let go. */
+/** Returns the slot after the last one that the acceptor has ever voted for or truncated. */
 const endOf = (state: State, at: string): number =>
   Object.entries(state.slots).reduce(
     (end, [slot, proposals]) => (proposals.some(({ by }) => by.includes(at)) ? Math.max(end, Number(slot) + 1) : end),
@@ -154,14 +161,14 @@ const endOf = (state: State, at: string): number =>
 
 const isAtLeast = (ballot: Ballot, other: Ballot): boolean => compareBallots(ballot, other) >= 0;
 
-/** What the ballot proposes in a slot, which is one value if nothing is wrong. */
+/** True if `ballot` has proposed `value` for `slot`. In a correct run, a ballot proposes only one value per slot. */
 export const isProposed = (state: State, { ballot, slot, value }: Steps['propose']): boolean =>
   proposalsOf(state, ballot, slot).some((one) => one.value.id === value.id);
 
 const isChosenAt = ({ slots }: State, ballot: Ballot, slot: number): boolean =>
   slots[slot]?.some((one) => one.isChosen && sameBallot(one.ballot, ballot)) === true;
 
-/** Changes what is known of a proposal, or adds it. */
+/** Updates a proposal, adding it first if it is new. */
 export const put = (
   { slots }: State,
   { ballot, slot, value }: Omit<Steps['vote'], 'at'>,
@@ -174,7 +181,7 @@ export const put = (
   slots[slot] = freeze([...all.filter((one) => !is(one)), changed].sort((one, other) => compareSteps(one.ballot, other.ballot)));
 };
 
-/** P2c of Paxos Made Simple: of the values below `ballot` that its phase-1 quorum told that it had voted for, that of the highest ballot. */
+/** Returns the value of the highest vote below `ballot` that its phase-1 quorum reported for `slot` (P2c of Paxos Made Simple). */
 const found = ({ slots, promises }: State, { ballot, by }: Steps['lead'], slot: number): Value | undefined => {
   const forgotten = promises[ballotName(ballot)];
   const told = by.filter((at) => (forgotten?.[at] ?? 0) <= slot);
@@ -182,23 +189,23 @@ const found = ({ slots, promises }: State, { ballot, by }: Steps['lead'], slot: 
 };
 
 /**
- * Whether a value has an effect above the barrier of `leader`, the highest so far: only if that was the first to propose it. What an earlier
- * one had proposed was not chosen when this one began, and nobody was told of it.
+ * True if a value takes effect after the barrier of `leader`, the highest barrier so far. That requires that `leader` was the first to
+ * propose it. An earlier leader's proposal was not chosen when `leader` took over, and no client was informed of it.
  */
 export const hasEffect = ({ is, first }: Value, leader: Ballot): boolean =>
   is !== 'nothing' && is !== 'barrier' && (first === undefined || sameBallot(first, leader));
 
 /**
- * Multi-Paxos: one promise for the whole log, members that change, leases, and commands that were given up. (Lamport, Paxos Made Simple, §2.2
- * and §3; van Renesse and Altinbuken, Paxos Made Moderately Complex; for the rest `RULES.md` §4)
+ * Executable specification of Multi-Paxos: one promise for the whole log, reconfiguration, leases, and abandoned commands. (Lamport, Paxos
+ * Made Simple, §2.2 and §3; van Renesse and Altinbuken, Paxos Made Moderately Complex; for the rest `RULES.md` §4)
  *
- * The roles name each rule where they keep it: search for `lead: from the floor on`.
+ * The roles cite each rule in a comment where they enforce it; for example, search for `lead: from the floor on`.
  */
 export const multiPaxosSpecification = (electorate: (era: number) => Electorate): Specification<State, Steps> => {
   const isQuorum = ({ acceptors }: State, ballot: Ballot, are: (acceptor: Acceptor, at: string) => boolean): boolean =>
     electorate(eraOf(ballot)).isPhase2(new Set(Object.keys(acceptors).filter((at) => are(acceptors[at] as Acceptor, at))));
 
-  /** Those whose acceptors a leader needs: until its own era is settled, the one before may still choose. */
+  /** Returns the eras whose acceptors a leader needs. Until its own era is settled, the previous era may still choose values. */
   const erasOf = ({ settled }: State, ballot: Ballot): readonly number[] => {
     const era = eraOf(ballot);
     return settled.era < era ? [era, era - 1] : [era];
@@ -209,21 +216,27 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
   const isPhase1In = (era: number, by: readonly string[]): boolean =>
     electorate(era).isPhase1(new Set(by.filter((at) => isListed(at, [era]))));
 
-  /** Whether a leader with this ballot may go by the promises of these, or by what they had if they can promise no more. */
+  /**
+   * True if the acceptors `by` are a phase-1 quorum of every era that `ballot` needs. A leader may then rely on their promises, or on their
+   * data if they can no longer promise.
+   */
   const isCounted = (state: State, ballot: Ballot, by: readonly string[]): boolean =>
     erasOf(state, ballot).every((era) => isPhase1In(era, by));
 
-  /** Whether the leader knows that everything up to a slot is chosen. */
+  /** True if the leader knows that all slots up to `upTo` are chosen. */
   const knows = (state: State, ballot: Ballot, upTo: number, from = leaderOf(state, ballot)?.from ?? 0): boolean => {
     for (let slot = from; slot <= upTo; slot++) if (!isChosenAt(state, ballot, slot)) return false;
     return true;
   };
 
-  /** Then it knows whatever was chosen before it led. */
+  /** True if the leader knows that all slots up to its barrier are chosen, and so knows every value chosen before it led. */
   const knowsAll = (state: State, { ballot }: { readonly ballot: Ballot }): boolean =>
     knows(state, ballot, leaderOf(state, ballot)?.barrier ?? Number.POSITIVE_INFINITY);
 
-  /** Whoever is answered now must not have missed anything, nor see later what others had given up by now. */
+  /**
+   * Records a read served by the leader of `ballot`. The reader must not have missed any chosen value, and must never see a command take
+   * effect that was abandoned by now.
+   */
   const answer = (state: State, { ballot }: { readonly ballot: Ballot }): void => {
     const { from = 0 } = leaderOf(state, ballot) ?? {};
     const commands = new Set(state.never);
@@ -234,7 +247,7 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
       if (!isKnown && proposals.some((one) => sameBallot(one.ballot, ballot))) isOpen = true;
       for (const { value } of proposals) if (value.command !== undefined) commands.add(value.command);
     }
-    // What this leader has under way is not given up yet.
+    // Proposals that this leader has in flight are not abandoned yet.
     if (!isOpen) state.never = freeze([...commands].filter((one) => !state.effects.includes(one)).sort());
   };
 
@@ -270,10 +283,11 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
             for (let slot = executed; slot < from; slot++) if (slots[slot]?.some(({ isChosen }) => isChosen) !== true) return false;
             return true;
           },
-          // Late promises may make a leader of an era that is over. Nothing is chosen at its ballot: a quorum of that era has promised a later one. But
-          // once it knows, it may know no more who votes in that era.
+          // Delayed promises may elect a leader in an era that has ended. Nothing is chosen at its ballot, because a quorum of that era has
+          // promised a later one. But once the leader learns that the era has ended, it may no longer know that era's voters.
           'in no era that it knows to be over': (_, { ballot, settled = 0 }) => eraOf(ballot) >= settled,
-          // As long as nobody has told it that its own era is settled, it asks those before, too, and finds what is below.
+          // Until the leader learns that its own era is settled, it also asks the previous era's acceptors, and so finds the slots below
+          // the floor.
           'from the floor on': (state, { ballot, by, from, settled = 0 }) =>
             eraOf(ballot) !== state.settled.era ||
             from >= state.settled.floor ||
@@ -319,7 +333,7 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
         does: (state, step) => {
           const { at, ballot, value } = step;
           state.acceptors[at] = freeze({ ...acceptorOf(state, at), promised: ballotOf(ballot) });
-          // That was true when it was proposed, so whoever hears of it may go by it.
+          // The era was already settled when the entry was proposed, so any node that sees the entry may rely on it.
           const era = eraOf(value.first ?? NO_BALLOT);
           if (value.is === 'settled' && era > state.settled.era) state.settled = freeze({ era, floor: value.floor ?? 0 });
           put(state, step, ({ by: before, isChosen }) => {
@@ -415,9 +429,9 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
           const isMissed = ([slot, proposals]: [string, readonly Proposal[]]) =>
             Number(slot) >= next && proposals.some(({ isChosen }) => isChosen);
           if (Object.entries(state.slots).some(isMissed)) state.isStale = true;
-          // Until it has executed so much, anything may still happen.
+          // Until the log is executed up to `next`, any command may still take effect.
           if (next > state.executed) return;
-          // What earlier leaders had under way than the one that these acceptors follow is given up.
+          // In-flight proposals of leaders earlier than the one that these acceptors follow are abandoned.
           const isOver = ({ first = NO_BALLOT }: Value): boolean => by.some((at) => !isAtLeast(first, acceptorOf(state, at).promised));
           const values = Object.values(state.slots).flatMap((proposals) => proposals.map(({ value }) => value));
           const open = [...state.effects, ...values.flatMap((value) => (isOver(value) ? [] : (value.command ?? [])))];
@@ -468,7 +482,10 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
   };
 };
 
-/** Whether one of these had voted for the entry that says that the last era is settled, when it promised the ballot: later it votes at none below. */
+/**
+ * True if one of `acceptors`, when it promised `ballot`, had already voted for the entry that settles the last era. After the promise it
+ * casts no votes at lower ballots.
+ */
 const haveHeard = ({ slots, settled }: State, ballot: Ballot, acceptors: readonly string[]): boolean =>
   Object.values(slots).some((proposals) =>
     proposals.some(
@@ -480,11 +497,11 @@ const haveHeard = ({ slots, settled }: State, ballot: Ballot, acceptors: readonl
     ),
   );
 
-/** The highest ballot that leads, or has led. */
+/** Returns the highest ballot that has ever led. */
 const highestOf = ({ leaders }: State): Ballot =>
   Object.values(leaders).reduce((highest, { ballot }) => higherBallot(highest, ballot), NO_BALLOT);
 
-/** What is not executed yet, nor chosen. */
+/** Returns the proposals that are neither executed nor chosen. */
 const open = ({ slots, executed }: State): readonly Proposal[] => {
   const found: Proposal[] = [];
   for (let slot = executed; slots[slot] !== undefined; slot++)
@@ -492,6 +509,6 @@ const open = ({ slots, executed }: State): readonly Proposal[] => {
   return found;
 };
 
-/** Whether more than so many leaders have a higher ballot. */
+/** True if more than `than` leaders have a higher ballot. */
 const isPast = ({ leaders }: State, ballot: Ballot, than = 0): boolean =>
   Object.values(leaders).filter((leader) => compareBallots(leader.ballot, ballot) > 0).length > than;

@@ -14,19 +14,19 @@ import {
   type Value,
 } from './specification.js';
 
-/** What there is in a small world of Multi-Paxos. */
+/** Parameters of the bounded model of Multi-Paxos. */
 export interface MultiPaxosWorld {
   readonly acceptors: readonly string[];
-  /** In ascending order. */
+  /** The ballots to explore, in ascending order. */
   readonly ballots: readonly Ballot[];
   readonly slots: number;
-  /** What clients ask for. */
+  /** The commands that clients submit. */
   readonly commands: readonly string[];
-  /** What may happen besides promises, votes and proposals. */
+  /** Optional behaviours to model in addition to promises, votes and proposals. */
   readonly with?: readonly ('reads' | 'quorum reads' | 'forgetting' | 'leases' | 'copies')[];
 }
 
-/** A small world of Multi-Paxos, of so many acceptors, ballots and slots. */
+/** Builds a bounded model of Multi-Paxos with the given acceptors, ballots and slots. */
 export const multiPaxosWorld = ({ acceptors, ballots, slots, commands, with: also = [] }: MultiPaxosWorld): World<State, Steps> => {
   const now = ({ era }: State): readonly Ballot[] => ballots.filter((ballot) => eraOf(ballot) <= era);
   const leading = (state: State): readonly Leader[] => now(state).flatMap((ballot) => leaderOf(state, ballot) ?? []);
@@ -44,7 +44,7 @@ export const multiPaxosWorld = ({ acceptors, ballots, slots, commands, with: als
       execute: ({ slots, executed: slot, leader }) => {
         const value = slots[slot]?.find(({ isChosen }) => isChosen)?.value;
         if (value === undefined) return [];
-        // Where nothing forbids it, whatever was given up happens.
+        // Also try giving effect to an abandoned command, so that only the rules prevent it.
         return (hasEffect(value, leader) || value.is !== 'command' ? [hasEffect(value, leader)] : [true, false]).map((effect) => ({
           slot,
           value,
@@ -64,7 +64,7 @@ export const multiPaxosWorld = ({ acceptors, ballots, slots, commands, with: als
             subsetsOf(acceptors).flatMap((by) => {
               const floor = eraOf(ballot) === state.settled.era ? state.settled.floor : 0;
               const from = Math.max(floor, ...by.map((at) => state.promises[ballotName(ballot)]?.[at] ?? 0));
-              // Where members change, it makes a difference whether its learner has executed what was chosen.
+              // With reconfiguration, it matters whether the leader's learner has executed the chosen slots.
               const firsts = lastEra === 0 ? [0, from] : [0, from, Math.max(from, state.executed)];
               return [...new Set(firsts)].map((slot) => ({ ballot, by, from: slot }));
             }),
@@ -90,7 +90,7 @@ export const multiPaxosWorld = ({ acceptors, ballots, slots, commands, with: als
                       )
                     : []),
                 ];
-          // In the next slot, or instead of what stands in the first.
+          // Try each value in the next slot, and as a replacement in the first slot.
           return values
             .filter(({ id }) => !proposed.some(({ value }) => value.id === id))
             .flatMap((value) =>
@@ -111,9 +111,9 @@ export const multiPaxosWorld = ({ acceptors, ballots, slots, commands, with: als
         readByQuorum: (state: State) =>
           subsetsOf(acceptors).flatMap((by) =>
             Array.from({ length: slots + 1 }, (_, next) => {
-              // A learner that is not there yet may have heard of any leader when it is.
+              // A learner that has not reached `next` yet may have seen any leader's barrier by the time it does.
               const leader = next > state.executed ? ballots.at(-1) : barrierBelow(state, next);
-              // Nor need whoever asks know the last era.
+              // The reader need not know the latest era either.
               return Array.from({ length: state.era + 1 }, (_, era) => ({ by, next, era, leader }));
             }).flat(),
           ),
@@ -146,7 +146,7 @@ const barrierBelow = ({ slots }: State, next: number): Ballot =>
       NO_BALLOT,
     );
 
-/** The same state with acceptors that may change places renamed, so that they come in an order of what they have done. */
+/** Symmetry reduction: returns the state with the interchangeable acceptors renamed so that they are sorted by their history. */
 const sorted = (state: State, acceptors: readonly string[]): State => {
   const all = Object.values(state.slots).flat();
   const promises = Object.values(state.promises);
