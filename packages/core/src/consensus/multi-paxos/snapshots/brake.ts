@@ -1,11 +1,12 @@
-/** ms for which the word of a learner counts. */
+/** Time in ms after which a rate limit requested by a learner expires. */
 const LASTS = 1000;
-/** Allowances of so many ms may be used at once. */
+/** Burst size of the token bucket, in ms at the current rate. */
 const SAVED = 100;
 
 /**
- * How much a leader may propose while a learner fetches a state: what is chosen meanwhile is kept for it. If that became too much, it would need a
- * newer state, and never catch up under load. Most of the time, nothing is limited.
+ * Backpressure: a token bucket that throttles a leader's proposals while a learner fetches a snapshot. Entries chosen during the transfer
+ * are retained for that learner. If they exceeded the retention limit, it would need another snapshot, and would never catch up under load.
+ * There is usually no limit.
  */
 export class Brake {
   #rate = Number.POSITIVE_INFINITY;
@@ -13,14 +14,14 @@ export class Brake {
   #left = 0;
   #at = 0;
 
-  /** At most so many bytes a second, from now on for a while. */
+  /** Limits proposals to `bytes` per second for the next `LASTS` ms. */
   told(bytes: number, now: number): void {
     if (now >= this.#until) [this.#left, this.#at] = [0, now];
     this.#rate = bytes;
     this.#until = now + LASTS;
   }
 
-  /** The bytes that may be proposed now. The last command may be larger. */
+  /** Returns the number of bytes that may be proposed now. The last command may exceed it. */
   room(now: number): number {
     if (now >= this.#until) return Number.POSITIVE_INFINITY;
     this.#left = Math.min((this.#rate * SAVED) / 1000, this.#left + (this.#rate * (now - this.#at)) / 1000);

@@ -10,32 +10,35 @@ import { Lateness } from './lateness.js';
 import { Pace } from './pace.js';
 
 /**
- * Gets a learner what it missed. It asks the other learners and then the acceptors, one after the other. They send the entries; a learner
- * that no longer has them offers a snapshot, which is fetched (`Fetching`). (`RULES.md` §4.2)
+ * Catch-up for a lagging learner. Requests the missing entries from the other learners and then the acceptors, one at a time. A learner
+ * that no longer has the entries offers a snapshot instead, which `Fetching` transfers. (`RULES.md` §4.2)
  */
 export class CatchingUp {
   #asked = 0;
   #commit: number;
-  /** The timer runs: the missing entries may still be on their way. */
+  /** True while the catch-up timer is running; the missing entries may still be in flight. */
   #waiting = false;
-  /** How far it was when the timer was started, or others were asked. */
+  /** The replica's next slot when the timer was last started or a peer was last asked. */
   #before: number;
-  /** Who sent entries or a snapshot last: it has what comes next, which others may have forgotten. */
+  /** The peer that last sent entries or a snapshot. It has the subsequent entries, which other peers may have truncated. */
   #source: Address | undefined;
-  /** How the state that this node had on disk was lost. */
+  /** The error message describing how this node's on-disk state was lost, if it was. */
   #lost: string | undefined;
   readonly #fetching: Fetching;
   readonly #lateness = new Lateness();
   readonly #pace = new Pace();
 
-  /** `retry` in ms. `snapshotBytes`: of the log, between two snapshots. */
+  /** `retry` is in ms. `snapshotBytes` is the amount of log between two snapshots. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly roster: Pick<Roster, 'holders'>,
     private readonly retry: number,
     private readonly replica: Pick<Replica, 'next' | 'restoring'>,
-    /** The first slot whose entry is not here: one that is may wait for what the log says later. */
+    /**
+     * Returns the first slot whose entry is not available locally. Earlier entries may be present but unexecuted, waiting for a later log
+     * entry.
+     */
     private readonly missing: () => number = () => replica.next,
     snapshotBytes = 0,
     /** The records that must survive when fetched fragments are released. */
@@ -46,24 +49,24 @@ export class CatchingUp {
     this.#before = replica.next;
   }
 
-  /** Everything below it is chosen, so this is where catching up ends. */
+  /** The highest known commit index, which is the target of the catch-up. */
   get commit(): number {
     return this.#commit;
   }
 
-  /** Everything below `commit` is chosen. */
+  /** Records that all slots below `commit` are chosen. */
   learnCommit(commit: number): void {
     this.#commit = Math.max(this.#commit, commit);
     this.#look();
   }
 
-  /** There is another leader, or the first one, which has chosen everything below `commit`. */
+  /** Records the commit index of a newly seen leader. */
   hearLeader(commit: number): void {
     this.learnCommit(commit);
     this.#lateness.hearLeader(commit, this.replica.next, this.context.now());
   }
 
-  /** Call it after executing, so that the time at which the learner caught up is known. */
+  /** Updates the lag detector, so that it knows when the learner caught up. Call after executing entries. */
   executed(): void {
     this.#lateness.look(this.#commit, this.replica.next, this.context.now());
   }
@@ -80,12 +83,12 @@ export class CatchingUp {
     return this.#fetching.hasFragmentsOnDisk;
   }
 
-  /** Fragments received, of all states. */
+  /** Total number of snapshot fragments received, across all transfers. */
   get fetched(): number {
     return this.#fetching.fetched;
   }
 
-  /** What this learner is about to fetch before it is as far as the others, in words; undefined if it keeps up with them. */
+  /** Human-readable description of what this learner must still fetch to catch up; undefined if it is keeping up. */
   get lacks(): string | undefined {
     this.#look();
     if (this.#fetching.isUnderWay) return this.#fetching.lacks;
@@ -104,20 +107,20 @@ export class CatchingUp {
     else this.#pace.forget();
   }
 
-  /** Asks after a while: usually the missing entries come by themselves. */
+  /** Schedules a catch-up request after a short delay, since the missing entries usually arrive without one. */
   askSoon(): void {
     if (this.#waiting || this.behind === 0) return;
     this.#wait(this.retry / 6);
   }
 
-  /** `source` has sent what was asked for, and is asked for more. */
+  /** Requests more entries from `source`, which answered the previous request. */
   goOn(source: Address): void {
     this.#source = source;
     this.ask(source);
     this.#wait(this.retry);
   }
 
-  /** `source` has what will be missing. */
+  /** Prefers `source` for the next request, because it has the entries that will be missing. */
   askFirst(source: Address): void {
     this.#source ??= source;
   }
@@ -137,27 +140,28 @@ export class CatchingUp {
     this.effects.send(peer, { kind: 'catchUp', next: this.missing() });
   }
 
-  /** By timer: the answer did not come, or was not enough. */
+  /** Handles the catch-up timer: retries if the response did not arrive or was insufficient. */
   askAgain(): void {
     this.#waiting = false;
-    // A donor that has fallen silent is given up for another.
+    // If the donor has stopped responding, abandon the transfer and try another peer.
     if (this.#fetching.isUnderWay && this.#fetching.askAgain()) return;
     const source = this.#source;
     this.#source = undefined;
     if (this.behind === 0) return;
-    // Entries come, from the acceptor of this node after a restart: others may have forgotten them, and would offer the whole state.
+    // Entries are arriving, from the local acceptor after a restart. Keep waiting, since peers may have truncated them and would offer a
+    // full snapshot.
     if (source === undefined && this.replica.next > this.#before) return this.askSoon();
     this.#lateness.fallBehind(this.#commit, this.context.now());
     if (source === undefined) {
       this.askNext();
       return this.askSoon();
     }
-    // Once more, and then the others.
+    // Retry the last source once before trying the other peers.
     this.ask(source);
     this.#wait(this.retry);
   }
 
-  /** A learner has a snapshot of everything below `next`. */
+  /** Handles a learner's offer of a snapshot of all slots below `next`. */
   offered(next: number, { node }: Address): void {
     if (next <= this.replica.next || this.#fetching.isUnderWay) return;
     if (this.#source !== undefined && this.#source.node !== node) return;
@@ -166,12 +170,12 @@ export class CatchingUp {
     this.#fetching.begin(node);
   }
 
-  /** Goes on with the state that an earlier life was fetching. Returns it if all of it is here. */
+  /** Resumes the snapshot transfer that an earlier incarnation started. Returns the state if all its fragments are already on disk. */
   resume(): { readonly state: Restoring; readonly donor: string } | undefined {
     return this.#fetching.resume();
   }
 
-  /** The state that the snapshot holds, if this was the last fragment of it. */
+  /** Handles a snapshot fragment. Returns the restored state if the fragment was the last one. */
   received(fragment: SnapshotFragment, { node }: Address): Restoring | undefined {
     const state = this.#fetching.received(fragment, node);
     if (state === undefined) return undefined;
@@ -190,7 +194,7 @@ export class CatchingUp {
     this.askSoon();
   }
 
-  /** The state of this learner is in a durable snapshot, or further than what was fetched. */
+  /** Releases the fetched fragments, once this learner's state is in a durable snapshot or is ahead of the fetched one. */
   saved(): void {
     if (!this.#fetching.isUnderWay) this.#fetching.drop();
   }

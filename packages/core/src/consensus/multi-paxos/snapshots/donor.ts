@@ -9,14 +9,17 @@ import type { LogTail } from './log-tail.js';
 import { SnapshotSender } from './snapshot-transfer.js';
 import type { SnapshotWriter } from './snapshot-writer.js';
 
-/** ms between two times that it tells leaders how fast they may go on. */
+/** Min interval in ms between the rate limits that a donor sends to the leaders. */
 const SLOWER_EVERY = 250;
 
-/** Gives other learners what they lack: the entries that it still has, or its whole state, and then what was executed since. (`RULES.md` §4.2) */
+/**
+ * The serving side of catch-up. Sends a lagging learner the entries that this learner still retains, or else a snapshot followed by the
+ * entries executed since. (`RULES.md` §4.2)
+ */
 export class Donor {
   #sender: SnapshotSender;
   #slowedAt = Number.NEGATIVE_INFINITY;
-  /** The learner has told itself to send the next fragment. */
+  /** True if a `sendAhead` message to this learner itself is pending. */
   #isSending = false;
 
   constructor(
@@ -29,7 +32,7 @@ export class Donor {
     this.#sender = new SnapshotSender(context.random);
   }
 
-  /** Another learner has everything below `next`. */
+  /** Answers a learner that has all slots below `next`, with entries or a snapshot offer. */
   catchUp({ next }: CatchUp, asker: Address): void {
     const entries = next < this.tail.first ? [] : this.tail.from(next, PIECE_BYTES);
     this.tail.askedBy(asker.node, next, entries.length, this.context.now());
@@ -39,7 +42,7 @@ export class Donor {
     this.effects.send(asker, { kind: 'caughtUp', first: next, entries, commit: this.replica.next });
   }
 
-  /** `read`: makes a view of the state. */
+  /** Sends the requested snapshot fragment. `read` creates a point-in-time view of the state. */
   send({ transfer, fragment }: Omit<SnapshotRequest, 'kind'>, asker: Address, read = () => this.replica.snapshot()): void {
     const now = this.context.now();
     const found = this.#sender.fragment(asker.node, transfer, fragment, now, () => ({ next: this.replica.next, pieces: read() }));
@@ -61,7 +64,10 @@ export class Donor {
     this.#sendSoon();
   }
 
-  /** One at a time: other messages have their turn in between, and none of them can keep it from being sent. */
+  /**
+   * Sends the next fragment that a receiver's window allows. Sending one at a time lets other messages be handled in between, without
+   * letting them starve the transfer.
+   */
   sendAhead(): void {
     this.#isSending = false;
     const found = this.#sender.unasked();
@@ -75,20 +81,23 @@ export class Donor {
     this.#isSending = true;
   }
 
-  /** Now and then: keeps nothing more for those who do not ask. */
+  /** Releases the snapshots and entries retained for idle receivers. Called periodically. */
   letGo(): void {
     const now = this.context.now();
     this.#sender.letGo(now);
     this.tail.letGo(now);
   }
 
-  /** Nobody is to take over more of the state that was being sent: whoever wants one must begin anew. */
+  /** Aborts all outgoing snapshot transfers. Receivers must start over. */
   breakOff(): void {
     this.#sender.endAll();
     this.#sender = new SnapshotSender(this.context.random);
   }
 
-  /** More was executed. Others get a state here, and what is chosen meanwhile must not become more than is kept for them. */
+  /**
+   * Asks the leaders to throttle proposals if the entries retained for snapshot receivers are approaching their limit. Call after executing
+   * entries.
+   */
   slowDown({ mayLead }: Pick<Roster, 'mayLead'>): void {
     const now = this.context.now();
     const bytes = this.tail.pace(now);

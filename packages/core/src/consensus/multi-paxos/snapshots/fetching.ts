@@ -8,47 +8,52 @@ import { Pace } from './pace.js';
 import { SnapshotReceiver } from './snapshot-transfer.js';
 
 /**
- * So many bytes may be on their way at a time, and so many wait for the disk of this node: on a busy machine messages and disks answer late, and
- * fragment by fragment a large state would take minutes. Heartbeats wait behind them on the link.
+ * Flow-control windows in bytes: the max in flight on the link, and the max waiting for this node's disk. On a busy machine messages and
+ * disks are slow, so fetching one fragment at a time would take minutes for a large state. Heartbeats queue after the fragments on the
+ * link.
  */
 const WINDOW = { link: 2 * 1024 * 1024, disk: 16 * 1024 * 1024 };
-/** The most fragments for which a window has room: some may be tiny. */
+/** Max number of fragments in a window, since fragments may be tiny. */
 const MOST_AHEAD = 256;
 /**
- * A donor is given up once it was silent for ten times `retry`, or for half as long as it has sent by then, up to so many ms: with it, all that has
- * come from it is lost.
+ * Timeout for a silent donor: ten times `retry` or, if longer, half the duration of the transfer so far, capped at `most` ms. It grows
+ * because abandoning a donor loses all fragments received from it.
  */
 const PATIENCE = { retries: 10, part: 1 / 2, most: 20_000 };
-/** Without an answer, the pause before the next question grows to so many times `retry`: a late donor would send everything twice. */
+/** Max interval between unanswered requests, as a multiple of `retry`. Without this backoff, a slow donor would send everything twice. */
 const SLOWEST = 4;
 
-/** A state on its way. */
+/** An incoming snapshot transfer. */
 interface Transfer {
   readonly receiver: SnapshotReceiver;
-  /** The fragments below it need not come again, also after a restart. */
+  /** The fragments below this number need not be resent, even after a restart. */
   safe: number;
-  /** Bytes of the whole state, about; 0 if the donor has not said so: its version sends each fragment only when asked. */
+  /** Approximate size of the snapshot in bytes; 0 if the donor has not reported it, because its version sends fragments only on request. */
   size: number;
-  /** ms for which the donor may be silent at least. */
+  /** Min time in ms for which the donor may be silent. */
   readonly patience: number;
   readonly begunAt: number;
   heardAt: number;
-  /** How often the donor was asked since it answered. */
+  /** Number of requests sent since the donor last responded. */
   asked: number;
 }
 
 /**
- * Fetches the state of another learner, fragment by fragment. So many may come ahead of what is on the disk of this node, which is thus sent no more
- * than it takes. The donor sends one between any two of its other tasks, however many those are: so each transfer ends. (`RULES.md` §4.2)
+ * The receiving side of a snapshot transfer: fetches another learner's state fragment by fragment. A sliding window limits how far the
+ * donor may run ahead of this node's disk. The donor sends a fragment between any two of its other tasks, so every transfer finishes
+ * regardless of load. (`RULES.md` §4.2)
  */
 export class Fetching {
   #transfer: Transfer | undefined;
   readonly #kept: KeptFragments;
   readonly #pace = new Pace();
-  /** Fragments received, of all states. */
+  /** Total number of snapshot fragments received, across all transfers. */
   fetched = 0;
 
-  /** `retry` in ms. `snapshotBytes`: of the log, between two snapshots. `wait`: makes `askAgain` be called after so many ms. `retained`: as for `KeptFragments`. */
+  /**
+   * `retry` is in ms. `snapshotBytes` is the amount of log between two snapshots. `wait` schedules a call of `askAgain` after the given ms.
+   * For `retained`, see `KeptFragments`.
+   */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -69,7 +74,7 @@ export class Fetching {
     return this.#transfer !== undefined;
   }
 
-  /** What is still to come, in words. */
+  /** Human-readable description of how much of the transfer remains. */
   get lacks(): string | undefined {
     if (this.#transfer === undefined) return undefined;
     const { receiver, size } = this.#transfer;
@@ -85,7 +90,7 @@ export class Fetching {
     this.#ask();
   }
 
-  /** Goes on with the state that an earlier life was fetching. Returns it if all of it is here. */
+  /** Resumes the transfer that an earlier incarnation started. Returns the state if all its fragments are already on disk. */
   resume(): { readonly state: Restoring; readonly donor: string } | undefined {
     const found = this.#recovered();
     if (found === undefined || found.next <= this.replica.next) {
@@ -95,13 +100,13 @@ export class Fetching {
     const { receiver, last } = found;
     if (last) return { state: receiver.into, donor: receiver.donor };
     this.#kept.goOn();
-    // The connection to the donor may still have to be made.
+    // Allow the max timeout, since the connection to the donor may not be established yet.
     this.#start(receiver, PATIENCE.most);
     this.#ask();
     return undefined;
   }
 
-  /** The state, if this was the last fragment of it. */
+  /** Handles a fragment. Returns the restored state if the fragment was the last one. */
   received(fragment: SnapshotFragment, donor: string): Restoring | undefined {
     const transfer = this.#transfer;
     if (transfer?.receiver.donor !== donor || !transfer.receiver.take(fragment)) return undefined;
@@ -118,7 +123,7 @@ export class Fetching {
     return receiver.into;
   }
 
-  /** That fragment is on the disk of this node, and so are all before it. */
+  /** Advances the window once a fragment and all earlier ones are durable on this node. */
   kept({ transfer: number, fragment }: FragmentKept): void {
     const transfer = this.#transfer;
     if (transfer?.receiver.transfer !== number || fragment < transfer.safe) return;
@@ -126,7 +131,10 @@ export class Fetching {
     this.#goOn(transfer);
   }
 
-  /** True if the donor has that state no more, so that another one must be fetched. */
+  /**
+   * Records the snapshot size that the donor reported. Returns true if the donor no longer has the snapshot, so that another must be
+   * fetched.
+   */
   isGone({ transfer: number, bytes }: SnapshotSize, donor: string): boolean {
     const transfer = this.#transfer;
     if (transfer?.receiver.transfer !== number || transfer.receiver.donor !== donor) return false;
@@ -136,12 +144,12 @@ export class Fetching {
     return bytes === 0;
   }
 
-  /** Nothing has come for a while. False if the donor is given up. */
+  /** Retries after a period without fragments. Returns false if the donor timed out and the transfer was abandoned. */
   askAgain(): boolean {
     const transfer = this.#transfer as Transfer;
     const { receiver, begunAt, heardAt, size } = transfer;
     if (transfer.safe < receiver.expected) {
-      // It is the disk of this node that is late.
+      // The delay is caused by the local disk, not by the donor.
       if (!this.#kept.hasRoom(Math.max(size, receiver.bytes))) {
         this.#kept.clear();
         transfer.safe = receiver.expected;
@@ -155,13 +163,16 @@ export class Fetching {
     return this.isUnderWay;
   }
 
-  /** What has come is not needed: it is in a durable snapshot, or another one must come. */
+  /** Ends the transfer and releases its fragments, because they are covered by a durable snapshot or another snapshot must be fetched. */
   drop(): void {
     this.#transfer = undefined;
     this.#kept.clear();
   }
 
-  /** Undefined also if it cannot be read: it can be had again, and is no reason not to start. */
+  /**
+   * Rebuilds a transfer from the fragments on disk. Returns undefined if there are none or they are unreadable; they can be fetched again,
+   * so that must not prevent startup.
+   */
   #recovered(): { readonly receiver: SnapshotReceiver; readonly next: number; readonly last: boolean } | undefined {
     let found: { readonly receiver: SnapshotReceiver; readonly next: number; readonly last: boolean } | undefined;
     try {
@@ -177,18 +188,18 @@ export class Fetching {
     }
   }
 
-  /** `patience`: ms for which the donor may be silent at least. */
+  /** Starts tracking a transfer. `patience` is the min time in ms for which the donor may be silent. */
   #start(receiver: SnapshotReceiver, patience = PATIENCE.retries * this.retry): void {
     const now = this.context.now();
     this.#pace.forget();
     this.#transfer = { receiver, safe: receiver.expected, size: 0, patience, begunAt: now, heardAt: now, asked: 0 };
   }
 
-  /** From the first fragment on that has not come: those after it may be lost as well. */
+  /** Requests all fragments from the first missing one on, since later ones may have been lost too. */
   #ask(): void {
     const transfer = this.#transfer as Transfer;
     this.#allow(transfer);
-    // For all versions. Those that send ahead go on from there.
+    // All versions understand this request. Donors that support the window continue from the requested fragment.
     this.#request(transfer);
     this.wait(this.retry * Math.min(++transfer.asked, SLOWEST));
   }
@@ -206,7 +217,7 @@ export class Fetching {
 
   #allow({ receiver, safe }: Transfer): void {
     const { donor, transfer, expected, bytes } = receiver;
-    // The next ones will be about as large as those before.
+    // Assume that the next fragments have the average size of the previous ones.
     const fitting = (window: number): number => Math.max(1, Math.min(MOST_AHEAD, Math.floor((window * expected) / (bytes + 1))));
     const end = expected === 0 ? 1 : Math.min(expected + fitting(WINDOW.link), safe + fitting(WINDOW.disk));
     this.effects.send(this.context.address('learner', donor), { kind: 'snapshotAhead', transfer, from: safe, end });

@@ -4,22 +4,23 @@ import type { Replica } from '../../../replication/replica.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { SnapshotWriter } from './snapshot-writer.js';
 
-/** How long a stop waits for a snapshot that makes no progress on a disk that is nearly full. */
+/** Max time in ms that a stop waits for a stalled snapshot on a nearly full disk. */
 const FULL_DISK_TIMEOUT_MS = 1000;
 
 /**
- * The last work of a learner in an orderly stop. It first executes every slot that its node has voted for, as long as that makes
- * progress. Then it executes nothing more and writes a snapshot, so the next start, perhaps of another program, replays nothing.
+ * Writes a learner's final snapshot during an orderly stop. The learner first executes every slot that its node has voted for, as long as
+ * that makes progress. Then it stops executing and writes a snapshot, so that the next start, possibly of a different program, replays
+ * nothing.
  */
 export class FinalSnapshot {
   #phase: 'running' | 'draining' | 'writing' | 'abandoned' = 'running';
-  /** Slots below it are known to be chosen. */
+  /** All slots below this one are known to be chosen. */
   #chosenEnd = 0;
-  /** The slot after the last vote of this node; infinite until its acceptor has answered. */
+  /** The slot after this node's last vote; infinite until the local acceptor has responded. */
   #votedEnd = 0;
   #last = { progress: 0, at: 0 };
 
-  /** `retryMs`: how long draining waits for the next slot. */
+  /** `retryMs` is how long draining waits for the next slot. */
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'logger' | 'address'>,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -28,17 +29,17 @@ export class FinalSnapshot {
     private readonly snapshots: Pick<SnapshotWriter, 'wanted' | 'isWanted' | 'bytesWritten' | 'isRoomShort'>,
   ) {}
 
-  /** Whether the state must stay as it is. */
+  /** True if the state must not change any more. */
   get isFrozen(): boolean {
     return this.#phase === 'writing' || this.#phase === 'abandoned';
   }
 
-  /** Whether the node may stop. */
+  /** True if the node may stop. */
   get isDone(): boolean {
     return this.#phase === 'abandoned' || (this.#phase === 'writing' && !this.snapshots.isWanted);
   }
 
-  /** Grows while the work advances. */
+  /** A counter that increases while draining or writing makes progress. */
   get progress(): number {
     return this.replica.next + this.snapshots.bytesWritten;
   }
@@ -58,7 +59,10 @@ export class FinalSnapshot {
     this.#votedEnd = end;
   }
 
-  /** Call it after executing. `isTrusted`: whether the state may be saved at all. */
+  /**
+   * Starts the snapshot once draining is complete. Call after executing entries. `isTrusted` is false if the state must not be saved at
+   * all.
+   */
   advance(isTrusted: boolean): void {
     if (this.#phase !== 'draining') return;
     if (!isTrusted) this.#phase = 'abandoned';
@@ -68,11 +72,11 @@ export class FinalSnapshot {
     }
   }
 
-  /** By timer. */
+  /** Called periodically. Ends draining if it has stalled, and abandons a snapshot that is stalled on a full disk. */
   checkProgress(): void {
     if (this.isDone) return;
     if (this.progress === this.#last.progress) {
-      // The remaining slots are not decided, or not available.
+      // The remaining slots are undecided or unavailable, so stop waiting for them.
       this.#chosenEnd = this.#votedEnd = 0;
       if (this.snapshots.isRoomShort && this.context.now() - this.#last.at >= FULL_DISK_TIMEOUT_MS) {
         this.#phase = 'abandoned';

@@ -1,15 +1,18 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { MultiPaxosOptions } from '../options.js';
 
-/** Room kept free for what must go on when no new commands are taken, as a part of `snapshot.bytes`. */
+/** Disk space reserved for work that must continue while new commands are refused, as a fraction of `snapshot.bytes`. */
 const RESERVE = 1 / 2;
-/** When room is short, a checkpoint may come after this part of `snapshot.bytes` already. */
+/** When disk space is low, a checkpoint may be taken after only this fraction of `snapshot.bytes`. */
 const EARLY = 1 / 32;
 
-/** Whether a group still takes commands, as far as the disk of this node goes. What fits it, the storage decides. */
+/**
+ * Disk headroom check: determines whether this node has enough free space for the group to accept commands. The storage decides which
+ * writes actually fit.
+ */
 export class FreeRoom {
   readonly #reserve: number;
-  /** Bytes of the log between two checkpoints, at least. */
+  /** Min bytes of log between two checkpoints. */
   readonly leastLogged: number;
 
   constructor(
@@ -20,7 +23,7 @@ export class FreeRoom {
     this.leastLogged = bytes * EARLY;
   }
 
-  /** Only the reserve is left: for votes on commands under way, for elections, and for checkpoints that free room. */
+  /** True if only the reserve is left. It is kept for votes on in-flight commands, for elections, and for checkpoints that free space. */
   get isShort(): boolean {
     return (this.context.freeBytes?.() ?? Number.POSITIVE_INFINITY) < this.#reserve;
   }

@@ -6,33 +6,38 @@ import { recordOf } from '../../record.js';
 import { snapshotFragment } from '../messages/any-role.js';
 import type { MultiPaxosMessage, SnapshotFragment } from '../messages.js';
 
-/** A fragment, and who sent it. */
+/** A stored snapshot fragment and its donor. */
 interface Kept {
   readonly donor: string;
   readonly fragment: SnapshotFragment;
 }
 
 const keptField = structure<Kept>({ donor: ascii, fragment: snapshotFragment });
-/** The kind of its records. */
+/** The type tag of fragment records among the records that a learner sets aside. */
 const FRAGMENT = 1;
-/** Of a state, fewer bytes are fetched again rather than kept: that is sooner done. */
+/** Min bytes received before fragments are persisted. Fetching less than this again is faster than storing it. */
 const LEAST = 2 * 1024 * 1024;
-/** So many times the bytes of log between two snapshots must be free beside a state: the acceptor of this node comes first. */
+/**
+ * Free space required in addition to the snapshot, as a multiple of the log bytes between two snapshots. The local acceptor has priority.
+ */
 const SPARE = 2;
 
 /**
- * The fragments of a state that is on its way to this node, on its disk: after a restart it goes on where it stopped. They are set aside, since a
- * learner of an older version, which somebody may go back to, does not start on records that it does not know.
+ * Persists the fragments of an incoming snapshot, so that the transfer can resume after a restart. They are stored as aside records to
+ * allow downgrades, since a learner of an older version refuses to start on unknown regular records.
  */
 export class KeptFragments {
-  /** Those that are kept once there are enough; undefined when that was decided. */
+  /** The first fragments, buffered until there are enough to persist; undefined once that is decided. */
   #early: SnapshotFragment[] | undefined = [];
   #earlyBytes = 0;
   #isKeeping = false;
-  /** Whether the disk has any. */
+  /** True if no fragments are on disk. */
   #isEmpty = true;
 
-  /** `snapshotBytes`: of the log, between two snapshots. `retained`: other records that the learner has set aside. */
+  /**
+   * `snapshotBytes` is the amount of log between two snapshots. `retained` yields the learner's other aside records, which must survive
+   * `clear`.
+   */
   constructor(
     private readonly context: Pick<ActorContext, 'recovered' | 'freeBytes'>,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -40,7 +45,10 @@ export class KeptFragments {
     private readonly retained?: Iterable<Uint8Array>,
   ) {}
 
-  /** What an earlier life has kept, in the order in which it came. It may end anywhere, and some may be of earlier states. */
+  /**
+   * Yields the fragments that an earlier incarnation persisted, in order of arrival. The sequence may end anywhere, and may include
+   * fragments of earlier snapshots.
+   */
   *recovered(): Generator<Kept> {
     for (const record of this.context.recovered.aside ?? []) {
       const reader = new ByteReader(record);
@@ -54,13 +62,16 @@ export class KeptFragments {
     return this.#isEmpty;
   }
 
-  /** More of the state comes that was recovered. */
+  /** Resumes persisting fragments for the recovered transfer. */
   goOn(): void {
     this.#early = undefined;
     this.#isKeeping = true;
   }
 
-  /** The next fragment. False if the transfer must wait until the learner is told that it is durable. `bytes`: of the whole state, as far as is known. */
+  /**
+   * Adds the next fragment. Returns false if the transfer must wait for the confirmation that it is durable. `bytes` is the size of the
+   * whole snapshot, as far as it is known.
+   */
   add(donor: string, fragment: SnapshotFragment, bytes: number): boolean {
     if (this.#early !== undefined) {
       this.#early.push(fragment);
@@ -75,19 +86,19 @@ export class KeptFragments {
     return !this.#isKeeping;
   }
 
-  /** Whether the disk can take a state twice that has so many bytes: on its way, and as a snapshot. */
+  /** True if the disk can hold a state of `bytes` twice: as fragments and as a snapshot. */
   hasRoom(bytes: number): boolean {
     return (this.context.freeBytes?.() ?? Number.POSITIVE_INFINITY) >= 2 * bytes + SPARE * this.snapshotBytes;
   }
 
-  /** They are not needed any more: the state is in a durable snapshot, or will be another one. */
+  /** Deletes the stored fragments, because the state is in a durable snapshot or a different one will be fetched. */
   clear(): void {
     this.#isKeeping = false;
     if (!this.#isEmpty) this.effects.clearAside(this.retained);
     this.#isEmpty = true;
   }
 
-  /** Another state comes. */
+  /** Resets for a new transfer. */
   begin(): void {
     this.clear();
     this.#early = [];

@@ -1,4 +1,4 @@
-/** A leader that a node hears for the first time may have chosen this many slots just now. Any more were chosen earlier. */
+/** Max number of slots that a newly seen leader is assumed to have chosen just now. A larger gap means that the learner is lagging. */
 const MAX_RECENT_SLOTS = 10;
 /** A learner keeps up if it executes a slot within this time of learning that it is chosen. */
 const MAX_LAG_MS = 1000;
@@ -6,23 +6,22 @@ const MAX_LAG_MS = 1000;
 const MAX_PROBATION_MS = 2000;
 
 /**
- * Decides whether a learner has fallen behind. It measures time, because entries may be of any size.
- *
- * While a learner catches up, the commit index that it knows is stale too: the leader's messages queue behind the backlog. Reaching that
- * index proves little, so the learner must then keep up for as long as it was behind, at most for `MAX_PROBATION_MS`.
+ * Lag detector: decides whether a learner has fallen behind. It measures time, because entries may be of any size. While a learner catches
+ * up, its commit index is stale too, since the leader's messages queue behind the backlog. Reaching that index proves little, so the
+ * learner must then keep up for as long as it was lagging, but at most for `MAX_PROBATION_MS`.
  */
 export class Lateness {
-  /** The log found at the start may be old. */
+  /** Initially true, because the log recovered at startup may be stale. */
   #isLagging = true;
-  /** When the learner was last seen to fall behind. Undefined for the replay of its own log, unless that is slow. */
+  /** The time at which the learner last fell behind. Undefined while it replays its own log, unless the replay is slow. */
   #laggingSince: number | undefined;
   #probationEnd = Number.NEGATIVE_INFINITY;
-  /** Slots below it were overdue when the learner fell behind. */
+  /** The slots below this one were overdue when the learner fell behind. */
   #overdueEnd = 0;
-  /** Everything below `slot` was known to be chosen `at` that time, and was not executed at the last look. */
+  /** The current target: all slots below `slot` were known to be chosen at time `at`, and were not all executed at the last check. */
   #goal: { readonly slot: number; readonly at: number } | undefined;
 
-  /** Everything below `commit` is chosen, and everything below `next` executed. */
+  /** Updates the lag state, given that all slots below `commit` are chosen and all below `next` are executed. */
   look(commit: number, next: number, now: number): void {
     const goal = this.#goal;
     const isReached = goal === undefined || next >= goal.slot;
@@ -33,24 +32,24 @@ export class Lateness {
     else if (isReached && next >= this.#overdueEnd) this.#keepUp(now);
   }
 
-  /** There is another leader, or the first one, and it has chosen everything below `commit`. */
+  /** Checks the commit index of a newly seen leader against the learner's next slot. */
   hearLeader(commit: number, next: number, now: number): void {
     if (commit - next > MAX_RECENT_SLOTS) this.fallBehind(commit, now);
   }
 
-  /** The slots below `commit` have been overdue `since` that time. */
+  /** Marks the learner as lagging: the slots below `commit` have been overdue since time `since`. */
   fallBehind(commit: number, since: number): void {
     this.#isLagging = true;
     this.#laggingSince ??= since;
     this.#overdueEnd = Math.max(this.#overdueEnd, commit);
   }
 
-  /** Whether it has yet to catch up. */
+  /** True if the learner has not caught up yet. */
   get isLagging(): boolean {
     return this.#isLagging;
   }
 
-  /** Whether it has yet to catch up, or has not kept up for long enough since. */
+  /** True if the learner has not caught up yet, or is still in its probation period. */
   isBehind(now: number): boolean {
     return this.#isLagging || now < this.#probationEnd;
   }

@@ -3,45 +3,52 @@ import { type Entry, sizeOfEntry } from '../../../replication/entry.js';
 interface Bounds {
   readonly slots: number;
   readonly bytes: number;
-  /** While somebody installs a snapshot. */
+  /** The byte limit that applies while another learner is installing a snapshot. */
   readonly bytesForReceivers: number;
 }
 
-/** About what an entry takes in memory besides its payload. */
+/** Approximate memory overhead of an entry in bytes, excluding its payload. */
 const ENTRY_OVERHEAD = 250;
-/** ms after which a receiver of a snapshot that has not asked for entries counts as gone. A large state takes long to install. */
+/**
+ * Time in ms after which a snapshot receiver that has not requested entries counts as gone. It is long because a large state takes long to
+ * install.
+ */
 const RECEIVER_IDLE = 120_000;
 
-/** ms after which a receiver that has not asked is no reason to slow others down. */
+/** Time in ms without a request after which a receiver no longer causes throttling. */
 const RECEIVER_SILENT = 5000;
-/** From this part of the room for receivers on, what is left must last for so many ms; but so many bytes a second are always allowed. */
+/**
+ * Throttling starts once the fraction `from` of `bytesForReceivers` is used. The rate is set so that the remainder lasts for `lasts` ms,
+ * but never below `least` bytes per second.
+ */
 const BRAKE = { from: 1 / 2, lasts: 30_000, least: 1024 * 1024 };
 
 /**
- * The newest executed entries, for learners that are a little behind. A learner further behind needs a snapshot, and then all that was
- * executed since that was taken: so much is kept for it, or under load it would need the next snapshot, and never catch up.
+ * An in-memory buffer of the most recently executed entries, for slightly lagging learners. A learner that lags further needs a snapshot,
+ * and then all entries executed since that snapshot. The buffer retains these too, or else under load that learner would need one snapshot
+ * after another and never catch up.
  */
 export class LogTail {
   readonly #entries = new Map<number, Entry>();
   #first: number;
   #next: number;
   #bytes = 0;
-  /** The nodes that were given a snapshot, and where they go on. */
+  /** The nodes that were sent a snapshot, and the next slot that each needs. */
   readonly #receivers = new Map<string, { readonly next: number; readonly askedAt: number }>();
-  /** Entries from here on are kept for receivers. */
+  /** The first slot retained for snapshot receivers. */
   #kept = Number.POSITIVE_INFINITY;
 
   constructor(
     next: number,
     private readonly bounds: Bounds,
-    /** While it has no more than so many bytes, it may have more than `slots`. */
+    /** Returns the size in bytes up to which the tail may exceed `bounds.slots`. */
     private readonly affordable: () => number = () => 0,
   ) {
     this.#first = next;
     this.#next = next;
   }
 
-  /** Entries from here on are kept. */
+  /** The first retained slot. */
   get first(): number {
     return this.#first;
   }
@@ -55,29 +62,32 @@ export class LogTail {
     }
   }
 
-  /** `node` has been given a snapshot of everything below `next`. */
+  /** Retains the entries from `next` on for `node`, which was sent a snapshot of all slots below `next`. */
   keepFor(node: string, next: number, now: number): void {
     this.#receivers.set(node, { next, askedAt: now });
     this.#countReceivers();
   }
 
-  /** `node` has everything below `next`, and asks for the rest, of which it is sent `count` entries. */
+  /** Records a catch-up request from `node`, which has all slots below `next` and is being sent `count` entries. */
   askedBy(node: string, next: number, count: number, now: number): void {
     if (!this.#receivers.has(node)) return;
     const isBehind = next >= this.#first && next + count < this.#next;
     if (isBehind) return this.keepFor(node, next, now);
-    // It has caught up, or needs another snapshot.
+    // The receiver has either caught up or needs another snapshot.
     this.#receivers.delete(node);
     this.#countReceivers();
   }
 
-  /** Keeps nothing more for receivers that do not ask. */
+  /** Stops retaining entries for idle receivers. */
   letGo(now: number): void {
     for (const [node, { askedAt }] of this.#receivers) if (now - askedAt > RECEIVER_IDLE) this.#receivers.delete(node);
     this.#countReceivers();
   }
 
-  /** How many bytes of log a second there is room for until the receivers have their snapshots; undefined while there is no need to ask. */
+  /**
+   * Returns the log growth in bytes per second that the tail can absorb until the receivers have their snapshots; undefined if no
+   * throttling is needed.
+   */
   pace(now: number): number | undefined {
     const { bytesForReceivers } = this.bounds;
     if (this.#first < this.#kept || this.#bytes < bytesForReceivers * BRAKE.from) return undefined;
@@ -85,7 +95,7 @@ export class LogTail {
     return Math.max(BRAKE.least, Math.floor(((bytesForReceivers - this.#bytes) * 1000) / BRAKE.lasts));
   }
 
-  /** After a snapshot was installed: nothing below `next` is kept. */
+  /** Empties the tail after a snapshot of all slots below `next` was installed. */
   reset(next: number): void {
     this.#entries.clear();
     this.#bytes = 0;
@@ -93,7 +103,7 @@ export class LogTail {
     this.#next = next;
   }
 
-  /** Entries from `slot` on, up to about `bytes`. */
+  /** Returns the entries from `slot` on, up to about `bytes` in size. */
   from(slot: number, bytes: number): readonly Entry[] {
     const entries: Entry[] = [];
     for (let size = 0; size < bytes && slot < this.#next; slot++) {

@@ -1,17 +1,17 @@
-/** ms after which it can be told how fast something goes. */
+/** Min observation time in ms before an estimate is made. */
 const LEAST = 1000;
 
-/** How long it takes until nothing is left of something, by the pace so far. */
+/** ETA estimator: predicts when a remaining amount will reach zero, from its average rate so far. */
 export class Pace {
   #began: { readonly left: number; readonly at: number } | undefined;
 
-  /** So much is left by now. */
+  /** Records the amount that currently remains. */
   look(left: number, now: number): void {
-    // More than before: what was seen until now says nothing.
+    // If more remains than at the start, the earlier observations are meaningless, so start over.
     if (this.#began === undefined || left > this.#began.left) this.#began = { left, at: now };
   }
 
-  /** In words, such as `about 40 s`; undefined if it is not known yet, or has no end at this pace. */
+  /** Returns a human-readable estimate such as `about 40 s`; undefined if it is too early to estimate or there is no progress. */
   untilNone(left: number, now: number): string | undefined {
     this.look(left, now);
     const { left: first, at } = this.#began as { left: number; at: number };

@@ -4,31 +4,31 @@ import { type Fragment, fragmentsOf, Pieces } from '../../state-transfer/fragmen
 import type { SnapshotAhead, SnapshotFragment } from '../messages.js';
 import { PIECE_BYTES } from '../sizes.js';
 
-/** Receivers that are served at a time. */
+/** Max number of concurrent outgoing transfers. */
 const MAX_TRANSFERS = 2;
-/** ms without a request after which the view is dropped, unless said. */
+/** Default time in ms without a request after which a view is dropped. */
 const IDLE = 120_000;
-/** ms without a request after which a receiver counts as gone, or as done if it was sent everything, if another waits. */
+/** Idle time in ms after which a receiver is evicted in favour of a waiting one: `done` if it was sent all fragments, otherwise `gone`. */
 const SEEMS = { gone: 30_000, done: 1000 };
 
-/** The receiver needs no fragment before `from`, and takes all before `end` without asking. */
+/** A receiver's window: it needs no fragment below `from`, and accepts all below `end` without requesting them. */
 type Ahead = Omit<SnapshotAhead, 'kind'>;
 
-/** A view of the state at the moment of the request, in pieces. */
+/** A point-in-time view of the state, taken when it was requested, as a sequence of chunks. */
 export interface Cut {
-  /** Everything below it is in the view. */
+  /** The view covers all slots below this one. */
   readonly next: number;
   readonly pieces: Iterable<Uint8Array>;
 }
 
-/** Reads a view, fragment by fragment. */
+/** A cursor that reads a view fragment by fragment. */
 class Reading {
   readonly #fragments: Iterator<Fragment, undefined>;
   #read: Fragment | undefined;
-  /** Those that may be asked for again, from number `#first` on. */
+  /** The fragments that may be requested again, starting with number `#first`. */
   #kept: SnapshotFragment[] = [];
   #first = 0;
-  /** The next to send unasked, if it is below `#end`. */
+  /** The next fragment to send without a request, provided that it is below `#end`. */
   #ahead = 0;
   #end = 0;
   askedAt = 0;
@@ -43,17 +43,20 @@ class Reading {
     this.#read = this.#fragments.next().value;
   }
 
-  /** Whether the last fragment was sent. */
+  /** True if the last fragment was sent. */
   get isSent(): boolean {
     return this.#read === undefined;
   }
 
-  /** Nobody reads on: a state on disk may hold something open for it. */
+  /** Closes the view. An on-disk state may hold resources open for it. */
   end(): void {
     this.#fragments.return?.();
   }
 
-  /** The fragment with this number: the next, or one that the receiver may lack. It needs none before that. */
+  /**
+   * Returns the fragment with the given number, which is the next one or one that the receiver may have missed. Releases all earlier
+   * fragments.
+   */
   fragment(fragment: number): SnapshotFragment | undefined {
     this.#letGo(fragment);
     const found = this.#at(fragment);
@@ -70,7 +73,7 @@ class Reading {
     return this.#end > 0;
   }
 
-  /** The next that is to be sent unasked. */
+  /** Returns the next fragment that the window allows sending without a request. */
   unasked(): SnapshotFragment | undefined {
     const found = this.#ahead < this.#end ? this.#at(this.#ahead) : undefined;
     if (found !== undefined) this.#ahead++;
@@ -95,10 +98,10 @@ class Reading {
   }
 }
 
-/** The donor's side: one view for each receiver, read as it takes the fragments. */
+/** The donor's side of snapshot transfers. Keeps one view of the state per receiver, and reads it as the receiver accepts fragments. */
 export class SnapshotSender {
   readonly #readings = new Map<string, Reading>();
-  /** What was allowed before the first fragment was asked for. */
+  /** Windows that arrived before the request for the transfer's first fragment. */
   readonly #allowed = new Map<string, Ahead>();
 
   constructor(
@@ -106,7 +109,7 @@ export class SnapshotSender {
     private readonly idle = IDLE,
   ) {}
 
-  /** How many views it keeps. */
+  /** Number of open views. */
   get size(): number {
     return this.#readings.size;
   }
@@ -115,7 +118,7 @@ export class SnapshotSender {
     return this.#readings.has(node);
   }
 
-  /** The receiver needs no more. */
+  /** Ends the transfer to `node` and closes its view. */
   end(node: string): void {
     this.#readings.get(node)?.end();
     this.#readings.delete(node);
@@ -126,7 +129,7 @@ export class SnapshotSender {
   }
 
   /**
-   * The requested fragment; undefined if the request is a late copy, or if there are too many transfers. `cut` is only called for the first
+   * Returns the requested fragment; undefined if the request is stale or there are too many transfers. `cut` is called only for the first
    * fragment of a new transfer.
    */
   fragment(node: string, transfer: number, index: number, now: number, cut: () => Cut): SnapshotFragment | undefined {
@@ -146,7 +149,7 @@ export class SnapshotSender {
     return reading.fragment(index);
   }
 
-  /** False if the view for that transfer is gone. */
+  /** Updates a receiver's window. Returns false if the view for that transfer is gone. */
   allow(node: string, ahead: Ahead, now: number): boolean {
     const reading = this.#readings.get(node);
     if (reading?.transfer !== ahead.transfer) {
@@ -159,17 +162,17 @@ export class SnapshotSender {
     return true;
   }
 
-  /** Everything below it is in the view that the receiver is sent. */
+  /** Returns the first slot not covered by the view being sent to `node`. */
   nextOf(node: string): number | undefined {
     return this.#readings.get(node)?.next;
   }
 
-  /** Whether that receiver takes fragments without asking for each. */
+  /** True if `node` accepts fragments without requesting each one. */
   isAllowed(node: string): boolean {
     return this.#readings.get(node)?.isAllowed ?? false;
   }
 
-  /** The next fragment that a receiver takes unasked: of each in turn. */
+  /** Returns the next fragment to send without a request, serving the receivers round-robin. */
   unasked(): { readonly node: string; readonly fragment: SnapshotFragment } | undefined {
     for (const [node, reading] of this.#readings) {
       const fragment = reading.unasked();
@@ -181,12 +184,15 @@ export class SnapshotSender {
     return undefined;
   }
 
-  /** Drops views that nobody asks for any more, since a view keeps an old state in memory. */
+  /** Drops idle views, since a view keeps an old state in memory. */
   letGo(now: number): void {
     for (const [node, { askedAt }] of this.#readings) if (now - askedAt > this.idle) this.end(node);
   }
 
-  /** A receiver that is done or gone must not keep others out: they would ask here for seconds before they try another donor. */
+  /**
+   * True if another transfer may start. First evicts receivers that are done or gone, since a blocked receiver would keep retrying here for
+   * seconds before it tried another donor.
+   */
   #hasRoom(now: number): boolean {
     this.letGo(now);
     for (const [node, { askedAt, isSent }] of this.#readings) {
@@ -197,30 +203,31 @@ export class SnapshotSender {
   }
 }
 
-/** The receiver's side: puts the pieces together again, and hands over each as soon as it is whole. */
+/** The receiver's side of a snapshot transfer. Reassembles fragments into chunks, and passes on each chunk as soon as it is complete. */
 export class SnapshotReceiver {
   readonly #pieces = new Pieces();
   #expected = 0;
   /** The `cut` of the first fragment. */
   #cut: number | undefined;
-  /** So many bytes have come. */
+  /** Number of bytes received so far. */
   bytes = 0;
 
-  /** `transfer` is drawn for each transfer, so fragments of another are recognized. */
+  /** `transfer` is a random id, which distinguishes this transfer's fragments from those of others. */
   constructor(
     readonly donor: string,
     readonly transfer: number,
     readonly into: Restoring,
   ) {}
 
-  /** The fragment to ask for. */
+  /** The number of the next fragment to request. */
   get expected(): number {
     return this.#expected;
   }
 
   /**
-   * True if this is the expected fragment, of the same view as the first one. If the donor restarts during the transfer, a late copy of
-   * the first request can make it take another view for the same `transfer`. Pieces of two views must not be mixed.
+   * Accepts a fragment. Returns true if it is the expected one and comes from the same view as the first. If the donor restarts during the
+   * transfer, a delayed copy of the first request can make it take another view for the same `transfer`. Chunks of two views must not be
+   * mixed.
    */
   take(found: SnapshotFragment): boolean {
     const { transfer, cut, fragment } = found;

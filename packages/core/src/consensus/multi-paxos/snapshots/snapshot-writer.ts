@@ -6,21 +6,24 @@ import type { MultiPaxosMessage } from '../messages.js';
 import { FreeRoom } from './free-room.js';
 import { StateSize } from './state-size.js';
 
-/** The pause between two snapshots that are only written for a gap: in ms, and as a multiple of the time that the last one took. */
+/**
+ * Min pause after a snapshot before another is written only to close a log gap: `least` in ms, and `times` as a multiple of the last
+ * snapshot's duration.
+ */
 const GAP_PAUSE = { least: 60_000, times: 20 };
 /**
- * By up to this part a snapshot is due earlier, which is drawn for each: nodes that execute the same log would all write theirs at once, and
- * a large one slows a node down.
+ * Jitter: each snapshot is due earlier by a random fraction up to this value. Otherwise nodes that execute the same log would all snapshot
+ * at once, and a large snapshot slows a node down.
  */
 const MOST_EARLY = 0.25;
-/** Bytes of a snapshot from which on it is written more seldom, so that the disk does not write many times what callers do. */
+/** Snapshot size in bytes from which snapshots are written less often, to limit write amplification. */
 const LARGE = 16 * 1024 * 1024;
-/** A log may hold so much before a large one is due, as a part of what it can hold at all: it is kept in memory, and read at each start. */
+/** Max fraction of `logBytes` that may accumulate before a large snapshot is due. The log is kept in memory and read at every start. */
 const MOST_LOGGED = 0.25;
-/** A state on disk writes no copy of itself, so its checkpoint is due after this part already. */
+/** Fraction of the snapshot interval that applies to an on-disk state, whose checkpoint is cheap because it does not copy the state. */
 const ON_DISK = 0.25;
 
-/** The same pieces; `tell` is called with the sum of their bytes after the last. */
+/** Passes the chunks through, and calls `tell` with their total size in bytes after the last one. */
 export function* counted(pieces: Iterable<Uint8Array>, tell: (bytes: number) => void): Generator<Uint8Array> {
   let size = 0;
   for (const piece of pieces) {
@@ -31,34 +34,33 @@ export function* counted(pieces: Iterable<Uint8Array>, tell: (bytes: number) => 
 }
 
 /**
- * Keeps the state of this node in durable snapshots, one at a time. A new one is due after a certain amount of the log, and earlier
+ * Writes durable snapshots of this node's state, one at a time. A snapshot is due after a configured amount of log, or earlier if:
  *
- * - if the log of this node has a gap, because the learner got the entries from others: from this disk alone, nobody could read beyond
- *   the gap;
- * - if room is short and the snapshot frees more of the log than it takes: no further commands would make it due, since they are refused.
+ * - The local log has a gap, because the learner fetched entries from peers. Nothing beyond the gap could be recovered from this disk.
+ * - Disk space is low and the snapshot frees more log than it occupies. New commands are refused, so they would never make it due.
  */
 export class SnapshotWriter {
-  /** How much was executed since the last snapshot was begun. */
+  /** Slots (and, in `#bytes`, bytes) executed since the last snapshot was started. */
   #slots = 0;
   #bytes = 0;
   readonly #room: FreeRoom;
   readonly #state: StateSize;
   #next: number;
-  /** Everything below it is in the snapshot that is being written. */
+  /** The first slot not covered by the snapshot being written; undefined if none is. */
   #writing: number | undefined;
   #begunAt = 0;
   #hasGap = false;
-  /** The part of `every` after which the next one is due. */
+  /** The jittered fraction of `every` after which the next snapshot is due. */
   #share: number;
-  /** Others wait until everything below it is in a durable snapshot. */
+  /** A durable snapshot of all slots below this one has been requested. */
   #wanted = 0;
-  /** Until then a gap is no reason for a snapshot. */
+  /** Until this time, a log gap does not trigger a snapshot. */
   #restsUntil = Number.NEGATIVE_INFINITY;
   #bytesWritten = 0;
 
   /**
-   * `every`: a snapshot is due after this much of the log, in slots or bytes, whichever comes first; a large one after as much log as it has bytes itself,
-   * within `logBytes`. `lastSize`: bytes of the snapshot that was restored.
+   * `every` is the snapshot interval in slots or bytes of log, whichever comes first. For a large snapshot, the interval grows to the
+   * snapshot's own size, bounded by a fraction of `logBytes`. `lastSize` is the size in bytes of the restored snapshot.
    */
   constructor(
     private readonly context: ActorContext,
@@ -74,27 +76,27 @@ export class SnapshotWriter {
     this.#share = this.#drawShare();
   }
 
-  /** Everything below it is in a durable snapshot. */
+  /** The first slot not covered by a durable snapshot. */
   get next(): number {
     return this.#next;
   }
 
-  /** Bytes of the state, as far as that is known. */
+  /** The last known size of the state in bytes. */
   get size(): number {
     return this.replica.bytesOnDisk ?? this.#state.measured;
   }
 
-  /** About how many bytes one would have now. */
+  /** Estimated size in bytes of a snapshot taken now. */
   get estimate(): number {
     return this.replica.bytesOnDisk ?? this.#state.estimated;
   }
 
-  /** Whether somebody waits for a snapshot of what is executed. */
+  /** True if a requested snapshot is not durable yet. */
   get isWanted(): boolean {
     return this.#next < this.#wanted;
   }
 
-  /** Bytes of all snapshots that the storage has read since the start. */
+  /** Total bytes of snapshot data that the storage has consumed since startup. */
   get bytesWritten(): number {
     return this.#bytesWritten;
   }
@@ -103,29 +105,29 @@ export class SnapshotWriter {
     return this.#room.isShort;
   }
 
-  /** A slot was executed. */
+  /** Records that a slot of `bytes` bytes was executed. */
   executed(bytes: number): void {
     this.#slots++;
     this.#bytes += bytes;
     this.#state.executed(bytes);
   }
 
-  /** Entries were executed that the log of this node does not have. */
+  /** Records that the learner executed entries that are missing from the local log. */
   missed(): void {
     this.#hasGap = true;
   }
 
-  /** Others wait for a snapshot of everything below `below`. */
+  /** Requests a snapshot of all slots below `below`. */
   wanted(below: number): void {
     this.#wanted = Math.max(this.#wanted, below);
   }
 
-  /** The state came from another node, and cannot be restored from the data of this one. */
+  /** Makes a snapshot due, because the state came from another node and cannot be recovered from local data. */
   installed(): void {
     this.#bytes = Number.POSITIVE_INFINITY;
   }
 
-  /** `behind`: more is chosen than was executed, as far as this node knows. */
+  /** Starts a snapshot if one is due. `behind` is true if this node knows of chosen slots that it has not executed. */
   writeIfDue(behind: boolean): void {
     if (this.#writing !== undefined || !this.#isDue(behind)) return;
     this.#hasGap = false;
@@ -135,7 +137,7 @@ export class SnapshotWriter {
     this.#share = this.#drawShare();
     this.#writing = this.replica.next;
     const { syncing } = this.replica;
-    // What is to be synced is what was applied until now, so later commands must not get into the snapshot.
+    // The sync covers only the commands applied so far, so take the snapshot now to keep later commands out of it.
     const state = syncing === undefined ? { [Symbol.iterator]: () => this.#pieces() } : [...this.#pieces()];
     this.effects.checkpoint(state, { kind: 'checkpointed' }, syncing);
     if (this.context.tracing) this.effects.trace({ event: 'snapshot', next: this.replica.next } satisfies ConsensusEvent);
@@ -145,7 +147,10 @@ export class SnapshotWriter {
     return 1 - (this.context.random.uint32() / 2 ** 32) * MOST_EARLY;
   }
 
-  /** The state as it is when the storage has room for it, and begins: later than it was asked, perhaps, and more than once. */
+  /**
+   * Serializes the state as of the moment when the storage has space and starts writing. That may be later than the request, and may happen
+   * more than once.
+   */
   #pieces(): Generator<Uint8Array> {
     return this.#metered(counted(this.replica.checkpoint(), (bytes) => this.#state.measure(bytes)));
   }
@@ -157,7 +162,7 @@ export class SnapshotWriter {
     }
   }
 
-  /** How many times as much log as for a small one. */
+  /** Factor applied to the snapshot interval, relative to that of a small in-memory state. */
   get #stretch(): number {
     const { bytes } = this.every;
     if (this.replica.bytesOnDisk !== undefined) return ON_DISK;
@@ -169,13 +174,13 @@ export class SnapshotWriter {
     const part = this.#share * this.#stretch;
     const closesGap = this.#hasGap && !behind && this.context.now() >= this.#restsUntil;
     const isWanted = this.#next < this.#wanted && this.replica.next >= this.#wanted;
-    // Until a checkpoint names what is on disk, a start would have to do all of it again.
+    // Until a checkpoint refers to the on-disk state, a restart would have to redo all the work.
     const isFirst = this.#next === 0 && this.#slots > 0 && this.replica.bytesOnDisk !== undefined;
     if (isFirst || closesGap || isWanted || this.#slots >= slots * part || this.#bytes >= bytes * part) return true;
     return this.#bytes >= Math.max(this.#room.leastLogged, this.size) && this.#room.isShort;
   }
 
-  /** The one that was being written is durable. */
+  /** Records that the snapshot being written is durable. */
   written(): void {
     this.replica.saved();
     this.#next = this.#writing ?? this.#next;

@@ -1,19 +1,19 @@
-/** About how large a state is, by its last snapshots and what was executed since. */
+/** Estimates the size of a state from its last snapshots and the log executed since. */
 export class StateSize {
   /** Bytes of log since the last snapshot. */
   #since = 0;
-  /** By which part of the log the state grows: the rest replaces what was there. */
+  /** State growth per byte of log, from 0 to 1. The rest of the log overwrites existing data. */
   #growth = 1;
 
-  /** `last`: bytes of the last snapshot. */
+  /** `last` is the size of the last snapshot in bytes. */
   constructor(private last = 0) {}
 
-  /** Of the last snapshot. */
+  /** Size of the last snapshot in bytes. */
   get measured(): number {
     return this.last;
   }
 
-  /** By now. */
+  /** Estimated current size in bytes. */
   get estimated(): number {
     return Math.round(this.last + this.#growth * this.#since);
   }
@@ -22,7 +22,7 @@ export class StateSize {
     this.#since += bytes;
   }
 
-  /** A snapshot of it has so many bytes. */
+  /** Records the size of a new snapshot, and updates the growth rate. */
   measure(bytes: number): void {
     if (this.#since > 0) this.#growth = Math.min(1, Math.max(0, bytes - this.last) / this.#since);
     this.last = bytes;

@@ -1,32 +1,32 @@
 import type { Placement } from '../placement.js';
 
-/** The distance of two marks, as a part of the largest log: the size of the log is only known at marks. */
+/** Number of marks per max log size. The log's size is known only at the marks. */
 const STEPS = 1024;
-/** The largest size of the tail, as a part of the largest log. It matters when commands are large. */
+/** The retained tail is limited to the max log size divided by this number. The limit matters when commands are large. */
 const TAIL_PART = 32;
 
 /**
- * How much of the log may be forgotten: all slots that enough learners have in durable snapshots, except a tail for learners that are a
- * little behind, which is bounded in slots and in bytes. It also measures the log that cannot be forgotten yet, so that the leader
- * refuses more commands when that is too large.
+ * Log truncation (compaction) policy at the leader. Slots may be truncated once enough learners have them in durable snapshots, except for
+ * a tail, bounded in slots and bytes, that serves slightly lagging learners. Also measures the log that cannot be truncated yet, so that
+ * the leader can refuse commands when it is too large.
  */
 export class Truncation {
   readonly #snapshots = new Map<string, number>();
-  /** Where the log had grown by another step, oldest first: slot and bytes proposed up to it. */
+  /** Samples of the log's size, oldest first: a slot and the total bytes proposed up to it. */
   #marks: { readonly slot: number; readonly bytes: number }[] = [];
   /** The slot after the last proposal. */
   #next = 0;
   #proposed = 0;
   #forgotten = 0;
   #below = 0;
-  /** Everything below it is in enough snapshots. */
+  /** All slots below this one are in enough snapshots. */
   #common = 0;
-  /** Nothing from there on may be forgotten, whatever learners hold. */
+  /** Returns the slot from which nothing may be truncated, regardless of the learners' snapshots. */
   #limit = (): number => Number.POSITIVE_INFINITY;
 
   /**
-   * `learners`: those on voting nodes, if these are a majority of the voting nodes; otherwise all. `needed`: how many of them must hold a
-   * slot in a snapshot. `tail` in slots. `mostBytes`: the size of the log at which the leader takes no more commands.
+   * `learners` are the learners on voting nodes if these are a majority of the voting nodes, otherwise all learners. `needed` is how many
+   * of them must have a slot in a snapshot. `tail` is in slots. `mostBytes` is the log size at which the leader accepts no more commands.
    */
   constructor(
     private learners: readonly string[],
@@ -35,28 +35,29 @@ export class Truncation {
     private readonly mostBytes: number,
   ) {}
 
-  /** All below it may be forgotten. */
+  /** All slots below this one may be truncated. */
   get below(): number {
     return Math.min(this.#below, this.#limit());
   }
 
   /**
-   * Whether a learner that has executed what is below `applied` is further behind than the tail. Bytes are known only of what this leader has
-   * proposed, so one that has nothing counts as such once there is a snapshot.
+   * True if a learner that has executed the slots below `applied` lags beyond the retained tail. Sizes are known only for this leader's own
+   * proposals, so an empty learner counts as beyond the tail as soon as a snapshot exists.
    */
   isBelowTail(applied: number): boolean {
     return applied < this.below || (applied === 0 && this.#common > 0);
   }
 
   /**
-   * A leader has acceptors forget only what it knows to be chosen, once it knows that of all that was chosen before it: learners may have
-   * executed what a later ballot chose, which it has not heard of. (`RULES.md` §4.5, E3)
+   * Limits truncation to the slots below `chosen()`. A leader lets acceptors truncate only slots that it knows to be chosen, and only once
+   * it knows everything chosen before it led. Learners may have executed entries chosen at a later ballot that it is unaware of.
+   * (`RULES.md` §4.5, E3)
    */
   limitTo(chosen: () => number): void {
     this.#limit = chosen;
   }
 
-  /** From now on the snapshots of these learners count. */
+  /** Sets the learners whose snapshots count from now on. */
   judgeBy({ learners, needed }: Placement['snapshots']): void {
     this.learners = learners;
     this.needed = needed;
@@ -64,12 +65,12 @@ export class Truncation {
     this.#look();
   }
 
-  /** Bytes proposed by this leader that may not be forgotten yet. */
+  /** Bytes proposed by this leader that cannot be truncated yet. */
   get bytes(): number {
     return this.#proposed - this.#forgotten;
   }
 
-  /** Bytes from that slot on, as far as this leader has proposed them, and they are not forgotten yet. */
+  /** Returns the untruncated bytes that this leader has proposed from `slot` on. */
   bytesFrom(slot: number): number {
     return this.#proposed - (this.#marks.findLast((mark) => mark.slot < slot)?.bytes ?? this.#forgotten);
   }
@@ -82,13 +83,13 @@ export class Truncation {
     if (this.#proposed - (this.#marks.at(-1)?.bytes ?? 0) >= this.mostBytes / STEPS) this.#marks.push({ slot, bytes: this.#proposed });
   }
 
-  /** A leader that leads again proposes from `slot` on once more. Drops the marks above, so that no slot is counted twice. */
+  /** Drops the marks from `slot` on when a re-elected leader proposes these slots again, so that no slot is counted twice. */
   #beginAgainAt(slot: number): void {
     while ((this.#marks.at(-1)?.slot ?? -1) >= slot) this.#marks.pop();
     this.#proposed = this.#marks.at(-1)?.bytes ?? this.#forgotten;
   }
 
-  /** A learner holds everything below `next` in a durable snapshot. */
+  /** Records that a learner has a durable snapshot of all slots below `next`. */
   snapshotted(node: string, next: number): void {
     if (next <= (this.#snapshots.get(node) ?? 0)) return;
     this.#snapshots.set(node, next);
@@ -104,7 +105,7 @@ export class Truncation {
     this.#forget(Math.max(common - this.tail, this.#lightTail(common)));
   }
 
-  /** Gives up the tail, since room is short: learners that are a little behind need a snapshot then. */
+  /** Allows the tail to be truncated because space is short. Slightly lagging learners then need a snapshot. */
   forgetTail(): void {
     this.#forget(this.#common);
   }
@@ -115,7 +116,7 @@ export class Truncation {
       this.#forgotten = (this.#marks.shift() as { bytes: number }).bytes;
   }
 
-  /** The first slot of the longest tail up to `end` that is within its bytes. */
+  /** Returns the first slot of the longest tail that ends at `end` and fits the byte limit. */
   #lightTail(end: number): number {
     const marks = this.#marks.filter(({ slot }) => slot < end);
     const upTo = marks.at(-1)?.bytes ?? this.#forgotten;
