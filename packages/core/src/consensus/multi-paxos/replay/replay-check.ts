@@ -7,25 +7,29 @@ import type { MultiPaxosOptions } from '../options.js';
 import { describeMismatch, replayDiffers } from './replay-errors.js';
 import { digestRecord, type SlotDigest, SlotDigests } from './slot-digests.js';
 
-/** Keeps a record near 64 KiB. */
+/** Max digests per record, which keeps a record near 64 KiB. */
 const MAX_DIGESTS_PER_RECORD = 2048;
 
 /**
- * Detects a restart that rewrites history. It persists a digest of every slot executed since the last snapshot, and compares the
- * replay with these digests. They join the node's next log write, so they cost no fsync. (`RULES.md` §4.8)
+ * Detects a replay that diverges from the original execution after a restart. Persists a digest of every slot executed since the last
+ * snapshot, and compares the replay with these digests. The digests piggyback on the node's next log write, so they cost no fsync.
+ * (`RULES.md` §4.8)
  */
 export class ReplayCheck {
   readonly #digests: SlotDigests;
-  /** Digests that are not in a record yet. */
+  /** Digests that have not been written to a record yet. */
   #pending: SlotDigest[] = [];
-  /** Whether records were deferred since the last `sync`. */
+  /** True if records were deferred since the last `sync`. */
   #isUnsynced = false;
-  /** Whether the storage has digest records that `compact` has not replaced. */
+  /** True if the storage has digest records that `compact` has not replaced. */
   #hasRecords: boolean;
-  /** Records that discard digests and are not durable yet. */
+  /** Number of records that discard digests and are not durable yet. */
   #pendingDiscards = 0;
 
-  /** `onAccepted`: a different replay was accepted, and a snapshot should cover everything below `end`. Throws `MalformedError`. */
+  /**
+   * `onAccepted` is called when a divergent replay is accepted; a snapshot should then cover all slots below `end`. Throws
+   * `MalformedError`.
+   */
   constructor(
     private readonly context: Pick<ActorContext, 'recovered' | 'logger'>,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -43,22 +47,25 @@ export class ReplayCheck {
     return this.#digests.end;
   }
 
-  /** Whether recorded slots remain to be verified. A change that no digest has shown yet must not get into a snapshot. */
+  /**
+   * True if recorded slots remain to be verified. No snapshot may be taken meanwhile, since it could capture a divergence that no digest
+   * has revealed yet.
+   */
   get isVerifying(): boolean {
     return this.replica.next < this.#digests.end;
   }
 
-  /** Whether the disk may still have discarded digests. After a crash, they would not match a replay from a newer snapshot. */
+  /** True if discarded digests may still be on disk. After a crash, they would not match a replay from a newer snapshot. */
   get isDiscarding(): boolean {
     return this.#pendingDiscards > 0;
   }
 
-  /** Whether this node has seen the log cancel commands of that slot. */
+  /** True if this node has seen the log cancel commands of `slot`. */
   wasCancelled(slot: number): boolean {
     return this.#digests.at(slot)?.isPartial === true;
   }
 
-  /** The replica has just executed `entry`. Throws `ApplyError` (`REPLAY_DIFFERS`). */
+  /** Verifies or records the digest of `entry`, which the replica has just executed. Throws `ApplyError` (`REPLAY_DIFFERS`). */
   executed(entry: Entry, digest: SlotDigest): void {
     if (digest.slot < this.#digests.end) {
       const verdict = this.#digests.compare(digest);
@@ -71,7 +78,7 @@ export class ReplayCheck {
     this.#pending.push(digest);
   }
 
-  /** Hands new digests to the node's next log write. */
+  /** Queues the new digests for the node's next log write. */
   flush(): void {
     const [first] = this.#pending;
     if (first === undefined) return;
@@ -80,14 +87,16 @@ export class ReplayCheck {
     this.#hasRecords = this.#isUnsynced = true;
   }
 
-  /** Writes the digests now, for a node that may have no further log write. */
+  /** Writes the digests immediately, for a node that may have no further log write. */
   sync(): void {
     this.flush();
     if (this.#isUnsynced) this.effects.setAside(digestRecord(this.#digests.end, []), { kind: 'proceed' });
     this.#isUnsynced = false;
   }
 
-  /** This node's execution from `slot` on is not the cluster's history, so no replay has to match it. */
+  /**
+   * Discards the digests from `slot` on. This node's execution of these slots is not the cluster's history, so a replay need not match it.
+   */
   discardFrom(slot: number): void {
     if (slot >= this.#digests.end) return;
     this.flush();
@@ -97,12 +106,12 @@ export class ReplayCheck {
     this.#pendingDiscards++;
   }
 
-  /** The record of one `discardFrom` is durable. */
+  /** Notes that the record of one `discardFrom` call is durable. */
   discarded(): void {
     this.#pendingDiscards--;
   }
 
-  /** A durable snapshot covers everything below `next`. Returns whether the storage has records to release. */
+  /** Drops the digests below `next`, which a durable snapshot covers. Returns true if the storage has records to release. */
   compact(next: number): boolean {
     this.#digests.dropBelow(next);
     const hadRecords = this.#hasRecords;

@@ -3,7 +3,7 @@ import type { Replica } from '../../../replication/replica.js';
 import { ApplyError } from '../../../replication/thrown.js';
 import type { Mismatch } from './slot-digests.js';
 
-/** Names the slot that `replica` has just replayed, its commands, and what differs. */
+/** Describes a replay mismatch: the slot that `replica` has just replayed, its commands, and whether results or writes differ. */
 export const describeMismatch = (replica: Replica, entry: Entry, mismatch: Mismatch): string => {
   const what = entry.type === EntryType.Batch ? replica.describe(entry.payload) : 'a migration, or work that was due at that time';
   const how = mismatch === 'results' ? 'returns other results' : 'changes the state differently';
@@ -15,14 +15,14 @@ const CAUSES =
 const ACCEPT = "to accept the difference, set the protocol option changedReplay: 'accept'";
 const DOCS = '(docs/upgrade-your-application.md)';
 
-/** Stops a node that replays its own log. */
+/** Creates the error that stops a node whose replay of its own log diverges. */
 export const replayDiffers = (mismatch: string): ApplyError =>
   new ApplyError(
     'REPLAY_DIFFERS',
     `${mismatch}. ${CAUSES}. This node stops, and its log is unchanged. To keep what callers were told, run the previous program once and stop it with node.stop(), which writes a snapshot; ${ACCEPT} for one start ${DOCS}`,
   );
 
-/** Rejects `readData` and `restoreNode`. */
+/** Creates the error with which `readData` and `restoreNode` reject when the replay diverges. */
 export const copyReplayDiffers = (mismatch: string): ApplyError =>
   new ApplyError(
     'REPLAY_DIFFERS',

@@ -5,30 +5,30 @@ import type { Entry } from '../../../replication/entry.js';
 import type { Replica, SlotOutcome, Thrown } from '../../../replication/replica.js';
 import { recordOf } from '../../record.js';
 
-/** What executing one slot produced. */
+/** A digest of the results and writes of one executed slot. */
 export interface SlotDigest {
   readonly slot: number;
-  /** Of the encoded results; 0 if no command ran. */
+  /** Digest of the encoded results; 0 if no command ran. */
   readonly results: number;
-  /** The size of these results, and the limit beyond which results were withheld. */
+  /** Size of the encoded results in bytes. `maxResultBytes` is the limit beyond which results were withheld. */
   readonly resultBytes: number;
   readonly maxResultBytes: number;
-  /** Of the state changes; undefined if the state machine does not track them. */
+  /** Digest of the state changes; undefined if the state machine does not track them. */
   readonly writes: number | undefined;
-  /** Whether the log had cancelled commands of the batch. */
+  /** True if the log had cancelled commands of the batch. */
   readonly isPartial: boolean;
 }
 
 const MAX_U32 = 2 ** 32 - 1;
 
-/** Executes the next slot as `Replica.execute` does, and digests what that produced. */
+/** Executes the next slot like `Replica.execute`, and computes the digest of its results and writes. */
 export const executeAndDigest = (
   replica: Replica,
   entry: Entry,
   passedOver: ReadonlySet<number> | undefined,
 ): { readonly outcome: SlotOutcome | Thrown | undefined; readonly digest: SlotDigest } => {
   const slot = replica.next;
-  // Writes of a restore or of an attempt that was rolled back belong to no slot.
+  // Discard the writes of a restore or a rolled-back attempt, which belong to no slot.
   replica.takeWriteDigest();
   const outcome = replica.execute(entry, passedOver);
   const results = outcome?.outcome === 'executed' && !outcome.repeated ? outcome.results : undefined;
@@ -43,13 +43,13 @@ export const executeAndDigest = (
   return { outcome, digest };
 };
 
-/** Replaces all digests of slots at or above `from`. */
+/** A stored record that replaces all digests of slots at or above `from`. */
 interface DigestRecord {
   readonly from: number;
   readonly digests: readonly SlotDigest[];
 }
 
-/** The record kind among the records that a learner sets aside. Kind 1 is a snapshot fragment. */
+/** The type tag of digest records among the records that a learner sets aside. Tag 1 is a snapshot fragment. */
 const DIGESTS = 2;
 const MIN_DIGEST_BYTES = 22;
 
@@ -67,7 +67,7 @@ export const digestRecord = (from: number, digests: readonly SlotDigest[]): Uint
 export class SlotDigests {
   #digests: SlotDigest[] = [];
 
-  /** `records`: everything that the learner has set aside. Throws `MalformedError`. */
+  /** Loads the digests from `records`, which are all the records that the learner has set aside. Throws `MalformedError`. */
   constructor(records: Iterable<Uint8Array> = []) {
     for (const record of records) {
       const reader = new ByteReader(record);
@@ -87,7 +87,7 @@ export class SlotDigests {
     return (this.#digests.at(-1)?.slot ?? -1) + 1;
   }
 
-  /** Its slot must be at or above `end`. */
+  /** Appends a digest, whose slot must be at or above `end`. */
   add(digest: SlotDigest): void {
     this.#digests.push(digest);
   }
@@ -106,8 +106,8 @@ export class SlotDigests {
   }
 
   /**
-   * Compares a replayed slot with its first execution. `superseded`: the log cancelled commands after this node had run them, so the
-   * recorded digests from this slot on describe a history that no longer exists.
+   * Compares a replayed slot with its first execution. `superseded` means that the log cancelled commands after this node had run them, so
+   * the recorded digests from this slot on describe a history that no longer exists.
    */
   compare(replayed: SlotDigest): 'unknown' | 'superseded' | 'same' | Mismatch {
     const recorded = this.at(replayed.slot);
@@ -118,7 +118,7 @@ export class SlotDigests {
     return areTracked && recorded.writes !== replayed.writes ? 'writes' : 'same';
   }
 
-  /** The index of the first digest at or above `slot`. */
+  /** Returns the index of the first digest at or above `slot`. */
   #indexOf(slot: number): number {
     let [low, high] = [0, this.#digests.length];
     while (low < high) {
@@ -130,7 +130,10 @@ export class SlotDigests {
   }
 }
 
-/** The limit depends on the transport, and a restore has none. Under different limits, only results that fit both can be compared. */
+/**
+ * True if the result digests are comparable. The size limit depends on the transport, and a restore has none. Under different limits, only
+ * results that fit both can be compared.
+ */
 const withholdAlike = (a: SlotDigest, b: SlotDigest): boolean =>
   a.maxResultBytes === b.maxResultBytes || Math.max(a.resultBytes, b.resultBytes) <= Math.min(a.maxResultBytes, b.maxResultBytes);
 
