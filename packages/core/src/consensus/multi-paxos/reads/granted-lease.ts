@@ -2,14 +2,17 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Ballot } from '../../ballot.js';
 
 /**
- * What an acceptor owes to a leader with a lease: until a time by its own clock it promises no ballot of another node than the one that it
- * promised last. A ballot that leads nevertheless, by the promises of others, shows that the lease before it is over, and takes its place.
- * (`RULES.md` §4.3 c)
+ * The acceptor's side of a leader lease. Until the lease expires on its own clock, the acceptor promises ballots only of the node that it
+ * promised last. If another ballot wins anyway through the promises of other acceptors, the earlier lease must be over, and that ballot
+ * takes its place. (`RULES.md` §4.3 c)
  */
 export class GrantedLease {
   #until: number;
 
-  /** `longest`: for how long it may have granted one in an earlier life, ms. It does not know when, so it waits that out from now on. */
+  /**
+   * `longest` is the longest lease in ms that an earlier incarnation may have granted. The time of that grant is unknown, so the acceptor
+   * waits for the full duration from now.
+   */
   constructor(
     private readonly context: Pick<ActorContext, 'now'>,
     private readonly promised: () => Ballot,
@@ -18,7 +21,7 @@ export class GrantedLease {
     this.#until = context.now() + longest;
   }
 
-  /** Whether it may not promise a ballot of this node now. */
+  /** True if the lease currently forbids promising a ballot of `node`. */
   bars(node: string): boolean {
     return node !== this.promised().node && this.context.now() < this.#until;
   }
@@ -27,7 +30,7 @@ export class GrantedLease {
     this.#until = this.context.now() + lasts;
   }
 
-  /** The leader of the promised ballot leads no more. */
+  /** Ends the lease early, because the leader of the promised ballot has stepped down. */
   end(): void {
     this.#until = Number.NEGATIVE_INFINITY;
   }

@@ -2,18 +2,18 @@ import type { Phase2Context } from '../leader/phase-2/phase-2.js';
 import { leaseTime } from '../options.js';
 
 /**
- * The lease of an active leader: while a phase-2 quorum of acceptors promises no other node, nobody else can finish phase 1, so there is
- * no later leader that could have chosen anything. It counts from when the leader asked, which is before any acceptor granted it.
+ * The leader lease of an active leader. While a phase-2 quorum of acceptors refuses promises to other nodes, no other node can finish phase
+ * 1, so no later leader can have chosen anything. The lease is measured from the time of the request, which precedes every grant.
  * (`RULES.md` §4.3 c; Gray and Cheriton, Leases, 1989)
  */
 export class Lease {
   readonly #isWanted: boolean;
-  /** How long it may count on what was granted, ms. */
+  /** Time in ms for which the leader may rely on a grant. */
   readonly #lasts: number;
-  /** By acceptor, when it last asked, and when it asked what was last granted, ms. */
+  /** Per acceptor, in ms: the time of the last request (`#asked`), and the request time of the last grant (`#granted`). */
   readonly #asked = new Map<string, number>();
   readonly #granted = new Map<string, number>();
-  /** A quorum has granted what was asked then or later. */
+  /** The start of the lease: a quorum has granted requests made at or after this time. */
   #since = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -24,24 +24,27 @@ export class Lease {
     this.#lasts = this.#isWanted ? leaseTime(leader.options) : 0;
   }
 
-  /** Whether nobody else leads. What is to be told must be read before: the process may stand still at any moment. */
+  /**
+   * True if the lease is valid, so no other node leads. Read the commit index before checking this, because the process may pause at any
+   * moment.
+   */
   get isHeld(): boolean {
     return this.leader.context.now() - this.#since < this.#lasts;
   }
 
-  /** For the node's status; undefined if leaders are to have none. */
+  /** The value of `isHeld` for the node's status; undefined if leases are disabled. */
   get shown(): boolean | undefined {
     return this.#isWanted ? this.isHeld : undefined;
   }
 
-  /** Asks for it, or for more of it. */
+  /** Requests or renews the lease. */
   ask(): void {
     if (!this.#isWanted) return;
     const { context, effects, placement, ballot, options } = this.leader;
     const now = context.now();
     const message = { kind: 'askLease', ballot, asked: Math.floor(now), lasts: Math.ceil(options.election.least) } as const;
     for (const node of placement.acceptors) {
-      // Who does not answer may run a version that knows no leases, and is not bothered with each heartbeat.
+      // An unresponsive acceptor may run a version without leases, so do not send it a request with every heartbeat.
       const isSilent = now - (this.#granted.get(node) ?? Number.NEGATIVE_INFINITY) > options.election.least;
       if (isSilent && now - (this.#asked.get(node) ?? Number.NEGATIVE_INFINITY) < options.retry) continue;
       this.#asked.set(node, now);
@@ -62,7 +65,7 @@ export class Lease {
     }
   }
 
-  /** The leader leads no more. Its acceptors need not wait to promise others. */
+  /** Releases the lease when the leader steps down, so that its acceptors can promise other ballots without waiting. */
   end(): void {
     this.#since = Number.NEGATIVE_INFINITY;
     const { context, effects, ballot } = this.leader;

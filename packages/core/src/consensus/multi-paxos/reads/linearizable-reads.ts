@@ -7,13 +7,13 @@ import { Lease } from './lease.js';
 import { type Confirmed, ReadIndexRounds } from './read-index.js';
 
 /**
- * Linearizable reads at an active leader: it finds out from which index of the log on they may be answered. With a lease it knows that at
- * once; otherwise a quorum confirms that it still leads. (`RULES.md` §4.3)
+ * Linearizable reads at an active leader: determines the log index from which they may be served. With a lease, the index is known
+ * immediately; otherwise a quorum must confirm that the leader still leads. (`RULES.md` §4.3)
  */
 export class LinearizableReads {
   readonly #rounds: ReadIndexRounds;
   readonly #lease: Lease;
-  /** Counts the reads for learners of other nodes. They get them in turn, so that a repeated read goes to another one. */
+  /** Round-robin counter for the reads sent to remote learners, so that a retried read goes to a different learner. */
   #served = 0;
 
   constructor(
@@ -27,7 +27,7 @@ export class LinearizableReads {
     this.#lease = new Lease(leader, isReadQuorum);
   }
 
-  /** The reads of one turn. Everything that earlier leaders may have chosen must be known. */
+  /** Starts the reads of one turn. The leader must already know all entries that earlier leaders may have chosen. */
   begin(reads: readonly Read[]): void {
     if (reads.length === 0) return;
     const { commit } = this.phase2;
@@ -38,19 +38,22 @@ export class LinearizableReads {
       return this.decisions.heartbeat(round, commit);
     }
     if (context.tracing) effects.trace({ event: 'read by lease', ballot, index: commit } satisfies ConsensusEvent);
-    // A learner elsewhere waits until it is told of the commit index.
+    // A remote learner cannot answer until it receives the commit index.
     if (reads.some(({ origin }) => origin !== context.self.node)) this.decisions.announce();
     for (const read of reads) this.#serve(read, commit);
   }
 
-  /** Sends the acceptors a heartbeat that they answer, and asks for the lease. `rests`: whether heartbeat `round` invites that node to rest. */
+  /**
+   * Sends the acceptors a heartbeat that requires a response, and renews the lease. `rests` returns whether heartbeat `round` invites the
+   * node to quiesce.
+   */
   heartbeat(rests: (node: string, round: number) => true | undefined): void {
     const round = this.#rounds.begin([], 0);
     this.decisions.heartbeat(round, this.phase2.commit, (node) => rests(node, round));
     this.#lease.ask();
   }
 
-  /** An answer to heartbeat `round`. False if it is a late copy. */
+  /** Handles a response to heartbeat `round`. Returns false if it is stale or a duplicate. */
   heard(node: string, round: number, end: number): boolean {
     const confirmed = this.#rounds.heard(node, round, end);
     for (const each of confirmed ?? []) this.#confirmed(each);

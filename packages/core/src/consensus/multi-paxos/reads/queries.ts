@@ -8,17 +8,20 @@ import { type Ballot, ballotName, ballotNamed } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { MultiPaxosMessage, Query, ToldByQuorum } from '../messages.js';
 
-/** The most queries that wait for the log, in messages and bytes. Those beyond are dropped, and asked again. */
+/**
+ * Max number of query messages that may wait for the log; `MAX_BYTES` bounds their size. Excess queries are dropped, and proposers resend
+ * them.
+ */
 const MAX_WAITING = 16_384;
 const MAX_BYTES = 64 * 1024 * 1024;
 const ANSWER_TOO_LARGE: Outcome = { ok: false, bytes: new TextEncoder().encode('the answer is larger than resultBytes') };
 
-/** Answers queries from the state of this node, each once everything below its index is executed. (`RULES.md` §4.3 b) */
+/** Answers queries from the local replica, each once all slots below its index are executed. (`RULES.md` §4.3 b) */
 export class Queries {
   #waiting: Query[] = [];
   #bytes = 0;
 
-  /** `resultBytes`: the largest answer, and the largest size of all answers in one message. */
+  /** `resultBytes` is the max size of one result, and of all results in one message. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -26,7 +29,7 @@ export class Queries {
     private readonly resultBytes: number,
   ) {}
 
-  /** Answers it, or keeps it until more is executed: false if it does that. */
+  /** Answers the query, or queues it until the replica has caught up. Returns false if it was queued. */
   take(query: Query): boolean {
     const { index, told } = query;
     // readByQuorum: they have voted for nothing from that slot on
@@ -35,14 +38,14 @@ export class Queries {
       return false;
     }
     // readByQuorum: no later era is decided below that slot
-    // If there is one, its acceptors may have chosen more. The proposer will ask the leader.
+    // The acceptors of a later era may have chosen more, so drop the query. The proposer falls back to the leader.
     if (told !== undefined && told.era < (this.replica.membership?.newest.era ?? 0)) return true;
     if (told !== undefined && this.context.tracing) this.#trace(query.id, told);
     this.answer(query);
     return true;
   }
 
-  /** Whether the barrier of that leader, or of a later one, is executed. */
+  /** True if the barrier of `ballot`, or of a higher ballot, has been executed. */
   #hasBegun(ballot: Ballot): boolean {
     const { barrier } = this.replica;
     // readByQuorum: the leader that they follow has its barrier below
@@ -55,7 +58,7 @@ export class Queries {
     this.effects.trace({ event: 'read by quorum', round, by: [...by], next, era, leader } satisfies ConsensusEvent);
   }
 
-  /** Keeps a query that cannot be answered yet, if there is room. */
+  /** Queues a query that cannot be answered yet, or drops it if the queue is full. */
   #hold(query: Query): void {
     const bytes = query.queries.reduce((sum, { length }) => sum + length, 0);
     if (this.#waiting.length >= MAX_WAITING || this.#bytes + bytes > MAX_BYTES) return;
@@ -63,7 +66,7 @@ export class Queries {
     this.#bytes += bytes;
   }
 
-  /** Call it when more was executed: answers the queries that waited for that. */
+  /** Answers the queued queries that have become ready. Call after executing entries. */
   answerHeld(): void {
     if (this.#waiting.length === 0) return;
     const waiting = this.#waiting;
@@ -73,8 +76,8 @@ export class Queries {
   }
 
   /**
-   * Large answers to the queries of one message go out in several, the last ones first: versions that do not know exact answers take what comes behind the
-   * outcomes of a message for answers to the next queries, and those have theirs by then.
+   * Runs the queries and sends the results. Large results are split across several messages, last queries first. Versions without exact
+   * results misread the data after a message's outcomes as results of the next queries; in this order, these queries are already answered.
    */
   answer({ origin, id, queries }: Query): void {
     const proposer = this.context.address('proposer', origin);

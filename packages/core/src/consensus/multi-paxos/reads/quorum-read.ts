@@ -6,18 +6,18 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import type { Roster } from '../members/roster.js';
 import type { EndIs, MultiPaxosMessage, ToldByQuorum } from '../messages.js';
 
-/** What a proposer knows of the members. */
+/** The part of the roster that a proposer needs for reads. */
 export type KnownMembers = Pick<Roster, 'acceptors' | 'learners' | 'membership' | 'quorum'>;
 
 /**
- * A read for which no leader is asked. Acceptors tell how far they have voted. Some of them has voted for whatever was chosen before, so a
- * learner that has executed everything below the furthest end misses nothing. (`RULES.md` §4.3 d; Charapko, Ailijiang and
- * Demirbas, Linearizable Quorum Reads in Paxos, 2019)
+ * A linearizable quorum read, which bypasses the leader. A quorum of acceptors report where their votes end. One of them has voted for each
+ * entry chosen earlier, so a learner that has executed all slots below the highest end misses nothing. (`RULES.md` §4.3 d; Charapko,
+ * Ailijiang and Demirbas, Linearizable Quorum Reads in Paxos, 2019)
  */
 export class QuorumRead implements ToldByQuorum {
   readonly by = new Set<string>();
   promised: Ballot = NO_BALLOT;
-  /** The slot after the last vote that was told. */
+  /** The slot after the highest vote reported so far. */
   end = 0;
 
   private constructor(
@@ -26,7 +26,8 @@ export class QuorumRead implements ToldByQuorum {
   ) {}
 
   /**
-   * Asks the acceptors for read `id`; undefined if a leader must be asked. `silence`: ms without a leader after which they do not answer.
+   * Starts quorum read `id` by querying the acceptors. Returns undefined if the read must go through the leader. Acceptors that have had no
+   * leader contact for `silence` ms do not respond.
    */
   static begin(
     id: number,
@@ -42,7 +43,7 @@ export class QuorumRead implements ToldByQuorum {
     return new QuorumRead(newest.era, quorum);
   }
 
-  /** An acceptor has answered. True once enough have. */
+  /** Records an acceptor's response. Returns true once a quorum has responded. */
   told({ end, promised }: EndIs, node: string): boolean {
     this.by.add(node);
     this.end = Math.max(this.end, end);

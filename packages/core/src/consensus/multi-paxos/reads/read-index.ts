@@ -7,7 +7,7 @@ interface Round {
   readonly reads: readonly Read[];
 }
 
-/** Reads that are confirmed, by these acceptors. `end`: the slot after their last vote. */
+/** Reads that the acceptors in `by` have confirmed. `end` is the slot after their last vote. */
 export interface Confirmed extends Round {
   readonly by: ReadonlySet<string>;
   readonly end: number;
@@ -19,26 +19,26 @@ interface Answer {
 }
 
 /**
- * Read index: when a read arrives, the leader notes its commit index and sends a heartbeat. Once a phase-2 quorum has answered that, the
- * read may be served from this index: the quorum overlaps with every phase-1 quorum, so no higher ballot had chosen anything.
+ * The read index protocol. When a read arrives, the leader notes its commit index and sends a heartbeat. Once a phase-2 quorum has
+ * responded, the read may be served from that index: the quorum intersects every phase-1 quorum, so no higher ballot had chosen anything.
  * (`RULES.md` §4.3 b; Ongaro, Consensus §6.4)
  */
 export class ReadIndexRounds {
   readonly #answered = new Map<string, Answer>();
   #waiting: Round[] = [];
-  /** The number of the newest heartbeat. */
+  /** The sequence number of the newest heartbeat. */
   #round = 0;
 
   constructor(private readonly isReadQuorum: (nodes: ReadonlySet<string>) => boolean) {}
 
-  /** Returns the number for a new heartbeat that confirms `reads`. It must be sent after this call. */
+  /** Returns the round number for a new heartbeat that confirms `reads`. The heartbeat must be sent after this call. */
   begin(reads: readonly Read[], commit: number): number {
     const round = ++this.#round;
     if (reads.length > 0) this.#waiting.push({ round, commit, reads });
     return round;
   }
 
-  /** An answer to heartbeat `round`. Returns the reads that it confirms, or undefined if it is a late copy. */
+  /** Records a response to heartbeat `round`. Returns the reads that it confirms, or undefined if it is stale or a duplicate. */
   heard(node: string, round: number, end: number): readonly Confirmed[] | undefined {
     if (round > this.#round || round <= (this.#answered.get(node)?.round ?? 0)) return undefined;
     this.#answered.set(node, { round, end });

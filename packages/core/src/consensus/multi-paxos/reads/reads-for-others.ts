@@ -4,12 +4,12 @@ import { encodeOutcomes } from '../../../replication/batch.js';
 import { QueryCall } from '../client/calls.js';
 import type { MultiPaxosMessage, ReadFor, Settlement, Tell } from '../messages.js';
 
-/** ms that a read for another node may take. That node asks again soon. */
+/** Timeout in ms for a read on behalf of another node. It is short because that node retries soon. */
 const PATIENCE = 1000;
-/** Nobody on this node waits for it. */
+/** No-op callbacks for a call that has no local caller. */
 const NOBODY = { resolve: (): void => {}, reject: (): void => {} };
 
-/** A query of another node. */
+/** A query made on behalf of another node. */
 class ForeignCall extends QueryCall {
   constructor(
     bytes: Uint8Array,
@@ -23,15 +23,15 @@ class ForeignCall extends QueryCall {
 }
 
 /**
- * Reads for proposers of other nodes which the leader does not answer. They are handled like queries of this node's own clients, and
- * their answers are sent back.
+ * Proxies reads for proposers on other nodes that get no response from the leader. Their queries are handled like those of local clients,
+ * and the results are sent back.
  */
 export class ReadsForOthers {
   constructor(
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly now: () => number,
     private readonly own: Tell,
-    /** The index that the answers are based on: everything below it has been shown to callers of this node. */
+    /** Returns the index that the results are based on: local callers have observed all slots below it. */
     private readonly shown: () => number,
   ) {}
 
@@ -40,21 +40,21 @@ export class ReadsForOthers {
     return queries.map((query, index) => new ForeignCall(query, deadline, asker, id, index));
   }
 
-  /** Sends each outcome to its caller, on this node or another. */
+  /** Delivers each outcome to its caller, whether local or remote. */
   readonly tell: Tell = (calls, settlement) => {
     if (!calls.some((call) => call instanceof ForeignCall)) return this.own(calls, settlement);
     this.own(
       calls.map((call) => (call instanceof ForeignCall ? undefined : call)),
       settlement,
     );
-    // The last ones first, as learners answer them.
+    // Send the last results first, as learners do.
     for (let i = calls.length - 1; i >= 0; i--) {
       const call = calls[i];
       if (call instanceof ForeignCall) this.#answer(call, settlement, i);
     }
   };
 
-  /** Only answers are sent back. Without one, the other node asks again or gives up. */
+  /** Sends a query's result to the remote proposer. Failures are not sent; that node retries or times out. */
   #answer({ asker, id, index: first }: ForeignCall, settlement: Settlement, i: number): void {
     const outcome = 'outcomes' in settlement ? settlement.outcomes[i] : undefined;
     if (outcome === undefined) return;

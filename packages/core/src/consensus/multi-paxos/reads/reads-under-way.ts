@@ -8,35 +8,38 @@ import type { MultiPaxosOptions } from '../options.js';
 import type { LeaderBelief } from '../proposer/leader-belief.js';
 import { type KnownMembers, QuorumRead } from './quorum-read.js';
 
-/** The most rounds of reads at a time. */
+/** Max number of read rounds in flight. */
 const MAX_ROUNDS = 1024;
 
 interface Round {
   readonly calls: readonly QueryCall[];
-  /** The leader says how much they must see. */
+  /** True if the round needs a read index, which determines how much of the log its queries must see. */
   readonly isLinearizable: boolean;
   readonly waiting: Set<QueryCall>;
-  /** A proposer of another node asks. */
+  /** True if the round is on behalf of another node's proposer. */
   readonly isForOther: boolean;
   sentAt: number;
   sent: number;
-  /** What acceptors have told for it, until they are enough. */
+  /** The pending quorum read, until enough acceptors have responded. */
   asked: QuorumRead | undefined;
-  /** No leader was asked. */
+  /** True if the round bypassed the leader. */
   passesLeader: boolean;
 }
 
 /**
- * The queries of a proposer: those of a turn share one round. Linearizable ones get a read index from the leader first, or from a quorum, and
- * then go to a learner; others go to the learner at once. (Read index: `RULES.md` §4.3)
+ * A proposer's in-flight reads. The queries of one turn share a round. Linearizable queries first get a read index from the leader or a
+ * quorum, and then go to a learner; all others go to the learner directly. (Read index: `RULES.md` §4.3)
  */
 export class ReadsUnderWay {
   readonly #rounds = new Map<number, Round>();
-  /** Begins at a random number, so that answers to an earlier life of this node are not taken for its own. */
+  /**
+   * The next round id. Starts at a random number, so that responses to an earlier incarnation of this node are not mistaken for current
+   * ones.
+   */
   #nextId: number;
-  /** Everything below it has been shown to a caller of this node. */
+  /** Local callers have observed all slots below this index. */
   #shown = 0;
-  /** The last read that a quorum of acceptors was asked for got its index from them: so for the next one, no leader is asked besides. */
+  /** True if the last quorum read got its index from the acceptors, so the next one need not ask the leader in parallel. */
   #passLeader = false;
 
   constructor(
@@ -50,17 +53,17 @@ export class ReadsUnderWay {
     this.#nextId = context.random.uint32() * 2 ** 20 + 1;
   }
 
-  /** Whether there is anything to be sent again, or to be given up. */
+  /** True if any read may still have to be resent or timed out. */
   get isBusy(): boolean {
     return this.#rounds.size > 0;
   }
 
-  /** The calls of one turn: they share a round. */
+  /** Starts the queries of one turn, which share a round. */
   ask(calls: readonly QueryCall[]): void {
     this.#take(calls, false);
   }
 
-  /** Those of another node, which the leader does not answer. */
+  /** Starts queries on behalf of a node that gets no response from the leader. */
   askForOther(calls: readonly QueryCall[]): void {
     this.#take(calls, true);
   }
@@ -70,7 +73,7 @@ export class ReadsUnderWay {
     if (calls.length > room)
       this.tell(calls.slice(room), { status: 'overloaded', reason: 'too many queries wait in the proposer already' });
     const taken = calls.slice(0, room);
-    // A local read waits for nothing that another one must see.
+    // Each consistency level gets its own round, so that a local read does not wait for entries that a stricter read must see.
     for (const consistency of ['linearizable', 'sequential', 'local'] as const)
       this.#begin(
         taken.filter((call) => call.consistency === consistency),
@@ -79,17 +82,17 @@ export class ReadsUnderWay {
       );
   }
 
-  /** Everything below it has been shown to a caller of this node. */
+  /** The index below which local callers have observed all slots. */
   get seen(): number {
     return this.#shown;
   }
 
-  /** Reads at this node must see at least this much from now on. */
+  /** Records that a caller has observed the slots below `index`. Later reads at this node must see at least as much. */
   shown(index: number): void {
     this.#shown = Math.max(this.#shown, index);
   }
 
-  /** The leader's answer: a learner that has executed everything below `index` may answer. */
+  /** Handles the leader's read index: a learner that has executed all slots below `index` may answer. */
   readIndex(id: number, index: number, from?: string): void {
     const round = this.#rounds.get(id);
     if (round === undefined) return;
@@ -97,7 +100,7 @@ export class ReadsUnderWay {
     this.#query(id, round, index);
   }
 
-  /** An acceptor's answer. */
+  /** Handles an acceptor's response to a quorum read. */
   endIs(answer: EndIs, node: string): void {
     const round = this.#rounds.get(answer.id);
     const asked = round?.asked;
@@ -124,7 +127,7 @@ export class ReadsUnderWay {
     if (round.waiting.size === 0) this.#rounds.delete(id);
     this.tell(calls, { outcomes: answered });
     if (behind.length === 0) return;
-    // Whatever a caller was told of is below the leader's index: what is not there either never was.
+    // Every position ever returned to a caller is below the read index, so a position beyond it never existed.
     if (round.isLinearizable) this.tell(behind, { status: 'beyond the log', end: index });
     else this.#begin(behind, true, round.isForOther);
   }
@@ -156,7 +159,7 @@ export class ReadsUnderWay {
     }
   }
 
-  /** One round for all, unless their queries are too long for a message. */
+  /** Starts one round for all the calls, or several if their queries do not fit in one message. */
   #begin(all: readonly QueryCall[], isLinearizable: boolean, isForOther: boolean): void {
     for (let at = 0; at < all.length; ) {
       const first = at;
@@ -193,9 +196,9 @@ export class ReadsUnderWay {
     const read = { kind: 'read', origin: this.context.self.node, id, hops: 0, queries } as const;
     this.effects.send(this.context.address('leader', this.belief.leader), read);
     const { through } = this.belief;
-    // Two nodes that the leader does not answer would pass it to and fro for ever.
+    // Never forward a proxied read: two nodes without leader contact would pass it back and forth forever.
     if (through === undefined || round.isForOther) return;
-    // What the leader says would not come here.
+    // The leader's response would not reach this node, so another proposer performs the read.
     const asked = round.calls.map(({ bytes }) => bytes);
     this.effects.send(this.context.address('proposer', through), { kind: 'readFor', id, queries: asked });
   }
@@ -203,13 +206,13 @@ export class ReadsUnderWay {
   #query(id: number, { calls }: Round, index: number, told?: ToldByQuorum): void {
     const queries = calls.map(({ bytes }) => bytes);
     const query = { kind: 'query', origin: this.context.self.node, id, index, queries, told } as const;
-    // Others would not hear who has told it: it would get lost on the wire.
+    // `told` is not encoded on the wire, so a quorum read must go to the local learner.
     const learner = told === undefined ? this.belief.learner : this.context.self.node;
     this.effects.send(this.context.address('learner', learner), query);
   }
 }
 
-/** Undefined for bytes that no honest replica sends: they are ignored. */
+/** Decodes query outcomes. Returns undefined for malformed bytes, which no correct replica sends; they are ignored. */
 const readOutcomes = (bytes: Uint8Array): readonly [Outcome, ...Outcome[]] | undefined => {
   try {
     return decodeOutcomes(bytes);
