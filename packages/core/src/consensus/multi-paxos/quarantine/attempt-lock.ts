@@ -1,20 +1,20 @@
 import type { Address } from '../../../actor/address.js';
 
 /**
- * Lets the groups of one thread take turns with their recorded attempts. While the disk names a batch as attempted, no other group
- * executes anything, so a crash in another group cannot be blamed on that batch.
+ * A mutex that serializes the crash guard's recorded attempts across the groups of one thread. While the disk records an attempt at a
+ * batch, no other group executes anything, so a crash in another group cannot be blamed on that batch.
  */
 export class AttemptLock {
   #holder: Address | undefined;
   readonly #waiting = new Set<Address>();
   #attempts = 0;
 
-  /** How many attempts the groups have made since the start. */
+  /** Number of attempts that the thread's groups have made since startup. */
   get attempts(): number {
     return this.#attempts;
   }
 
-  /** Whether another learner holds the lock. If so, `release` returns this one. */
+  /** True if another learner holds the lock. In that case `learner` is queued, and `release` returns it. */
   blocks(learner: Address): boolean {
     if (this.#holder === undefined || this.#holder === learner) return false;
     this.#waiting.add(learner);
@@ -26,7 +26,7 @@ export class AttemptLock {
     this.#attempts++;
   }
 
-  /** Returns the learners to wake, in the order in which they were blocked. */
+  /** Releases the lock. Returns the learners to wake, in the order in which they were blocked. */
   release(learner: Address): readonly Address[] {
     if (this.#holder !== learner) return [];
     const waiting = [...this.#waiting];

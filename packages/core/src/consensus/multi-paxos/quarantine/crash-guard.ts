@@ -6,56 +6,56 @@ import { AttemptLock } from './attempt-lock.js';
 import { IDLE, type Progress, progressIn, progressRecord, REPLAYING } from './progress.js';
 
 /**
- * After a start that died while replaying, the first attempt waits this long, and a random part of as long again. So a process that keeps
- * dying at startup for another reason is gone before a batch is blamed.
+ * Delay in ms before the first attempt if the previous run died during replay, plus random jitter of up to the same amount. A process that
+ * keeps dying at startup for another reason then dies before a batch is blamed.
  */
 const QUIET_PERIOD_MS = 1000;
-/** Each attempt costs two fsyncs. After this many in a thread, the rest of the replay is recorded as a whole. */
+/** Max number of recorded attempts per thread, since each costs two fsyncs. The rest of the replay gets a single record. */
 const MAX_ATTEMPTS_AFTER_CRASH = 64;
 const MAX_ATTEMPTS_AFTER_FAILED_REPLAY = 1024;
-/** One death in an attempt may be a coincidence. The quarantine lasts only after this many. */
+/** Number of failed attempts after which a quarantine is no longer retried automatically. A single crash may be a coincidence. */
 const MAX_ATTEMPTS_PER_BATCH = 2;
-/** Until then, an operator has this long to skip the batch before the node tries it again. */
+/** Time in ms that an operator has to skip a provisionally quarantined batch before the node retries it. */
 const RETRY_AFTER_MS = 60_000;
 
 /**
- * Finds a batch that kills or hangs the node, and quarantines it. A start that replays batches without a digest records each slot before it
- * executes it. If it dies there, the next start does not execute the slot. Batches that were chosen after the start are not recorded, so
- * normal operation pays nothing. (`RULES.md` §4.9)
+ * Crash-loop protection: finds a poison batch that kills or hangs the node, and quarantines it. When replaying batches without a digest,
+ * the learner records each slot before executing it. If it dies there, the next start does not execute that slot. Batches chosen after
+ * startup are not recorded, so normal operation has no overhead. (`RULES.md` §4.9)
  */
 export class CrashGuard {
   readonly #lock: AttemptLock;
   #retryAt: number;
-  /** What the last start left. */
+  /** The progress record that the previous run left on disk. */
   readonly #recovered: Progress;
   #progress: Progress;
   #pendingWrites = 0;
-  /** The quarantined slot, until it is tried again or left behind. */
+  /** The quarantined slot, until it is retried or passed. */
   #suspect: number | undefined;
-  /** The commands that throw, if that is the reason for the quarantine. */
+  /** The positions of the commands that throw, if an exception caused the quarantine. */
   #throwing: readonly number[] | undefined;
-  /** The slot whose quarantine was lifted for another attempt. */
+  /** The slot whose quarantine was lifted for a retry. */
   #retried: number | undefined;
-  /** Slots below it were voted for before this start. */
+  /** All slots below this one were voted for before startup. */
   #votedEnd = 0;
-  /** Slots below it were voted for or chosen before this start. */
+  /** All slots below this one were voted for or chosen before startup. */
   #end = 0;
   #hasCaughtUpBefore = false;
-  /** Whether a batch without a digest has finished since the start. Until then, the last start's record stands. */
+  /** True if a batch without a digest has finished since startup. Until then, the previous run's record stays in effect. */
   #hasSurvived = false;
   /** The slot of the last attempt from which the state machine returned. */
   #lastFinished: number | undefined;
-  /** `ending`: the record that ends the attempt is not durable yet. */
+  /** The state of the current attempt. `ending` means that the record that ends it is not durable yet. */
   #attempt: 'none' | 'open' | 'ending' = 'none';
   #quietUntil: number | undefined;
 
-  /** Throws `MalformedError`. */
+  /** Recovers the previous run's progress record. Throws `MalformedError`. */
   constructor(
     private readonly context: Pick<ActorContext, 'self' | 'recovered' | 'now' | 'random' | 'shared'>,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly replica: { readonly next: number },
     private readonly replay: Pick<ReplayCheck, 'end' | 'wasCancelled' | 'flush' | 'sync'>,
-    /** Whether a record might never become durable. */
+    /** Returns true if the disk is so full that a record might never become durable. */
     private readonly isRoomShort: () => boolean,
   ) {
     this.#lock = context.shared?.(AttemptLock) ?? new AttemptLock();
@@ -74,23 +74,23 @@ export class CrashGuard {
     return this.#suspect === this.replica.next ? this.#suspect : undefined;
   }
 
-  /** The commands of the quarantined batch that throw. Undefined if the node died or hung in it. */
+  /** The positions of the commands that throw in the quarantined batch; undefined if the node died or hung in it. */
   get throwing(): readonly number[] | undefined {
     return this.#throwing;
   }
 
-  /** ms until the node tries the quarantined batch again by itself. Undefined if it will not. */
+  /** Time in ms until the node automatically retries the quarantined batch; undefined if it will not. */
   get retryInMs(): number | undefined {
     const isProvisional = this.#mayRetry && this.#progress.stage !== 'promised';
     return isProvisional ? Math.max(0, this.#retryAt - this.context.now()) : undefined;
   }
 
-  /** Whether only a mark further on in the log lets execution continue. */
+  /** True if execution can continue only once a mark is found later in the log. */
   get awaitsMark(): boolean {
     return this.quarantined !== undefined || this.replay.wasCancelled(this.replica.next);
   }
 
-  /** Whether its promise not to try the quarantined batch is durable. */
+  /** True if this learner's promise not to retry the quarantined batch is durable. */
   get hasPromised(): boolean {
     return this.#progress.stage === 'promised' && !this.isWriting;
   }
@@ -99,7 +99,10 @@ export class CrashGuard {
     return this.#pendingWrites > 0;
   }
 
-  /** Whether nothing may be executed yet: the disk names another batch, which would be blamed for a crash. The learner is woken afterwards. */
+  /**
+   * True if execution must wait, because the disk records an attempt at another batch, which would be blamed for a crash. The learner is
+   * woken afterwards.
+   */
   get isBlocking(): boolean {
     return this.#lock.blocks(this.context.self) || (this.#attempt === 'ending' && !this.isRoomShort());
   }
@@ -109,22 +112,22 @@ export class CrashGuard {
     return this.#progress.stage === 'idle' ? [] : [progressRecord(this.#progress)];
   }
 
-  /** The acceptor of this node started with votes below `end`. */
+  /** Records that the local acceptor recovered votes below slot `end` at startup. */
   found(end: number): void {
     this.#votedEnd = end;
     this.#end = Math.max(this.#end, end);
   }
 
-  /** Another node sends what this one has missed. The first time, that may be a batch at which this node died without a vote for it. */
+  /** Records a catch-up response. The first one may contain a batch at which this node died without having voted for it. */
   caughtUp(commit: number): void {
     if (!this.#hasCaughtUpBefore) this.#end = Math.max(this.#end, commit);
     this.#hasCaughtUpBefore = true;
   }
 
-  /** Whether the batch in the next slot may run now. If not, the learner is woken when it may. */
+  /** True if the batch in the next slot may run now. Otherwise the learner is woken when it may. */
   admits(): boolean {
     const slot = this.replica.next;
-    // The mark is further on in the log, though this node has no vote for it.
+    // The batch's mark is later in the log, although this node has no vote for it.
     if (this.replay.wasCancelled(slot)) return false;
     // finish: the batch is not quarantined here
     if (this.#suspect !== undefined && slot <= this.#suspect) return slot < this.#suspect;
@@ -139,7 +142,7 @@ export class CrashGuard {
     return !this.isWriting;
   }
 
-  /** The state machine has returned from the batch in `slot`, or has thrown. */
+  /** Records that the state machine returned or threw from the batch in `slot`. */
   survived(slot: number): void {
     if (slot < (this.#suspect ?? 0) || slot + 1 < this.replay.end) return;
     this.#suspect = this.#throwing = undefined;
@@ -151,24 +154,30 @@ export class CrashGuard {
     this.#endAttempt();
   }
 
-  /** Whether the batch in `slot` threw when the last start reached it, so that this node has never executed it. */
+  /** True if the batch in `slot` threw when the previous run reached it, so that this node has never executed it. */
   threwBefore(slot: number): boolean {
     return this.#recovered.stage === 'threw' && this.#recovered.slot === slot && slot >= this.replay.end;
   }
 
-  /** The batch in the next slot throws, and this node has never executed it. */
+  /** Durably records that the batch in the next slot throws, and that this node has never executed it. */
   recordThrow(): void {
     if (!this.isRoomShort()) this.#write({ stage: 'threw', slot: this.replica.next, attempts: 0 });
   }
 
-  /** Withdraws `recordThrow`. False if there is no such record; otherwise the learner is woken when the withdrawal is durable. */
+  /**
+   * Withdraws the record written by `recordThrow`. Returns false if there is none; otherwise the learner is woken once the withdrawal is
+   * durable.
+   */
   withdrawThrow(): boolean {
     if (this.#progress.stage !== 'threw' || this.#progress.slot !== this.replica.next) return false;
     this.#write(IDLE);
     return true;
   }
 
-  /** Leaves the batch in the next slot, whose `commands` throw, to an operator. False if a digest shows that this node has executed it. */
+  /**
+   * Quarantines the batch in the next slot, whose `commands` throw, for an operator to handle. Returns false if a digest shows that this
+   * node has executed it.
+   */
   quarantineThrowing(commands: readonly number[]): boolean {
     if (this.replica.next < this.replay.end) return false;
     if (this.quarantined === undefined) this.effects.send(this.context.self, { kind: 'proceed' });
@@ -177,7 +186,7 @@ export class CrashGuard {
     return true;
   }
 
-  /** Call it after a run of slots. The digests show the next start how far this one came. */
+  /** Updates the progress record. Call after executing a run of slots. The digests show the next start how far this one got. */
   flush(): void {
     // The batch did not run after all. It must not be blamed for a later crash, or hold up other groups.
     if (this.#attempt === 'open' && !this.isWriting) this.#endAttempt();
@@ -186,7 +195,10 @@ export class CrashGuard {
     else this.replay.sync();
   }
 
-  /** One record is durable. Returns whether the learner should proceed now; otherwise it is woken after the groups that it has held up. */
+  /**
+   * Handles a record becoming durable. Returns true if the learner should proceed now; otherwise it is woken after the groups that it
+   * blocked.
+   */
   written(): boolean {
     this.#pendingWrites--;
     if (this.isWriting || this.#attempt !== 'ending') return true;
@@ -203,23 +215,26 @@ export class CrashGuard {
     if (slot !== undefined && this.#progress.stage !== 'promised') this.#write({ ...this.#progress, stage: 'promised', slot });
   }
 
-  /** An operator is at work, or another replica is about to try the batch. Hanging here again would only delay the skip. */
+  /**
+   * Postpones the automatic retry, because an operator is intervening or another replica is about to try the batch. Hanging again would
+   * only delay the skip.
+   */
   postponeRetry(): void {
     this.#retryAt = this.context.now() + RETRY_AFTER_MS;
   }
 
-  /** Tries the quarantined batch again if no operator has skipped it in time. */
+  /** Retries the quarantined batch if no operator has skipped it in time. */
   retryIfDue(): void {
     if (this.retryInMs === 0) this.#retry();
   }
 
-  /** Another replica has executed the quarantined batch, so this node may have died for another reason. */
+  /** Handles the news that another replica executed the quarantined batch, which means that this node may have died for another reason. */
   executedElsewhere(): void {
     if (this.#mayRetry) this.#retry();
     else if (this.quarantined !== undefined && this.#progress.stage === 'promised') this.#write({ ...this.#progress, stage: 'attempting' });
   }
 
-  /** In an orderly stop. The next start tries a quarantined batch again, perhaps with a repaired program. */
+  /** Called on an orderly stop, so that the next start retries a quarantined batch, possibly with a fixed program. */
   stopping(): void {
     // retry: it has not promised, or another replica has executed the batch
     if (this.#progress.stage === 'attempting' && this.#attempt === 'none') this.#write(REPLAYING);
@@ -233,7 +248,7 @@ export class CrashGuard {
     return this.quarantined !== undefined && this.#throwing === undefined && this.#recovered.attempts < MAX_ATTEMPTS_PER_BATCH;
   }
 
-  /** Whether the batch gets a record of its own. The first replay is frugal, because it follows every `kill -9`. */
+  /** True if the batch in `slot` gets its own attempt record. The first replay has a lower limit, because it follows every `kill -9`. */
   #recordsSlot(slot: number): boolean {
     if (this.#hasFailedReplay) return slot === this.#retried || this.#lock.attempts < MAX_ATTEMPTS_AFTER_FAILED_REPLAY;
     return slot < this.#votedEnd && this.#lock.attempts < MAX_ATTEMPTS_AFTER_CRASH;

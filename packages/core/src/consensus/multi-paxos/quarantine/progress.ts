@@ -2,30 +2,32 @@ import { ByteReader } from '../../../encoding/bytes.js';
 import { index, oneOf, structure, u32 } from '../../../encoding/fields.js';
 import { recordOf } from '../../record.js';
 
-/** What the crash guard leaves on disk for the next start. The last record counts. */
+/** The record that the crash guard persists for the next start. The last record wins. */
 export interface Progress {
   /**
+   * The learner's stage when it wrote the record:
+   *
    * - `replaying`: the learner is executing batches from before its start.
    * - `attempting`: it is executing the batch in `slot`.
-   * - `promised`: it will not try that batch again.
-   * - `threw`: that batch has thrown here, and no start of this node has executed it.
+   * - `promised`: it will not retry that batch.
+   * - `threw`: that batch has thrown here, and this node has never executed it.
    */
   readonly stage: 'idle' | 'replaying' | 'attempting' | 'promised' | 'threw';
   readonly slot: number;
-  /** How many attempts at the batch in `slot` were recorded. */
+  /** Number of recorded attempts at the batch in `slot`. */
   readonly attempts: number;
 }
 
 export const IDLE: Progress = { stage: 'idle', slot: 0, attempts: 0 };
 export const REPLAYING: Progress = { ...IDLE, stage: 'replaying' };
 
-/** The record kind among the records that a learner sets aside. */
+/** The type tag of progress records among the records that a learner sets aside. */
 const PROGRESS = 3;
 const field = structure<Progress>({ stage: oneOf('idle', 'replaying', 'attempting', 'promised', 'threw'), slot: index, attempts: u32 });
 
 export const progressRecord = (progress: Progress): Uint8Array => recordOf(PROGRESS, field, progress);
 
-/** `records`: everything that the learner has set aside. Throws `MalformedError`. */
+/** Returns the last progress record among `records`, which are all the records that the learner has set aside. Throws `MalformedError`. */
 export const progressIn = (records: Iterable<Uint8Array> = []): Progress => {
   let progress = IDLE;
   for (const record of records) {

@@ -11,11 +11,11 @@ import type { AskStance, MultiPaxosMessage, Stance, StanceIs } from '../messages
 import type { ReplayCheck } from '../replay/replay-check.js';
 import type { CrashGuard } from './crash-guard.js';
 
-/** A replica that has not answered a skip for this long counts as unreachable. */
+/** Time in ms after which a replica that has not answered a skip poll counts as unreachable. */
 const ANSWER_TIMEOUT_MS = 2000;
 const MAX_LISTED_COMMANDS = 1000;
 
-/** An operator's request, in progress. It polls first, so that a request that is refused leaves no promises behind. */
+/** An operator's pending skip request. It starts with a poll, so that a refused request leaves no promises behind. */
 interface Skip extends SkipBatch {
   readonly since: number;
   phase: 'polling' | 'promising' | 'marking';
@@ -25,11 +25,11 @@ interface Skip extends SkipBatch {
   cancelled: readonly number[];
 }
 
-/** Reports a quarantined batch, asks the other replicas about it, and skips it for an operator. (`RULES.md` §4.9) */
+/** Reports a quarantined (poison) batch, polls the other replicas about it, and skips it at an operator's request. (`RULES.md` §4.9) */
 export class Quarantine {
   #batch: QuarantinedBatch | undefined;
   #commandCount = 0;
-  /** The last answer of each other replica. */
+  /** The last response of each other replica. */
   readonly #stances = new Map<string, Stance>();
   #skip: Skip | undefined;
 
@@ -44,13 +44,13 @@ export class Quarantine {
     private readonly guard: CrashGuard,
   ) {}
 
-  /** For the status. */
+  /** The quarantined batch as shown in the node's status, if there is one. */
   get status(): QuarantinedBatch | undefined {
     const { retryInMs } = this.guard;
     return this.#batch && { ...this.#batch, ...(retryInMs !== undefined && { retryInMs }), executedBy: this.#with('executed') };
   }
 
-  /** Call it after executing: notices that a quarantine has begun or ended. */
+  /** Detects the start or end of a quarantine. Call after executing entries. */
   update(): void {
     const slot = this.guard.quarantined;
     if (this.#batch !== undefined && this.#batch.slot !== slot) this.#end(this.#batch.slot);
@@ -78,7 +78,10 @@ export class Quarantine {
     this.poll();
   }
 
-  /** By timer, and when a phase of a skip begins. */
+  /**
+   * Polls the other replicas or, in a skip's last phase, asks the leader for the mark. Called periodically and when a skip enters a new
+   * phase.
+   */
   poll(): void {
     if (this.#batch === undefined) return;
     const { slot } = this.#batch;
@@ -117,7 +120,7 @@ export class Quarantine {
       );
     }
     this.guard.postponeRetry();
-    // The mark may be on its way: it is too late to refuse.
+    // The mark may already be in flight, so it is too late to refuse.
     if (this.#skip?.phase === 'marking') return;
     if (request.commands?.some((command) => command >= this.#commandCount))
       return this.#answer(request.slot, 'bad commands', `slot ${request.slot} has only the commands 0 to ${this.#commandCount - 1}`);
@@ -129,11 +132,11 @@ export class Quarantine {
   #ownStance(slot: number): Stance {
     if (slot === this.guard.quarantined) return this.guard.hasPromised ? 'promised' : 'quarantined';
     const { next, passed } = this.replica;
-    // A digest at or above the slot shows that an earlier start came past it.
+    // A digest at or above the slot shows that an earlier run got past it.
     return (slot < next ? !passed.has(slot) : slot < this.replay.end && !this.replay.wasCancelled(slot)) ? 'executed' : 'running';
   }
 
-  /** Takes the skip as far as the answers allow. True if it has entered another phase. */
+  /** Advances the pending skip as far as the responses allow. Returns true if it entered a new phase. */
   #advance(): boolean {
     const skip = this.#skip;
     if (skip === undefined || skip.phase === 'marking') return false;
@@ -176,8 +179,9 @@ export class Quarantine {
   }
 
   /**
-   * A slot gets only one mark, so the commands that stay must be known to finish without a throw. If one of them is at fault, the node hangs
-   * or dies here, before anything is promised. Returns the reason if they cannot be tried.
+   * Returns the positions of the commands to cancel, or a reason if the others cannot be tried on a copy of the state. A slot gets only one
+   * mark, so the remaining commands must be known to finish without throwing. If one of them is at fault, the node hangs or dies here,
+   * before anything is promised.
    */
   #commandsToCancel({ slot, commands }: Skip): readonly number[] | string {
     const all = Array.from({ length: this.#commandCount }, (_, command) => command);
