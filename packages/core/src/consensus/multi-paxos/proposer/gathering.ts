@@ -2,30 +2,30 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
-/** With so many callers at a time it gains. */
+/** Delaying a batch pays off only with at least this many concurrent callers. */
 const MANY = 8;
-/** The part of the callers at a time that is remembered from one look to the next. */
+/** Decay factor applied to the estimate of concurrent callers at each check. */
 const REMEMBERED = 0.98;
-/** ms that commands wait for others at most. */
+/** Max linger time in ms. */
 const LONGEST = 5;
-/** If so large a part of the callers wait, nobody waits for the rest. */
+/** A batch is sent immediately once this fraction of the concurrent callers is queued. */
 const NEARLY_ALL = 0.8;
-/** ms that commands wait for the rest once as many wait as are under way. */
+/** Max time in ms to keep lingering once as many commands are queued as are in flight. */
 const SHORTLY = 1;
-/** So many are a large batch, and need not wait for the rest. */
+/** A batch of this many commands is large enough to skip the final short linger. */
 const LARGE = 32;
 
 /**
- * Lets commands wait for others while many are under way, until those are done, or as many have come: one large batch costs every node little
- * more than a small one. Then they wait for a moment more: callers that were answered together ask again one after the other. Where few ask
- * nobody waits, and where answers take long nobody waits long.
+ * Adaptive batching delay (linger). While many commands are in flight, new ones wait until the former finish or equally many are queued,
+ * because a large batch costs each node little more than a small one. They then wait a moment longer, since callers that were answered
+ * together resubmit one after another. There is no delay under light load, and the delay is capped when responses are slow.
  */
 export class Gathering {
   #sentAt = Number.NEGATIVE_INFINITY;
-  /** Since when as many wait as are under way. */
+  /** The time since which at least as many commands are queued as are in flight. */
   #evenSince: number | undefined;
   #wakesAt = Number.POSITIVE_INFINITY;
-  /** How many callers there were at a time, lately. */
+  /** Decaying estimate of the recent number of concurrent callers. */
   #callers = 0;
 
   constructor(
@@ -33,7 +33,7 @@ export class Gathering {
     private readonly effects: Effects<MultiPaxosMessage>,
   ) {}
 
-  /** Whether the `queued` commands are to wait for those that are `underWay`. */
+  /** True if the `queued` commands should linger, given `underWay` commands in flight. */
   waits(queued: number, underWay: number): boolean {
     this.#callers = Math.max(queued + underWay, REMEMBERED * this.#callers);
     if (this.#callers < MANY || queued >= NEARLY_ALL * this.#callers) return false;
@@ -50,7 +50,7 @@ export class Gathering {
     return true;
   }
 
-  /** They are to be looked at again: it may have come a little early. */
+  /** Records that the linger timer fired. It may have fired slightly early, so `waits` must be able to start it again. */
   timer(): void {
     this.#wakesAt = Number.POSITIVE_INFINITY;
   }

@@ -3,28 +3,30 @@ import { DEFAULTS } from '../options.js';
 import type { Placement } from '../placement.js';
 
 /**
- * ms for which a leader that did not answer is not asked again, even if others say that it leads: perhaps only this node cannot reach it.
+ * Time in ms for which an unresponsive leader is avoided, even if other nodes report that it leads. It may be unreachable only from this
+ * node.
  */
 const SHUNNED = 5000;
-/** ms for which a leader is waited for at most, however long its answers take. */
+/** Upper bound in ms for the adaptive response timeout. */
 const LONGEST = 3000;
-/** The part of longer patience that is left after each answer that needed less. */
+/** Decay factor applied to an extended timeout after each faster response. */
 const REMEMBERED = 0.98;
-/** Two nodes may each take the other for the leader. So within this time, ms, */
+/** Window in ms for the `MOVES` limit, which stops redirect loops when two nodes each take the other for the leader. */
 const MOMENT = 100;
-/** a proposer goes at once where it is sent only so many times; then it waits until it is time to ask again. */
+/** Max number of leader redirects that a proposer follows immediately within `MOMENT`. After that it waits for the next retry. */
 const MOVES = 3;
 
 /**
- * Which node a proposer asks: the one that it believes to lead or, if it believes in none, one `leader` role after the other. Those that
- * do not lead forward requests, so a node that is only cut off from the leader is served through another.
+ * The proposer's leader hint: selects the node to send requests to. That is the presumed leader or, if there is none, each node with the
+ * `leader` role in turn. Nodes that do not lead forward requests, so a node that is cut off only from the leader is served through another
+ * node.
  */
 export class LeaderBelief {
   #leader: string | undefined;
   #turn: number;
   #shunned: { readonly node: string; readonly since: number; readonly until: number } | undefined;
   #patience: number;
-  /** The leader was given more time, and has not answered within it yet. */
+  /** True if the timeout was extended and the leader has not yet responded within it. */
   #isOnTrial = false;
   #moves = 0;
   #movesSince = Number.NEGATIVE_INFINITY;
@@ -40,30 +42,33 @@ export class LeaderBelief {
     this.#turn = 2 * randomBelow(random, placement.leaders.length);
   }
 
-  /** The leader that it believes in, if any. */
+  /** The presumed leader, if any. */
   get believed(): string | undefined {
     return this.#leader;
   }
 
-  /** ms to wait for an answer: longer where answers take longer, since the leader is far away or has much to do. */
+  /** The adaptive response timeout in ms. It grows when responses are slow because the leader is distant or busy. */
   get patience(): number {
     return this.#patience;
   }
 
-  /** The leader that does not answer this node, though others may reach it. */
+  /** The leader that is not responding to this node, though other nodes may reach it. */
   get silent(): string | undefined {
     if (this.#shunned !== undefined && this.now() >= this.#shunned.until) this.#shunned = undefined;
     return this.#shunned?.node;
   }
 
-  /** The node that forwards requests to the silent leader. */
+  /** The node that forwards requests to the unresponsive leader. */
   get through(): string | undefined {
     const { silent, leader } = this;
-    // A node that may not lead itself asks the silent one again in its turn.
+    // On a node without the `leader` role, the rotation includes the unresponsive leader itself.
     return silent !== undefined && this.#leader === undefined && leader !== this.own && leader !== silent ? leader : undefined;
   }
 
-  /** A node says who leads; '' for nobody. True if that is another one, which is to be asked at once. */
+  /**
+   * Records a leader hint from another node; '' means no leader. Returns true if the leader changed and requests should be resent
+   * immediately.
+   */
   told(leader: string): boolean {
     if (leader === (this.#leader ?? '') || leader === this.silent) return false;
     this.#leader = leader === '' ? undefined : leader;
@@ -76,10 +81,10 @@ export class LeaderBelief {
     return ++this.#moves <= MOVES;
   }
 
-  /** That node has answered this one. `took`: ms since it was asked, if it was asked once. */
+  /** Records a response from `node`. `took` is the round-trip time in ms, if the request was sent only once. */
   answered(node: string, took?: number): void {
     if (node === this.silent && this.#shunned !== undefined) {
-      // Another may have passed the question on, while the way there is cut and that back is not: then more time does not help.
+      // Another node may have forwarded the request across a one-way partition. In that case a longer timeout does not help.
       if (this.#isOnTrial) return;
       this.#patience = Math.min(LONGEST, 2 * (this.#patience + this.now() - this.#shunned.since));
       this.#isOnTrial = true;
@@ -92,7 +97,7 @@ export class LeaderBelief {
     }
   }
 
-  /** The leader does not answer: the next request goes to another node, or to the `leader` role of this one, which may know more. */
+  /** Marks the leader as unresponsive. The next request goes to another node, or to the local `leader` role, which may know more. */
   doubt(): void {
     if (this.#leader !== undefined && this.#leader !== this.own) {
       const since = this.now();
@@ -103,7 +108,10 @@ export class LeaderBelief {
     this.#turn++;
   }
 
-  /** The node to ask. The `leader` role of this node knows most, but may be cut off, so it is skipped every other time. */
+  /**
+   * The node to send requests to. Without a presumed leader, the local `leader` role is the best informed, but may be partitioned, so it is
+   * skipped every other time.
+   */
   get leader(): string {
     if (this.#leader !== undefined) return this.#leader;
     const { leaders } = this.placement;
@@ -113,7 +121,7 @@ export class LeaderBelief {
     return asked[(this.#turn >> 1) % asked.length] as string;
   }
 
-  /** The learner to read from: of this node, or of the leader, which is the furthest. */
+  /** The learner to read from: preferably the local one, otherwise the leader's, which is the most up to date. */
   get learner(): string {
     const { learners } = this.placement;
     if (learners.includes(this.own)) return this.own;
@@ -122,8 +130,8 @@ export class LeaderBelief {
   }
 
   /**
-   * The learner that is to answer a request, if the leader's node has none. It only changes after all leaders had their turn. If both
-   * changed together, some pairs of leader and learner would never be tried, perhaps the only ones that are up.
+   * The learner that should reply to a request if the leader's node has none. It rotates only after all leaders have been tried. If both
+   * rotated together, some pairs of leader and learner would never be tried, possibly the only pairs that are up.
    */
   get learnerToAnswer(): string {
     const { namesLearner, leaders, learners } = this.placement;
