@@ -5,64 +5,69 @@ import type { StateReading } from '../features/reading/state-calls.js';
 import type { SnapshotFragment } from './any-role.js';
 import type { ChangePage, FormatIs, MembersAre, StateRefused } from './proposer.js';
 
-// From the proposer of the same node. None of these leaves it.
+// Messages from the local proposer to the client. None of them leaves the node.
 
-/** The outcome of calls: results of a batch as a replica encoded them, answers to queries in order, or one failure for all. */
+/** The outcome of a group of calls: a batch's results as encoded by a replica, query results in order, or one failure for all the calls. */
 export type Settlement =
   | { readonly results: Uint8Array }
   | { readonly outcomes: readonly Outcome[] }
   | {
       readonly status: 'refused' | 'overloaded' | 'unknown';
       readonly reason: string;
-      /** Of an unknown outcome, where there is such a limit: ms after which the command has been executed or never will be. */
+      /**
+       * For an unknown outcome: the time in ms after which the command has either been executed or never will be. Absent if there is no
+       * such bound.
+       */
       readonly settledIn?: number;
     }
-  /** The query wants to see more than there is. */
+  /** The query requires a position past the end of the log. */
   | { readonly status: 'beyond the log'; readonly end: number }
-  /** Nothing happened: the disks of these nodes are nearly full. */
+  /** The calls had no effect, because the disks of `nodes` are nearly full. */
   | { readonly status: 'no room'; readonly nodes: readonly string[] };
 
-/** The outcome of `calls`. A call that nobody waits for any more is undefined. */
+/** Delivers the outcome of `calls`. Calls whose callers have stopped waiting are undefined. */
 export interface Settled {
   readonly kind: 'settled';
   readonly calls: readonly (CommandCall | QueryCall | undefined)[];
   readonly settlement: Settlement;
-  /** All that the callers of this node were told by now is below it. */
+  /** All results returned to this node's callers so far come from slots below this index. */
   readonly seen: number;
 }
 
 /** Sends a `Settled` to the client of this node. */
 export type Tell = (calls: Settled['calls'], settlement: Settlement) => void;
 
-/** The answer to `Upgrade`. */
+/** The response to `Upgrade`. */
 export interface Upgraded {
   readonly kind: 'upgraded';
-  /** Whether the log has the newest format. */
+  /** True if the log has the newest format. */
   readonly isDone: boolean;
-  /** What a leader said last; undefined if none answered that knows of formats. */
+  /** The last response from a leader; undefined if no leader that supports log formats has responded. */
   readonly known: Omit<FormatIs, 'kind'> | undefined;
 }
 
-/** How far the change of members is that it asked for. `late`: its deadline has come, and the change may go on. */
+/**
+ * The status of the membership change that the client requested. `late` means that the deadline has passed; the change may still complete.
+ */
 export interface ChangeTold {
   readonly kind: 'changeTold';
   readonly status: MembersAre['status'] | 'late';
   readonly reason: string;
 }
 
-/** The fragment of the state that it asked for, or why there is none from `node`. */
+/** The state fragment that the client requested, or the reason why `node` did not provide it. */
 export interface ReadSoFar {
   readonly kind: 'readSoFar';
   readonly reading: StateReading;
   readonly found: SnapshotFragment | { readonly node: string; readonly why: StateRefused['why'] | 'silent' };
 }
 
-/** The page of changes that it asked for, or why there is none. */
+/** The page of changes that the client requested, or the reason why it is unavailable. */
 export interface ChangesRead {
   readonly kind: 'changesRead';
   readonly reading: ChangeReading;
   readonly found: ChangePage | 'forgotten' | 'silent';
 }
 
-/** What a client takes from the roles of its node. */
+/** All messages that a client receives from the roles of its node. */
 export type ClientMessage = Settled | Upgraded | ChangeTold | ReadSoFar | ChangesRead;

@@ -5,7 +5,7 @@ import { type Fields, type Phrasebook, say, slots } from '../../../tracing/phras
 import { type Epoch, type Epochs, lastOf } from '../../enrolment/epochs.js';
 import type { Changes, MembersAre, Promise1b, Vote } from '../messages.js';
 
-/** Up to this many entries are shown one by one. */
+/** Max number of entries or votes to list individually. */
 const MAX_ENTRIES = 3;
 
 const tellEntry = (entry: Entry): string => {
@@ -17,7 +17,7 @@ const tellEntry = (entry: Entry): string => {
   return type === EntryType.Open ? 'a session opens' : `batch ${seq} of session ${session}`;
 };
 
-/** The slots, and their entries if they are few. */
+/** Formats a range of slots, with their entries if there are only a few. */
 const tellSlots = (fields: Fields): string => {
   const { entries } = fields as { readonly entries?: readonly Entry[] };
   if (entries?.length === 0) return 'nothing';
@@ -48,7 +48,7 @@ const tellEffect = ({ repeated, late, refused }: Fields): string => {
   return refused === true ? ', which its session does not admit' : '';
 };
 
-/** Multi-Paxos in the words of the papers, for transcripts. `⊥` is no ballot. */
+/** Human-readable templates for Multi-Paxos messages and events in transcripts, using the terms of the papers. `⊥` stands for no ballot. */
 export const multiPaxosPhrases: Phrasebook = {
   messages: {
     prepare: 'prepare {ballot} from slot {from}',
@@ -160,7 +160,7 @@ export const multiPaxosPhrases: Phrasebook = {
     evicted: 'hears that session {session} is gone',
     ignore: 'ignores {message}: {reason}',
   },
-  // The messages `accept` show what is proposed, and `enrolled` who is on record.
+  // The `propose` and `record` events are routine because the `accept` and `enrolled` messages show the same information.
   routine: {
     messages: [
       'heartbeat',
