@@ -5,15 +5,16 @@ import { refuse } from '../../quorums/refuse.js';
 import { UnknownQuorums } from '../../quorums/unknown.js';
 import { type Placement, placed } from '../placement.js';
 
-/** Where a group begins, and what makes the quorums of its later configurations. */
+/** A group's initial placement, and the factory for the quorums of its later configurations. */
 interface Beginning {
   readonly first: Placement;
   readonly quorums: GroupQuorums;
 }
 
 /**
- * `began`: how the quorums call themselves that the group began with, known once its log has named others. From then on a program may name any
- * quorums: if these are others than at first, this node only does without those of the configurations before.
+ * Returns a group's bootstrap placement and quorum factory. `began` is the fingerprint of the group's initial quorums, which is known once
+ * its log has switched to other quorums. From then on a program may specify any quorums. If they differ from the initial ones, this node
+ * merely lacks the quorums of the earlier configurations.
  */
 export const beginningOf = (topology: Pick<Topology, 'playing'>, quorums: GroupQuorums, began: string | undefined): Beginning => {
   if (began === undefined) return { first: placed(topology, quorums), quorums };

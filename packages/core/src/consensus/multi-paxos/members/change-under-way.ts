@@ -3,13 +3,16 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Changes, ChangeTold, MembersAre, MembersWish, MultiPaxosMessage } from '../messages.js';
 import type { LeaderBelief } from '../proposer/leader-belief.js';
 
-/** An operator's wish for other members, at the proposer that was told: it asks whoever leads until the change is done or refused. */
+/**
+ * A pending membership change at the proposer that received the operator's request. Resends the request to the current leader until the
+ * change is done or refused.
+ */
 export class ChangeUnderWay {
   #wish: { readonly id: number; readonly changes: Changes; readonly deadline: number } | undefined;
   #askAt = 0;
   #reason = 'no leader has answered';
 
-  /** `retry` in ms. */
+  /** `options.retry` is the resend interval in ms. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
@@ -21,19 +24,19 @@ export class ChangeUnderWay {
     return this.#wish !== undefined;
   }
 
-  /** What the change waits for, if this node was asked for one. */
+  /** Human-readable reason why the change is still pending; undefined if none was requested at this node. */
   get waitsFor(): string | undefined {
     return this.#wish && this.#reason;
   }
 
-  /** One at a time: the client sees to it. */
+  /** Starts a change. The client ensures that only one is pending at a time. */
   begin({ kind: _, deadline, ...changes }: MembersWish): void {
     this.#wish = { id: this.context.random.uint32(), changes, deadline };
     this.#askAt = 0;
     this.look(this.context.now());
   }
 
-  /** A leader answers. */
+  /** Handles a leader's response. */
   answered({ id, status, reason }: MembersAre): void {
     if (id !== this.#wish?.id) return;
     if (status !== 'waiting') return this.#end(status, reason);
@@ -42,7 +45,7 @@ export class ChangeUnderWay {
     this.#tell(status, reason);
   }
 
-  /** By timer. */
+  /** Called periodically. Resends the request when due, or ends it at its deadline. */
   look(now: number): void {
     if (this.#wish === undefined) return;
     const { id, changes, deadline } = this.#wish;

@@ -1,19 +1,22 @@
 import type { Configuration, Membership } from '../../../replication/membership.js';
 
-/** A change of members, as operators and the node are told of it. */
+/** A membership change as it is reported to operators and to the node. */
 interface MemberChange {
   readonly version: number;
   readonly members: readonly string[];
   readonly left: readonly string[];
-  /** Nobody needs those that left any more. */
+  /** True if the removed members are no longer needed. */
   readonly settled: boolean;
-  /** This node is to leave, and must stay on until that is done. */
+  /** True if this node is being removed and must keep running until the change completes. */
   readonly leaves: boolean;
-  /** For the other nodes. */
+  /** The full membership, to be passed on to other nodes. */
   readonly membership: Membership;
 }
 
-/** As the node `self` tells it, which says of itself only whether it has a vote: it may be a new machine under the name of one that left. */
+/**
+ * Describes a membership change from the viewpoint of node `self`. `self` is never listed in `left`, because it may be a new machine with
+ * the name of a removed member; a node reports only whether it has a vote.
+ */
 export const changeOf = (membership: Membership, known: Membership | undefined, self: string): MemberChange => {
   const { newest, before, settled } = membership;
   const names = (configuration: Configuration | undefined): readonly string[] => configuration?.members.map(({ node }) => node) ?? [];

@@ -9,10 +9,10 @@ import type { Roster } from './roster.js';
 
 export type { Right } from '../../membership/rights.js';
 
-/** ms between two messages of an acceptor that is no member. */
+/** Interval in ms between announcements of an acceptor that is not a member. */
 const ANNOUNCE_EVERY = 1000;
 
-/** What the acceptor of a log may do while members change. One that is no member tells the leaders that it is there. */
+/** Voting eligibility of a log's acceptor during reconfiguration. An acceptor that is not a member announces itself to the leaders. */
 export class LogRights extends EraRights {
   #isRefused = false;
 
@@ -27,7 +27,7 @@ export class LogRights extends EraRights {
   }
 
   start(): void {
-    // The learner may have a snapshot from before the change, and would know nobody to ask for the rest.
+    // The learner's snapshot may predate the change, in which case it would not know which nodes to catch up from.
     if (this.changes > 0) this.roster.spread(this.context, this.effects);
     this.announce();
   }
@@ -42,13 +42,13 @@ export class LogRights extends EraRights {
     if (this.roster.runs(this.context.self.node, 'learner')) this.effects.send(this.context.address('learner'), { kind: 'admitted' });
   }
 
-  /** Tells the leaders that it is there, while it does not vote. */
+  /** Announces this acceptor to the leaders, unless it is a voting member. */
   announce(): void {
     if (!this.roster.canChange || this.#isMember) return;
     const { context, effects } = this;
     for (const node of this.roster.mayLead)
       effects.send(context.address('leader', node), { kind: 'newcomer', generation: context.generation });
-    // Of a member that plays other roles, a leader asks it when it is to vote.
+    // A member with other roles does not repeat the announcement: the leader prompts it when it is to become a voter.
     if (!this.isAmong(this.membership.newest.members)) effects.startTimer('newcomer', ANNOUNCE_EVERY, { kind: 'newcomerTimer' });
   }
 
@@ -61,7 +61,7 @@ export class LogRights extends EraRights {
     return isNew;
   }
 
-  /** Tells what it knows of the members, if they ever changed. */
+  /** Sends the known membership to `to`, if the membership has ever changed. */
   tell(to: Address): void {
     if (this.changes > 0) this.effects.send(to, { kind: 'members', membership: this.membership });
   }

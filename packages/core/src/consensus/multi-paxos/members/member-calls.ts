@@ -8,22 +8,22 @@ import type { Quorums } from '../../quorum.js';
 import { nameOf } from '../../quorums/named.js';
 import type { ChangeTold, MembersWish } from '../messages.js';
 
-/** The default: as long as it may take to copy a large state. */
+/** Default timeout in ms for a membership change. It is long enough to copy a large state. */
 export const CHANGE_TIMEOUT_MS = 600_000;
 
-/** What the client needs of its node. */
+/** The node functions that the client needs. */
 interface Door {
   now(): number;
   send(message: MembersWish): void;
 }
 
-/** Calls for other members: one at a time, since the cluster makes one change at a time. */
+/** Client-side membership change calls. Allows one call at a time, since the cluster makes one change at a time. */
 export class MemberCalls {
   #caller: Subscriber<string> | undefined;
 
   constructor(private readonly door: Door) {}
 
-  /** Errors with `RefusedError` (`BAD_CHANGE`) if it says nothing that can be done. */
+  /** Requests a membership change. Errors with `RefusedError` (`BAD_CHANGE`) if the request is empty or invalid. */
   change$(changes: MemberChanges, { deadline = CHANGE_TIMEOUT_MS }: SubmitOptions = {}): Observable<string> {
     return new Observable((subscriber) => {
       const checked = checkChanges(changes);
@@ -36,7 +36,7 @@ export class MemberCalls {
     });
   }
 
-  /** What the proposer says. */
+  /** Passes a status update from the proposer to the caller. */
   told({ status, reason }: ChangeTold): void {
     const caller = this.#caller;
     if (status === 'waiting') caller?.next(reason);
@@ -48,13 +48,13 @@ export class MemberCalls {
       );
   }
 
-  /** The node stops. */
+  /** Fails the pending call because the node is stopping. */
   stop(error: Error): void {
     this.#caller?.error(error);
   }
 }
 
-/** The changes in the form that messages carry. Throws `RefusedError` (`BAD_CHANGE`). */
+/** Validates the changes and converts them to their message form. Throws `RefusedError` (`BAD_CHANGE`). */
 export const checkChanges = (changes: MemberChanges) => {
   const { add = [], remove = [], replace = [], force = false, roles, quorums } = changes ?? {};
   const rule = ruleIn(quorums);

@@ -20,24 +20,29 @@ import type { Roster } from './roster.js';
 import { type Answer, refused, unplayable, WishedMembers, waiting } from './wished-members.js';
 
 /**
- * Changes of members at the leader: it writes them to the log if they can be carried out, begins a ballot under the new configuration when
- * the acceptors of that are ready, and has the log say when those before may be turned off. (`RULES.md` §4.5)
+ * Leader-side reconfiguration (membership changes). Writes a change to the log if it is feasible, starts a ballot under the new
+ * configuration once its acceptors are ready, and records in the log when the old acceptors may be shut down. (`RULES.md` §4.5)
  */
 export class MemberChanges {
   readonly #newcomers: Newcomers;
   #next: NextEra | undefined;
-  /** The last era that ended in the log, as far as learners have executed it. Acceptors tell of its end once they have voted for that. */
+  /**
+   * The last settled era according to the log that learners have executed. Acceptors report an era as settled earlier, as soon as they have
+   * voted for that entry.
+   */
   #settled = 0;
-  /** The last change that was written to the log, where, and by which leader: a proposer asks again before that is chosen. */
+  /**
+   * The last change written to the log, with its slot and leader. Avoids a duplicate when a proposer retries before the entry is chosen.
+   */
   #written: { readonly by: Leading; readonly slot: number; readonly wish: ChangeMembers; readonly next: Configuration } | undefined;
   /**
-   * By proposer, the last change of its that the log made. Another operator may have changed that again before the proposer asks, and the two would
-   * never end if each were done only while it lasts.
+   * The id of each proposer's last change that took effect. Another operator may undo that change before the proposer asks again. If a
+   * change counted as done only while in effect, the two could undo each other forever.
    */
   readonly #made = new Map<string, number>();
   readonly #questions: MemberQuestions;
   readonly #wished: WishedMembers;
-  /** What it answered last, unless the members have changed since. */
+  /** The time and reason of the last response. Cleared when the membership changes. */
   #answered: { readonly at: number; readonly reason: string | undefined } | undefined;
 
   constructor(
@@ -54,14 +59,15 @@ export class MemberChanges {
     this.#wished = new WishedMembers(context, roster, learners, facts, this.#newcomers, options);
   }
 
-  /** The acceptor of a node, whose data is not that of a member, is there. */
+  /** Handles the announcement of an acceptor whose generation is not that of a member. */
   newcomer({ generation }: Newcomer, { node }: Address): void {
     if (this.#newcomers.told(node, generation)) this.learners.isAnother(node);
   }
 
   /**
-   * What that node told, without the snapshot that it holds if it has the name of a voting member and other data, as the log tells them: it was a
-   * member before. Of those that only learn, every snapshot may be needed to end a change, so a new machine stands in for a lost one.
+   * Returns a node's progress report, with `snapshot` set to 0 if the node has a voting member's name but a different generation than the
+   * log lists (it is a former member). Reports of non-voting learners are unchanged: all their snapshots may be needed to complete a
+   * change, so a new machine may substitute for a lost one.
    */
   countable(node: string, progress: Progress): Progress {
     const { by } = progress;
@@ -70,7 +76,10 @@ export class MemberChanges {
     return member.data === FORMED || member.data === by ? progress : { ...progress, snapshot: 0 };
   }
 
-  /** That node has not executed all. One that was away when it was let go is sent nothing, and does not ask before it knows why. */
+  /**
+   * Sends the membership to a lagging node that is not a member. A node that was removed while it was down receives nothing else, and does
+   * not ask to catch up until it knows of the change.
+   */
   isBehind(node: string): void {
     const { membership } = this.roster;
     if (membership.newest.members.some((member) => member.node === node) || !this.roster.runs(node, 'acceptor')) return;
@@ -78,8 +87,8 @@ export class MemberChanges {
   }
 
   /**
-   * As `placement`, with the learner of this node, which may be a member no more, and with those who would come in: they are told what is
-   * decided, so that they keep up. Whoever was let go since is told nothing.
+   * Returns `placement` with additional learners: the local one, which may no longer be a member, and joining nodes, which receive
+   * decisions so that they keep up. Nodes that have been removed since receive nothing.
    */
   withAllLearners(placement: Placement): Placement {
     const remote = (): readonly string[] => this.#newcomers.with(placement.remoteLearners, this.roster.membership.newest.members);
@@ -98,7 +107,7 @@ export class MemberChanges {
     };
   }
 
-  /** What the log says, as a learner has executed it. */
+  /** Records the membership that a learner has reached by executing the log. */
   executed({ newest, settled }: Membership): void {
     this.#settled = Math.max(this.#settled, settled.era);
     this.#answered = undefined;
@@ -106,13 +115,13 @@ export class MemberChanges {
     if (wish !== undefined && next !== undefined && isSame(newest, next)) this.#made.set(wish.origin, wish.id);
   }
 
-  /** Whether the log lists this node with its data: if these are lost, it will be known as another. */
+  /** True if the log lists this node with its current generation, so that the loss of its data would be detected. */
   get isListed(): boolean {
     const { self, generation } = this.context;
     return this.roster.membership.newest.members.some(({ node, data }) => node === self.node && data === generation);
   }
 
-  /** Whether this node may lead: it is a member, or was one until an era that is not settled. */
+  /** True if this node may lead: it is a member, or was one before an era that is not yet settled. */
   get mayLead(): boolean {
     const { newest, before, settled } = this.roster.membership;
     const { self, generation } = this.context;
@@ -121,17 +130,20 @@ export class MemberChanges {
     );
   }
 
-  /** Whether the log says that nobody needs this node any more. */
+  /** True if, according to the log, the cluster no longer needs this node. */
   get isRetired(): boolean {
     return !this.mayLead && this.#settled >= this.roster.membership.newest.era;
   }
 
-  /** With each heartbeat of an active leader. True if it is to begin another ballot at once. */
+  /**
+   * Advances a pending reconfiguration. Called on each heartbeat of an active leader. Returns true if the leader must start a new ballot
+   * immediately.
+   */
   look(leading: Leading): boolean {
     const { newest } = this.roster.membership;
     if (!leading.barrier.isChosen || newest.version === 0) return false;
     if (this.#settled < leading.era) {
-      // Groups without a log of their own still need the acceptors before these.
+      // Dependent groups without their own log still need the old acceptors.
       if (this.roster.followers?.haveTakenStates(this.roster.membership) === false) return false;
       this.#settle(leading);
       return false;
@@ -150,35 +162,35 @@ export class MemberChanges {
     return false;
   }
 
-  /** Ends the era before that of this leader, if enough learners hold what was chosen in it. */
+  /** Settles the leader's era once enough learners have snapshots of all slots chosen in the previous era. */
   #settle(leading: Leading): void {
     // propose: the end of an era once all that was chosen before it is known, and below its floor
     const settled = leading.settling.look(leading.era, leading.barrier.slot, (node) => this.learners.heldBelow(node));
     if (settled !== undefined) leading.write((time) => settledEntry(time, ballotName(leading.ballot), settled));
   }
 
-  /** An acceptor answers. True once those of the next era are ready for a ballot. */
+  /** Handles an acceptor's probe response. Returns true once the acceptors are ready for a ballot in the next era. */
   probed({ nonce, by }: PreVoteAnswer, node: string): boolean {
     if (this.#next?.asks(nonce) !== true || !this.#next.answered(voterKey(node, by))) return false;
-    // Who answers after enough have is no reason for another ballot.
+    // Responses that arrive after the quorum must not trigger another ballot.
     this.#next = undefined;
     return true;
   }
 
-  /** A member may answer that it is there. */
+  /** Records a probe response that may show that a member is present. */
   answered(answer: PreVoteAnswer, node: string): void {
     this.#questions.answered(answer, node);
   }
 
-  /** Whether the answer is to this question. */
+  /** True if `nonce` belongs to the readiness probe for the next era. */
   asks(nonce: number): boolean {
     return this.#next?.asks(nonce) ?? false;
   }
 
-  /** A proposer asks until it is told that it is done. */
+  /** Handles a change request. The proposer repeats the request until the change is reported as done. */
   wish(wish: ChangeMembers, leading: Leading): void {
     const { newest } = this.roster.membership;
-    // Whoever is no member says so at once, and how far it is.
+    // On receiving the membership, a non-member immediately announces itself and reports its progress.
     const { membership } = this.roster;
     for (const node of named(wish))
       for (const role of ['acceptor', 'learner'] as const)
@@ -203,7 +215,7 @@ export class MemberChanges {
     const { membership } = this.roster;
     const { newest, settled } = membership;
     if (this.#settled < newest.era || newest.version > leading.version) return waiting(this.#waitsFor(leading));
-    // Turned off at once, it would be missed until somebody else stands.
+    // If this leader were shut down immediately, the group would be unavailable until another node campaigned.
     if (!this.mayLead) return waiting('another node takes the lead');
     const wasMade = this.#made.get(wish.origin) === wish.id;
     const obstacleOfRoles = unplayable(newest, wish, this.roster);
@@ -214,7 +226,7 @@ export class MemberChanges {
       const silent = named(wish).filter((node) => this.roster.acceptors.includes(node) && !leading.hasHeard(node, leading.since + 1));
       return silent.length > 0 ? waiting(`${silent.join(', ')} must answer`) : DONE;
     }
-    // Somebody has changed it again since.
+    // The change took effect, but a later change has overridden it.
     if (wasMade) return DONE;
     const obstacle = this.#wished.obstacle(newest, next, wish);
     if (obstacle !== undefined) return obstacle;
@@ -231,7 +243,7 @@ export class MemberChanges {
     return waiting('the change is being written to the log');
   }
 
-  /** In words: what a change waits for that is under way, or is asked for; undefined if there is none. */
+  /** Returns a human-readable reason why a running or requested change is pending; undefined if there is no such change. */
   waitsFor(leading: Leading): string | undefined {
     const { newest } = this.roster.membership;
     if (this.#settled < newest.era || newest.version > leading.version) return this.#waitsFor(leading);
@@ -239,7 +251,7 @@ export class MemberChanges {
     return this.context.now() - at < LASTS ? reason : undefined;
   }
 
-  /** In words: what the change that is under way waits for. */
+  /** Returns a human-readable reason why the running change has not completed. */
   #waitsFor(leading: Leading): string {
     const { newest } = this.roster.membership;
     if (newest.era > leading.era)
@@ -253,11 +265,11 @@ export class MemberChanges {
 
 const DONE: Answer = { status: 'done', reason: '' };
 
-/** Whether the log has come to this configuration: another change of the same version may have been chosen. */
+/** True if the configurations are equal. The version is not enough: a different change with the same version may have been chosen. */
 const isSame = (one: Configuration, other: Configuration): boolean =>
   one.version === other.version && JSON.stringify([one.members, one.quorums]) === JSON.stringify([other.members, other.quorums]);
 
-/** The nodes that are to come in, or to play something else. */
+/** Returns the nodes that a request adds, replaces or assigns roles to. */
 const named = ({ add, replace, roles = [] }: ChangeMembers): readonly string[] => [
   ...new Set([...add, ...replace, ...roles.map(({ node }) => node)]),
 ];

@@ -7,12 +7,12 @@ import type { Peers } from '../leader/peers.js';
 import type { ChangeMembers, MultiPaxosMessage, PreVoteAnswer } from '../messages.js';
 import type { Roster } from './roster.js';
 
-/** A node that said so long ago that it would vote may be gone, ms. */
+/** Time in ms after which a joining node's announcement expires, because the node may be gone. */
 export const LASTS = 5000;
 
-/** The nodes that said lately that they would vote, and which data they have. */
+/** Tracks joining nodes: those that recently announced that they are available to vote, and their generations. */
 export class Newcomers {
-  /** Those that may still be there, in the order in which they came: this is looked at with each decision. */
+  /** Joining nodes that may still be alive, in order of arrival. This set is read on every decision. */
   readonly #nodes = new Set<string>();
 
   constructor(
@@ -20,7 +20,7 @@ export class Newcomers {
     private readonly peers: Peers,
   ) {}
 
-  /** True if it said something else before, or nothing. */
+  /** Records an announcement. Returns true if it is the node's first, or has a different generation than the previous one. */
   told(node: string, generation: string): boolean {
     const peer = this.peers.of(node);
     const isNews = peer.newcomer?.generation !== generation;
@@ -29,13 +29,13 @@ export class Newcomers {
     return isNews;
   }
 
-  /** The data of one that said so since `since` at least. */
+  /** Returns the generation that the node announced at or after `since`; undefined if there is no such announcement or it has expired. */
   dataOf(node: string, since = 0): string | undefined {
     const known = this.peers.of(node).newcomer;
     return known !== undefined && known.at >= Math.max(since, this.context.now() - LASTS) ? known.generation : undefined;
   }
 
-  /** `learners`, and those that are no members with their data. */
+  /** Returns `learners` plus the joining nodes that are not members with their announced generation. */
   with(learners: readonly string[], members: readonly Member[]): readonly string[] {
     if (this.#nodes.size === 0) return learners;
     const all = new Set(learners);
@@ -47,27 +47,27 @@ export class Newcomers {
     return [...all];
   }
 
-  /** If it comes back, that is news. */
+  /** Evicts the node, so that its next announcement counts as new. */
   #forget(node: string): void {
     this.#nodes.delete(node);
     this.peers.of(node).newcomer = undefined;
   }
 }
 
-/** Proposers that ask at the same time are few. */
+/** Max number of change requests to track. Few proposers request changes concurrently. */
 const MAX_KNOWN = 16;
 
-/** What a proposer asks for, again and again, until it is done. */
+/** The leader's record of a change request, which the proposer repeats until the change is done. */
 export interface MemberQuestion {
-  /** When this leader heard of it first. */
+  /** The time at which this leader first received the request. */
   readonly since: number;
-  /** Members that answered since, with the data by which they are members. */
+  /** Members that have responded since then with the generation that the configuration lists for them. */
   readonly present: ReadonlySet<string>;
 }
 
 /**
- * Whether a member that is to be replaced has been replaced already: then it answers, with its new data. It is asked under a number that
- * belongs to this one wish, so that nothing it said before its data were lost can pass for an answer.
+ * Detects whether a member that is to be replaced has been replaced already, in which case it responds with its new generation. Each change
+ * request uses its own nonce, so that a message sent before the member lost its data cannot count as a response.
  */
 export class MemberQuestions {
   readonly #known = new Map<number, { readonly nonce: number; readonly since: number; readonly present: Set<string> }>();
@@ -78,7 +78,7 @@ export class MemberQuestions {
     private readonly roster: Roster,
   ) {}
 
-  /** Asks those that have not answered. */
+  /** Probes the members to be replaced that have not responded yet. */
   ask({ id, replace }: ChangeMembers): MemberQuestion {
     const { context, effects } = this;
     const { newest } = this.roster.membership;

@@ -5,8 +5,8 @@ import type { Voters } from '../../membership/electorate.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
 /**
- * Whether acceptors are ready for a leader that is to move to the next era: a phase-1 and a phase-2 quorum of the new ones, and a phase-1 quorum
- * of those before, must know of it, and answer, before it stops serving in the era that it leads in. (`RULES.md` §4.5, C3)
+ * Checks that the acceptors are ready for the leader to move to the next era. Before the leader stops serving in its current era, a phase-1
+ * and a phase-2 quorum of the new acceptors and a phase-1 quorum of the old ones must know the new era and respond. (`RULES.md` §4.5, C3)
  */
 export class NextEra {
   readonly #nonce: number;
@@ -22,13 +22,16 @@ export class NextEra {
     this.#nonce = context.random.uint32();
   }
 
-  /** Those that did not answer, where too few have. */
+  /** The acceptors that have not responded, from each configuration that still lacks a quorum. */
   get missing(): readonly string[] {
     const waitedFor = [...(this.#isNextReady ? [] : [this.voters]), ...(this.#isLastReady ? [] : [this.before])];
     return [...new Set(waitedFor.flatMap((voters) => voters.nodes.filter((node) => !voters.hasAnswered(node, this.#ready))))];
   }
 
-  /** Whom people should look after: the others may be there, and have no vote until these have put them on record. */
+  /**
+   * Returns the missing acceptors that an operator should check, preferring the unreachable ones. Reachable ones may merely be unable to
+   * vote until the unreachable ones have enrolled them.
+   */
   silent(answers: (node: string) => boolean): readonly string[] {
     const { missing } = this;
     const silent = missing.filter((node) => node !== this.context.self.node && !answers(node));
@@ -48,7 +51,7 @@ export class NextEra {
     return nonce === this.#nonce;
   }
 
-  /** True once enough are ready. */
+  /** Records a response. Returns true once enough acceptors are ready. */
   answered(voter: string): boolean {
     this.#ready.add(voter);
     return this.#isNextReady && this.#isLastReady;

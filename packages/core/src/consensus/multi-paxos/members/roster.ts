@@ -15,29 +15,32 @@ import type { Prepare, PreVote } from '../messages.js';
 import { type Placement, placed } from '../placement.js';
 
 /**
- * Who plays what, as one role of a node knows it: by itself the placement of the newest configuration, and that of any era that matters.
- * Each role has one of its own, and is told by messages what the log decides.
+ * One role's view of the membership: which node has which role. It is the `Placement` of the newest configuration, and also provides the
+ * placement of every era that is still relevant. Each role has its own roster, and updates it from messages that carry the log's decisions.
  */
 export class Roster extends Members implements Placement {
   #newest: Placement;
   readonly #placements = new WeakMap<Configuration, Placement>();
   #followers: Followers | undefined;
 
-  /** `first`: where the cluster begins. `quorums` makes those of other acceptors; without it members never change. `joins`: as in `Members`. */
+  /**
+   * `first` is the cluster's initial placement. `quorums` builds the quorums for other acceptor sets; without it the membership is fixed.
+   * For `joins`, see `Members`.
+   */
   constructor(
     private readonly first: Placement,
     began: Pick<Topology, 'nodes' | 'roles'>,
     private readonly quorums?: GroupQuorums,
     joins = false,
     private readonly following: readonly FollowingGroup[] = [],
-    /** Whether the deployment has many groups, whose leaders are to be spread over the nodes. */
+    /** True if the deployment has many groups, whose leaders should be spread across the nodes. */
     private readonly isOneOfMany = false,
   ) {
     super(began, first.quorum, quorums, joins);
     this.#newest = first;
   }
 
-  /** Of a placement that may be fixed. */
+  /** Returns `placement` if it is a roster, or else wraps it in a roster with fixed membership. */
   static of(placement: Pick<Placement, 'acceptors' | 'quorum'> & Partial<Placement>): Roster {
     if (placement instanceof Roster) return placement;
     const { proposers = [], leaders = [], acceptors, learners = [] } = placement;
@@ -48,12 +51,15 @@ export class Roster extends Members implements Placement {
     return new Roster({ ...first, ...placement }, { nodes, roles });
   }
 
-  /** How the quorums call themselves that the group began with. */
+  /** The fingerprint of the group's initial quorum system. */
   get began(): string {
     return this.first.quorum.fingerprint;
   }
 
-  /** In words, while a change is not done: then it also needs those who leave. */
+  /**
+   * Human-readable description of an incomplete reconfiguration, during which the removed members are still needed; undefined if there is
+   * none.
+   */
   get underWay(): string | undefined {
     const { newest, before, settled } = this.membership;
     if (settled.era === newest.era) return undefined;
@@ -86,12 +92,12 @@ export class Roster extends Members implements Placement {
     return this.#newest.snapshots;
   }
 
-  /** The groups whose members are those of this log, as this role of a node reaches them. */
+  /** This role's link to the dependent groups, which inherit this log's membership. */
   get followers(): Followers | undefined {
     return this.#followers;
   }
 
-  /** Tells these groups from now on what this role learns of the members. */
+  /** Starts forwarding the membership changes that this role learns to the dependent groups. */
   tellFollowers(context: Pick<ActorContext, 'self' | 'address'>, effects: Effects): void {
     if (this.following.length > 0) this.#followers = new Followers(context, effects, this.following);
   }
@@ -104,8 +110,8 @@ export class Roster extends Members implements Placement {
   }
 
   /**
-   * Tells the other roles of this node what one of them has just heard: until the learner comes there in the log, they would not believe in
-   * a leader of a later era, nor ask those who know.
+   * Sends this role's membership to the other roles of this node. Otherwise, until the learner reached the change in the log, they would
+   * neither recognize a leader of a later era nor contact the new members.
    */
   spread(context: Pick<ActorContext, 'self' | 'address'>, effects: Effects<MembersTold>): void {
     const { membership } = this;
@@ -114,7 +120,10 @@ export class Roster extends Members implements Placement {
       if (role !== self.role && this.runs(self.node, role)) effects.send(context.address(role), { kind: 'members', membership });
   }
 
-  /** Asks an acceptor about a ballot. If it had not heard of the members in the era of that, it could not answer. */
+  /**
+   * Sends a prepare or pre-vote to an acceptor, preceded by the membership. The acceptor cannot respond unless it knows the members of the
+   * ballot's era.
+   */
   ask(
     node: string,
     question: Prepare | PreVote,
@@ -127,34 +136,34 @@ export class Roster extends Members implements Placement {
     effects.send(acceptor, question);
   }
 
-  /** Whether a node runs this role, whoever is a member by now: one that the cluster did not begin with runs all. */
+  /** True if the node runs the role, regardless of the current membership. Nodes that were not in the initial cluster run all roles. */
   runs(node: string, role: 'acceptor' | 'leader' | 'learner' | 'proposer'): boolean {
     const { acceptors, leaders, learners, proposers } = this.first;
     const wasThere = [acceptors, leaders, learners, proposers].some((nodes) => nodes.includes(node));
     return !wasThere || this.first[`${role}s`].includes(node);
   }
 
-  /** Whether the cluster did not begin with this member: another machine may have had its name before. */
+  /** True if the member joined after bootstrap, so that another machine may have had its name before. */
   cameLater(node: string): boolean {
     return this.membership.newest.members.some((member) => member.node === node && member.data !== FORMED);
   }
 
-  /** The nodes that may lead now. */
+  /** The nodes that are currently allowed to lead. */
   get mayLead(): readonly string[] {
     return this.needed('leader', this.leaders);
   }
 
-  /** Who should lead the group of that name, the best first; empty if it does not matter. */
+  /** Returns the preferred leaders of the named group, best first; empty if there is no preference. */
   preferredLeaders(group: string): readonly string[] {
     return this.isOneOfMany ? preferredLeaders(group, this.mayLead) : [];
   }
 
-  /** @deprecated It is `preferredLeaders`. */
+  /** @deprecated Use `preferredLeaders`. */
   seating(group: string): readonly string[] {
     return this.preferredLeaders(group);
   }
 
-  /** Whom a proposer asks. */
+  /** A live view of the nodes that a proposer sends requests to. */
   get asked(): Pick<Placement, 'leaders' | 'learners' | 'namesLearner'> {
     const now = () => ({ leaders: this.mayLead, learners: this.learners, namesLearner: this.namesLearner });
     return {
@@ -171,8 +180,8 @@ export class Roster extends Members implements Placement {
   }
 
   /**
-   * Whom a learner asks for what it missed. A leader begins its ballots above all that the learner of its node has executed, be that a member
-   * or not: so that one may be the only one to have it.
+   * The nodes that a learner may catch up from. This includes the learners on nodes that may lead, even non-members: a leader starts its
+   * ballots above the slots that its local learner has executed, so that learner may hold the only copy.
    */
   get holders(): Pick<Placement, 'acceptors' | 'learners'> {
     const leading = this.mayLead.filter((node) => this.runs(node, 'learner'));
@@ -182,19 +191,22 @@ export class Roster extends Members implements Placement {
     };
   }
 
-  /** Whether it is known here who votes at ballots of that era, and what their quorums are. */
+  /** True if this roster knows the acceptors and quorums of the era. */
   override knows(era: number): boolean {
     const configuration = configurationOf(this.membership, era);
     return configuration !== undefined && !(this.#placed(configuration).quorum instanceof UnknownQuorums);
   }
 
-  /** Why this node does not know the quorums of the newest configuration, if that is so: then it neither votes nor leads. */
+  /**
+   * The reason why this node does not know the quorums of the newest configuration; undefined if it does. A node that does not know them
+   * neither votes nor leads.
+   */
   get obstacle(): string | undefined {
     const { quorum } = this.#newest;
     return quorum instanceof UnknownQuorums ? quorum.why : undefined;
   }
 
-  /** The placement under which a ballot of that era leads: its acceptors and quorums, and otherwise who plays what by now. */
+  /** Returns the placement for a ballot of `era`: that era's acceptors and quorums, with the current assignment of all other roles. */
   of(era: number): Placement {
     const configuration = this.configuration(era);
     if (configuration === this.membership.newest) return { ...this.#newest, leaders: this.mayLead };
@@ -205,32 +217,35 @@ export class Roster extends Members implements Placement {
     return { proposers, leaders, acceptors, learners, quorum, remoteLearners, namesLearner, snapshots };
   }
 
-  /** Who votes at the ballots of that era, as long as it matters. */
+  /** Returns the acceptors and quorums of `era`; undefined if the era is unknown or no longer relevant. */
   voting(era: number): Pick<Placement, 'acceptors' | 'quorum'> | undefined {
     const configuration = configurationOf(this.membership, era);
     return configuration && this.#placed(configuration);
   }
 
-  /** Who must promise a ballot of that era. */
+  /** Returns the acceptors whose promises a ballot of `era` needs: a joint configuration with the previous era until `era` is settled. */
   electorate(era: number): Electorate {
     const eras = this.membership.settled.era < era ? [era, era - 1] : [era];
     return new Electorate(eras.map((each) => this.voters(each)));
   }
 
-  /** The acceptors of that era. */
+  /** Returns the acceptors of `era`. */
   voters(era: number): Voters {
     const configuration = this.configuration(era);
     return new Voters(configuration, this.#placed(configuration).quorum);
   }
 
-  /** An era has one configuration, so none stands in for that of an era that is not known yet, or not any more: it throws. */
+  /**
+   * Returns the configuration of `era`. Throws if it is not known yet or no longer known, since no other configuration can substitute for
+   * it.
+   */
   configuration(era: number): Configuration {
     const found = configurationOf(this.membership, era);
     if (found === undefined) throw new Error(`the members of era ${era} are not known here`);
     return found;
   }
 
-  /** Throws `ConfigurationError` (`BAD_QUORUMS`) if its rule makes no quorums of its acceptors. */
+  /** Returns the voters of a configuration. Throws `ConfigurationError` (`BAD_QUORUMS`) if its quorum rule is invalid for its acceptors. */
   checked(configuration: Configuration): Voters {
     const acceptors = playing(configuration, 'acceptor').map(({ node }) => node);
     return new Voters(configuration, this.quorums?.(acceptors, configuration.quorums) ?? this.quorum);

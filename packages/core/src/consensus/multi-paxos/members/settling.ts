@@ -1,12 +1,13 @@
 import type { Membership } from '../../../replication/membership.js';
 import type { Phase2Context } from '../leader/phase-2/phase-2.js';
 
-/** ms between two questions to a learner for a snapshot. */
+/** Interval in ms between requests that a learner take a snapshot. */
 const ASK_EVERY = 1000;
 
 /**
- * The end of a change of acceptors. Once enough learners of the new configuration hold everything below the leader's barrier in durable
- * snapshots, nobody needs the acceptors before: the log says that the era is settled, and they may be turned off. (`RULES.md` §4.5, E1)
+ * Completes a reconfiguration (leaves the joint configuration). Once enough learners of the new configuration have durable snapshots of all
+ * slots below the leader's barrier, the old acceptors are not needed. The log then records the era as settled, and they may be shut down.
+ * (`RULES.md` §4.5, E1)
  */
 export class Settling {
   #askedAt = Number.NEGATIVE_INFINITY;
@@ -15,14 +16,14 @@ export class Settling {
 
   constructor(private readonly leader: Phase2Context) {}
 
-  /** Learners that are waited for. */
+  /** The learners whose snapshots are still outstanding. */
   get missing(): readonly string[] {
     return this.#missing;
   }
 
   /**
-   * With each heartbeat, once the barrier in slot `floor` is chosen: what is to be said in the log, if it is time. `held`: below what each
-   * learner has all in a durable snapshot.
+   * Returns the settled era and floor to write to the log once enough snapshots exist; until then, requests the missing ones. Called on
+   * each heartbeat after the barrier in slot `floor` is chosen. `held` returns the first slot not covered by a learner's durable snapshot.
    */
   look(era: number, floor: number, held: (node: string) => number): Membership['settled'] | undefined {
     if (this.#done) return undefined;

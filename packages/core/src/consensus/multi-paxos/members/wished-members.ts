@@ -12,13 +12,13 @@ import { snapshotsOf } from '../placement.js';
 import type { MemberQuestion, Newcomers } from './newcomers.js';
 import type { Roster } from './roster.js';
 
-/** What the leader answers to a wish: done, what is waited for, or why not. */
+/** The leader's response to a membership change request: done, waiting or refused, with a reason. */
 export type Answer = Pick<MembersAre, 'status' | 'reason'>;
 
 export const waiting = (reason: string): Answer => ({ status: 'waiting', reason });
 export const refused = (reason: string): Answer => ({ status: 'refused', reason });
 
-/** What the members would be after a change that is wished for, and whether the cluster could go on with them. */
+/** Computes the configuration that a requested membership change would produce, and validates that the cluster could operate with it. */
 export class WishedMembers {
   constructor(
     private readonly context: ActorContext,
@@ -29,16 +29,16 @@ export class WishedMembers {
     private readonly options: Pick<MultiPaxosOptions, 'tail'>,
   ) {}
 
-  /** The configuration that is wished for; the same if nothing is to change; or why it cannot be told yet. */
+  /** Returns the requested configuration, `newest` itself if nothing changes, or a string with the reason why it cannot be computed yet. */
   configuration(newest: Configuration, wish: ChangeMembers, { since, present }: MemberQuestion): Configuration | string {
     const { add, remove, replace, roles, quorums = newest.quorums } = wish;
     const staying = newest.members.filter(({ node }) => !remove.includes(node));
     for (const node of [...add, ...replace]) {
       const at = staying.findIndex((member) => member.node === node);
       const known = staying[at];
-      // What it said before may have been of data that is gone.
+      // An announcement from before the request may refer to a data directory that has since been lost.
       const generation = this.newcomers.dataOf(node, since);
-      // It is a member with the data that it has: so it is to be added again, or was replaced already.
+      // The node is already a member with its current generation: it is being added again, or was already replaced.
       if (known !== undefined && (generation ?? known.data) === known.data) {
         const votes = playing({ ...newest, members: [known] }, 'acceptor').length > 0;
         if (add.includes(node) || present.has(node) || (generation !== undefined && !votes)) continue;
@@ -64,12 +64,12 @@ export class WishedMembers {
     };
   }
 
-  /** Why `next` cannot follow `newest` yet, or at all. */
+  /** Returns why `next` cannot follow `newest`, either yet or at all; undefined if it can. */
   obstacle(newest: Configuration, next: Configuration, { force, quorums }: ChangeMembers): Answer | undefined {
     for (const role of ['acceptor', 'leader', 'learner'])
       if (playing(next, role).length === 0) return refused(`no node would be left that plays the role ${role}`);
     const leaders = playing(next, 'leader').map(({ node }) => node);
-    // Newcomers say so themselves.
+    // Joining nodes show that they are alive by announcing themselves.
     const isThere = (node: string): boolean =>
       node === this.context.self.node || this.facts.answers(node) || this.newcomers.dataOf(node) !== undefined;
     if (!leaders.some(isThere)) return waiting(`nobody could lead: ${leaders.join(', ')} must answer first`);
@@ -90,18 +90,18 @@ export class WishedMembers {
       const { node } = member;
       if (!this.roster.runs(node, 'learner')) continue;
       const behind = this.learners.behind(member);
-      // The tail is bounded in bytes, too: a few slots may be a gigabyte.
+      // The retained tail is also bounded in bytes, since a few slots may hold a gigabyte.
       if (behind > this.options.tail || this.learners.reportOf(node)?.isBelowTail)
         return waiting(`${node} must catch up first${Number.isFinite(behind) ? `: it is ${behind} slots behind` : ''}`);
     }
-    // Once it is in the log there is no way back: until it is done, nothing else can be changed.
-    // One that came in lately is still known as a newcomer, with the data that it is listed with.
+    // A change in the log cannot be rolled back, and blocks all other changes until it completes. A member that joined recently is still
+    // tracked as a joining node, with the generation that the configuration lists.
     const answers = ({ node, data }: Member): boolean => isThere(node) && [undefined, data].includes(this.newcomers.dataOf(node));
     const waitsFor = next.era === newest.era ? undefined : this.#neededToEnd(newest, next, answers);
     if (waitsFor !== undefined) return waiting(waitsFor);
     const stay = acceptors.filter((member) => isIn(member, 'acceptor'));
     const staying = new Set(stay.map(({ node, data }) => voterKey(node, data)));
-    // Whatever the quorums, an acceptor that starts needs a majority of the others to be admitted.
+    // Regardless of the quorum system, an acceptor needs a majority to be admitted after it starts.
     const isMajority = 2 * staying.size > acceptors.length;
     if (!force && !(isMajority && voters.isPhase1(staying) && voters.isPhase2(staying)))
       return refused(
@@ -118,7 +118,7 @@ export class WishedMembers {
     return refusal === undefined ? undefined : refused(refusal);
   }
 
-  /** Whose answer is missing without which another era neither begins nor is ever settled, in words. */
+  /** Returns a human-readable reason if unresponsive nodes would prevent the next era from starting or from being settled. */
   #neededToEnd(newest: Configuration, next: Configuration, answers: (member: Member) => boolean): string | undefined {
     const voting = playing(newest, 'acceptor');
     const promising = new Set(voting.filter(answers).map(({ node, data }) => voterKey(node, data)));
@@ -141,7 +141,7 @@ const notHeardOf = (node: string): string =>
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
 
-/** Why nodes cannot play what is wished for, in words. */
+/** Returns a human-readable reason if a node cannot take the requested roles. */
 export const unplayable = (
   { members }: Configuration,
   { add, replace, remove, roles: wished = [] }: ChangeMembers,
@@ -160,8 +160,8 @@ export const unplayable = (
 };
 
 /**
- * `members` with the roles that are wished for. Who is to vote and did not is known by the data that it has now, `dataOf`, like a newcomer.
- * If these are not known yet, the name of the node.
+ * Returns `members` with the requested roles applied. A member that is promoted to voter is listed with its current generation (`dataOf`),
+ * like a joining node. If that generation is not known yet, returns the node's name instead.
  */
 export const withRoles = (
   members: readonly Member[],
@@ -183,14 +183,15 @@ export const withRoles = (
 };
 
 /**
- * Whether ballots must tell the two apart: others vote, or by other quorums, or acceptors have forgotten what others than those who count by now hold in their
- * snapshots. All else is in force as soon as the log says so. (`RULES.md` §4.5, C4)
+ * True if the change needs a new era, because ballots must distinguish the two configurations. That is the case if the voters or quorums
+ * change, or the set of learners whose snapshots allow acceptors to truncate. Any other change takes effect as soon as it is executed.
+ * (`RULES.md` §4.5, C4)
  */
 export const isNewEra = (before: Decides, after: Decides): boolean => needed(before) !== needed(after);
 
 type Decides = Pick<Configuration, 'members' | 'quorums'>;
 
-/** Who votes, by which quorums, and whose snapshots count, as text. */
+/** Serializes the voters, the quorum rule and the learners whose snapshots count into a string for comparison. */
 const needed = (configuration: Decides): string => {
   const known = new Map(configuration.members.map(({ node, data }) => [node, voterKey(node, data)]));
   const [acceptors, learners] = (['acceptor', 'learner'] as const).map((role) => playing(configuration, role).map(({ node }) => node));
