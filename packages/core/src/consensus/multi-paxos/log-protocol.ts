@@ -53,9 +53,9 @@ export type RoleOf<Given extends readonly unknown[] = []> = (
   ...given: Given
 ) => Role<never>;
 
-/** A protocol that replicates a log: its four roles, and the messages that they take from other nodes. */
+/** A log replication protocol: its four roles and the messages that each accepts from other nodes. */
 export interface LogProtocol {
-  /** Name and version. */
+  /** The protocol's name and version. */
   readonly name: string;
   readonly proposer: RoleOf<[join: (commands: readonly Uint8Array[]) => Uint8Array]>;
   readonly leader: RoleOf<[ways?: LeaderWays]>;
@@ -63,25 +63,28 @@ export interface LogProtocol {
   readonly learner: RoleOf<[replica: Replica]>;
   readonly wire: Readonly<Record<'proposer' | 'leader' | 'acceptor' | 'learner', Readonly<Record<string, MessageCodec>>>>;
   /**
-   * The quorums of these acceptors, by `rule` if the group was given one. Acceptors store the fingerprint with their votes, and refuse to
-   * start with another one. It must name the protocol, unless Multi-Paxos can go on from its votes. Throws `ConfigurationError`
-   * (`BAD_QUORUMS`).
+   * Returns the quorum system for these acceptors, using `rule` if the group has one. Acceptors store its fingerprint with their votes and
+   * refuse to start with a different one. The fingerprint must name the protocol, unless Multi-Paxos can continue from its votes. Throws
+   * `ConfigurationError` (`BAD_QUORUMS`).
    */
   quorumsOf(acceptors: readonly string[], rule?: Quorums): QuorumSystem;
-  /** The rules that a change of quorums may name; by default none. Their quorums, too, are made by `quorumsOf`. */
+  /** The quorum rules that a reconfiguration may name; none by default. Their quorum systems are also built by `quorumsOf`. */
   readonly rules?: Rules;
   /**
-   * Decides what to propose after phase 1, from the votes of these acceptors, who are named as in `voterKey`; by default `HighestVotes`. `quorum`:
-   * the newest.
+   * Returns the strategy that picks the values to propose after phase 1; `HighestVotes` by default. It receives the votes of the
+   * `electorate`, whose acceptors are identified by `voterKey`. `quorum` is the newest quorum system.
    */
   picksOf?(quorum: QuorumSystem, electorate: Electorate): Picks;
-  /** The names of the parts (`way`) that a group may be given instead of the protocol's own; unless said, none. Its leaders and acceptors get them. */
+  /**
+   * Names of the strategies (`way`) that a group may override; none by default. The overrides are passed to the protocol's leaders and
+   * acceptors.
+   */
   readonly takes?: readonly string[];
-  /** Whether the log can change who its members are. */
+  /** True if the protocol supports reconfiguration (membership changes). */
   readonly changesMembers?: boolean;
-  /** Whether its leaders may have leases: then learners learn through the leader alone. */
+  /** True if the protocol supports leader leases, which requires that learners learn only through the leader. */
   readonly leases?: boolean;
-  /** Anything else, besides the options of the log, that must be the same on all nodes. */
+  /** Any protocol settings, other than the log options, that must be identical on all nodes. */
   readonly fingerprint?: string;
 }
 
@@ -93,9 +96,9 @@ const ACCEPTOR = token<Actor>('acceptor');
 const LEARNER = token<Actor>('learner');
 
 /**
- * A log that `protocol` replicates, and a state machine that executes it. Sessions, snapshots, reads and the client do not depend on how
- * entries are chosen. What the protocol leaves out is done as in Multi-Paxos. Roles: `proposer`, `leader`, `acceptor`, `learner`. Throws
- * `ConfigurationError` (`BAD_OPTION`).
+ * Creates the part for a log that is replicated by `protocol` and executed by a state machine. Sessions, snapshots, reads and the client do
+ * not depend on how entries are chosen. Anything that the protocol omits defaults to Multi-Paxos. Roles: `proposer`, `leader`, `acceptor`,
+ * `learner`. Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = {}): ProtocolPart<ReplicatesStateMachine> => {
   const protocol = completed(given);
@@ -105,8 +108,8 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
       'BAD_OPTION',
       `${protocol.name}: reads is "${options.reads}"; it must be "index", since others than the leader decide`,
     );
-  // Tokens of this part alone, so that a group with two such parts is refused for having two protocols. All roles of a node share the
-  // objects.
+  // These tokens are private to this part, so that a group with two such parts is rejected for having two protocols. All roles of a node
+  // share the bound objects.
   const OPTIONS = Symbol('options') as ServiceIdentifier<MultiPaxosOptions>;
   const PLACEMENT = Symbol('placement') as ServiceIdentifier<Placement>;
   const WAYS = Symbol('ways') as ServiceIdentifier<LeaderWays>;
@@ -117,7 +120,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
         const { topology, joins } = context.get(NODE_IDENTITY);
         const named = groupQuorums(protocol.quorumsOf, protocol.rules ?? {}, rule);
         const { first, quorums } = beginningOf(topology, named, context.get(QUORUMS_AT_FIRST, { optional: true }));
-        // Each role learns by itself of other members.
+        // The binding is transient because each role tracks membership changes in its own roster.
         if (!protocol.changesMembers) return first;
         const followers = context.get(FOLLOWERS, { optional: true });
         return new Roster(first, topology, quorums, joins, followers, context.get(ONE_OF_MANY, { optional: true }));
@@ -178,8 +181,8 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
 };
 
 /**
- * A role that also answers `AskNode`. With `placement`, groups that follow this one hear of other members from it. `more` adds messages that every
- * protocol's role takes.
+ * Wraps a role so that it also answers `AskNode`. If `placement` is given, the role forwards membership changes to the groups that follow
+ * this one. `more` adds handlers that this role has in every protocol.
  */
 export const answering =
   (
@@ -195,10 +198,13 @@ export const answering =
     return extended(create(context, effects), more === undefined ? teller : extended(teller, more(context, told))) as Role<Message>;
   };
 
-/** Makes an actor of it. The container has one type for all actors; each gets only the messages of its role. */
+/**
+ * Wraps a role with `answering` and turns it into an actor. The container uses one type for all actors, but each receives only its own
+ * role's messages.
+ */
 export const actor = (...role: Parameters<typeof answering>): Actor => react<Message>(answering(...role));
 
-/** What executes the log at a learner. `machines` makes others like the machine. */
+/** Creates the replica that executes the log at a learner. `machines` is a factory for further instances of the state machine. */
 export const replicaOf = (machine: StateMachine, options: MultiPaxosOptions, machines?: StateMachines): Replica => {
   const { sessions, resultBytes, keep } = options;
   const codecs = codecsOf(machine);

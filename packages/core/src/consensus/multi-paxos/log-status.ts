@@ -1,7 +1,10 @@
 import type { BriefStatus, Gauges } from '../../wiring/protocol.js';
 import type { LeaderWays } from './leader/ways.js';
 
-/** The whole status of a group with a log, by what its roles on a node show. `leaderless`: what to say where nobody leads. */
+/**
+ * Builds the full status of a log group from the gauges of its roles on this node. `leaderless` is the message to report if there is no
+ * leader.
+ */
 export const logStatus = (gauges: Gauges, leaderless: string): Readonly<Record<string, unknown>> => {
   const { learner: { saving: __, saveProgress: ____, ...learner } = {}, acceptor = {}, proposer = {} } = gauges;
   const { whyStays: ___, ...leader } = gauges.leader ?? {};
@@ -25,12 +28,12 @@ type Progress = ReadonlyMap<string, { readonly applied: number }>;
 const executedBy = (told: Progress): Readonly<Record<string, number>> =>
   Object.fromEntries([...told].map(([node, { applied }]) => [node, applied]));
 
-/** The fields that are asked for often. */
+/** Builds the subset of the status that is polled frequently. */
 export const briefLogStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges, leaderless: string): BriefStatus => {
   const { members, membersVersion, unknownQuorums, underWay, change = underWay } = proposer;
   const hears = hearsLeaders(leader);
   const nobodyLeads = hears ? [leaderless, underWay].filter(Boolean).join('; ') : undefined;
-  // Whoever has no vote waits for nobody to get it, and is served by those that have one.
+  // An acceptor that is not a voter is not waiting for admission, and its node is served by the voters.
   const waits = acceptor.noVote === undefined ? acceptor.obstacle : undefined;
   return {
     // A proposer with nothing to send does not notice that its leader is gone.
@@ -41,14 +44,20 @@ export const briefLogStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Ga
   } as BriefStatus;
 };
 
-/** Only members with the role `leader` know that nobody leads. Others notice it when they send requests. */
+/**
+ * True if this node can detect that there is no leader, which only members with the `leader` role can. Other nodes notice only when they
+ * send requests.
+ */
 const hearsLeaders = (leader: Readonly<Record<string, unknown>>): boolean => 'phase' in leader && leader.mayLead !== false;
 
-/** Why nobody leads, as far as a node can tell. `election`: the group has a rule of its own, which may name nobody that is up. */
+/** Returns the status message for a group without a leader. `election` is the group's custom election rule, which may name no live node. */
 export const leaderless = (election: LeaderWays['election']): string =>
   `no node leads: enough of the voting nodes must be up, and hear each other${election === undefined ? '' : ', and election(…) must name one that is up'}`;
 
-/** Each role learns the commit index in its own way. All of them are right, so the highest counts. */
+/**
+ * Returns the highest of the given numbers. Each role learns the commit index separately and all values are valid, so the highest is the
+ * most recent.
+ */
 const highest = (...known: readonly unknown[]): number | undefined => {
   const numbers = known.filter((value) => typeof value === 'number');
   return numbers.length > 0 ? Math.max(...numbers) : undefined;

@@ -3,67 +3,76 @@ import { DEFAULT_SESSION_LIMITS, type SessionLimits } from '../../replication/se
 import { SettingsCheck } from '../settings.js';
 import { ENVELOPE_BYTES } from './sizes.js';
 
-/** The options of a deployment. Times in ms, sizes in bytes; the defaults suit a local network. */
+/** Multi-Paxos options. Times are in ms and sizes in bytes. The defaults suit a local network. */
 export interface MultiPaxosOptions {
-  /** Between two heartbeats of an active leader. */
+  /** Interval in ms between the heartbeats of an active leader. */
   readonly heartbeat: number;
-  /** How long a leader may be silent before another stands for election: starts at `least`, multiplied when preempted, up to `most`. */
+  /**
+   * Election timeout in ms: how long a leader may be silent before another node campaigns. It starts at `least` and is multiplied after
+   * each preemption, up to `most`.
+   */
   readonly election: { readonly least: number; readonly most: number };
-  /** How long a commit may wait for a proposal to carry it to the other nodes. */
+  /** Max time in ms that a new commit index waits to be piggybacked on a proposal to the other nodes. */
   readonly commitDelay: number;
-  /** How long to wait for an answer before a request, a proposal or a piece of a snapshot is sent again. */
+  /** Time in ms to wait for a response before resending a request, a proposal or a snapshot chunk. */
   readonly retry: number;
   /**
-   * The most commands that a leader may have proposed without knowing them to be chosen, as slots and bytes. Heartbeats wait behind it on links and disks, so much more would
-   * look like a dead leader. Links that are fast and long carry more: raise `bytes` to what is on its way there at a time.
+   * Max slots and bytes that a leader may have in flight (proposed but not known to be chosen). Heartbeats queue after this data on links
+   * and disks, so a much larger window would make the leader appear dead. For fast links with high latency, raise `bytes` to the
+   * bandwidth-delay product.
    */
   readonly window: { readonly slots: number; readonly bytes: number };
-  /** The most that waits in a proposer. */
+  /** Max commands and bytes queued in a proposer. */
   readonly queue: { readonly commands: number; readonly bytes: number };
-  /** The largest command, encoded: 1 MiB, or what the transport carries if that is less. */
+  /** Max size of an encoded command. Defaults to 1 MiB, or to the transport's limit if that is lower. */
   readonly commandBytes: number;
   /**
-   * The largest answer, and the largest size of all results of a batch together: 2 MiB, or what the transport carries if that is less. It
-   * must be the same on every node.
+   * Max size of a query result, and of all results of a batch together. Defaults to 2 MiB, or to the transport's limit if that is lower.
+   * Must be the same on every node.
    */
   readonly resultBytes: number;
-  /** A batch is closed when it has this size. */
+  /** Size in bytes at which a batch is closed. */
   readonly batchBytes: number;
-  /** A learner takes a snapshot after this much of the log, whichever comes first. */
+  /** A learner takes a snapshot after this many slots or bytes of log, whichever comes first. */
   readonly snapshot: { readonly slots: number; readonly bytes: number };
-  /** How many slots below the last common snapshot are kept, so that a learner that is only a little behind needs no snapshot. */
+  /** Number of slots retained below the last common snapshot, so that a slightly lagging learner can catch up without a snapshot. */
   readonly tail: number;
   /**
-   * So much of what was executed is kept for those who follow it (`changes`), in memory and in snapshots, also through restarts. By default, 0, only
-   * the last 8 MiB or 10,000 batches are there, and at a restart what was executed since the last snapshot. At most 256 MiB.
+   * Bytes of executed batches to retain for change feed readers (`changes`), in memory and in snapshots, so that they survive restarts. Max
+   * 256 MiB. With the default of 0, only the last 8 MiB or 10,000 batches are available, and after a restart only the batches since the
+   * last snapshot.
    */
   readonly keep: number;
-  /** The leader takes no more commands while this much of the log cannot be truncated. */
+  /** Max bytes of log that cannot be truncated yet. At this limit the leader accepts no more commands. */
   readonly logBytes: number;
-  /** Must be the same on every node, since the sessions are part of the replicated state. */
+  /** Limits for client sessions. Must be the same on every node, since sessions are part of the replicated state. */
   readonly sessions: SessionLimits;
   /**
-   * The newest log format that this node may use. If it is set lower than the newest that this version knows, the node can still go back
-   * to an older version of Synod.
+   * The newest log format that this node may use. Set it below the newest supported format to keep the option of downgrading to an older
+   * version of Synod.
    */
   readonly format: number;
   /**
-   * Who makes sure that a linearizable read misses nothing, and how. `index`: the leader; a quorum confirms that it still leads, once for all reads of
-   * a turn. `lease`: the acceptors let nobody else lead for `election.least` after they last answered it, so it asks nobody. That
-   * is only true while clocks go right, see `clockDrift`, and no virtual machine with a leader is suspended: on one that was, a read may miss
-   * what others wrote meanwhile. Say it on all nodes that may lead. `quorum`: the node that is asked, if it has a learner. Acceptors tell it how
-   * far they have voted, and the leader is asked only if too few do. Say it on the nodes that are asked. (`docs/calls.md`, Faster linearizable reads)
+   * The strategy for linearizable reads. (`docs/calls.md`, Faster linearizable reads)
+   *
+   * - `index`: the leader has a quorum confirm that it still leads, once for all reads of a turn.
+   * - `lease`: the acceptors let no other node lead for `election.least` after their last response, so the leader needs no confirmation.
+   *   This is safe only while clock drift stays within `clockDrift` and the leader's virtual machine is not suspended; after a suspension,
+   *   a read may miss writes made in the meantime. Set it on all nodes that may lead.
+   * - `quorum`: the node that receives the read, if it has a learner, asks the acceptors where their votes end, and falls back to the
+   *   leader only if too few respond. Set it on the nodes that receive reads.
    */
   readonly reads: 'index' | 'lease' | 'quorum';
-  /** With leases: by which part the clock of a machine may run faster or slower than true time. */
+  /** For leases: the max fraction by which a machine's clock may run faster or slower than real time. */
   readonly clockDrift: number;
   /**
-   * What happens when replaying the log gives other results or writes than the first execution did. `refuse`: the node stops with
+   * The action to take when replaying the log gives different results or writes than the first execution. `refuse`: the node stops with
    * `REPLAY_DIFFERS`. `accept`: it logs a warning and keeps the new outcome. (`docs/upgrade-your-application.md`)
    */
   readonly changedReplay?: 'refuse' | 'accept';
 }
 
+/** The default Multi-Paxos options. */
 export const DEFAULTS: MultiPaxosOptions = {
   heartbeat: 50,
   election: { least: 400, most: 5000 },
@@ -85,14 +94,14 @@ export const DEFAULTS: MultiPaxosOptions = {
   changedReplay: 'refuse',
 };
 
-/** Some of the options, at any depth. The others keep their defaults. */
+/** A deep partial of the options. Omitted options keep their defaults. */
 export type MultiPaxosSettings = {
   readonly [Name in keyof MultiPaxosOptions]?: MultiPaxosOptions[Name] extends object
     ? Partial<MultiPaxosOptions[Name]>
     : MultiPaxosOptions[Name];
 };
 
-/** The options that may have fractions: times, and a part of time. All others are whole numbers. */
+/** The options that may be fractional: durations and `clockDrift`. All others must be integers. */
 const FRACTIONS: readonly string[] = ['heartbeat', 'election.least', 'election.most', 'commitDelay', 'retry', 'clockDrift'];
 
 const check = new SettingsCheck('multiPaxos', FRACTIONS, [], ['keep'], {
@@ -103,7 +112,7 @@ const refuse = (what: string): never => check.refuse(what);
 
 const MOST_KEPT = 256 * 1024 * 1024;
 
-/** Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
+/** Merges the settings with the defaults and validates them. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
 export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
   const whole = check.merged(given, DEFAULTS);
   if (whole.election.least < 3 * whole.heartbeat)
@@ -123,18 +132,18 @@ export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
 };
 
 /**
- * How long after it asked for it a leader may count on a lease, ms of its own clock: then `election.least` has not passed by any clock that
- * drifts no more than `clockDrift`. (`RULES.md` §4.3 c)
+ * Returns how long a leader may rely on a lease after requesting it, in ms on its own clock. Within that time, `election.least` cannot
+ * elapse on any clock that drifts by at most `clockDrift`. (`RULES.md` §4.3 c)
  */
 export const leaseTime = ({ election, clockDrift }: Pick<MultiPaxosOptions, 'election' | 'clockDrift'>): number =>
   (election.least * (1 - clockDrift)) / (1 + clockDrift);
 
-/** No size is reduced below this: a node that does not start is better than one that starts and refuses every command. */
+/** Min size in bytes that `fitted` reduces a limit to. Failing to start is better than starting and refusing every command. */
 const MIN_FITTED = 1024;
 
 /**
- * The options for a transport that carries frames of `maxFrameBytes`. Sizes that were not set are reduced to fit. Throws
- * `ConfigurationError` (`BAD_OPTION`) if one that was set does not fit.
+ * Fits the options to a transport with frames of at most `maxFrameBytes`, by reducing the sizes that were not set explicitly. Throws
+ * `ConfigurationError` (`BAD_OPTION`) if an explicit size does not fit.
  */
 export const fitted = (options: MultiPaxosOptions, settings: MultiPaxosSettings, maxFrameBytes: number): MultiPaxosOptions => {
   const room = maxFrameBytes - ENVELOPE_BYTES;

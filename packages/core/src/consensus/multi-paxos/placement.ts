@@ -2,26 +2,26 @@ import type { Topology } from '../../wiring/topology.js';
 import type { QuorumSystem, Quorums } from '../quorum.js';
 import { quorumsOf } from '../quorums/part.js';
 
-/** The nodes of each role in this group: the same on every node. */
+/** The assignment of roles to nodes in a group. Identical on every node. */
 export interface Placement {
   readonly proposers: readonly string[];
   readonly leaders: readonly string[];
   readonly acceptors: readonly string[];
   readonly learners: readonly string[];
   readonly quorum: QuorumSystem;
-  /** Learners on nodes without an acceptor: a leader sends them the decided entries. */
+  /** Learners on nodes without an acceptor. The leader sends them the decided entries. */
   readonly remoteLearners: readonly string[];
-  /** Some leader's node has no learner, so requests name the learner that is to answer. */
+  /** True if some leader's node has no learner, so that requests must name the learner that replies. */
   readonly namesLearner: boolean;
-  /** The learners whose snapshots allow acceptors to forget, and how many of these snapshots are needed. */
+  /** The learners whose snapshots allow acceptors to truncate the log, and how many of these snapshots are needed. */
   readonly snapshots: { readonly learners: readonly string[]; readonly needed: number };
 }
 
-/** Throws `ConfigurationError` (`BAD_QUORUMS`). */
+/** Derives a group's placement from the topology. Throws `ConfigurationError` (`BAD_QUORUMS`). */
 export const placementOf = (topology: Pick<Topology, 'playing'>, quorums?: Quorums): Placement =>
   placed(topology, (acceptors) => quorumsOf(acceptors, quorums));
 
-/** As `placementOf`, with quorums that were checked already. */
+/** Like `placementOf`, but for quorums that are already validated. */
 export const placed = (topology: Pick<Topology, 'playing'>, quorums: Quorums): Placement => {
   const proposers = topology.playing('proposer');
   const leaders = topology.playing('leader');
@@ -39,7 +39,10 @@ export const placed = (topology: Pick<Topology, 'playing'>, quorums: Quorums): P
   };
 };
 
-/** The learners on voting nodes, if these are a majority of the voting nodes; otherwise all. */
+/**
+ * Returns the learners whose snapshots count for truncation. If a majority of the voting nodes run a learner, a majority's snapshots
+ * suffice; otherwise those of all learners are needed.
+ */
 export const snapshotsOf = (acceptors: readonly string[], learners: readonly string[]): Placement['snapshots'] => {
   const needed = Math.floor(acceptors.length / 2) + 1;
   const voting = learners.filter((node) => acceptors.includes(node));

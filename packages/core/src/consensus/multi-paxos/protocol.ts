@@ -3,7 +3,7 @@ import { type LogProtocol, replicatedLog } from './log-protocol.js';
 import type { MultiPaxosSettings } from './options.js';
 import { completed } from './variant.js';
 
-/** The parts of `multiPaxos`. */
+/** The `LogProtocol` that `multiPaxos` is built from. */
 export const multiPaxosLog: LogProtocol = completed({
   name: 'multi-paxos/2',
   takes: ['election', 'backOff', 'picks', 'phase2', 'confirmation', 'guard'],
@@ -11,8 +11,8 @@ export const multiPaxosLog: LogProtocol = completed({
 });
 
 /**
- * Multi-Paxos: a replicated log under one leader at a time, and a state machine that executes it. Roles: `proposer`, `leader`,
- * `acceptor`, `learner`. Throws `ConfigurationError` (`BAD_OPTION`).
+ * Multi-Paxos: a replicated log with one leader at a time, and a state machine that executes it. Roles: `proposer`, `leader`, `acceptor`,
+ * `learner`. Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export const multiPaxos = (settings: MultiPaxosSettings = {}): ProtocolPart<ReplicatesStateMachine> =>
   replicatedLog(multiPaxosLog, settings);

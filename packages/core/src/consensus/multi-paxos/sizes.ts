@@ -1,8 +1,8 @@
-/** Entries, votes and snapshots travel in messages that are closed once they hold this much, bytes. */
+/** Target size in bytes of a message with entries, votes or snapshot data. The message is closed once it reaches this size. */
 export const PIECE_BYTES = 256 * 1024;
 
-/** The most that a message holds besides its last entry, batch or answer: earlier ones, headers, names and counts. */
+/** Max bytes in a message other than its last entry, batch or result: earlier items, headers, names and counts. */
 export const ENVELOPE_BYTES = PIECE_BYTES + 64 * 1024;
 
-/** About how many bytes are sent over a link at once: of more, much would be dropped on the way. */
+/** Approximate max bytes to send over a link in one burst. Much of a larger burst would be dropped. */
 export const BURST_BYTES = 4 * 1024 * 1024;
