@@ -7,15 +7,15 @@ import { RoundLog } from './round-log.js';
 import type { Checkpointed } from './small-state.js';
 
 /**
- * The rounds of a node that owns ballots. It may use one only once enough acceptors have recorded its generation: then a later loss of
- * its data, and so of the rounds that it used, will be noticed. The role that has this object must pass on the messages that it has
+ * Allocates rounds for a node that owns ballots. The node may use rounds only once enough acceptors have recorded its generation, so that a
+ * later loss of its data, and with it of the used rounds, is detected. The owning role must forward the messages that this class has
  * methods for.
  */
 export class OwnRounds {
   readonly #log: RoundLog;
   readonly #enrolment: Enrolment;
 
-  /** `retry`: ms before a question that was not answered is asked again. */
+  /** `retry` is the time in ms before an unanswered request is resent. */
   constructor(context: ActorContext, effects: Effects<Enrol | EnrolTimer | Checkpointed>, acceptors: readonly string[], retry: number) {
     this.#log = new RoundLog(effects, context.recovered);
     this.#enrolment = new Enrolment(context, effects, acceptors, 'either', retry);
@@ -25,26 +25,30 @@ export class OwnRounds {
     this.enrolTimer();
   }
 
-  /** Whether its generation was recorded, in this life or an earlier one. Since then the log holds a round, if only 0. */
+  /**
+   * True if the node's generation was recorded, in this or an earlier incarnation. From then on the round log holds a round, even if only
+   * 0.
+   */
   get mayBeTaken(): boolean {
     return this.#log.begun;
   }
 
-  /** The log of the group lists this node with its data, which says as much as the records of acceptors. */
+  /**
+   * Enables rounds without enrolment. Call when the group's log lists this node with its generation, which is equivalent to the acceptors'
+   * records.
+   */
   begin(): void {
     if (this.mayBeTaken) return;
     this.#log.begin();
     this.#enrolment.end();
   }
 
-  /** The last that it used; 0 before. */
+  /** The last round used; 0 if there was none. */
   get last(): number {
     return this.#log.used;
   }
 
-  /**
-   * Takes a round above `seen` that was never used. Call it only if `mayBeTaken`. It is durable before anything that is sent from now on.
-   */
+  /** Allocates an unused round above `seen`. Call only if `mayBeTaken`. The round is durable before any later message is sent. */
   take(seen: number): number {
     return this.#log.take(seen);
   }

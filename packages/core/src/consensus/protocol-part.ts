@@ -15,23 +15,22 @@ import type { Quorums } from './quorum.js';
 import { QUORUMS } from './quorums/part.js';
 
 /**
- * What a protocol is made of if each of its roles needs to know only the placement of roles, the options, and the state machine if it has one
- * (`machineProtocolPart`).
+ * The definition of a protocol whose roles need only the role placement, the options and, with `machineProtocolPart`, the state machine.
  */
 export interface ProtocolParts<Name extends string, Placement, Options, Client, More extends readonly unknown[] = []> {
-  /** The container finds its actors as `SCOPE/ROLE`: the name of the package, and of the protocol. */
+  /** The prefix of the actors' container tokens, `SCOPE/ROLE`: the names of the package and the protocol. */
   readonly scope: string;
-  /** The placement of roles; `quorums` is the rule that the group was given, if any. Throws `ConfigurationError` (`BAD_QUORUMS`). */
+  /** Returns the role placement. `quorums` is the group's quorum rule, if it has one. Throws `ConfigurationError` (`BAD_QUORUMS`). */
   placement(topology: Topology, quorums?: Quorums, joins?: boolean): Placement;
-  /** The options on a transport that carries frames of `maxFrameBytes`. Throws `ConfigurationError` (`BAD_OPTION`). */
+  /** Returns the options, fitted to a transport with frames of at most `maxFrameBytes`. Throws `ConfigurationError` (`BAD_OPTION`). */
   options(maxFrameBytes: number, placement: Placement): Options;
-  /** The placement if another group decides who the members are, and tells each role (`MembersTold`). */
+  /** Returns the placement to use if the group inherits its membership from another group, which notifies each role (`MembersTold`). */
   following?(placement: Placement): Placement;
-  /** Creates each role. */
+  /** A factory for each role. */
   readonly roles: Readonly<
     Record<Name, (context: ActorContext, effects: Effects, placement: Placement, options: Options, ...more: More) => Role<never>>
   >;
-  /** `actors`: the tokens under which the container finds them. */
+  /** Builds the `Protocol`. `actors` holds the container token of each role's actor. */
   protocol(
     placement: Placement,
     options: Options,
@@ -40,14 +39,14 @@ export interface ProtocolParts<Name extends string, Placement, Options, Client, 
   ): Protocol<Client>;
 }
 
-/** Such a protocol as a part of a group. All roles of a node share the same placement and options. */
+/** Builds a group's protocol part from a `ProtocolParts` definition. All roles of a node share one placement and one options object. */
 export const protocolPart = <Name extends string, Placement, Options, Client>(
   parts: ProtocolParts<Name, Placement, Options, Client>,
 ): ProtocolPart<Client> => new ProtocolPart(binding(parts, (): [] => []));
 
 /**
- * The same of a protocol whose roles execute a state machine themselves; `of the group`: the one that the group is given. Throws `ConfigurationError`
- * (`BAD_STATE_MACHINE`) if it gets none.
+ * Like `protocolPart`, for a protocol whose roles execute a state machine themselves. Pass `'of the group'` to use the state machine given
+ * to the group. Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if `machine` is missing.
  */
 export const machineProtocolPart = <Name extends string, Placement, Options, Command, Result, Query, Answer>(
   machine: StateMachinePart<Command, Result, Query, Answer> | 'of the group',
@@ -69,7 +68,7 @@ const binding = <Name extends string, Placement, Options, Client, More extends r
   parts: ProtocolParts<Name, Placement, Options, Client, More>,
   moreOf: (node: ResolutionContext) => More,
 ): ((module: ContainerModuleLoadOptions) => void) => {
-  // Tokens of this part alone, so that a group with two such parts is refused for having two protocols.
+  // These tokens are private to this part, so that a group with two such parts is rejected for having two protocols.
   const PLACEMENT = Symbol('placement') as ServiceIdentifier<Placement>;
   const OPTIONS = Symbol('options') as ServiceIdentifier<Options>;
   const names = Object.keys(parts.roles) as Name[];
@@ -101,7 +100,10 @@ const binding = <Name extends string, Placement, Options, Client, More extends r
   };
 };
 
-/** Throws `ConfigurationError` (`MISSING_ROLE`) if no node plays one of these roles. `protocol`: its name in the error. */
+/**
+ * Throws `ConfigurationError` (`MISSING_ROLE`) if one of `roles` is not assigned to any node. `protocol` is the name to use in the error
+ * message.
+ */
 export const needRoles = (topology: Pick<Topology, 'playing'>, roles: readonly string[], protocol: string): void => {
   for (const name of roles)
     if (topology.playing(name).length === 0)
@@ -110,7 +112,7 @@ export const needRoles = (topology: Pick<Topology, 'playing'>, roles: readonly s
 
 /** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if a state machine has deadlines or versions, which need log time and log formats. */
 export const refuseDeadlines = ({ deadline, versions }: Pick<StateMachine, 'deadline' | 'versions'>, protocol: string): void => {
-  // A machine with versions always has `deadline`, whether or not any version does.
+  // A machine with versions always has `deadline`, whether or not any of its versions does.
   if (deadline !== undefined && versions !== undefined)
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',

@@ -2,7 +2,7 @@ import { ByteWriter } from '../encoding/bytes.js';
 import type { Field } from '../encoding/fields.js';
 import { StorageError } from '../errors.js';
 
-/** A record of a role: a byte for its kind, then its content. */
+/** Encodes a role's storage record: one byte for its kind, followed by its content. */
 export const recordOf = <T>(kind: number, field: Field<T>, value: T): Uint8Array => {
   const writer = new ByteWriter(1 + field.size(value));
   writer.u8(kind);
@@ -11,8 +11,8 @@ export const recordOf = <T>(kind: number, field: Field<T>, value: T): Uint8Array
 };
 
 /**
- * `StorageError` (`UNKNOWN_FORMAT`): the error of an acceptor that finds a record of an unknown kind. `before`: kinds that only development versions wrote, before the first
- * release.
+ * Creates the `StorageError` (`UNKNOWN_FORMAT`) for an acceptor that finds a record of an unknown kind. `before` lists the kinds that only
+ * development versions before the first release wrote.
  */
 export const unknownRecord = (kind: number, before: readonly number[] = []): StorageError =>
   new StorageError(
