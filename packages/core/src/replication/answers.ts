@@ -1,23 +1,23 @@
 import { digestBytes } from '../encoding/digest.js';
 
-/** The most slots of which it is told what they were answered; of more, the newest. */
+/** Max number of slots whose result digests are reported at once. If there are more, only the newest are reported. */
 const MOST = 4096;
 
-/** What a replica did in consecutive slots, for others to compare. */
+/** Digests of a replica's results for consecutive slots, which are compared with other replicas' to detect divergence. */
 export interface Answers {
   readonly first: number;
-  /** Of the results in each slot; 0 where nothing was executed. */
+  /** The digest of each slot's results, starting at slot `first`; 0 where nothing was executed. */
   readonly digests: readonly number[];
-  /** Of the state after the last of them, if it is small or has digests of its own; '' if not. */
+  /** Digest of the state after the last slot, if the state is small or provides its own digests; otherwise ''. */
   readonly state: string;
 }
 
-/** Remembers digests of results until they are told. */
+/** Buffers the digests of recent results until they are reported. */
 export class RecentAnswers {
   #first = 0;
   #digests: number[] = [];
 
-  /** The replica has executed the slot. Returns the digest. */
+  /** Records the results of an executed slot. Returns their digest. */
   executed(slot: number, results: Uint8Array): number {
     if (this.#digests.length >= 2 * MOST) this.#forget(MOST);
     this.#goTo(slot);
@@ -26,7 +26,7 @@ export class RecentAnswers {
     return digest;
   }
 
-  /** Those below `next` since the last call. */
+  /** Returns and clears the digests of the slots below `next` that were recorded since the last call. */
   take(next: number, state: string): Answers {
     this.#goTo(next);
     this.#forget(this.#digests.length - MOST);
@@ -36,7 +36,10 @@ export class RecentAnswers {
     return taken;
   }
 
-  /** Nothing was executed in the slots between, or it was not executed here. */
+  /**
+   * Advances to `slot`, across slots in which this replica executed nothing. A short gap is filled with zeros; any other jump resets the
+   * buffer.
+   */
   #goTo(slot: number): void {
     const missing = slot - this.#first - this.#digests.length;
     if (missing >= 0 && missing <= MOST) for (let i = 0; i < missing; i++) this.#digests.push(0);
