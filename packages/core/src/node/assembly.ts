@@ -35,10 +35,10 @@ import { SharedJournal } from './threads/shared-journal.js';
 import { codecOf, type Traffic } from './traffic.js';
 import { ACTORS_WIRE } from './user-actors/messages.js';
 
-/** What a node has before its data are open. */
+/** The startup context: the components that a node has before its storage is open. */
 export interface Beginnings {
   readonly scope: Scope;
-  /** As the program says; undefined if it does not say what the cluster began with. */
+  /** The identity as the program configured it. A joining node's has no initial topology yet. */
   readonly identity: NodeIdentity;
   readonly groups: readonly WiredGroup[];
   readonly addresses: AddressBook;
@@ -48,18 +48,18 @@ export interface Beginnings {
   readonly threads: GroupThreads | undefined;
 }
 
-/** The actors of a node, and what could be made only when it was known what the cluster began with. */
+/** A node's actors, and the components that can be built only once the cluster's initial topology is known. */
 export interface Assembly {
   readonly identity: NodeIdentity;
   readonly groups: readonly ResolvedGroup[];
   readonly system: ActorSystem;
   readonly codec: FrameCodec;
-  /** Undefined if the transport reaches only the nodes that it was given when it was made. */
+  /** Connects the directory to the transport. Undefined if the transport can reach only the nodes that it was created with. */
   readonly neighbours: Neighbours | undefined;
   readonly clusterIdentity: ClusterIdentity;
 }
 
-/** Makes the actors. `connect` is called before the first of them begins. */
+/** Creates a node's actor system and its actors. `connect` is called before the first actor starts. */
 export const assemble = (
   { scope, groups: wired, addresses, traffic, tracer, counters, threads, ...given }: Beginnings,
   origin: Origin,
@@ -102,7 +102,7 @@ export const assemble = (
     (ms) => counters.duration('sync', ms),
   );
   const shared = new SharedJournal(journal, recovered.position);
-  /** Whose data are read. */
+  /** The group whose data is being recovered, for error messages. */
   let reader: Reader | undefined;
   const system = new ActorSystem(
     {
@@ -144,7 +144,7 @@ export const assemble = (
     joined: given.identity.join !== undefined,
   };
   neighbours?.begin(about, origin, recovered);
-  // It asks the members, which are known by now.
+  // The introducer queries the members, so it must be added after they are known.
   introduce(system, addresses.of(self, NODES, INTRODUCER), clusterIdentity);
   addRemarks(system, addresses.of(self, NODES, REMARKS), identity.remark ?? '');
   addLacking(system, addresses.of(self, NODES, LACKING), [...about.groups.keys()]);
@@ -178,7 +178,7 @@ export const assemble = (
   for (const { group, protocol, container: inner, actors } of wired)
     for (const role of rolesOn(identity, protocol)) {
       if (threads?.has(addresses.of(self, group.name, role.name))) continue;
-      // The cast is safe: an actor gets only the messages that its role declares.
+      // The cast is safe: an actor receives only the messages that its role declares.
       const actor = decorated((actors?.get(role.name) ?? get(inner, role.actor)) as Actor, inner, role.name);
       reader = { node: self, group: group.name, protocol: protocol.name };
       system.add(addresses.of(self, group.name, role.name), actor, recoveredOf(recovered.roles, `${group.name}/${role.name}`));

@@ -6,17 +6,17 @@ import type { BelieveClocks, ClocksBelieved } from '../wiring/protocol.js';
 import { checkOptions, groupsNamed, type LeadingNode, listOf, rolesThat } from './leading-node.js';
 import type { ResolvedGroup } from './parts.js';
 
-/** What `believeClocks` of a node takes. */
+/** Options of `node.believeClocks`. */
 export interface BelieveClocksOptions {
-  /** The names of groups, which this node must lead; unless given, all that it leads. */
+  /** Names of the groups, all of which this node must lead. Defaults to all groups that it leads. */
   readonly groups?: readonly string[];
-  /** ms within which a majority must answer; by default 5,000. */
+  /** Max time in ms to wait for a majority to answer. Defaults to 5,000. */
   readonly deadline?: number;
 }
 
 const NAMES: readonly string[] = ['groups', 'deadline'] satisfies readonly (keyof BelieveClocksOptions)[];
 
-/** Sets log time forward to the clocks. Emits the groups, each with the ms by which it went forward. */
+/** Resynchronizes log time by stepping it forward to the wall clocks. Emits a map from each group's name to its step in ms. */
 export const believeClocks$ = (node: LeadingNode, options: BelieveClocksOptions): Observable<ReadonlyMap<string, number>> =>
   defer(() => {
     checkOptions(options, NAMES);
@@ -40,7 +40,7 @@ export const believeClocks$ = (node: LeadingNode, options: BelieveClocksOptions)
     );
   });
 
-/** Emits by how many ms log time went forward, once that is chosen. */
+/** Steps one group's log time forward. Emits the step in ms once it is chosen. */
 const setForward$ = (node: LeadingNode, group: ResolvedGroup): Observable<number> =>
   new Observable((subscriber) => {
     const { system } = node;

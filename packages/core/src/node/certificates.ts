@@ -4,24 +4,30 @@ import type { Reports } from './reports.js';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
-/** ms before its end from which a certificate is warned of: enough for somebody who is away for a week. */
+/** Time in ms before a certificate's expiry at which warnings start. Long enough for an operator who is away for a week. */
 const AHEAD = 14 * DAY;
-/** The part of its time that is left to one that was renewed before, when it is warned of: somebody sees to it, and may do so every day. */
+/**
+ * For a certificate that was renewed before, warnings start only when at most this fraction of its validity is left. Its renewal is
+ * evidently managed, and may happen daily.
+ */
 const LEFT = 1 / 4;
-/** ms between two looks, which may read files. */
+/** Interval in ms between certificate checks, which may read files. */
 const LOOK_EVERY = 60_000;
 
-/** A certificate as the node's status tells it. */
+/** A certificate as reported in the node's status. */
 export interface KnownCertificate extends Certificate {
-  /** What is wrong with it, or soon will be, as a sentence. */
+  /** A sentence that describes a current or imminent problem with the certificate. */
   readonly warning?: string;
 }
 
-/** Warns of certificates before they run out: until then nothing shows it, and then connections that break stay broken. */
+/**
+ * Certificate expiry monitor. It warns in advance, because there are no symptoms before expiry, and afterwards broken connections cannot be
+ * reopened.
+ */
 export class CertificateWatch {
   #known: readonly Certificate[] = [];
   readonly #renewed = new Set<string>();
-  /** By name, what was told last, and when. */
+  /** The last warning's state and time, by certificate name. */
   readonly #told = new Map<string, { readonly state: State; readonly at: number }>();
   #lookAgain = Number.NEGATIVE_INFINITY;
 
@@ -40,7 +46,7 @@ export class CertificateWatch {
     });
   }
 
-  /** To be called from time to time. `now`: by a clock that does not jump. */
+  /** Checks the certificates if a check is due. Call this periodically, with `now` from a monotonic clock. */
   look(now: number): void {
     if (this.sources.length === 0 || now < this.#lookAgain) return;
     this.#lookAgain = now + LOOK_EVERY;
@@ -72,7 +78,7 @@ export class CertificateWatch {
     return until - now < ahead ? 'soon' : 'right';
   }
 
-  /** The transport has told of it when it happened. */
+  /** Returns the status warning for a failed certificate reload. The transport already reported the failure when it happened. */
   #wordsForFormer({ until }: Certificate, why: string): string {
     const end = `${until <= this.clock.now() ? 'ran out' : 'run out'} on ${dateOf(until)}`;
     return `node ${this.node} cannot use its new certificates: ${why}. It goes on with the former ones, which ${end}, and would not start again with these`;

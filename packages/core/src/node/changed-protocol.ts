@@ -2,17 +2,18 @@ import { ActorError } from '../actor/actor-error.js';
 import { MalformedError } from '../encoding/bytes.js';
 import { ConfigurationError, StorageError } from '../errors.js';
 
-/** Whose data a role reads as it is made. */
+/** Identifies the group whose stored data a role reads when it is created. */
 export interface Reader {
   readonly node: string;
   readonly group: string;
-  /** The name of the protocol that the group is given now. */
+  /** Name of the protocol that the group is currently configured with. */
   readonly protocol: string;
 }
 
 /**
- * What went wrong, where a role could not be made of the data that it found. These do not say which protocol wrote them, and no protocol can read those of
- * another: so that is the first thing to think of. `ConfigurationError` has the code `CHANGED_PROTOCOL`.
+ * Explains an error from a role that could not recover its stored data. The data does not record which protocol wrote it, and no protocol
+ * can read another's, so a changed protocol is the first suspect. Malformed data yields a `ConfigurationError` with the code
+ * `CHANGED_PROTOCOL`.
  */
 export const whyUnreadable = (error: Error, { node, group, protocol }: Reader): Error => {
   const way = `If the group had another protocol before, give that back: the data are as they were. ${HOW_TO_CHANGE}`;

@@ -16,28 +16,31 @@ import type { NamedGroups } from './node.js';
 import { nameOf, type ResolvedGroup } from './parts.js';
 
 /**
- * ms: until the event loop's next round. Sockets that became readable together have all been heard by then, so what their clients ask for
- * shares a frame and a sync. In a microtask each would have its own.
+ * A delay in ms that defers work to the next event-loop iteration. By then, all sockets that became readable together have been read, so
+ * their clients' requests share one frame and one sync. With a microtask, each would get its own.
  */
 const NEXT_ROUND = 0.001;
 
-/** The role under which a group's client on this node is addressed. */
+/** The role name in the address of a group's client on this node. */
 const CLIENT = 'client';
 
-/** What clients must know of their node. */
+/** The view of the node that its group clients need. */
 export interface NodeOfClients extends KnownOnNode {
-  /** Throws `StoppedError` if the node does not run. */
+  /** Returns the actor system. Throws `StoppedError` if the node is not running. */
   running(): ActorSystem;
   failure(): Error | undefined;
-  /** Why its data seem to be of another cluster. */
+  /** Returns the reason why this node's data seems to belong to another cluster, if it does. */
   doubt(): string | undefined;
-  /** What tells this cluster from others of its name, and what may have done so before; none until it is known. */
+  /**
+   * Returns the id that distinguishes this cluster from others of the same name, and any ids that it may have had earlier. Empty until the
+   * id is known.
+   */
   clusterIdentities(): readonly string[];
   obstacle(group: ResolvedGroup): string | undefined;
   meterOf(group: string): Meter;
 }
 
-/** The client of each group, which `node.of(group)` returns, and its way to the actors of this node and back. */
+/** Holds the client of each group, which `node.of(group)` returns, and routes messages between the clients and this node's actors. */
 export class Clients {
   readonly members: DeploymentMembers;
   readonly #catalog: CatalogChannel;
@@ -60,7 +63,7 @@ export class Clients {
     this.members = new DeploymentMembers(groups, (group) => this.#clients.get(group), scheduler, node, this.#catalog);
   }
 
-  /** Throws `ConfigurationError` (`UNKNOWN_GROUP`). */
+  /** Returns the client of a group. Throws `ConfigurationError` (`UNKNOWN_GROUP`) if this node does not have the group. */
   of<Client>(group: Group<Client> | Partitioned<Client>): Client {
     if (group instanceof Partitioned) return this.#partitioned(group) as Client;
     const client = this.#clients.get(group as Group<unknown>);
@@ -80,7 +83,7 @@ export class Clients {
     return client;
   }
 
-  /** See `Node.backup`. `time`: on the wall clock. */
+  /** Implements `Node.backup`. `time` is the wall-clock time. */
   backup(time: number, founding: Founding | undefined, groups: NamedGroups): AsyncIterable<Uint8Array> {
     const named = new Set(
       groups.flatMap((each): readonly Group<unknown>[] => {
@@ -106,14 +109,14 @@ export class Clients {
     throw new ConfigurationError('UNKNOWN_GROUP', `node ${nameOf(this.identity)} has no group ${JSON.stringify(name)}`);
   }
 
-  /** From now on the clients get the answers of the actors. */
+  /** Connects the clients to the actor system, so that they receive the actors' replies. */
   join(system: ActorSystem): void {
     for (const [address, replies$] of this.#replies) system.addCaller(address, (message) => replies$.next(message));
     this.#catalog.join(system);
     for (const work of this.#onStart.splice(0)) work();
   }
 
-  /** The node has stopped or failed: nobody answers any more. */
+  /** Completes the clients' reply streams, because the node has stopped or failed. */
   end(): void {
     for (const replies$ of this.#replies.values()) replies$.complete();
     this.members.end();

@@ -1,6 +1,6 @@
 import { catchError, concat, defer, EMPTY, ignoreElements, merge, type Observable, type ObservableInput, throwError } from 'rxjs';
 
-/** Closes all at once, each even if closing another fails, and then ends with the first error, if there was one. */
+/** Runs all close operations concurrently, even if some fail, and then fails with the first error, if any. */
 export const closeAll$ = (...closing: readonly (() => ObservableInput<unknown>)[]): Observable<never> =>
   defer(() => {
     let trouble: unknown;

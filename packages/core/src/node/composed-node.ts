@@ -63,12 +63,14 @@ import { GroupThreads } from './threads/group-threads.js';
 import { isActorPart } from './user-actors/actor-part.js';
 import { UserActors } from './user-actors/user-actors.js';
 
-/** ms between two states on `status$`. */
+/** Interval in ms between updates on `status$`. */
 const STATUS_EVERY = 250;
-/** ms for which callers wait until another member is there. If all are down this node still gives what it has. */
+/**
+ * Max time in ms that callers wait for first contact with another member. If all others are down, this node still serves its local data.
+ */
 const PATIENCE = 500;
 
-/** A node made of its parts: opens them in order, runs the actors on them, and closes them in any case. */
+/** The implementation of `Node`. Opens the node's parts in order, runs the actors on them, and always closes them. */
 export class ComposedNode implements Node {
   readonly id: string;
   readonly #own: OwnParts;
@@ -78,12 +80,12 @@ export class ComposedNode implements Node {
   readonly #failure$ = new ReplaySubject<Error>(1);
   readonly #ended$ = new ReplaySubject<void>(1);
   readonly #subscriptions = new Subscription();
-  /** As the program says, until the data are open. */
+  /** The node's identity. Until the storage is open, it is the one that the program configured. */
   #identity: NodeIdentity;
   #groups: readonly ResolvedGroup[] | undefined;
-  /** The same, until their actors are made. */
+  /** The wired groups as the program configured them; released once their actors are created. */
   #wired: readonly WiredGroup[] | undefined;
-  /** Undefined until it is known what the cluster began with. */
+  /** The group clients; undefined until the cluster's initial topology is known. */
   #clients: Clients | undefined;
   #system: ActorSystem | undefined;
   #threads: GroupThreads | undefined;
@@ -99,7 +101,7 @@ export class ComposedNode implements Node {
   readonly failure$: Observable<Error> = this.#failure$;
   readonly status$: Observable<NodeStatus>;
 
-  /** `groups`: undefined if the program does not say what the cluster began with. */
+  /** `groups` is undefined if the program does not specify the cluster's initial topology. */
   constructor(
     private readonly given: NodeIdentity,
     private readonly deployment: Deployment,
@@ -131,7 +133,7 @@ export class ComposedNode implements Node {
     return defer(() => {
       if (this.#state !== 'new') throw new StoppedError('STARTED_BEFORE', `node ${this.id} was started before; create a new one`);
       this.#state = 'starting';
-      // With one that has run out it may find nobody, and never run.
+      // Check the certificates first: with an expired one, the node may reach no peer and never finish starting.
       this.#own.certificates.look(this.#own.scheduler.now());
       const { threads, scheduler } = this.#own;
       if (threads !== undefined && takesPart(this.given))
@@ -141,7 +143,7 @@ export class ComposedNode implements Node {
         defer(() => this.#threads?.loaded$ ?? EMPTY).pipe(takeUntil(this.#ended$)),
         this.#open().pipe(concatMap((recovered) => this.#origin(recovered).pipe(concatMap((origin) => this.#wire(origin, recovered))))),
         defer(() => this.#threads?.ready$ ?? EMPTY).pipe(takeUntil(this.#ended$)),
-        // Stopped or failed while it started: then nothing more is opened, and there is nothing to run.
+        // If the node stopped or failed during startup, open nothing more and do not run.
         defer(() => (this.#state === 'starting' ? this.#own.transport.start() : EMPTY)),
         defer(() => {
           if (this.#failure !== undefined) throw this.#failure;
@@ -150,7 +152,7 @@ export class ComposedNode implements Node {
         }),
       ).pipe(
         ignoreElements(),
-        // The caller gets the error only when nothing is left open.
+        // Close everything before the caller gets the error.
         catchError((error) =>
           concat(
             this.#shutDown('failed', errorFrom(error)).pipe(catchError(() => EMPTY)),
@@ -162,7 +164,7 @@ export class ComposedNode implements Node {
   }
 
   of<Client>(part: Group<Client> | Partitioned<Client> | OffersClient<Client>): Client {
-    // A caller without types may give the name.
+    // An untyped caller may pass the group's name instead of the part.
     if (typeof part !== 'object' || part === null)
       throw new ConfigurationError(
         'UNKNOWN_GROUP',
@@ -200,7 +202,7 @@ export class ComposedNode implements Node {
     return askRemarks(this.#running(), this.#own.addresses.of(this.given.self, NODES, REMARKS), this.#modern);
   }
 
-  /** Members that can be asked what older versions would warn of. */
+  /** The members whose version supports the newer node-level requests. Older versions would log a warning on receiving them. */
   get #modern(): readonly string[] {
     return this.members.list().flatMap(({ node }) => (this.#clusterIdentity?.isModern(node) ? [node] : []));
   }
@@ -227,7 +229,10 @@ export class ComposedNode implements Node {
     return defer(() => this.#shutDown('stopped'));
   }
 
-  /** Resolves once another member has said whether the data of this node are of its cluster, or had the time to. Rejects if the node fails meanwhile. */
+  /**
+   * Resolves once another member has confirmed or denied that this node's data belongs to its cluster, or after a timeout. Rejects if the
+   * node fails meanwhile.
+   */
   async met(): Promise<void> {
     const identity = this.#clusterIdentity;
     if (identity !== undefined) {
@@ -235,12 +240,12 @@ export class ComposedNode implements Node {
       await firstValueFrom(race(this.#ended$, met$, timer(PATIENCE, this.#own.scheduler)), { defaultValue: undefined });
     }
     if (this.#failure === undefined) return;
-    // The caller gets the error only when nothing is left open.
+    // Close everything before the caller gets the error.
     await lastValueFrom(this.stop$(), { defaultValue: undefined }).catch(() => {});
     throw this.#failure;
   }
 
-  /** As `RunningNode.stop`. */
+  /** Shuts down gracefully; implements `RunningNode.stop`. */
   leaveAndStop$(): Observable<never> {
     const leaves$ = defer(() =>
       this.#state === 'running'
@@ -370,7 +375,7 @@ export class ComposedNode implements Node {
 
   // ── running ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Nobody on this node has its address. */
+  /** Reports a dead letter: a message for an address that has no actor on this node. */
   #isDead(envelope: Envelope): void {
     this.#own.counters.count('messages.dead');
     if (this.#own.tracer.messages) this.#own.tracer.drop(envelope, 'nobody is at this address');

@@ -3,42 +3,42 @@ import type { BriefStatus } from '../wiring/protocol.js';
 import type { Metrics } from '../wiring/tokens.js';
 import { type Durations, Histogram } from './durations.js';
 
-/** What a node measures. */
+/** The latency histograms of a node. */
 export interface NodeDurations {
-  /** From when the node begins to handle messages until the event loop goes on: meanwhile nothing else is done. */
+  /** Duration of a turn: from when the node starts handling messages until it yields to the event loop, which is blocked meanwhile. */
   readonly turn: Durations;
-  /** From when records are handed to the storage until they are durable. */
+  /** Time from handing records to the storage until they are durable. */
   readonly sync: Durations;
-  /** By how much a timer came late that runs four times a second: what else holds up the event loop shows here. */
+  /** Event-loop lag: the delay of a timer that fires four times a second. Any other work that blocks the event loop shows up here. */
   readonly lag: Durations;
 }
 
-/** A sum since the node started. `group`: absent for what concerns the whole node. */
+/** A counter's total since the node started. `group` is absent for node-wide counters. */
 export interface Count {
   readonly name: string;
   readonly group?: string;
   readonly value: number;
 }
 
-/** Durations in ms, or sizes, since the node started. */
+/** A histogram of durations in ms, or of sizes, since the node started. */
 export interface Measure extends Durations {
   readonly name: string;
   readonly group?: string;
 }
 
-/** All that a node and its groups have counted and measured. */
+/** All counters and histograms of a node and its groups. */
 export interface Measures {
   readonly counts: readonly Count[];
   readonly durations: readonly Measure[];
   readonly sizes: readonly Measure[];
 }
 
-/** Of one group, or of the node. Idle groups have none of it. */
+/** The counters and histograms of one group, or of the node. They are allocated on first use, so idle groups have none. */
 class Tally implements Meter {
   readonly counts = new Map<string, number>();
   readonly durations = new Map<string, Histogram>();
   readonly sizes = new Map<string, Histogram>();
-  /** Every command of a batch records its duration under the same name. */
+  /** Caches the last histogram lookup, because every command of a batch records its duration under the same name. */
   #lastDuration: { readonly name: string; readonly histogram: Histogram } | undefined;
 
   constructor(
@@ -69,7 +69,10 @@ const histogramOf = (histograms: Map<string, Histogram>, name: string): Histogra
   return histogram;
 };
 
-/** Counts and measures what happens on a node, and passes it on to the deployment's own metrics, with what the status says of members. */
+/**
+ * A node's metrics registry. Records counters and histograms, and forwards them to the deployment's own metrics, together with membership
+ * gauges taken from the status.
+ */
 export class Counters {
   readonly #node: Tally;
   readonly #groups = new Map<string, Tally>();
@@ -79,12 +82,12 @@ export class Counters {
     this.#node = new Tally(undefined, next);
   }
 
-  /** For what concerns no group. */
+  /** The meter for node-wide metrics. */
   get node(): Meter {
     return this.#node;
   }
 
-  /** For the parts of a group. */
+  /** Returns the meter for a group's components. */
   of(group: string): Meter {
     let tally = this.#groups.get(group);
     if (tally === undefined) this.#groups.set(group, (tally = new Tally(group, this.next)));
@@ -99,7 +102,7 @@ export class Counters {
     this.#node.duration(name, ms);
   }
 
-  /** Called from time to time for each group. */
+  /** Forwards a group's membership gauges if they have changed. Called periodically for each group. */
   look(group: string, { members, membersVersion, change }: BriefStatus): void {
     if (members === undefined) return;
     const gauge = (name: string, value: number): void => {
@@ -113,7 +116,7 @@ export class Counters {
     gauge('members.changing', change === undefined ? 0 : 1);
   }
 
-  /** Of the node itself. */
+  /** The node-wide counters, by name. */
   get all(): Readonly<Record<string, number>> {
     return Object.fromEntries(this.#node.counts);
   }

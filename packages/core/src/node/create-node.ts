@@ -8,40 +8,43 @@ import { ComposedNode } from './composed-node.js';
 import type { Node } from './node.js';
 import { deploymentOf, groupsOf, nodeScopeOf } from './parts.js';
 
-/** Which node this is, and of which cluster. */
+/** Options that identify a node and its cluster. */
 export interface NodeOptions {
-  /** This node's id. If `cluster` lists it, it plays the roles given there; if not, it joins as a client. */
+  /** This node's id. If `cluster` lists it, the node has the roles given there; otherwise it connects as a client. */
   readonly self: string;
   /**
-   * The nodes that the cluster begins with, and their roles: the same everywhere, and for good. Once members have changed, each node goes by
-   * its data.
+   * The cluster's initial nodes and their roles. Must be the same on every node, and must never change. After a membership change, each
+   * node uses the membership in its stored data.
    */
   readonly cluster: Topology;
-  /** The name of the deployment; by default `synod`. Frames and data of another are refused. */
+  /** The name of the deployment; defaults to `synod`. Frames and data of a deployment with another name are rejected. */
   readonly name?: string;
   /**
-   * A node that `cluster` does not list is to become a member of it, and its transport knows the addresses of the others. As a rule `join` is
-   * simpler.
+   * True if this node is not listed in `cluster` but is to become a member, and its transport knows the other nodes' addresses. `join` is
+   * usually simpler.
    */
   readonly joins?: boolean;
-  /** What this program says of itself to those of other nodes (`Node.remarks`), up to 1,000 characters. It stays on this node, and is no secret. */
+  /**
+   * Metadata that this program publishes to the programs on other nodes (`Node.remarks`), up to 1,000 characters. It is not replicated, and
+   * not confidential.
+   */
   readonly remark?: string;
 }
 
-/** Of a node that is to become a member of a cluster that runs; or of a client of it, which is given no storage. */
+/** Options for a node that is to join a running cluster as a member or, if it has no storage, as a client. */
 export interface JoinOptions extends Pick<NodeOptions, 'self' | 'name' | 'remark'> {
   /**
-   * Addresses of members, as their transports tell them (`reachedAt`): of one, or of some in case one is down. The node asks there what it
-   * must know, and keeps it with its data: later starts need none of them. Then `node.members.change({ add: [self] })` at any node takes it in.
-   * A client keeps nothing, and asks at each start.
+   * Addresses of members, as their transports report them (`reachedAt`). One is enough; list several in case one is down. The node fetches
+   * the cluster's configuration from them and stores it, so later starts need none of these addresses. Then call `node.members.change({ add:
+   * [self] })` on any node to add it as a member. A client stores nothing, and asks at every start.
    */
   readonly join: readonly string[];
 }
 
 /**
- * Composes a node of its parts: exactly one transport, exactly one storage (a client needs none), any number of groups.
- * Throws `ConfigurationError` if they do not fit; nothing is opened before `start$` is subscribed to. Async bindings and async modules need
- * `startNode`.
+ * Creates a node from its parts: exactly one transport, exactly one storage (a client needs none), and any number of groups. Throws
+ * `ConfigurationError` if they do not fit together. Nothing is opened until `start$` is subscribed to. For async bindings and async
+ * modules, use `startNode`.
  */
 export const createNode = (options: NodeOptions | JoinOptions, ...parts: ContainerModule[]): Node => {
   const scope = nodeScopeOf(parts);
@@ -55,7 +58,7 @@ export const createNode = (options: NodeOptions | JoinOptions, ...parts: Contain
 
 const MOST_REMARKED = 1_000;
 
-/** As `createNode`. */
+/** Validates the options and composes a node; implements `createNode` for both sync and async resolution. */
 export function* compose(
   scope: Scope,
   mode: Mode,

@@ -1,21 +1,24 @@
 import { finalize, from } from 'rxjs';
 import type { Journal } from '../actor/gate.js';
 
-/** Upper bounds, in ms, of the ranges in which durations are counted; the last range has none. */
+/** Upper bounds in ms of the buckets of duration histograms. One final bucket is unbounded. */
 export const DURATION_BOUNDS: readonly number[] = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000];
 
-/** How long something took each time, since the node started. */
+/** A histogram of the durations recorded since the node started. */
 export interface Durations {
   readonly count: number;
-  /** ms, of all together. */
+  /** Sum of all durations, in ms. */
   readonly sum: number;
-  /** ms. */
+  /** The longest duration, in ms. */
   readonly longest: number;
-  /** How many were within each range: up to the first of `DURATION_BOUNDS`, above it and up to the second, and so on; above the last. */
+  /**
+   * Count per bucket (not cumulative): up to the first of `DURATION_BOUNDS`, above that and up to the second, and so on. The final bucket
+   * counts durations above the last bound.
+   */
   readonly ranges: readonly number[];
 }
 
-/** Counts durations by range. */
+/** A fixed-bucket histogram of durations. */
 export class Histogram implements Durations {
   count = 0;
   sum = 0;
@@ -37,7 +40,7 @@ export class Histogram implements Durations {
   }
 }
 
-/** The same journal; `took` is told how many ms each append has taken. */
+/** Wraps a journal so that `took` is called with the duration of each append, in ms. */
 export const timedJournal = (journal: Journal, now: () => number, took: (ms: number) => void): Journal => ({
   append: (records) => {
     const begun = now();

@@ -1,7 +1,7 @@
 import { StorageError } from '../errors.js';
 import type { Recovered } from '../storage/storage.js';
 
-/** How all that `@synod/encryption` writes begins: this byte, the length of the key's name, and that name. */
+/** First byte of everything that `@synod/encryption` writes. It is followed by the length of the key's name, and the name. */
 const MARK = 0xe1;
 
 const keyNamedBy = (piece: Uint8Array | undefined): string | undefined => {
@@ -11,8 +11,8 @@ const keyNamedBy = (piece: Uint8Array | undefined): string | undefined => {
 };
 
 /**
- * Throws `StorageError` (`ENCRYPTED`) if the data of all roles are encrypted, and nobody has decrypted them. Otherwise the first role would take them for
- * those of a later version.
+ * Throws `StorageError` (`ENCRYPTED`) if the data of all roles is encrypted and was not decrypted. Without this check, the first role would
+ * mistake it for the data of a later version.
  */
 export const refuseEncrypted = (node: string, { roles }: Pick<Recovered, 'roles'>): void => {
   let key: string | undefined;

@@ -9,8 +9,8 @@ import { resolve } from './resolve.js';
 import { THREADS } from './threads/port.js';
 
 /**
- * The groups for the identity that the node's data give it. `wired` are those for the identity that the program gave it, which is usually the same.
- * Emits synchronously unless a binding is async.
+ * Returns the groups wired for the identity derived from the node's stored data. `wired` are the groups for the identity that the program
+ * configured, which is usually the same. Emits synchronously unless a binding is async.
  */
 export const finalGroups$ = (
   { scope, mode, identity: given }: Deployment,
@@ -22,7 +22,7 @@ export const finalGroups$ = (
     if (mode === 'sync') return of(known ?? runSync(groupsOf(scope, identity)));
     const wiring = runEagerly(withActors(scope, identity, known));
     if (!(wiring instanceof Promise)) return of(wiring);
-    // A node that stops meanwhile also deactivates what is still being created.
+    // If the node stops meanwhile, it must also deactivate the services that are still being created.
     const unregister = scope.onClose(() => wiring.catch(() => {}));
     return wiring.finally(unregister);
   });
@@ -39,11 +39,11 @@ function* withActors(scope: Scope, identity: NodeIdentity, known: readonly Wired
   return groups;
 }
 
-/** By scope, the machines that its node has claimed. */
+/** The state machines that each scope's node has claimed. */
 const CLAIMED = new WeakMap<Scope, object[]>();
 
 /**
- * Claims the state machines of the groups in which this node plays more than the roles of a client. Throws `ConfigurationError`
+ * Claims the state machines of the groups in which this node has more than a client's roles. Throws `ConfigurationError`
  * (`BAD_STATE_MACHINE`) if one already belongs to another node or group.
  */
 export const claimReplicas = (scope: Scope, identity: NodeIdentity, groups: readonly WiredGroup[]): void => {
@@ -56,5 +56,7 @@ export const claimReplicas = (scope: Scope, identity: NodeIdentity, groups: read
   }
 };
 
-/** After a start that failed before any command was executed: the program may try again with the same machines. */
+/**
+ * Releases the claimed state machines after a start that failed before any command was executed, so that the program can retry with them.
+ */
 export const unclaimReplicas = (scope: Scope): void => CLAIMED.get(scope)?.splice(0).forEach(unclaimMachine);

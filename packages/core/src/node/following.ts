@@ -4,8 +4,8 @@ import type { NodeIdentity } from '../wiring/tokens.js';
 import { rolesOn, type WiredGroup } from './parts.js';
 
 /**
- * Links each group without a log to the log whose members it has. Throws `ConfigurationError` (`CANNOT_FOLLOW`) if it names a group that cannot
- * decide on them.
+ * Links each group without a log to the log whose membership it inherits. Throws `ConfigurationError` (`CANNOT_FOLLOW`) if it names a group
+ * that cannot decide its membership.
  *
  * The program's choice matters only until the log's first membership change, which records the followers in the log. So a group that names
  * none of several logs is offered to all of them, and keeps following the one that lists it.
@@ -37,7 +37,7 @@ export const follow = (groups: readonly WiredGroup[], identity: NodeIdentity): r
 const eligible = (logs: readonly WiredGroup[], identity: NodeIdentity): readonly WiredGroup[] =>
   missing(identity).length === 0 ? logs : [];
 
-/** Nodes that may lead the log, and could not have the other group take over anything. */
+/** Returns the nodes that may lead the log but have no proposer role, and so could not migrate a dependent group's state. */
 const missing = ({ topology }: NodeIdentity): readonly string[] =>
   topology.playing('leader').filter((node) => !topology.plays(node, 'proposer'));
 

@@ -6,12 +6,13 @@ import type { Transport } from '../transport/transport.js';
 
 type Parts = readonly { readonly envelope: Envelope }[];
 
-/** Gathers the messages of a turn to other nodes, and hands them to the transport: one frame a peer. */
+/** Collects a turn's outgoing messages and passes them to the transport, as one frame per peer. */
 export class FrameOutbox implements Outbox {
   readonly #peers = new Map<string, Envelope[]>();
 
   /**
-   * `dropped` is called with the messages of a frame that the transport did not take, `tooLarge` with a message that fits into no frame.
+   * `dropped` is called with the messages of a frame that the transport rejected. `tooLarge` is called with a message that exceeds the max
+   * frame size.
    */
   constructor(
     private readonly transport: Pick<Transport, 'capabilities' | 'send' | 'sendPieces' | 'broadcast'>,

@@ -18,23 +18,25 @@ import { groupsOf, type WiredGroup } from './parts.js';
 import { refuseHalfRestored } from './restore-mark.js';
 import { ACTORS } from './user-actors/messages.js';
 
-/** Whose data was read. */
+/** The cluster and nodes whose data was read. */
 export interface Origin {
   readonly cluster: string;
-  /** As `NodeStatus.identity`; absent if the data are older. */
+  /** The cluster id, as in `NodeStatus.identity`; absent if the data predates cluster ids. */
   readonly identity?: string;
-  /** In the order of the copies. */
+  /** The node of each copy, in the order of the copies. */
   readonly nodes: readonly string[];
 }
 
+/** The groups recovered from data copies, and their origin. */
 export interface Gathered extends Origin {
-  /** By name, in the order in which they were given. */
+  /** The recovered groups by name, in the order in which they were given. */
   readonly groups: ReadonlyMap<string, Salvaged>;
 }
 
 /**
- * Reads copies one after the other, and puts their groups together. `identityOf` gives the identity to resolve the groups for; it is called
- * with the data of the first copy, of a node's if there is one. Throws `StorageError` and `ConfigurationError`.
+ * Recovers groups from data copies: reads the copies one at a time and merges the data of each group. `identityOf` returns the identity to
+ * resolve the groups for. It is called with the first copy's data, preferring a node's data directory to a backup. Throws `StorageError` or
+ * `ConfigurationError`.
  */
 export const gather = async (
   scope: Scope,
@@ -66,7 +68,7 @@ export const gather = async (
     if (founding !== undefined) known ??= { founding, label };
     nodes.push(data.node);
     waiting.push({ label, data });
-    // A backup does not say among whom the cluster began, as the directories may that are given with it.
+    // A backup does not record the initial topology, but a data directory given with it may, so wait for one.
     if (salvages === undefined && data.isBackup && nodes.length < copies.length) continue;
     salvages ??= await salvagesOf(scope, identityOf(data, label), groups, purpose);
     for (const each of waiting.splice(0)) addTo(salvages, each);
@@ -114,7 +116,7 @@ const salvagesOf = async (
 ): Promise<ReadonlyMap<string, Salvage>> => {
   const { container } = scope;
   container.bind(NODE_IDENTITY).toConstantValue(identity);
-  // Nothing is sent.
+  // No frames are sent, so there is no size limit.
   container.bind(LIMITS).toConstantValue({ maxFrameBytes: Number.POSITIVE_INFINITY });
   await runAsync(loadParts(scope, 'the groups', parts));
   // State machines must not get the directory of a node whose storage is bound in the parent container.
@@ -153,7 +155,10 @@ const refuseOwnFiles = (groups: readonly WiredGroup[]): void => {
   );
 };
 
-/** The key of a role is `group/role`. Data under any other key belong to no group; where nodes were is of no use to others. */
+/**
+ * Splits stored data by group, using the key format `group/role`. Data under other keys belongs to no group, and the old nodes' addresses
+ * are of no use to new ones.
+ */
 const byGroup = ({ roles }: LeftData): ReadonlyMap<string, ReadonlyMap<string, RecoveredRole>> => {
   const groups = new Map<string, Map<string, RecoveredRole>>();
   for (const [key, recovered] of roles) {

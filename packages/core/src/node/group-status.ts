@@ -7,7 +7,7 @@ import { obstacleOf } from './obstacle.js';
 import { type ResolvedGroup, rolesOn } from './parts.js';
 import type { Traffic } from './traffic.js';
 
-/** What a node knows when it tells of a group. */
+/** The node state from which a group's status is built. */
 export interface Known {
   readonly identity: NodeIdentity;
   readonly addresses: AddressBook;
@@ -16,7 +16,7 @@ export interface Known {
   readonly lackedBy: HeardLacking | undefined;
 }
 
-/** The state of a group, by what its roles on this node show. */
+/** Returns a group's status, built from the gauges of its roles on this node. */
 export const statusOf = (resolved: ResolvedGroup, known: Known): GroupStatus => {
   const gauges = gaugesOf(resolved, known);
   const { obstacle: _, unformed: __, stalled: ___, ...status } = resolved.protocol.status(gauges);
@@ -32,14 +32,17 @@ export const statusOf = (resolved: ResolvedGroup, known: Known): GroupStatus => 
   };
 };
 
-/** What an acceptor here says; others have only heard of none that was formed, so they must be able to hear of one. */
+/**
+ * True if the group has not been formed yet. A local acceptor knows this directly. Other roles know only that they have seen no formed
+ * acceptor, which counts only while they are connected to one.
+ */
 const isNew = ({ acceptor, ...others }: Gauges, { identity: { self, topology }, traffic: { peers } }: Known): boolean => {
   if (acceptor !== undefined) return acceptor.unformed === true;
   const isConnected = topology.playing('acceptor').some((node) => node !== self && peers[node] === 'connected');
   return isConnected && Object.values(others).some(({ unformed }) => unformed === true);
 };
 
-/** A few fields of it. */
+/** Returns a brief status of a group, with only a few fields. */
 export const briefStatusOf = (resolved: ResolvedGroup, known: Known): BriefStatus => {
   const { protocol } = resolved;
   const gauges = gaugesOf(resolved, known);
@@ -52,7 +55,7 @@ const gaugesOf = ({ group, protocol }: ResolvedGroup, { identity, addresses, sys
   return gauges;
 };
 
-/** Set for the roles of a blocked worker thread, whose other gauges are outdated. */
+/** Returns the `stalled` gauge, if any role has it. It is set for the roles of a blocked worker thread, whose other gauges are stale. */
 const stallIn = (gauges: Gauges): string | undefined =>
   Object.values(gauges).find(({ stalled }) => stalled !== undefined)?.stalled as string | undefined;
 

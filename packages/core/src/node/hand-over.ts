@@ -22,32 +22,34 @@ import type { HandOver, SaveState, WhyStays } from '../wiring/protocol.js';
 import { checkOptions, groupsNamed, type LeadingNode, listOf, rolesThat } from './leading-node.js';
 import type { ResolvedGroup } from './parts.js';
 
-/** What `handOver` of a node takes. */
+/** Options of `node.handOver`, which transfers leadership. */
 export interface HandOverOptions {
-  /** The node that is to lead from then on; unless given, in each group one that has executed as much as any other. */
+  /** The node that should become leader. By default, each group picks a node that has executed as much of the log as any other. */
   readonly to?: string;
-  /** The names of groups; unless given, all that this node leads. */
+  /** Names of the groups to transfer. Defaults to all groups that this node leads. */
   readonly groups?: readonly string[];
-  /** ms within which the others must lead; by default 5,000. */
+  /** Max time in ms until the new leaders must have taken over. Defaults to 5,000. */
   readonly deadline?: number;
 }
 
 const NAMES: readonly string[] = ['to', 'groups', 'deadline'] satisfies readonly (keyof HandOverOptions)[];
 
-/** ms between two looks at who leads. */
+/** Interval in ms at which the groups' leaders are polled. */
 const LOOK_EVERY = 5;
-/** ms in which a message to the next leader has left. */
+/** Time in ms allowed for the message to the next leader to be sent. */
 const LEAVES = 5;
-/** ms that are left for the election, of those within which the others must lead. */
+/** Time in ms of the deadline that is reserved for the election. */
 const ELECTED_WITHIN = 1000;
-/** ms within which a node that stops finds out who could lead. */
+/** Max time in ms for a stopping node to find a successor. */
 const FOUND_WITHIN = 200;
-/** The most reasons that are told why it goes on leading. */
+/** Max number of reasons listed in a `NO_SUCCESSOR` error. */
 const MOST_REASONS = 3;
-/** A stopping node gives up on its final snapshots after this long without progress, as on a disk that hangs. */
+/** Time in ms without progress, as on a hung disk, after which a stopping node abandons its final snapshots. */
 const SAVE_STALL_TIMEOUT_MS = 30_000;
 
-/** Leaves the lead to other nodes, and completes once they have it. Emits the groups, each with the node that leads it now. */
+/**
+ * Leadership transfer: hands the groups over to other nodes, and completes once these lead. Emits a map from each group to its new leader.
+ */
 export const handOver$ = (node: LeadingNode, options: HandOverOptions): Observable<ReadonlyMap<string, string>> =>
   defer(() => {
     checkOptions(options, NAMES);
@@ -62,12 +64,12 @@ export const handOver$ = (node: LeadingNode, options: HandOverOptions): Observab
     const asked: HandOver = { kind: 'handOver', to, within, otherwise: 'stay' };
     ask(node, led, asked);
     return timer(LOOK_EVERY, LOOK_EVERY, node.scheduler).pipe(
-      // Until then it goes on leading, so that the next leader can catch up.
+      // This node keeps leading while it waits for a successor, so that the successor can catch up.
       filter(() => !led.some((each) => awaitsSuccessor(node, each, asked))),
       map((_, looks) => {
         const leaders = new Map(led.map((each) => [each.group.name, node.leaderOf(each)]));
         const kept = led.filter(({ group }) => leaders.get(group.name) === self);
-        // Where it found somebody, it has stepped down by now.
+        // In every group that found a successor, this node has stepped down by now.
         if (looks === 0 && kept.length > 0) throw noSuccessor(node, kept, asked);
         return leaders;
       }),
@@ -95,8 +97,8 @@ export const handOver$ = (node: LeadingNode, options: HandOverOptions): Observab
   });
 
 /**
- * Leaves the lead to others, without waiting for them, and then writes a snapshot of every group: this node is about to stop. Completes when
- * the snapshots are durable, or make no progress.
+ * Prepares a graceful stop: transfers leadership without waiting for the new leaders, and then writes a snapshot of every group. Completes
+ * when the snapshots are durable, or stop making progress.
  */
 export const leave$ = (node: LeadingNode): Observable<never> => concat(sayFarewell$(node), save$(node));
 
@@ -119,7 +121,7 @@ const save$ = (node: LeadingNode): Observable<never> =>
     const { system, scheduler } = node;
     const saving = node.groups.flatMap((group) => rolesThat(node, group, ({ savesState }) => savesState));
     const message: SaveState = { kind: 'saveState' };
-    // Not `deliver`, which drops the message if the queue is full.
+    // Use `take` because `deliver` drops the message if the queue is full.
     for (const role of saving) system.take({ from: role, to: role, message });
     let last = { progress: 0, poll: 0 };
     return timer(0, LOOK_EVERY, scheduler).pipe(
@@ -127,7 +129,7 @@ const save$ = (node: LeadingNode): Observable<never> =>
         const gauges = saving.map((role) => system.gauges(role));
         const progress = gauges.reduce((sum, { saving, saveProgress = 0 }) => sum + Number(saveProgress) + (saving ? 0 : 1), 0);
         if (progress !== last.progress) last = { progress, poll };
-        // Counted in polls, so that time in which the process did not run is no stall.
+        // Count polls instead of time, so that a pause of the process is not mistaken for a stall.
         return gauges.some(({ saving }) => saving === true) && poll - last.poll < SAVE_STALL_TIMEOUT_MS / LOOK_EVERY;
       }),
       ignoreElements(),
@@ -140,11 +142,11 @@ const ledBy = (node: LeadingNode, groups: readonly ResolvedGroup[]): readonly Re
 const whyStays = (node: LeadingNode, group: ResolvedGroup, asked: HandOver): readonly (string | undefined)[] =>
   rolesThatLead(node, group).map((role) => {
     const tells = node.system.gauges(role).whyStays as WhyStays | undefined;
-    // Roles of other protocols need not tell: those leave the lead at once, if they do.
+    // Roles of other protocols need not expose this gauge. They step down immediately or not at all.
     return tells === undefined ? 'no other node that may lead answers it' : tells(asked);
   });
 
-/** Whether this node leads the group until another could. */
+/** True if this node still leads the group only because it is waiting for a successor. */
 const awaitsSuccessor = (node: LeadingNode, group: ResolvedGroup, asked: HandOver): boolean =>
   node.leaderOf(group) === node.identity.self && whyStays(node, group, asked).includes(undefined);
 
@@ -154,7 +156,7 @@ const ask = (node: LeadingNode, led: readonly ResolvedGroup[], message: HandOver
 
 const rolesThatLead = (node: LeadingNode, group: ResolvedGroup): readonly Address[] => rolesThat(node, group, ({ handsOver }) => handsOver);
 
-/** `kept`: the groups that this node goes on leading. */
+/** Returns the `NO_SUCCESSOR` error. `kept` are the groups that this node continues to lead. */
 const noSuccessor = (node: LeadingNode, kept: readonly ResolvedGroup[], asked: HandOver): RefusedError => {
   const why = new Set(kept.flatMap((each) => whyStays(node, each, asked)));
   return new RefusedError(

@@ -1,21 +1,21 @@
-/** What tells how V8 was set up. */
+/** The inputs that reveal how V8's heap was configured. */
 export interface V8Setup {
-  /** `heap_size_limit` of V8's statistics, bytes: it includes the young generation, where nothing stays for long. */
+  /** `heap_size_limit` from V8's statistics, in bytes. It includes the young generation, which holds only short-lived objects. */
   readonly limit: number;
   /** V8's version, such as `13.6.233`. */
   readonly version: string;
-  /** What Node was started with: `--max-old-space-size=256`. The last of two counts. */
+  /** Node's command-line flags, such as `--max-old-space-size=256`. If a flag is repeated, the last one wins. */
   readonly flags: readonly string[];
 }
 
 const MB = 1024 * 1024;
 
-/** The young generation at its largest: three parts of equal size, each of a power of two of MB. */
+/** Number of spaces in the young generation at its largest. They have equal size, a power of two in MB. */
 const PARTS = 3;
 
 /**
- * Bytes of live objects that V8's heap may hold. It tells only the sum with the young generation, whose share depends on the version, on flags,
- * and on the memory of the machine: up to 48 MB until Node 23, and 192 MB since Node 24.
+ * Returns the max bytes of live objects in V8's heap (the old-space limit). V8 reports only the sum with the young generation, whose share
+ * depends on the version, the flags and the machine's memory: up to 48 MB until Node 23, and 192 MB since Node 24.
  */
 export const oldSpaceLimit = ({ limit, version, flags }: V8Setup): number => {
   const old = megabytesIn(flags, 'max-old-space-size');
@@ -26,7 +26,7 @@ export const oldSpaceLimit = ({ limit, version, flags }: V8Setup): number => {
   return Math.max(limit - PARTS * largest * MB, limit / (1 + PARTS * share));
 };
 
-/** 0 if no flag says it. V8 takes `_` for `-`. */
+/** Returns the value of a size flag in MB, or 0 if it is not set. V8 accepts `_` for `-` in flag names. */
 const megabytesIn = (flags: readonly string[], name: string): number => {
   const values = flags.flatMap((flag) => {
     const [said, value] = flag.split('=');

@@ -7,7 +7,7 @@ import type { RoleDefinition } from '../wiring/protocol.js';
 import type { NodeIdentity } from '../wiring/tokens.js';
 import { nameOf, type ResolvedGroup, rolesOn } from './parts.js';
 
-/** What must be known of a node to ask its leaders for something. */
+/** The context that admin calls need to send requests to a node's leader roles. */
 export interface LeadingNode {
   readonly identity: NodeIdentity;
   readonly groups: readonly ResolvedGroup[];
@@ -17,14 +17,16 @@ export interface LeadingNode {
   leaderOf(group: ResolvedGroup): string | undefined;
 }
 
-/** Otherwise a misspelt option would have the call do more than was meant. Throws `ConfigurationError` (`BAD_OPTION`). */
+/**
+ * Rejects unknown options, because a misspelled one would make the call do more than intended. Throws `ConfigurationError` (`BAD_OPTION`).
+ */
 export const checkOptions = (options: object, known: readonly string[]): void => {
   const unknown = Object.keys(options).find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new ConfigurationError('BAD_OPTION', `there is no option ${oneLine(unknown)}; there are ${known.join(', ')}`);
 };
 
-/** The groups with these names, by default all. Throws `ConfigurationError` (`UNKNOWN_GROUP`). */
+/** Returns the groups with these names, or all groups if `names` is undefined. Throws `ConfigurationError` (`UNKNOWN_GROUP`). */
 export const groupsNamed = ({ identity, groups }: LeadingNode, names: readonly string[] | undefined): readonly ResolvedGroup[] => {
   for (const name of names ?? [])
     if (!groups.some(({ group }) => group.name === name))
@@ -32,7 +34,7 @@ export const groupsNamed = ({ identity, groups }: LeadingNode, names: readonly s
   return groups.filter(({ group }) => names?.includes(group.name) ?? true);
 };
 
-/** The roles of the group on this node for which that is true. */
+/** Returns the addresses of the group's roles on this node that match `isMeant`. */
 export const rolesThat = (
   { identity, addresses }: LeadingNode,
   { group, protocol }: ResolvedGroup,
@@ -42,5 +44,6 @@ export const rolesThat = (
     .filter(isMeant)
     .map(({ name }) => addresses.of(identity.self, group.name, name));
 
+/** Formats group names for a message, or only their count if there are more than three. */
 export const listOf = (groups: readonly string[]): string =>
   groups.length > 3 ? `${groups.length} groups` : groups.length === 1 ? `group ${groups[0]}` : `groups ${groups.join(', ')}`;

@@ -1,8 +1,8 @@
 import { asyncScheduler, Subscription } from 'rxjs';
 
-/** ms: the moments at which long delays end are so far apart. */
+/** Granularity in ms to which the end of a long delay is rounded up. */
 const APART = 1000;
-/** ms: what a timer of the platform can count. After a longer delay it would end at once. */
+/** Max delay in ms of a platform timer. With a longer delay, the timer would fire immediately. */
 const LONGEST = 2 ** 31 - 1;
 
 /** Calls `run` once after `delay` ms, even if the delay exceeds the range of a platform timer. */
@@ -16,18 +16,19 @@ export const platformTimer = (delay: number, run: () => void): Subscription =>
     delay,
   );
 
-/** What ends at one moment. */
+/** The callbacks that are due at the same time, and their shared timer. */
 interface Moment {
   readonly runs: Set<() => void>;
   readonly timer: Subscription;
 }
 
-/** By the wall clock, in ms. */
+/** The shared timers, keyed by their wall-clock due time in ms. */
 const moments = new Map<number, Moment>();
 
 /**
- * Runs work after `delay` ms or up to `APART` later, together with all that ends then: groups at rest, however many, wake the processor once.
- * The moments are those of the wall clock, so that nodes whose messages wake each other choose the same ones.
+ * Timer coalescing: runs `run` after `delay` ms or up to `APART` later, together with all other work due then. Any number of quiesced
+ * groups thus wake the CPU only once. Due times are aligned to the wall clock, so that nodes whose messages wake each other pick the same
+ * ones.
  */
 export const afterLong = (delay: number, run: () => void): Subscription => {
   const now = Date.now();
@@ -35,7 +36,7 @@ export const afterLong = (delay: number, run: () => void): Subscription => {
   const moment = moments.get(at) ?? begin(at, at - now);
   moment.runs.add(run);
   return new Subscription(() => {
-    // Without anything to run, the timer must not keep the process from ending.
+    // Cancel a timer that has no callbacks left, so that it does not keep the process alive.
     if (moment.runs.delete(run) && moment.runs.size === 0) end(at, moment);
   });
 };

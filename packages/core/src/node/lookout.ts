@@ -5,18 +5,21 @@ import type { Counters } from './counters.js';
 import type { ResolvedGroup } from './parts.js';
 import type { Reports } from './reports.js';
 
-/** ms between two measurements of how late timers come. */
+/** Interval in ms between measurements of event-loop lag. */
 const EVERY = 250;
-/** With every fourth measurement it also looks at groups. */
+/** Number of lag measurements per check of the groups and certificates. */
 const LOOK_EVERY = 4;
-/** The most groups that are looked at in one go: of a thousand, each has its turn every ten seconds. */
+/** Max number of groups checked at a time. With a thousand groups, each is checked every ten seconds. */
 const MOST = 100;
 
-/** While a node runs, measures how late timers come, and looks for groups in which nothing can be decided, and for other members. */
+/**
+ * The health monitor of a running node. Measures event-loop lag, and polls for unavailable groups, membership changes and expiring
+ * certificates.
+ */
 export class Lookout {
   #lag = 0;
   #next = 0;
-  /** Groups in which nothing can be decided. */
+  /** Names of the unavailable groups, in which nothing can be decided. */
   readonly #obstructed = new Set<string>();
 
   constructor(
@@ -25,11 +28,11 @@ export class Lookout {
     private readonly counters: Counters,
     private readonly certificates: Pick<CertificateWatch, 'look'>,
     private readonly statusOf: (group: ResolvedGroup) => BriefStatus,
-    /** Called from time to time while there are groups in which nothing can be decided, and once there are none any more. */
+    /** Called periodically while any group is unavailable, and once more when all are available again. */
     private readonly tellObstructed: (groups: readonly string[]) => void,
   ) {}
 
-  /** ms by which the last timer came late. */
+  /** The last measured event-loop lag, in ms. */
   get lag(): number {
     return this.#lag;
   }

@@ -17,47 +17,50 @@ import { nameOf, type ResolvedGroup, rolesOn, takesPart } from './parts.js';
 
 export { type ChangeProgress, GroupRefusedError };
 
-/** A member, as far as the node that is asked knows. */
+/** A cluster member, as the local node knows it. */
 export interface Member {
   readonly node: string;
-  /** What it plays, in any group. */
+  /** The roles that the member has in at least one group. */
   readonly roles: readonly string[];
-  /** Where others reach it, in the words of its transport (`reachedAt`); absent as long as that was not heard of. */
+  /** The member's address, in its transport's format (`reachedAt`); absent until this node has learned it. */
   readonly at?: string;
-  /** Whether it answers the node that is asked; that it does not is noticed within half a minute, or at once by a transport that tells. */
+  /** True if the member responds to this node. A failure is detected within half a minute, or immediately if the transport reports it. */
   readonly answers: boolean;
 }
 
-/** Which nodes are the members of a deployment: of all its groups together. */
+/** The membership of a deployment, across all its groups. */
 export interface Members {
-  /** As far as this node knows: it hears of changes soon after they were made. */
+  /** Returns the members as this node knows them. The node learns of changes shortly after they are made. */
   list(): readonly Member[];
-  /** Nodes that a change leaves out which is not done yet: until then they must stay on. As far as this node knows. */
+  /**
+   * Returns the nodes that an unfinished membership change removes, as far as this node knows. They must keep running until it completes.
+   */
   leaving(): readonly string[];
   /**
-   * Whether this node has heard of a node of that name: a member, a former one, or one that runs and may become one. `change` removes
-   * others without an error, since they may have left long ago: check names that people type.
+   * True if this node knows a node of that name: a member, a former member, or a running node that may become one. `change` accepts the
+   * removal of an unknown name without an error, since that node may have left long ago, so use this method to validate names that people
+   * type.
    */
   knows(node: string): boolean;
   /**
-   * Changes them in every group of the cluster, including groups that this node does not run, while all serve. Resolves once no group needs
-   * the nodes that were removed: they may be turned off, and their data deleted.
-   * If it was ended before that, call it again: groups that are done say so.
+   * Changes the membership (reconfiguration) of every group in the cluster, including groups that this node does not run, while all keep
+   * serving. Resolves once no group needs the removed nodes, which may then be shut down and their data deleted. If the call is
+   * interrupted, call it again; groups that have completed the change report that they are done.
    *
-   * Rejects with `GroupRefusedError`, as `changeMembers` of that group does. If its code is `FIXED_MEMBERS`, the group can never change its
-   * members, and nothing was changed in any. `deadline` is for all groups together; by default each has 10 minutes.
+   * Rejects with `GroupRefusedError` for the same reasons as that group's `changeMembers`. If the code is `FIXED_MEMBERS`, the group can
+   * never change its members, and no group was changed. `deadline` covers all groups together; by default, each group has 10 minutes.
    */
   change(changes: MemberChanges, options?: SubmitOptions): Promise<void>;
-  /** As `change`; begins when subscribed to, and tells what is waited for. */
+  /** Observable form of `change`. Starts on subscription, and emits progress, including the reason for any wait. */
   change$(changes: MemberChanges, options?: SubmitOptions): Observable<ChangeProgress>;
 }
 
-/** What is known on the node that is asked. */
+/** The local node's state from which membership queries are answered. */
 export interface KnownOnNode {
   status(): Pick<NodeStatus, 'node' | 'groups' | 'peers'>;
-  /** Who it is, and what the cluster began with. */
+  /** Returns the node's identity, including the cluster's initial topology. */
   identity(): NodeIdentity;
-  /** What it has heard of others; undefined if its transport reaches only those that it was given. */
+  /** Returns the directory's view of other nodes; undefined if the transport can reach only the nodes that it was configured with. */
   heard(): Heard | undefined;
 }
 
@@ -65,7 +68,9 @@ const NOTHING_HEARD: Heard = { places: [], groups: [], silent: [], foreignGroups
 
 /** Implements `node.members`, and serves this node's catalog of groups to other nodes. */
 export class DeploymentMembers implements Members {
-  /** The members whenever a change was asked for here: whoever asks again for the same still names those that have left. */
+  /**
+   * Every node that was a member when a change was requested here. A caller that retries a change still names nodes that have since left.
+   */
   readonly #seen = new Set<string>();
   readonly #context: ChangeContext;
 
@@ -92,7 +97,7 @@ export class DeploymentMembers implements Members {
       .subscribe(({ node, message: { life, id } }) => channel.respond(node, { kind: 'groupList', life, id, ...this.#catalog() }));
   }
 
-  /** The node has stopped or failed. */
+  /** Cancels delegated changes, because the node has stopped or failed. */
   end(): void {
     this.#context.remote.stop();
   }
@@ -142,7 +147,7 @@ export class DeploymentMembers implements Members {
   change$(changes: MemberChanges, { deadline }: SubmitOptions = {}): Observable<ChangeProgress> {
     return defer(() => {
       const members = this.list().map(({ node }) => node);
-      // No survey is needed to refuse for a fixed group that runs on all members.
+      // A fixed group that runs on all members blocks any change, so refuse without a survey.
       for (const group of this.groups)
         if (typeOf(group) === 'fixed' && members.every((node) => group.topology.nodes.includes(node)))
           throw fixedMembers(group.group.name, FIXED_PROTOCOL);

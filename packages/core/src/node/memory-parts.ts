@@ -5,7 +5,7 @@ import { type MemoryNetwork, MemoryTransport } from '../transport/memory-transpo
 import { onNetwork } from '../wiring/client-names.js';
 import { NODE_IDENTITY, RANDOM, SCHEDULER, STORAGE, TRANSPORT } from '../wiring/tokens.js';
 
-/** A transport between the nodes of one process: for tests, examples and browsers. */
+/** An in-memory transport between the nodes of one process, for tests, examples and browsers. */
 export const memoryTransport = (network: MemoryNetwork): ContainerModule => {
   if (typeof network?.join !== 'function')
     throw new ConfigurationError(
@@ -23,8 +23,8 @@ export const memoryTransport = (network: MemoryNetwork): ContainerModule => {
 };
 
 /**
- * A storage without a disk: for tests, examples and learners that may start empty. To let a node recover, give the same `storage` to its
- * next life.
+ * An in-memory storage, for tests, examples, and learners that may start empty. To let a node recover after a restart, pass it the same
+ * `storage` again.
  */
 export const memoryStorage = (storage?: MemoryStorage): ContainerModule =>
   new ContainerModule(({ bind }) => {

@@ -7,7 +7,7 @@ type Work<T> = (this: SchedulerAction<T>, state?: T) => void;
 /** Calls `run` once after `delay` ms. Returns the timer, or undefined if the call cannot be cancelled. */
 type StartTimer = (run: () => void, delay: number) => Subscription | undefined;
 
-/** A scheduler action that is several times cheaper than that of RxJS. Every turn of a node is one. Rescheduling reuses the action. */
+/** A scheduler action that is several times cheaper than RxJS's own. Every turn of a node runs as one. Rescheduling reuses the action. */
 class Task<T> extends Subscription implements SchedulerAction<T> {
   /** Identifies the newest `schedule` call. A queued microtask of an earlier call does nothing. */
   #generation = 0;
@@ -37,17 +37,17 @@ class Task<T> extends Subscription implements SchedulerAction<T> {
 }
 
 /**
- * Runs work in the next turn of the event loop, if the platform can. A timer would sleep first, and on a busy machine lose the processor.
+ * Runs work in the next event-loop iteration, if the platform supports that. A timer would sleep first, and lose the CPU on a busy machine.
  */
 const { setImmediate: nextRound } = globalThis as { readonly setImmediate?: (run: () => void) => unknown };
 
-/** ms for which microtasks may follow each other before the event loop has its turn. */
+/** Max time in ms that consecutive microtasks may run before yielding to the event loop. */
 const LONGEST_RUN = 5;
-/** Only after this many is the time looked at. */
+/** Number of consecutive microtasks after which the elapsed time is checked. */
 const SHORT_RUN = 64;
 let inARow = 0;
 let since = 0;
-/** What waits for that turn, in order. */
+/** Work deferred until after the next event-loop iteration, in order. */
 let held: (() => void)[] = [];
 
 const turned = (): void => {
@@ -58,9 +58,9 @@ const turned = (): void => {
 };
 
 /**
- * Runs work in a microtask, unless the event loop has waited too long for its turn. Calls of a node of this process, and nodes that
- * answer each other, are microtasks that beget microtasks: until the last of them no timer, signal or socket is served, nor any node that
- * has more to do than fits into one turn.
+ * Runs work in a microtask, unless the event loop has been starved for too long. Calls to a local node, and replies between nodes of one
+ * process, form chains of microtasks. Until such a chain ends, no timer, signal or socket is served, nor any node that has more work than
+ * fits into one turn.
  */
 const soon = (run: () => void): void => {
   if (nextRound !== undefined && ++inARow >= SHORT_RUN) {
@@ -77,7 +77,7 @@ const soon = (run: () => void): void => {
   queueMicrotask(run);
 };
 
-/** Delays from this length on may end a little late, so that many share one wake-up. */
+/** Min delay in ms that may be coalesced: such timers may fire slightly late, so that many share one wake-up. */
 const MIN_COALESCED_DELAY_MS = 10_000;
 
 const startExactTimer: StartTimer = (run, delay) => (delay > 0 ? platformTimer(delay, run) : void soon(run));

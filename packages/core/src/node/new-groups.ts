@@ -4,8 +4,9 @@ import type { GroupMembers } from './directory/messages.js';
 import type { ResolvedGroup } from './parts.js';
 
 /**
- * What to warn of where a node that has data starts with groups that it had not before. `kept`: the groups that it has data of. `changed`: the members of
- * those that have changed them. Throws `ConfigurationError` (`CANNOT_FOLLOW`) if a group with data has lost the log that it follows.
+ * Returns startup warnings for a node that has data and starts with groups that it did not have before. `kept` are the groups for which it
+ * has data. `changed` are the memberships of the groups that have been reconfigured. Throws `ConfigurationError` (`CANNOT_FOLLOW`) if a
+ * group with data has lost the log that it follows.
  */
 export const doubtsOfNew = (
   groups: readonly ResolvedGroup[],
@@ -22,7 +23,7 @@ export const doubtsOfNew = (
   ];
 };
 
-/** Compares the program with the logs' configurations, which record the groups that follow them. */
+/** Checks a follower group's settings in the program against the logs' configurations, which record the groups that follow them. */
 const checkFollower = (
   { group: { name }, protocol }: ResolvedGroup,
   groups: readonly ResolvedGroup[],
@@ -41,7 +42,7 @@ const checkFollower = (
   return [problem];
 };
 
-/** Warns once, at the start that leaves a follower without a log to follow. */
+/** Returns a warning for a follower group that no log lists, but only at the start that leaves it without a log to follow. */
 const unlisted = (
   name: string,
   assigned: string | undefined,
@@ -70,7 +71,7 @@ const renamed = (added: readonly ResolvedGroup[], left: readonly string[]): read
         `this node has data of ${listed(left)}, which its program does not have, and none of ${listed(added.map(({ group }) => group.name))}, which begins empty. If that is the same group with another name, give it its old name back: the data are still there`,
       ];
 
-/** A new group would wait for ever for nodes that the cluster has no more. */
+/** Returns a warning if a new group's initial acceptors include removed nodes, for which it would wait forever. */
 const cannotBegin = ({ group: { name }, topology }: ResolvedGroup, changed: readonly GroupMembers[]): readonly string[] => {
   const members = [...new Set(changed.flatMap(({ membership }) => membership.newest.members.map(({ node }) => node)))];
   const first = topology.playing('acceptor');

@@ -5,12 +5,12 @@ import type { OwnParts } from './own-parts.js';
 import type { ResolvedGroup } from './parts.js';
 
 interface Told extends Pick<NodeStatus, 'node' | 'state' | 'lag'> {
-  /** Undefined until all voting nodes have met. */
+  /** The cluster id; undefined until all voting nodes have met. */
   readonly identity: string | undefined;
   readonly groups: readonly ResolvedGroup[];
 }
 
-/** What a node tells of itself and its groups. */
+/** Builds the status of a node and its groups. */
 export const nodeStatus = (own: OwnParts, known: Known, { node, state, lag, identity, groups }: Told): NodeStatus => {
   const { transport, storage, traffic, counters, certificates } = own;
   const { refusal } = traffic;

@@ -12,44 +12,47 @@ import type { HandOverOptions } from './hand-over.js';
 import type { Members } from './members.js';
 import type { SkipOptions } from './skip.js';
 
-/** What a node tells of itself and of its groups. */
+/** The status of a node and its groups. */
 export interface NodeStatus {
   readonly node: string;
-  /** Of Synod. This, `cluster` and what may be absent besides: a status that a test makes up need not have them. */
+  /** The Synod version. Like `cluster`, it is always set by a real node, and optional so that tests can build a partial status. */
   readonly version?: string;
   /** The name of the cluster. */
   readonly cluster?: string;
-  /** Tells it from others of the same name: 16 random digits. Absent until all voting nodes have met once. */
+  /** The cluster id, which distinguishes clusters of the same name: 16 random hex digits. Absent until all voting nodes have met once. */
   readonly identity?: string;
   readonly state: 'starting' | 'running' | 'stopped' | 'failed';
-  /** What carries its messages, such as "TCP"; absent if the transport does not tell. */
+  /** The kind of transport, such as "TCP"; absent if the transport does not report it. */
   readonly transport?: string;
   readonly groups: Readonly<Record<string, GroupStatus>>;
-  /** Messages that actors of this node took from their mailboxes, since the start. */
+  /** Number of messages that this node's actors have handled since the start. */
   readonly handled: number;
-  /** Messages waiting for a turn. */
+  /** Number of messages waiting in the node's queue. */
   readonly queue: number;
-  /** Records that are not durable yet. */
+  /** Number of records that are not durable yet. */
   readonly unsynced: number;
   readonly peers: Readonly<Record<string, 'connected' | 'disconnected'>>;
-  /** By node, a sentence that says why there is no connection to it, if the transport knows. */
+  /** A human-readable reason for each peer that is disconnected, if the transport knows it. */
   readonly whyDisconnected?: Readonly<Record<string, string>>;
-  /** Why it refused a frame, if it did so within the last ten seconds. */
+  /** The reason why the node rejected a frame, if it did so within the last ten seconds. */
   readonly refusal?: string;
-  /** Roughly how many bytes can be written before its disk is full; absent if its storage cannot tell. */
+  /** Approximate free disk space, in bytes; absent if the storage cannot report it. */
   readonly freeBytes?: number;
-  /** What its newest snapshots take together on disk: roughly, how large the state of its groups is; absent if its storage cannot tell. */
+  /**
+   * Total size on disk of the newest snapshots, in bytes, which approximates the size of the groups' state. Absent if the storage cannot
+   * report it.
+   */
   readonly stateBytes?: number;
-  /** Those that it uses, if there are any, and when they run out. */
+  /** The certificates that the node uses, if any, with their expiry times. */
   readonly certificates?: readonly KnownCertificate[];
-  /** ms that the last status timer came late. */
+  /** Event-loop lag: the time in ms by which the last status timer was late. */
   readonly lag: number;
   readonly counters: Readonly<Record<string, number>>;
-  /** Every node tells them; a status that a test makes up need not. */
+  /** The node's latency histograms. Always set by a real node; optional so that tests can build a partial status. */
   readonly durations?: NodeDurations;
 }
 
-/** What an operator wants to hear of: leader changes, catch-ups, drops, refusals with their reasons. */
+/** An event for operators, such as a leader change, a catch-up, a drop, or a refusal with its reason. */
 export interface NodeEvent {
   readonly event: string;
   readonly group?: string;
@@ -59,86 +62,98 @@ export interface NodeEvent {
 /** Groups of a node, parts that contain groups, such as `replicated({ … })`, or names of groups. */
 export type NamedGroups = readonly (Group<unknown> | Partitioned<unknown> | OffersClient<unknown> | string)[];
 
-/** A part that offers more than the client of a group, such as locks on top of one: `node.of(part)` returns what `on` does. */
+/**
+ * A part that offers a higher-level client than a group's own, such as locks on top of a group. `node.of(part)` returns the result of `on`.
+ */
 export interface OffersClient<Client> extends ContainerModule {
   on(node: Node): Client;
 }
 
-/** A node of the cluster, as programs and parts use it. */
+/** A node of the cluster: the interface that programs and parts use. */
 export interface Node {
   readonly id: string;
-  /** Opens the storage, recovers the actors, starts the transport; completes when the node runs. */
+  /** Opens the storage, recovers the actors and starts the transport. Completes once the node is running. */
   start$(): Observable<never>;
-  /** What the group's protocol offers its clients, or what the part offers. Throws `ConfigurationError` if it is not part of this node. */
+  /**
+   * Returns the client of a group, or the client that the part offers. Throws `ConfigurationError` if the part does not belong to this
+   * node.
+   */
   of<Client>(part: Group<Client> | Partitioned<Client> | OffersClient<Client>): Client;
   /**
-   * A backup of these groups, which may be given by their names, by default of all, while they serve. It holds the state of each after a command at or above all that was
-   * acknowledged to anyone, on any node, before the call. What is written meanwhile may be in it too, in one group and not in another.
-   * Write the bytes to a file in the order in which they come; `backupCopy` reads it.
+   * Streams an online backup of the given groups, or of all groups by default. Groups may also be given by name. The backup of each group
+   * includes every command that was acknowledged, on any node, before the call. Commands written meanwhile may be included too, in some
+   * groups and not in others. Write the bytes to a file in order; `backupCopy` reads that file.
    *
-   * The bytes are made as they are asked for, so memory stays bounded, and a slow reader holds nobody up; but one that pauses for a minute must
-   * begin again. Nothing comes before the cluster has answered, and the last of it is missing if an error ends it.
+   * The bytes are produced on demand, so memory use stays bounded and a slow reader blocks nothing. However, a reader that pauses for a
+   * minute must start over. No bytes are produced until the cluster has answered, and a backup that ends in an error lacks its final part.
    *
-   * Fails with `ConfigurationError`: `NO_BACKUP_OF_GROUP` for groups that replicate no log, `UNKNOWN_GROUP`; with `GroupRefusedError`:
-   * `UNAVAILABLE` if the cluster, or the node whose state is read, does not answer within 10 s, `STATE_GONE` after a long pause, `OVERLOADED` if too
-   * many read already; or with `StoppedError`.
+   * Fails with:
+   * - `ConfigurationError`: `NO_BACKUP_OF_GROUP` for a group without a replicated log, or `UNKNOWN_GROUP`;
+   * - `GroupRefusedError`: `UNAVAILABLE` if the cluster, or the node whose state is read, does not answer within 10 s, `STATE_GONE` after a
+   *   long pause, or `OVERLOADED` if there are already too many readers;
+   * - `StoppedError`.
    */
   backup(...groups: NamedGroups): AsyncIterable<Uint8Array>;
-  /** Which nodes the cluster consists of, and changes of them: those of all groups together. */
+  /** Lists and changes the cluster's members, across all groups. */
   readonly members: Members;
   /**
-   * By node, what the programs of others say of themselves (`remark`), as far as they have answered; asks all members again. Those that say nothing
-   * answer an empty text, and older versions do not answer. Throws `StoppedError` unless the node runs.
+   * Returns the metadata (`remark`) received so far from each other node, and requests it again from all members. A node without a remark
+   * replies with an empty string, and older versions do not reply. Throws `StoppedError` unless the node is running.
    */
   remarks(): ReadonlyMap<string, string>;
   status(): NodeStatus;
   /**
-   * The status, four times a second while subscribed to. When the node stops or fails, it emits a last status that says so, and
+   * Emits the status four times a second while subscribed to. When the node stops or fails, it emits a final status with that state, and
    * completes.
    */
   readonly status$: Observable<NodeStatus>;
-  /** All that was counted and measured since the node started: of commands and reads by outcome, elections, batches, syncs, frames. */
+  /** Returns all metrics recorded since the node started: commands and reads by outcome, elections, batches, syncs and frames. */
   measures(): Measures;
   readonly events$: Observable<NodeEvent>;
-  /** Emits once if the node fails, and replays it. A failed node does nothing more; start a new one. */
+  /** Emits the error if the node fails, and replays it to late subscribers. A failed node does no further work; start a new one. */
   readonly failure$: Observable<Error>;
-  /** Messages to addresses that this node does not have. */
+  /** Dead letters: messages for addresses that do not exist on this node. */
   readonly deadLetters$: Observable<Envelope>;
   /**
-   * What happens on this node, at the level of detail that `TRACING` sets; nothing unless it is bound. Subscribers must not change events.
-   * `traceLine` turns an event into a line of JSON, `Transcript` all of them into a story.
+   * This node's trace events, at the level of detail that `TRACING` sets; empty unless that token is bound. Subscribers must not modify the
+   * events. `traceLine` formats an event as a line of JSON, and `Transcript` turns a trace into a readable narrative.
    */
   readonly trace$: Observable<TracedEvent>;
   /**
-   * Leaves the lead of groups to other nodes, while all serve, and resolves with the node that leads each from then on; of groups that this
-   * node does not lead, with none. So a machine can be taken away without anybody waiting. A node that lacks much of the log catches up first, and
-   * this one leads meanwhile. Rejects with `RefusedError`: `NO_SUCCESSOR`, and this node goes on leading; `ANOTHER_LEADS` if that is not the node
-   * that was wanted; or `UNAVAILABLE` if no other leads in time.
+   * Transfers leadership of groups to other nodes while they keep serving, so that a machine can be taken down without stalling callers.
+   * Resolves with the new leader of each group; groups that this node does not lead are omitted. If the successor lags far behind, it
+   * catches up first while this node keeps leading.
+   *
+   * Rejects with `RefusedError`: `NO_SUCCESSOR` if this node remains the leader, `ANOTHER_LEADS` if the new leader is not the requested
+   * node, or `UNAVAILABLE` if no other node takes over in time.
    */
   handOver(options?: HandOverOptions): Promise<ReadonlyMap<string, string>>;
   /**
-   * Says that the clocks of the nodes are right: log time, which follows them only slowly, goes forward to their median at once. Everything that was
-   * to end in between by log time ends then: keys that expire, deadlines. Call it at the node that leads, after machines were
-   * suspended or clocks were set forward. Resolves with the groups, each with the ms by which log time went forward: 0 where it was right, or
-   * ahead, since it never goes back. Protocols without log time have nothing to set, and are left out.
+   * Declares the nodes' wall clocks correct, and steps log time forward to their median at once; normally, log time follows them only
+   * slowly. Everything that was due in the skipped interval of log time, such as key expiry and deadlines, then takes effect. Call this on
+   * the leader after machines were suspended or clocks were set forward.
    *
-   * Rejects with `RefusedError`: `NOT_LEADING`, and the message names the node that leads; or `UNAVAILABLE` if no majority answers in time.
+   * Resolves with the step in ms for each group. The step is 0 if log time was correct or ahead, since it never goes backward. Protocols
+   * without log time are omitted.
+   *
+   * Rejects with `RefusedError`: `NOT_LEADING`, with a message that names the leader, or `UNAVAILABLE` if no majority answers in time.
    */
   believeClocks(options?: BelieveClocksOptions): Promise<ReadonlyMap<string, number>>;
   /**
-   * Records in the log that the commands of a batch which this node has quarantined have no effect (`docs/operate.md`). Rejects with `RefusedError`
-   * (`ALREADY_EXECUTED`, `NOT_QUARANTINED`, `REPLICAS_UNREACHABLE`), or with `SKIP_PENDING` if no majority records it in time.
+   * Skips a batch that this node has quarantined, by recording in the log that its commands have no effect (`docs/operate.md`). Rejects
+   * with `RefusedError` (`ALREADY_EXECUTED`, `NOT_QUARANTINED`, `REPLICAS_UNREACHABLE`), or with `SKIP_PENDING` if no majority records the
+   * skip in time.
    */
   skip(options: SkipOptions): Promise<void>;
-  /** Ends at once, and completes when nothing is left open. What was acknowledged stays. */
+  /** Stops the node immediately, and completes once all resources are closed. Acknowledged commands are not lost. */
   stop$(): Observable<never>;
 }
 
 /** A node that `startNode` has started. */
 export interface RunningNode extends Node {
   /**
-   * Leaves the lead of its groups to others, so that nobody waits for an election, and resolves when nothing is left open. That
-   * includes `onDeactivation` and `@preDestroy` of the services that the node's containers created.
+   * Stops the node gracefully. Transfers leadership of its groups first, so that callers do not wait for an election. Resolves once all
+   * resources are closed, which includes running `onDeactivation` and `@preDestroy` of the services that the node's containers created.
    */
   stop(): Promise<void>;
 }

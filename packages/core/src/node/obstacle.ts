@@ -3,8 +3,8 @@ import type { NodeIdentity } from '../wiring/tokens.js';
 import type { NodeStatus } from './node.js';
 
 /**
- * Why nothing can be decided in a group, for people: what its roles say, which nodes are disconnected, and why this node refused frames
- * lately. Undefined while there is a leader, and if no reason is known.
+ * Returns a human-readable reason why a group is unavailable: the reason that its roles report, the disconnected nodes, and why this node
+ * recently rejected frames. Returns undefined if the group has a leader, or no reason is known.
  */
 export const obstacleOf = (
   { self, topology }: NodeIdentity,

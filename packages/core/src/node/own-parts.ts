@@ -15,7 +15,10 @@ import { SERVICE, Services } from './service.js';
 import { THREADS, type Threads } from './threads/port.js';
 import { Traffic } from './traffic.js';
 
-/** What a node has before it knows its cluster, and until it ends. */
+/**
+ * The components that a node has for its whole lifetime, even before it knows its cluster: transport, storage, scheduler, logger and
+ * others.
+ */
 export class OwnParts {
   readonly transport: Transport;
   readonly storage: Storage;
@@ -28,7 +31,7 @@ export class OwnParts {
   readonly traffic: Traffic;
   readonly services: Services;
   readonly certificates: CertificateWatch;
-  /** Undefined if all groups run in this thread. */
+  /** The worker threads for groups; undefined if all groups run in this thread. */
   readonly threads: Threads | undefined;
 
   constructor({ self, topology }: NodeIdentity, { container }: Pick<Deployment, 'container'>) {

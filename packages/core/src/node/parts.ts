@@ -48,23 +48,26 @@ import { actorsIn } from './user-actors/actor-part.js';
 export interface ResolvedGroup {
   readonly group: Group<unknown>;
   readonly protocol: Protocol;
-  /** What it began with. */
+  /** The group's initial topology. */
   readonly topology: Topology;
 }
 
-/** With the container that its actors come from: it takes more memory than they do, so nothing keeps it once they are made. */
+/**
+ * A resolved group with the container that creates its actors. The container uses more memory than the actors, so it is released once they
+ * are created.
+ */
 export interface WiredGroup extends ResolvedGroup {
   readonly container: Container;
   readonly machine: StateMachine | undefined;
-  /** By role, actors that were resolved in advance, because they may have async dependencies. */
+  /** Actors by role that were resolved in advance, because they may have async dependencies. */
   readonly actors?: ReadonlyMap<string, Actor<never>>;
 }
 
-/** The same groups without their containers. */
+/** Returns the groups without their containers, so that these can be garbage-collected. */
 export const withoutContainers = (groups: readonly WiredGroup[]): readonly ResolvedGroup[] =>
   groups.map(({ group, protocol, topology }) => ({ group, protocol, topology }));
 
-/** Parts that replace a default. A deployment may have one of each. */
+/** Parts that replace a default. A deployment may have at most one of each. */
 const ONE_AT_MOST: readonly (readonly [ServiceIdentifier, what: string])[] = [
   [SCHEDULER, 'scheduler'],
   [WALL_CLOCK, 'wall clock'],
@@ -74,7 +77,7 @@ const ONE_AT_MOST: readonly (readonly [ServiceIdentifier, what: string])[] = [
 ];
 
 function* defaults(container: Container, parent: Container | undefined, { self }: NodeIdentity): Steps<void> {
-  // The logger is adapted on activation, which must not change the parent's.
+  // Rebind the logger locally, because it is adapted on activation, and that must not affect the parent's logger.
   if (parent?.isBound(LOGGER) && !container.isCurrentBound(LOGGER)) {
     const logger = yield* one(new Container({ parent }), LOGGER, 'the parent container', 'logger');
     container.bind(LOGGER).toConstantValue(logger);
@@ -93,31 +96,34 @@ function* defaults(container: Container, parent: Container | undefined, { self }
   for (const [token, what] of given) yield* one(container, token, 'the node', what);
 }
 
-/** The parts of a deployment. */
+/** The loaded parts of a deployment. */
 export interface Deployment {
   readonly scope: Scope;
-  /** Whether bindings may be async. */
+  /** The resolution mode, which determines whether bindings may be async. */
   readonly mode: Mode;
   readonly container: Container;
   readonly identity: NodeIdentity;
-  /** What to warn of, unless the data of the node explain it. */
+  /** A warning to log, unless the node's stored data explains the situation. */
   readonly doubt?: string;
 }
 
-/** The scope of a node with these parts. A node has one transport and one storage, also if their classes are bound in transient scope. */
+/**
+ * Creates the scope of a node with these parts. A node has one transport and one storage, even if their classes are bound in transient
+ * scope.
+ */
 export const nodeScopeOf = (parts: readonly unknown[]): Scope => new Scope(parentAmong(parts), [TRANSPORT, STORAGE]);
 
-/** Loads the parts of a deployment. Throws `ConfigurationError`, saying which part is missing or which two overlap. */
+/** Loads the parts of a deployment. Throws a `ConfigurationError` that names the missing part, or the two that conflict. */
 export function* deploymentOf(scope: Scope, mode: Mode, given: NodeIdentity, parts: readonly ContainerModule[]): Steps<Deployment> {
   const { container } = scope;
   yield* loadParts(scope, 'the node', parts);
   const isGivenStorage = container.isBound(STORAGE);
-  // Who joins by an address, and keeps nothing, is a client.
+  // A node that joins by address and has no storage is a client.
   const identity = given.join !== undefined && !isGivenStorage ? { ...given, joins: false } : given;
   container.bind(NODE_IDENTITY).toConstantValue(identity);
   yield* defaults(container, parentAmong(parts), identity);
   const transport: Transport = yield* single(container, TRANSPORT, 'transport', 'zmqTransport({ … }) or memoryTransport(network)');
-  // A client keeps nothing that must survive.
+  // A client has no state that must be durable.
   const isClient = !takesPart(identity);
   if (isClient && !isGivenStorage) container.load(memoryStorage());
   yield* single(container, STORAGE, 'storage', 'fileStorage({ … }) or memoryStorage()');
@@ -138,20 +144,25 @@ export function* deploymentOf(scope: Scope, mode: Mode, given: NodeIdentity, par
   };
 }
 
-/** As `one`. A binding in the parent container, or an alias, keeps its own scope, and is refused if that is transient. */
+/**
+ * Resolves exactly one binding like `one`, and requires it to be a singleton. A binding in the parent container, or an alias, keeps its own
+ * scope, and is rejected if that is transient.
+ */
 function* single<T>(container: Container, token: ServiceIdentifier<T>, what: string, example: string): Steps<T> {
   const part = yield* one(container, token, 'the node', what, example);
   if (part === get(container, token)) return part;
   throw new ConfigurationError('BAD_PART', `the ${what} of the node is created again for each use; bind it inSingletonScope()`);
 }
 
-/** What the program calls the node. */
+/** Returns the name that the program gave the node. */
 export const nameOf = ({ self, called = self }: NodeIdentity): string => called;
 
-/** Whether the node is a member, or may become one. Others are clients. */
+/** True if the node is a member or may become one. All other nodes are clients. */
 export const takesPart = ({ self, topology, joins = false }: NodeIdentity): boolean => joins || topology.nodes.includes(self);
 
-/** A client needs no storage, so perhaps this one was meant to be a listed node, and its name is misspelt. */
+/**
+ * Returns the warning for a client that was given a storage. A client needs none, so this may be a listed node whose name is misspelled.
+ */
 const misplaced = ({ self, topology }: NodeIdentity): string =>
   `node ${self} was given a storage, but is not in the topology (${topology.nodes.join(', ')}): it joins as a client, which votes for nothing and keeps nothing. If it is to be one of them, correct "self"; if it is a client, leave the storage out`;
 
@@ -192,7 +203,7 @@ function* resolvedGroup(node: Scope, group: Group<unknown>, identity: NodeIdenti
   yield* loadParts(scope, owner, group.parts);
   for (const { name } of actorsIn(inner))
     throw new ConfigurationError('BAD_PART', `actor ${name} is a part of ${owner}; pass it to startNode instead`);
-  // The parts of the node were made before it was known what the cluster began with.
+  // Bind the identity again for the group, because the node's parts were created before the initial topology was known.
   const own = identityIn(group.name, identity, inner.isCurrentBound(BEGINS_WITH) ? inner.get(BEGINS_WITH) : undefined);
   inner.bind(NODE_IDENTITY).toConstantValue(own);
   const prepareMachine = async (): Promise<void> => {
@@ -211,7 +222,7 @@ function* resolvedGroup(node: Scope, group: Group<unknown>, identity: NodeIdenti
     const protocol = yield* one(inner, PROTOCOL, owner, 'protocol', 'multiPaxos()');
     return { group, protocol, topology: own.topology, container: inner, machine };
   } catch (error) {
-    // Only a protocol that asks for a state machine needs one.
+    // A state machine is required only if the protocol injects one.
     if (error instanceof ConfigurationError && !inner.isBound(STATE_MACHINE) && error.message.includes(String(STATE_MACHINE)))
       throw missing(owner, 'state machine', STATE_MACHINE_EXAMPLE);
     throw error;
@@ -220,17 +231,17 @@ function* resolvedGroup(node: Scope, group: Group<unknown>, identity: NodeIdenti
 
 const STATE_MACHINE_EXAMPLE = 'stateMachine(() => …) or state({ … })';
 
-/** The roles of a protocol that this node plays. */
+/** Returns the roles of a protocol that this node has. */
 export const rolesOn = ({ self, topology, joins = false }: NodeIdentity, { roles }: Protocol): readonly RoleDefinition[] => {
   if (topology.nodes.includes(self)) return roles.filter(({ name }) => topology.plays(self, name));
   return joins ? roles : roles.filter(({ onClients }) => onClients);
 };
 
-/** The roles of this node that may run in another thread than callers. */
+/** Returns the roles of this node that may run in a different thread from their callers. */
 export const rolesApart = (identity: NodeIdentity, protocol: Protocol): readonly RoleDefinition[] =>
   rolesOn(identity, protocol).filter(({ name, withCallers }) => name !== protocol.entry && !withCallers);
 
-/** Refuses unknown names of roles: a misspelt one could be placed or decorated, and nobody would notice that it has no effect. */
+/** Rejects unknown role names in the topology and in decorators. A misspelled name would otherwise silently have no effect. */
 const checkRoles = (container: Container, topology: Topology, groups: readonly WiredGroup[]): void => {
   const named = ({ protocol }: ResolvedGroup): readonly string[] => protocol.roles.map(({ name }) => name);
   const all = [...new Set(groups.flatMap(named))];
@@ -255,8 +266,8 @@ const checkRoles = (container: Container, topology: Topology, groups: readonly W
 };
 
 /**
- * Wraps an actor in its decorators, in the order in which they were given: those of the node, then those of the group. Throws
- * `ConfigurationError` (`BAD_DECORATOR`).
+ * Wraps an actor in its decorators, in the order in which they were given: first the node's, then the group's. Throws `ConfigurationError`
+ * (`BAD_DECORATOR`).
  */
 export const decorated = (actor: Actor, container: Container, role: string): Actor =>
   (container.isBound(ACTOR_DECORATOR) ? container.getAll<DecoratedRole>(ACTOR_DECORATOR, { chained: true }) : [])
@@ -280,7 +291,7 @@ export const decorated = (actor: Actor, container: Container, role: string): Act
       return typeof outer === 'function' ? (outer as Actor) : refuse(`returned ${outer === null ? 'null' : typeof outer}`);
     }, actor);
 
-/** Several parts may want a trace: the one that wants most gets it. Throws `ConfigurationError` (`BAD_TRACING`). */
+/** Returns the most detailed tracing level that any part requests. Throws `ConfigurationError` (`BAD_TRACING`). */
 export const tracingOf = (container: Container): Tracing => {
   const levels = container.getAll(TRACING);
   const wrong = levels.find((level) => !TRACING_LEVELS.includes(level));

@@ -2,19 +2,19 @@ import type { Memory } from '../wiring/tokens.js';
 import { oldSpaceLimit } from './heap-limit.js';
 
 /**
- * The part of V8's heap, and of the memory that the system grants, that live objects may take. Above 0.8, V8 takes collections that free
- * little for a sign that it cannot go on, and ends the process.
+ * Max fraction of V8's heap, and of the system's memory limit, that live objects may occupy. Above 0.8, V8 treats ineffective garbage
+ * collections as fatal, and aborts the process.
  */
 const MOST = 0.75;
 /**
- * The part of the heap that may be used between two collections, by live objects or not. V8 collects long before, unless the heap grows
- * faster than it can collect, as on a busy machine.
+ * Max fraction of the heap that may be in use between garbage collections, including garbage. V8 normally collects much earlier, unless the
+ * heap grows faster than it can collect, as on a busy machine.
  */
 const MAX_BETWEEN = 0.9;
-/** ms for which a measurement between two collections is valid. */
+/** Time in ms for which a heap measurement between garbage collections is cached. */
 const GOOD_FOR = 1;
 
-/** What is used of Node's `process`, if this is Node. */
+/** The subset of Node's `process` that is used here, when running on Node. */
 interface NodeProcess {
   readonly versions: { readonly v8?: string };
   readonly execArgv?: readonly string[];
@@ -35,9 +35,9 @@ interface Collection extends PerformanceEntry {
 const MAJOR = 4;
 
 /**
- * The memory of this process, measured after each collection of the whole heap: only then is it known how much of it is live. Between two
- * collections memory is short only if the whole heap comes close to the limit. Where that cannot be measured, as in a browser, it is
- * never short.
+ * Detects memory pressure in this process. Memory is measured after each major garbage collection, since only then is the live size known.
+ * Between collections, memory counts as short only if total heap use nears the limit. Where it cannot be measured, as in a browser, it
+ * never counts as short.
  */
 class ProcessMemory implements Memory {
   #short = false;
@@ -55,7 +55,7 @@ class ProcessMemory implements Memory {
     const flags = [...(env?.NODE_OPTIONS ?? '').split(/\s+/), ...execArgv];
     const heapLimit = oldSpaceLimit({ limit: v8.getHeapStatistics().heap_size_limit, version: versions.v8 ?? '', flags });
     this.#heapLimit = heapLimit;
-    // Without a limit by the system, this is 0 or more than any machine has.
+    // If the system sets no limit, this returns 0 or more than any machine has.
     const granted = process.constrainedMemory?.() || Number.POSITIVE_INFINITY;
     new PerformanceObserver((list) => {
       if (!list.getEntries().some((entry: Collection) => entry.detail?.kind === MAJOR)) return;
@@ -65,7 +65,7 @@ class ProcessMemory implements Memory {
   }
 
   isShort(now: number): boolean {
-    // Nodes of a process may have clocks of their own.
+    // Nodes of one process may have different clocks, so `now` can go backward.
     if (Math.abs(now - this.#lookedAt) >= GOOD_FOR) {
       this.#lookedAt = now;
       this.#full = this.#isFull();
@@ -76,7 +76,7 @@ class ProcessMemory implements Memory {
   #isFull(): boolean {
     const most = MAX_BETWEEN * this.#heapLimit;
     if (this.#v8 === undefined || this.#v8.getHeapStatistics().used_heap_size <= most) return false;
-    // The young generation has room of its own.
+    // Exclude the young generation, which has its own capacity.
     const spaces = this.#v8.getHeapSpaceStatistics().filter(({ space_name }) => space_name !== 'new_space');
     return spaces.reduce((sum, { space_used_size }) => sum + space_used_size, 0) > most;
   }
@@ -84,5 +84,5 @@ class ProcessMemory implements Memory {
 
 let memory: ProcessMemory | undefined;
 
-/** One for all nodes of the process. */
+/** Returns the memory monitor that all nodes of the process share. */
 export const processMemory = (): Memory => (memory ??= new ProcessMemory());

@@ -16,28 +16,28 @@ export type QueryOf<Client> = Client extends { query(query: infer Asked, ...rest
   ? (query: Asked) => Answer
   : never;
 
-/** The state of groups, as far as one node knew it. */
+/** The state of groups as recovered from one node's data. */
 export interface ReadData extends Origin {
-  /** How far the group's state goes, and what is known to be missing. */
+  /** Returns a report of how far the group's state reaches, and which data is known to be missing. */
   extractOf(group: GroupLike<unknown>): Extract;
-  /** Queries the state. Throws what the state machine throws. */
+  /** Returns a function that queries the group's state. That function rethrows the state machine's errors. */
   queryOf<Client>(group: Group<Client>): QueryOf<Client>;
-  /** The same for `replicated({ … })`: the function takes the name of a read and its argument. */
+  /** Returns a query function for a `replicated({ … })` value. It takes the name of a read and its argument. */
   queryOf<Client>(value: FollowedValue<Client>): NamedQueryOf<CallsIn<Client>>;
   /** Deactivates the injected services of the state machines, and deletes their temporary directories. Needed only if there are any. */
   close(): Promise<void>;
 }
 
 /**
- * Reads the data of one node, without starting it or changing anything: the state of each group, as far as this node had it. Use it when
- * the other nodes are lost for good. The last commands may never have been acknowledged: see `unproven`. Rejects with `StorageError` or
- * `ConfigurationError`.
+ * Reads one node's data offline, without starting the node or changing anything, and returns the state of each group as far as that node
+ * had it. Use this when the other nodes are permanently lost. The last commands may never have been acknowledged; see `unproven`. Rejects
+ * with `StorageError` or `ConfigurationError`.
  *
  *     const data = await readData(fileCopy({ directory: './data/c' }), counters);
  *     data.queryOf(counters)('total');
  */
 export const readData = async (copy: DataCopy, ...parts: readonly Part[]): Promise<ReadData> => {
-  // Which other nodes there were makes no difference to reading one node's votes.
+  // The original topology is irrelevant for reading a single node's votes.
   const identityOf = ({ cluster, node }: LeftData) => ({ self: node, cluster, topology: colocated([node]) });
   const scope = new Scope(parentAmong(parts));
   const gathered = await gather(scope, [copy], identityOf, parts, 'read', () => {}).catch(async (error) => {

@@ -4,10 +4,10 @@ import type { LogClient, QueryOptions, SubmitOptions } from '../replication/clie
 import type { Group } from '../wiring/group.js';
 import type { OffersClient } from './node.js';
 
-/** A call of a replicated value, as its log has it. */
+/** A call of a replicated value, in the form stored in its log. */
 export type NamedCall = readonly [name: string, argument?: unknown];
 
-/** The names of the reads among the calls of a replicated value, by their options. */
+/** The names of a replicated value's reads, which are recognized by the type of their options. */
 type ReadsOf<Calls> = {
   [Name in keyof Calls]: Calls[Name] extends (argument: never, options?: infer Options) => unknown
     ? keyof QueryOptions extends keyof NonNullable<Options>
@@ -16,7 +16,7 @@ type ReadsOf<Calls> = {
     : never;
 }[keyof Calls];
 
-/** What is told of these calls: the name, and the argument. */
+/** The `[name, argument]` tuples that represent the calls in `Names`. */
 type Told<Calls, Names extends keyof Calls> = {
   [Name in Names & string]: Calls[Name] extends (...given: infer Given) => unknown
     ? undefined extends Given[0]
@@ -29,14 +29,14 @@ type AnswerOf<Calls, Names extends keyof Calls> = {
   [Name in Names]: Calls[Name] extends (...given: never) => Promise<infer Answer> ? Answer : never;
 }[Names];
 
-/** The client of the log of a replicated value, where changes have the types of the calls. */
+/** The log client of a replicated value, whose change feed is typed by the value's calls. */
 export type ReplicatedLog<Calls> = TypedChanges<Calls, Exclude<keyof Calls, ReadsOf<Calls>>, ReadsOf<Calls>> &
   LogClient<NamedCall, unknown, NamedCall, unknown>;
 
 interface TypedChanges<Calls, Commands extends keyof Calls, Reads extends keyof Calls> {
-  /** As `LogClient.changes`. */
+  /** Typed form of `LogClient.changes`. */
   changes(options?: ChangesOptions): Changes<Told<Calls, Commands>, AnswerOf<Calls, Commands>, Told<Calls, Reads>, AnswerOf<Calls, Reads>>;
-  /** As `LogClient.changes$`. */
+  /** Typed form of `LogClient.changes$`. */
   changes$(
     options?: ChangesOptions,
   ): Observable<Change<Told<Calls, Commands>, AnswerOf<Calls, Commands>> | ChangedState<Told<Calls, Reads>, AnswerOf<Calls, Reads>>>;
@@ -84,7 +84,10 @@ export interface ValueLog<Calls> extends Pick<LogClient, 'position' | 'upgrade' 
   changes$(options?: ChangesOptions): Observable<ValueChange<Calls> | ValueState<Calls>>;
 }
 
-/** What `node.of(replicated({ … }))` returns: the commands and reads by name, and each member of the group's client whose name they do not use. */
+/**
+ * The client that `node.of(replicated({ … }))` returns: the commands and reads by name, plus each member of the group's client whose name
+ * they do not use.
+ */
 export type ValueClient<Calls> = [keyof Calls] extends [never]
   ? Calls
   : Calls & Omit<ValueLog<Calls>, keyof Calls> & { readonly '~calls'?: Calls };
@@ -92,11 +95,14 @@ export type ValueClient<Calls> = [keyof Calls] extends [never]
 /** The commands and reads of a client. The property `~calls` exists only as a type. */
 export type CallsIn<Client> = '~calls' extends keyof Client ? Exclude<Client['~calls'], undefined> : Client;
 
-/** The group of a replicated value, for whoever follows it: `node.of(logOf(ledger)).changes()` tells commands and results with their types. */
+/**
+ * Returns the group of a replicated value, for consumers of its change feed: `node.of(logOf(ledger)).changes()` yields typed commands and
+ * results.
+ */
 export const logOf = <Client>({ group }: FollowedValue<Client>): Group<ReplicatedLog<CallsIn<Client>>> =>
   group as Group<ReplicatedLog<CallsIn<Client>>>;
 
-/** What `replicated` and `sqlite` return. */
+/** The part that `replicated` and `sqlite` return. */
 export interface FollowedValue<Client> extends OffersClient<Client> {
   readonly group: Group<LogClient<NamedCall, unknown, NamedCall, unknown>>;
 }

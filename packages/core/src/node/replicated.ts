@@ -29,44 +29,49 @@ type None = Record<never, never>;
 /** The functions of a replicated value. */
 interface ReplicatedFunctions<State, Changes, Asked, Reads> {
   /**
-   * By name, what changes the value in place, and returns the caller's answer. Each runs at every replica, and must come to the same there: no clock but
-   * `time`, no chance but `random`, no `await`.
+   * Named functions that mutate the value in place and return the caller's result. Each runs on every replica, so it must be deterministic:
+   * no clock except `time`, no randomness except `random`, and no `await`.
    */
   readonly commands: Changes & Commands<State> & IfAny<Reads, NoPromises<Changes, NoAsyncCommand>>;
-  /** By name, what answers from the value, which it cannot change. */
+  /** Named functions that compute an answer from the value, which they cannot modify. */
   readonly reads?: Reads & Readers<State> & NoPromises<Reads, NoAsyncRead>;
   /** @deprecated Use `reads`: its type makes the value read-only. */
   readonly queries?: Asked & Queries<State> & IfAny<Reads, 'give "reads" instead of "queries"'>;
 }
 
-/** Programs that know nothing of `reads` are judged as they always were. */
+/** Applies the constraint `Then` only if `reads` is given, so that programs that do not use `reads` keep type-checking. */
 type IfAny<Reads, Then> = [keyof Reads] extends [never] ? unknown : Then;
 
-/** What `replicated` takes: the first value, and the functions that change and read it. */
+/** Options of `replicated`: the initial value, and the functions that change and read it. */
 export interface ReplicatedOptions<State, Changes, Asked, Reads = None> extends ReplicatedFunctions<State, Changes, Asked, Reads> {
-  /** The name of its group, which each replicated thing of a deployment needs for itself; by default `replicated`. */
+  /** The name of the value's group, which must be unique within the deployment. Defaults to `replicated`. */
   readonly name?: string;
-  /** An object or an array of plain data. */
+  /** The initial value: an object or an array of plain data. */
   readonly initial: State;
-  /** By default `multiPaxos()`. */
+  /** The consensus protocol. Defaults to `multiPaxos()`. */
   readonly protocol?: ProtocolPart<ReplicatesStateMachine>;
 }
 
-/** A later version: it goes on from the value of the version before, and has the name and the protocol of that unless it says others. */
+/**
+ * Options for a later version of a replicated value. It continues from the previous version's value, and inherits that version's name and
+ * protocol unless it overrides them.
+ */
 export interface NextReplicatedOptions<Before, State, Changes, Asked, Reads = None>
   extends ReplicatedFunctions<State, Changes, Asked, Reads> {
-  /** As for `state`. (`docs/upgrade-your-application.md`) */
+  /** The version number, an integer above that of the previous version, as for `state`. (`docs/upgrade-your-application.md`) */
   readonly version: NextVersion<unknown, never>['version'];
   readonly before: HasVersions<Before>;
   readonly inForce?: NonNullable<NextVersion<unknown, never>['inForce']>;
-  /** Returns the value for the new commands, made of a copy of the old one. It must come to the same at every node. */
+  /**
+   * Converts a copy of the old value into the value for the new commands. Must be deterministic, so that every node gets the same result.
+   */
   migrate(before: Before): State;
   readonly initial?: never;
   readonly name?: string;
   readonly protocol?: ProtocolPart<ReplicatesStateMachine>;
 }
 
-/** What a later version needs of the one before. */
+/** The properties that a later version needs from the previous one. */
 interface HasVersions<State> {
   readonly group: Group<LogClient<NamedCall, unknown, NamedCall, unknown>>;
   readonly commands: readonly string[];
@@ -74,7 +79,7 @@ interface HasVersions<State> {
   readonly machine: HasState<State>;
 }
 
-/** A call takes the argument that its function takes after the value, if there is one. */
+/** The parameters of a call: its function's argument (the one after the value), if there is one, followed by options. */
 type Given<Argument, Options> = undefined extends Argument
   ? [argument?: Argument, options?: Options]
   : [argument: Argument, options?: Options];
@@ -84,9 +89,10 @@ export interface CommandCall<Argument, Result> {
   /**
    * Executes the command exactly once, and resolves with its result.
    *
-   * @throws `RefusedError`: it did not happen, and never will (`OverloadedError`: a queue was full).
-   * @throws `UnknownOutcomeError`: it may have happened, or may still happen. Its `retry()` asks again, and executes nothing twice.
-   * @throws `ResultWithheldError`: it happened, but its result cannot be sent.
+   * @throws `RefusedError`: the command was not executed, and never will be (`OverloadedError`: a queue was full).
+   * @throws `UnknownOutcomeError`: the command may have been executed, or may still be. The error's `retry()` asks again, and never
+   * executes it twice.
+   * @throws `ResultWithheldError`: the command was executed, but its result cannot be sent.
    * @throws `StoppedError`: the node is stopping, or has failed.
    */
   // biome-ignore lint/style/useShorthandFunctionType: editors show the comment of the signature beside each call.
@@ -96,10 +102,10 @@ export interface CommandCall<Argument, Result> {
 /** A read of a replicated value, as its callers see it. */
 export interface ReadCall<Argument, Result> {
   /**
-   * Reads the value, and changes nothing.
+   * Reads the value without changing it.
    *
-   * @throws `RefusedError`: no answer came in time.
-   * @throws `QueryError`: the function threw, or its answer is no data.
+   * @throws `RefusedError`: no answer arrived in time.
+   * @throws `QueryError`: the read function threw, or its result is not serializable.
    * @throws `StoppedError`: the node is stopping, or has failed.
    */
   // biome-ignore lint/style/useShorthandFunctionType: editors show the comment of the signature beside each call.
@@ -109,20 +115,20 @@ export interface ReadCall<Argument, Result> {
 type Command<Run> = Run extends (value: never, ...rest: infer Rest) => infer Result ? CommandCall<Rest[0], Result> : never;
 type Read<Run> = Run extends (value: never, ...rest: infer Rest) => infer Result ? ReadCall<Rest[0], Result> : never;
 
-/** A function of `reads`, as its caller sees it. */
+/** A function of `reads` as its caller sees it: the result is the caller's own copy. */
 type Copying<Run> = Run extends (...given: infer Given) => infer Answer ? (...given: Given) => OwnCopy<Answer> : never;
 
-/** The calls of a replicated value, by their names. They end as `submit` and `query` of a group do. */
+/** The calls of a replicated value, by name. They resolve and reject like a group's `submit` and `query`. */
 export type CallsOf<Changes, Asked, Reads = None> = { readonly [Name in keyof Changes]: Command<Changes[Name]> } & {
   readonly [Name in keyof Asked]: Read<Asked[Name]>;
 } & { readonly [Name in keyof Reads]: Read<Copying<Reads[Name]>> };
 
-/** A value whose commands and queries are functions with names: a part, and what `node.of` takes. */
+/** A replicated value whose commands and queries are named functions. It is a part of a node, and `node.of` returns its client. */
 export class Replicated<Client, State = unknown> extends ContainerModule implements OffersClient<Client>, HasVersions<State> {
   readonly #clients = new WeakMap<Node, Client>();
 
   constructor(
-    /** For what concerns the group as a whole, such as `node.of(part.group).submit$`. */
+    /** The underlying group, for group-level operations such as `node.of(part.group).submit$`. */
     readonly group: Group<LogClient<NamedCall, unknown, NamedCall, unknown>>,
     readonly commands: readonly string[],
     private readonly queries: readonly string[],
@@ -150,16 +156,18 @@ export class Replicated<Client, State = unknown> extends ContainerModule impleme
 const named = (name: string, argument: unknown): NamedCall => (argument === undefined ? [name] : [name, argument]);
 
 /**
- * A replicated value whose commands and reads are called by their names: `node.of(part).claim({ tenant })`. Or a later version of one: commands that the
- * version before does not have are refused until all nodes know this one. Further parts are those of its group. Throws `ConfigurationError`
- * (`BAD_STATE_MACHINE`, `BAD_VERSION`).
+ * Defines a replicated value whose commands and reads are called by name: `node.of(part).claim({ tenant })`. Can also define a later
+ * version of such a value; commands that the previous version lacks are then refused until all nodes know the new version. Any further
+ * parts are added to the value's group. Throws `ConfigurationError` (`BAD_STATE_MACHINE`, `BAD_VERSION`).
  */
 export function replicated<State, Changes, Asked = None, Reads = None, Before = unknown>(
   options: ReplicatedOptions<State, Changes, Asked, Reads> | NextReplicatedOptions<Before, State, Changes, Asked, Reads>,
   ...parts: ContainerModule[]
 ): Replicated<ValueClient<CallsOf<Changes, Asked, Reads>>, State>;
-/** The same, for later versions that name their types. */
-// It takes the first version, too, since some compilers tell what is wrong by the last overload alone.
+/**
+ * Defines a later version of a replicated value. This overload is for callers that give the type arguments explicitly, with `Before` first.
+ */
+// This overload also accepts a first version, because some compilers report errors against the last overload only.
 export function replicated<Before, State, Changes, Asked = None, Reads = None>(
   options: ReplicatedOptions<State, Changes, Asked, Reads> | NextReplicatedOptions<Before, State, Changes, Asked, Reads>,
   ...parts: ContainerModule[]
@@ -201,7 +209,10 @@ export function replicated(given: object = {}, ...parts: ContainerModule[]): Rep
   return new Replicated(group(name, protocol, machine, ...parts), Object.keys(commands), Object.keys(readers), protocol, machine);
 }
 
-/** Finds functions by name. Using a decoded string as a property key is slow, so the last name is kept in the form that the engine has interned. */
+/**
+ * Returns a lookup of functions by name. Using a decoded string as a property key is slow, so the last name is cached in the form that the
+ * engine has interned.
+ */
 const lookupIn = <Run>(functions: Readonly<Record<string, unknown>>, what: string): ((name: string) => Run) => {
   const keys = new Map(Object.keys(functions).map((key) => [key, key]));
   let last: string | undefined;
@@ -215,7 +226,7 @@ const lookupIn = <Run>(functions: Readonly<Record<string, unknown>>, what: strin
   };
 };
 
-/** Throws `ConfigurationError` (`BAD_VERSION`). */
+/** Validates the `before` option. Throws `ConfigurationError` (`BAD_VERSION`). */
 const checkBefore = (given: object): void => {
   if (!('before' in given)) return checkFirst(given);
   const { before } = given;
@@ -226,10 +237,10 @@ const checkBefore = (given: object): void => {
   );
 };
 
-/** What people write instead of an option, such as what `state` calls it. */
+/** Common wrong option names, such as the ones that `state` uses, mapped to the correct names. */
 const MISNAMED = { command: 'commands', apply: 'commands', read: 'reads', query: 'reads' } as const;
 
-/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) for options that would be ignored. */
+/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) for misnamed options, which would otherwise be ignored. */
 const checkNames = (given: object): void => {
   for (const [name, right] of Object.entries(MISNAMED))
     if (name in given && !(right in given))
@@ -239,7 +250,7 @@ const checkNames = (given: object): void => {
       );
 };
 
-/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`). */
+/** Validates the initial value, the commands and the reads. Throws `ConfigurationError` (`BAD_STATE_MACHINE`). */
 const check = (initial: unknown, commands: unknown, readers: 'reads' | 'queries', given: unknown): void => {
   const refuse = (what: string): never => {
     throw new ConfigurationError('BAD_STATE_MACHINE', `replicated({ … }): ${what}`);
@@ -254,7 +265,7 @@ const check = (initial: unknown, commands: unknown, readers: 'reads' | 'queries'
     for (const [name, run] of Object.entries(functions as object)) {
       if (typeof run !== 'function') refuse(`${kind}.${name} is ${typeof run}; it must be a function`);
       refuseAsync(`replicated({ … }): ${kind}.${name}`, run, kind === 'commands' ? 'command' : 'read');
-      // What has it is taken for a promise.
+      // A client with a `then` method would be mistaken for a promise.
       if (name === 'then') refuse(`${kind} cannot be called "then"; give it another name`);
       if (kind === readers && Object.hasOwn(commands as object, name))
         refuse(`${name} is a command and a ${readers === 'reads' ? 'read' : 'query'}; give each its own name`);

@@ -2,32 +2,32 @@ import { type Observable, Subject } from 'rxjs';
 import type { Logger } from '../actor/logger.js';
 import type { NodeEvent } from './node.js';
 
-/** The most different reasons that are reported. All are counted. */
+/** Max number of distinct reasons that are reported. The counters still include all occurrences. */
 const MAX_TOLD = 100;
-/** ms for which a group may be unable to decide before that is reported: elections take less. */
+/** Time in ms for which a group must be unavailable before that is reported. Elections take less. */
 const PATIENCE = 3_000;
-/** ms until the second report. Each further pause is twice as long, up to the longest. */
+/** Time in ms between the first and the second report of an outage. Each later interval doubles, up to `LONGEST_PAUSE`. */
 const PAUSE = 30_000;
 const LONGEST_PAUSE = 600_000;
-/** The most lines in the log about outages at once. */
+/** Max number of log lines about outages per check. */
 const MAX_LINES = 5;
 
 interface Outage {
   readonly since: number;
   reason: string;
   told: boolean;
-  /** When to report it again. */
+  /** Time at which the next report of this outage is due. */
   next: number;
   pause: number;
 }
 
-/** Reports to the operator of a node: events for programs, and lines in the log for people. */
+/** Reports to a node's operator: emits events for programs, and writes rate-limited log lines for people. */
 export class Reports {
   readonly #events$ = new Subject<NodeEvent>();
   readonly #told = new Set<string>();
   readonly #outages = new Map<string, Outage>();
   readonly #lines: string[] = [];
-  /** When the log may have the next line about a leader that does not answer. */
+  /** Earliest time for the next log line about an unresponsive leader. */
   #tellAgain = Number.NEGATIVE_INFINITY;
 
   readonly events$: Observable<NodeEvent> = this.#events$;
@@ -38,20 +38,20 @@ export class Reports {
     this.#events$.next(event);
   }
 
-  /** Reports what somebody must see to. */
+  /** Emits an event that needs an operator's attention, and logs it as a warning. */
   warn(event: NodeEvent & { readonly reason: string }): void {
     this.#events$.next(event);
     this.logger.warn(event.reason);
   }
 
-  /** Reports something that may go on for long, once for each reason. */
+  /** Reports a condition that may persist for a long time, once per distinct reason. */
   once(event: string, reason: string): void {
     if (!this.#isNew(reason)) return;
     this.#events$.next({ event, reason });
     this.logger.warn(`${event}: ${reason}`);
   }
 
-  /** An event of a role. Of what many roles and groups say at once the log has one line. */
+  /** Emits a role's event. If many roles and groups report the same problem at once, it is logged only once. */
   notice(event: NodeEvent, now: number): void {
     this.#events$.next(event);
     const { reason } = event;
@@ -69,8 +69,8 @@ export class Reports {
   }
 
   /**
-   * Called from time to time for each group. `obstacle`: why nothing can be decided in it, if so. That is reported after some seconds,
-   * again when the reason changes, at growing intervals while it lasts, and when it is over.
+   * Tracks a group's availability; called periodically for each group. `obstacle` is the reason why the group is unavailable, if it is. An
+   * outage is reported after a few seconds, again when its reason changes, at growing intervals while it lasts, and when it ends.
    */
   look(group: string, obstacle: string | undefined, now: number): void {
     const outage = this.#outages.get(group);
@@ -90,7 +90,7 @@ export class Reports {
     }
   }
 
-  /** Called after some groups were looked at: of many outages at once the log tells a few, and how many more there are. */
+  /** Flushes the log lines after a round of `look` calls. Of many simultaneous outages, it logs a few and the number of the rest. */
   looked(): void {
     const lines = this.#lines.splice(0);
     for (const line of lines.slice(0, MAX_LINES)) this.logger.warn(line);

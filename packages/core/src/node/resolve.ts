@@ -12,7 +12,7 @@ const unresolvable = (subject: string, thrown: unknown): Error => {
   return new ConfigurationError('MISSING_PART', `${subject} cannot be put together: ${cause.message}${remedy}`, { cause });
 };
 
-/** Runs steps that resolve `subject`. Throws `ConfigurationError`. */
+/** Runs steps that resolve `subject`, and converts their errors to `ConfigurationError`. */
 export function* explained<T>(subject: string, steps: Steps<T>): Steps<T> {
   try {
     return yield* steps;
@@ -33,8 +33,9 @@ export const get = <T>(container: Container, token: ServiceIdentifier<T>): T => 
 };
 
 /**
- * Returns a promise only if the binding is async or fails. Inversify's `get` would throw and leave that promise unhandled, and its `getAsync` always returns
- * one; but a binding that depends on the token is called synchronously if it can be.
+ * Resolves a dependency, and returns a promise only if the binding is async or fails. Inversify's `get` would throw and leave that promise
+ * unhandled, and its `getAsync` always returns a promise. However, a binding that depends on the token is called synchronously where
+ * possible, so this uses one as a probe.
  */
 const getEagerly = <T>(container: Container, dependency: { serviceIdentifier: ServiceIdentifier; isMultiple?: true }): T | Promise<T> => {
   const found: T[] = [];
@@ -44,7 +45,7 @@ const getEagerly = <T>(container: Container, dependency: { serviceIdentifier: Se
   return found.length > 0 ? (found[0] as T) : resolving.then(() => found[0] as T);
 };
 
-/** As `get`, for a binding that may be async. */
+/** Resolves a part like `get`, but allows an async binding. */
 export const resolve = <T>(container: Container, token: ServiceIdentifier<T>): Steps<T> =>
   explained(
     ANY_PART,

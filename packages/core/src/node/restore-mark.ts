@@ -2,21 +2,22 @@ import { StorageError } from '../errors.js';
 import type { Recovered } from '../storage/storage.js';
 
 /**
- * The key of the record that says whether the storage's data were restored, or are still being restored. No role has it: keys of roles
- * have a slash.
+ * Storage key of the record that marks a restore as in progress or complete. It cannot collide with a role's key, since these contain a
+ * slash.
  */
 export const RESTORE_ROLE = 'restored';
 
+/** The restore marker's value while the restore is in progress. */
 export const UNDER_WAY = Uint8Array.of(0);
 export const DONE = Uint8Array.of(1);
 
-/** Whether a restore has not finished: then only some of the data are there. */
+/** True if a restore was started but not finished, so the data is incomplete. */
 export const isHalfRestored = ({ roles }: Pick<Recovered, 'roles'>): boolean => {
   const mark = roles.get(RESTORE_ROLE);
   return mark !== undefined && [...(mark.checkpoint ?? []), ...mark.records].at(-1)?.[0] !== DONE[0];
 };
 
-/** Throws `StorageError` (`HALF_RESTORED`). */
+/** Throws `StorageError` (`HALF_RESTORED`) if the data is from an unfinished restore. */
 export const refuseHalfRestored = (node: string, recovered: Recovered): void => {
   if (isHalfRestored(recovered))
     throw new StorageError(

@@ -17,33 +17,34 @@ import { gather, type Origin } from './gather.js';
 import { resolve } from './resolve.js';
 import { DONE, isHalfRestored, RESTORE_ROLE, UNDER_WAY } from './restore-mark.js';
 
-/** What `restoreNode` takes. */
+/** Options of `restoreNode`. */
 export interface RestoreOptions extends NodeOptions {
-  /** The name of the new cluster. It must differ from that of the copies. */
+  /** The name of the new cluster. It must differ from the cluster name in the copies. */
   readonly name: string;
-  /** Called before each copy is read, and before each group is written. */
+  /** Progress callback, called before each copy is read and before each group is written. */
   readonly tell?: (progress: { readonly reading: string } | { readonly writing: string }) => void;
   /**
-   * Called with what was found, before anything is written: to ask somebody whether that is enough. If it is false, `restoreNode` rejects with
-   * `ConfigurationError` (`NOT_CONFIRMED`).
+   * Called with the recovered state's summary before anything is written, so that an operator can decide whether it is sufficient. If it
+   * returns false, `restoreNode` rejects with `ConfigurationError` (`NOT_CONFIRMED`).
    */
   readonly confirm?: (found: Restored) => boolean | Promise<boolean>;
 }
 
-/** What was restored. */
+/** A summary of the restored data. */
 export interface Restored extends Origin {
-  /** By group. */
+  /** The recovery report of each group, by name. */
   readonly groups: ReadonlyMap<string, Extract>;
 }
 
 /**
- * Makes the data of the first node of a new cluster, from copies of an old one's data. Give copies of as many nodes as you have, made at
- * any time; they are only read. The other nodes begin empty, and catch up from this one.
+ * Disaster recovery: creates the data of the first node of a new cluster from copies of an old cluster's data. Pass copies of as many nodes
+ * as you have, made at any time; they are only read. The other nodes start empty, and catch up from this one.
  *
- * Never start nodes on the copies themselves: two of them may both lack what the third knows. With copies of a majority, everything that
- * was acknowledged before the first copy was made is restored; of later commands, some may be.
+ * Never start nodes on the copies themselves: two of them may both lack commands that the third has. With copies of a majority, every
+ * command that was acknowledged before the first copy was made is restored; some later commands may be too.
  *
- * `parts`: the groups, and the parts that bind their services. Rejects with `ConfigurationError` or `StorageError`. After a failure or an interruption, call it again on the same storage.
+ * `parts` are the groups, and the parts that bind their services. Rejects with `ConfigurationError` or `StorageError`. After a failure or
+ * an interruption, call it again on the same storage.
  *
  *     await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, fileStorage({ directory: './data/a' }), counters);
  */
@@ -115,7 +116,7 @@ const write = async (
     const recovered = await done(storage.open({ node, cluster, newGeneration: randomHex(systemRandom(), 16) }));
     if (recovered === undefined) throw new StorageError('STORAGE_FAILED', 'the storage opened without telling what it holds');
     refuseOtherData(recovered, node, checkpoints);
-    // Until the restore is marked as finished, no node starts on these data.
+    // Write the marker first, so that no node starts on this data until the restore is marked as complete.
     await done(storage.append([{ role: RESTORE_ROLE, bytes: UNDER_WAY }]));
     for (const [role, state] of checkpoints) {
       writing(role);

@@ -5,25 +5,25 @@ import { LOGGER } from '../wiring/tokens.js';
 import { closeAll$ } from './close-all.js';
 import type { Node } from './node.js';
 
-/** What runs beside a node for as long as that does, such as a port for operators. It knows the node by its public interface alone. */
+/** A component that runs alongside a node for the node's lifetime, such as an admin port. It uses only the node's public interface. */
 export interface Service {
-  /** Called before the node opens its data, which may take long. If it fails, so does the start of the node. */
+  /** Called before the node opens its storage, which may take a long time. If this fails, the node's start fails too. */
   start(): ObservableInput<unknown>;
   /**
-   * Called first when somebody stops the node (`RunningNode.stop`), while it still serves: the time to give back what others wait for. The node
-   * goes on with its end when this is done, so it must not last.
+   * Called first in a graceful stop (`RunningNode.stop`), while the node still serves. Use it to release resources that others are waiting
+   * for. The shutdown waits for it, so it must finish quickly.
    */
   leave?(): ObservableInput<unknown>;
-  /** Called when the node stops or fails, also after a `start` that failed or is not done. It leaves nothing open. */
+  /** Called when the node stops or fails, even if `start` failed or has not finished. Must close all of the service's resources. */
   stop(): ObservableInput<unknown>;
 }
 
 type CreateService = (node: Node) => Service;
 
-/** The services of a deployment. */
+/** Token under which a deployment's services are bound. */
 export const SERVICE = Symbol.for('@synod/core/service') as ServiceIdentifier<CreateService>;
 
-/** A service as a part of a node. `create` is called when the node starts. */
+/** Wraps a service as a part of a node. `create` is called when the node starts. */
 export const service = (create: (node: Node, logger: Logger) => Service): ContainerModule =>
   new ContainerModule(({ bind }) => {
     bind(SERVICE).toResolvedValue(
@@ -34,7 +34,7 @@ export const service = (create: (node: Node, logger: Logger) => Service): Contai
     );
   });
 
-/** All services of a node. */
+/** Starts and stops all services of a node. */
 export class Services {
   #running: readonly Service[] = [];
 

@@ -8,23 +8,23 @@ import { checkOptions, groupsNamed, type LeadingNode, rolesThat } from './leadin
 import { askEverywhere$ } from './threads/ask-everywhere.js';
 import type { GroupThreads } from './threads/group-threads.js';
 
-/** What `skip` of a node takes. */
+/** Options of `node.skip`. */
 export interface SkipOptions {
   readonly group: string;
-  /** As the group's status shows it in `quarantined`. */
+  /** The slot of the batch, as shown in `quarantined` in the group's status. */
   readonly slot: number;
   /**
-   * The positions in the batch, from 0, of the commands to cancel; the others take effect. The node first tries these on a copy of the
-   * state, and hangs again if one of them is at fault. By default it cancels the commands that throw, or else the whole batch.
+   * Zero-based positions in the batch of the commands to cancel; the others take effect. The node first tries the remaining commands on a
+   * copy of the state, and hangs again if one of them is at fault. By default it cancels the commands that throw, or else the whole batch.
    */
   readonly commands?: readonly number[];
-  /** Skip it even if a replica that does not answer may have executed it. */
+  /** True to skip the batch even if an unreachable replica may have executed it. */
   readonly force?: boolean;
-  /** ms within which the log must have recorded the skip; by default 10,000. */
+  /** Max time in ms for the log to record the skip. Defaults to 10,000. */
   readonly deadline?: number;
 }
 
-/** The same in the form in which threads are asked. */
+/** `SkipOptions` in the form that is sent to worker threads. */
 interface Question extends Omit<SkipOptions, 'group'> {
   readonly groups?: readonly string[];
 }
@@ -47,7 +47,7 @@ export const skip$ = (node: LeadingNode, threads: GroupThreads | undefined, opti
     return askEverywhere$(node, threads, 'skip', skipInThread$, { ...rest, groups: [group] });
   }).pipe(map(() => undefined));
 
-/** Emits the group, with the slot that was skipped. */
+/** Skips a quarantined batch of a group in this thread. Emits a map from the group to the skipped slot. */
 export const skipInThread$ = (node: LeadingNode, question: object): Observable<ReadonlyMap<string, number>> =>
   defer(() => {
     const { groups, slot, commands, force = false, deadline = DEFAULT_DEADLINE_MS } = question as Question;

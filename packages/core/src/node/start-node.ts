@@ -7,8 +7,9 @@ import type { NodeEvent, RunningNode } from './node.js';
 import { nodeScopeOf } from './parts.js';
 
 /**
- * Composes a node of its parts and starts it. Modules and bindings may be async. Rejects with `ConfigurationError` if the parts do not fit, with `StorageError` if the data
- * are not this node's, or with the error of the transport or of whatever else stops the node so soon. Then nothing is left open.
+ * Creates a node from its parts and starts it. Modules and bindings may be async. Rejects with `ConfigurationError` if the parts do not fit
+ * together, with `StorageError` if the stored data does not belong to this node, or with the error of the transport or of any other failure
+ * during startup. After a rejection, nothing is left open.
  */
 export const startNode = async (options: NodeOptions | JoinOptions, ...parts: ContainerModule[]): Promise<RunningNode> => {
   const scope = nodeScopeOf(parts);
@@ -22,11 +23,11 @@ export const startNode = async (options: NodeOptions | JoinOptions, ...parts: Co
     unclaimReplicas(scope);
     throw error;
   });
-  // Nobody can subscribe to its events yet. Whoever does so at once when this has resolved hears these, too.
+  // The caller cannot subscribe to events yet. Buffer them, and replay them to subscribers that attach right after this function resolves.
   const early: NodeEvent[] = [];
   const all$ = node.events$;
   const hearing = all$.subscribe((event) => early.push(event));
-  // Before anybody can ask it for data that may be another cluster's.
+  // Check the cluster id with a peer before callers can read data that may belong to another cluster.
   await node.met();
   timer(0).subscribe(() => {
     hearing.unsubscribe();

@@ -13,9 +13,9 @@ import { FrameOutbox } from './frame-outbox.js';
 import type { ResolvedGroup } from './parts.js';
 import type { Reports } from './reports.js';
 
-/** ms for which a refused frame may be the reason why nothing is decided. */
+/** Time in ms for which a rejected frame is reported as a possible cause of unavailability. */
 const REFUSAL_LASTS = 10_000;
-/** ms between two answers to those who have reached the wrong node. */
+/** Min interval in ms between replies to senders that have reached the wrong node. */
 const ANSWERS_EVERY = 100;
 
 interface Refusal {
@@ -23,7 +23,10 @@ interface Refusal {
   readonly detail: string;
 }
 
-/** The frames between this node and others: it hands them over in both directions, and knows who is connected and what was lost and why. */
+/**
+ * Routes frames between this node's actors and the transport, in both directions. Tracks which peers are connected, and which frames were
+ * dropped and why.
+ */
 export class Traffic {
   readonly peers: Record<string, 'connected' | 'disconnected'> = {};
   readonly whyDisconnected: Record<string, string> = {};
@@ -41,7 +44,7 @@ export class Traffic {
     private readonly tracer: Tracer,
   ) {}
 
-  /** To other nodes. */
+  /** Creates the outbox for messages to other nodes. */
   outbox(codec: FrameCodec): Outbox {
     return new FrameOutbox(
       this.transport,
@@ -51,12 +54,12 @@ export class Traffic {
     );
   }
 
-  /** Why this node refused a frame, if it did so lately, and something is wrong with that. */
+  /** The reason why this node recently rejected a frame, if that rejection indicates a real problem. */
   get refusal(): string | undefined {
     return this.#lately(this.#lastRefusal);
   }
 
-  /** The same; or else to whom it was not introduced lately, as is usual with new nodes and clients for a moment. */
+  /** `refusal`, or else the reason for a recently failed introduction, which is briefly normal for new nodes and clients. */
   get unheard(): string | undefined {
     return this.refusal ?? this.#lately(this.#lastUnknown);
   }
@@ -65,29 +68,29 @@ export class Traffic {
     return this.scheduler.now() - at < REFUSAL_LASTS ? detail : undefined;
   }
 
-  /** From now on it knows who is connected. */
+  /** Starts tracking the transport's connection status. */
   watch(): Subscription {
     return this.transport.status$.subscribe((status) => this.#changed(status));
   }
 
-  /** As `ActorContext.lostAt`. */
+  /** Returns the time when the connection to `node` was last lost; implements `ActorContext.lostAt`. */
   lostAt(node: string): number | undefined {
     return this.#lostAt.get(node);
   }
 
-  /** `told` is called when the connection to a node is lost. */
+  /** Registers `told` to be called when the connection to a node is lost. */
   tellLost(told: (node: string) => void): void {
     this.#tellLost = told;
   }
 
-  /** The transport has forgotten that node. */
+  /** Drops the connection state of a node that the transport has forgotten. */
   forget(node: string): void {
     this.#lostAt.delete(node);
     delete this.peers[node];
     delete this.whyDisconnected[node];
   }
 
-  /** From now on `system` gets what other nodes send. */
+  /** Starts delivering messages from other nodes to `system`. */
   deliverTo(system: ActorSystem, codec: FrameCodec): Subscription {
     const deliver = (envelope: Envelope): void => {
       if (system.deliver(envelope)) return;
@@ -101,7 +104,10 @@ export class Traffic {
     return this.transport.inbound$.subscribe((frame) => codec.decode(frame, deliver, refuse));
   }
 
-  /** A stranger hears from this node only by an answer: what is sent to his name goes to the node that has it here. */
+  /**
+   * Replies with this node's introduction over the connection that the frame came from. That is the only way to reach a node of another
+   * cluster, because frames sent to its name go to this cluster's node of that name.
+   */
   #answer(node: string, codec: FrameCodec): void {
     const now = this.scheduler.now();
     if (now < this.#answersAgain) return;
@@ -120,7 +126,7 @@ export class Traffic {
         this.#tellLost(status.node);
       }
     }
-    // Where nodes come and go, that passes: it is a member no more, or has not told where it is yet.
+    // With dynamic addresses this drop is transient: the node is no longer a member, or has not advertised its address yet.
     if (status.status === 'dropped' && status.reason === 'unknown node' && this.transport.reach !== undefined) return;
     this.reports.tell({ event: 'transport', ...status });
   }
@@ -151,7 +157,7 @@ export class Traffic {
   }
 }
 
-/** The codec of this node's frames: which groups there are besides `builtIn`, and which messages each role takes. */
+/** Builds the codec for this node's frames, from the `builtIn` groups, the program's groups, and the messages that each role accepts. */
 export const codecOf = (
   { self, cluster }: NodeIdentity,
   addresses: AddressBook,
@@ -160,7 +166,7 @@ export const codecOf = (
   introductions: Introductions,
   handOn?: HandOn,
 ): FrameCodec => {
-  // Thousands of groups may have the same protocol, and share one list of what its roles take.
+  // Thousands of groups may use the same protocol, so they share one list of its roles' messages.
   const known: { readonly definitions: readonly RoleDefinition[]; readonly roles: GroupWire['roles'] }[] = [];
   const rolesOf = (definitions: readonly RoleDefinition[]): GroupWire['roles'] => {
     const before = known.find((each) => takeTheSame(each.definitions, definitions));

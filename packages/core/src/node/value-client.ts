@@ -29,7 +29,10 @@ const namedChanges = (changes: ReturnType<Log['changes']>): Changes<NamedCall, u
   },
 });
 
-/** The client of a replicated value: its calls, and the members of `log`. A call hides a member of the same name, and only calls are enumerable. */
+/**
+ * Builds the client of a replicated value from its calls and the members of `log`. A call hides a member of the same name, and only calls
+ * are enumerable.
+ */
 export const valueClient = (log: Log, calls: Readonly<Record<string, unknown>>): object => {
   const members: Log = {
     get position() {

@@ -5,12 +5,12 @@ import { IDENTITY_KEY } from '../identity/kept.js';
 import { BackupReader } from './backup-reader.js';
 
 /**
- * A backup that `node.backup()` made, for `restoreNode` and `readData`. `read` gives its bytes, in portions of any size: a stream of Node,
- * a promise of all of them, an array of portions. `label` names it in messages.
+ * Wraps a backup made by `node.backup()` for use with `restoreNode` and `readData`. `read` returns its bytes in chunks of any size: as a
+ * Node stream, a promise of all bytes, or an array of chunks. `label` names the backup in messages.
  *
  *     backupCopy('shop.backup', () => createReadStream('shop.backup'));
  *
- * Reading fails with `StorageError`: `NO_BACKUP` if it is something else, `BACKUP_VERSION` if another version of Synod made it,
+ * Reading fails with `StorageError`: `NO_BACKUP` if the data is not a backup, `BACKUP_VERSION` if another version of Synod made it,
  * `BACKUP_TRUNCATED` if its end is missing, `BACKUP_DAMAGED` if a checksum is wrong, `STORAGE_FAILED` if `read` fails.
  */
 export const backupCopy = (label: string, read: () => ObservableInput<Uint8Array>): DataCopy => ({

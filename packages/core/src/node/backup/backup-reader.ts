@@ -16,11 +16,11 @@ import {
   VERSION,
 } from './format.js';
 
-/** What a backup holds. */
+/** The decoded contents of a backup. */
 export interface Backup extends About {
-  /** The state of each group, in the pieces that its replica made. */
+  /** The state of each group, in the chunks that its replica produced. */
   readonly states: readonly (GroupState & { readonly pieces: readonly Uint8Array[] })[];
-  /** Which cluster it was; empty if that had no identity yet. */
+  /** The encoded founding set that identifies the source cluster; empty if the cluster had no identity yet. */
   readonly founding: Uint8Array;
 }
 
@@ -30,10 +30,10 @@ interface Head {
   readonly checksum: number;
 }
 
-/** Of the 12 characters at the beginning, so many may be wrong in what still counts as a damaged backup, and not as another file. */
+/** Max number of wrong bytes among the 12 magic bytes for a file to count as a corrupt backup rather than as some other file. */
 const MOST_WRONG = 4;
 
-/** Reads a backup from bytes that come in any portions. Throws `StorageError`. */
+/** Streaming parser for backups; accepts input in chunks of any size. Throws `StorageError`. */
 export class BackupReader {
   readonly #unread = new Unread();
   #checksum = 0;
@@ -42,10 +42,10 @@ export class BackupReader {
   #about: About | undefined;
   readonly #states: (GroupState & { readonly pieces: Uint8Array[] })[] = [];
   #fragments: Uint8Array[] = [];
-  /** What came last. */
+  /** The payload of the final `end` part, once it has been read. */
   #end: Uint8Array | undefined;
 
-  /** `label` names it in errors. */
+  /** `label` names the backup in error messages. */
   constructor(private readonly label: string) {}
 
   add(bytes: Uint8Array): this {
@@ -59,7 +59,7 @@ export class BackupReader {
     return this;
   }
 
-  /** All bytes have come. */
+  /** Returns the parsed backup. Call this after all bytes were added. */
   finish(): Backup {
     if (!this.#hasBegun) {
       const bytes = this.#unread.take(this.#unread.length) as Uint8Array;
@@ -88,7 +88,7 @@ export class BackupReader {
     this.#hasBegun = true;
   }
 
-  /** False if more bytes are needed for it. */
+  /** Parses the next part. Returns false if more input is needed. */
   #readPart(): boolean {
     if (this.#end !== undefined && this.#unread.length > 0) throw this.#damaged();
     if (this.#head === undefined) {
@@ -150,20 +150,20 @@ export class BackupReader {
   }
 }
 
-/** Bytes that have come, and were not taken yet. */
+/** A queue of bytes that were received but not yet consumed. */
 class Unread {
   readonly #portions: Uint8Array[] = [];
   length = 0;
-  /** How many were taken. */
+  /** Number of bytes consumed so far. */
   at = 0;
 
   add({ buffer, byteOffset, length }: Uint8Array): void {
-    // Portions may be Buffers of Node, which state machines must not find in their state.
+    // Chunks may be Node `Buffer`s, which must not end up in a state machine's state.
     if (length > 0) this.#portions.push(new Uint8Array(buffer, byteOffset, length));
     this.length += length;
   }
 
-  /** Undefined if there are fewer. */
+  /** Consumes `length` bytes. Returns undefined if fewer are available. */
   take(length: number): Uint8Array | undefined {
     if (length > this.length) return undefined;
     const taken: Uint8Array[] = [];

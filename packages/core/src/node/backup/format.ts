@@ -4,13 +4,13 @@ import { type Field, index, list, structure, text } from '../../encoding/fields.
 import { joined } from '../../encoding/joined.js';
 
 /**
- * A backup is a beginning, and then parts to the end:
+ * Version of the backup format. A backup is a header followed by parts:
  *
- *   beginning: the 12 characters `synod backup`, u32 version, u32 crc32 of these 16 bytes
- *   part:      u8 kind, u32 length, u32 crc32 of the payload, u32 crc32 of these 9 bytes, payload
+ *     header: the 12 characters `synod backup`, u32 version, u32 crc32 of these 16 bytes
+ *     part:   u8 kind, u32 length, u32 crc32 of the payload, u32 crc32 of these 9 bytes, payload
  *
- * The last checksum of a part continues that of the part before, or of the beginning. So that of the last part covers all there is, and a
- * part that is missing, doubled or from another backup is noticed at once. Numbers have their highest byte first.
+ * The second checksum of each part is chained from that of the previous part, or of the header. The last one therefore covers the whole
+ * backup, and a missing, duplicated or foreign part is detected immediately. Numbers are big-endian.
  */
 export const VERSION = 1;
 export const MAGIC = new TextEncoder().encode('synod backup');
@@ -18,33 +18,33 @@ export const BEGINNING_BYTES = MAGIC.length + 8;
 export const HEAD_BYTES = 13;
 
 /**
- * The kinds of parts, in the order in which they come. `piece`: the end of a piece of a state, or all of it; `fragment`: a part before that.
- * `end` says from which cluster the backup is: earlier versions do not look into it.
+ * The kinds of parts, in their order in a backup. `piece` holds a whole state chunk or its last fragment; `fragment` holds an earlier
+ * fragment. `end` identifies the source cluster; earlier versions ignore its payload.
  */
 export const KINDS = ['about', 'group', 'fragment', 'piece', 'end'] as const;
 export type Kind = (typeof KINDS)[number];
 
-/** What a backup begins with. */
+/** The metadata at the start of a backup. */
 export interface About {
   readonly cluster: string;
-  /** The node that made it. */
+  /** The node that made the backup. */
   readonly node: string;
-  /** When it was begun, by the clock of that node: ms since 1970. */
+  /** Start time of the backup on that node's clock, in ms since 1970. */
   readonly time: number;
-  /** The names of all groups that it holds. */
+  /** The names of all groups in the backup. */
   readonly groups: readonly string[];
 }
 
-/** What comes before the state of a group. */
+/** The metadata that precedes a group's state in a backup. */
 export interface GroupState {
   readonly name: string;
-  /** Name and version. */
+  /** The protocol's name and version. */
   readonly protocol: string;
-  /** The role whose checkpoint the state is. */
+  /** The role for which the state is a checkpoint. */
   readonly role: string;
-  /** The state is that after slot `next - 1`. */
+  /** The state includes all slots up to `next - 1`. */
   readonly next: number;
-  /** The log time there, ms since 1970. */
+  /** The log time of the state, in ms since 1970. */
   readonly logTime: number;
 }
 
@@ -53,7 +53,7 @@ export const groupField: Field<GroupState> = structure<GroupState>({ name: text,
 
 const NOTHING = new Uint8Array(0);
 
-/** Makes the bytes of a backup, part by part. */
+/** Encodes a backup, part by part. */
 export class BackupWriter {
   #checksum = 0;
 
@@ -70,12 +70,12 @@ export class BackupWriter {
     return this.#part('group', encoded(groupField, state));
   }
 
-  /** `ends`: whether a piece of the state ends with it. */
+  /** Encodes a fragment of state. `ends` is true if it is the last fragment of a chunk. */
   state(bytes: Uint8Array, ends: boolean): Uint8Array {
     return this.#part(ends ? 'piece' : 'fragment', bytes);
   }
 
-  /** `founding`: as its field; from a cluster that has no identity yet, nothing. */
+  /** Encodes the final part. `founding` is the encoded founding set; omit it if the cluster has no identity yet. */
   end(founding: Uint8Array = NOTHING): Uint8Array {
     return this.#part('end', founding);
   }
@@ -98,7 +98,7 @@ const encoded = <T>(field: Field<T>, value: T): Uint8Array => {
   return writer.bytes;
 };
 
-/** Throws `MalformedError`. */
+/** Decodes `bytes` as exactly one `field` value. Throws `MalformedError` on invalid input. */
 export const decoded = <T>(field: Field<T>, bytes: Uint8Array): T => {
   const reader = new ByteReader(bytes);
   const value = field.read(reader);

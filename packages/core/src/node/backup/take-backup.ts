@@ -5,17 +5,17 @@ import { encoded, type Founding, foundingField } from '../identity/founding.js';
 import { GroupRefusedError } from '../members.js';
 import { type About, BackupWriter } from './format.js';
 
-/** ms within which the cluster must say how far it has come. */
+/** Max time in ms to wait for the cluster to report a group's current log position. */
 const PATIENCE = 10_000;
 
-/** A group of the node, with its client. */
+/** A group to back up, with its client. */
 export interface BackedUp {
   readonly name: string;
   readonly protocol: Pick<Protocol, 'name' | 'givesState'>;
   readonly client: unknown;
 }
 
-/** The bytes of a backup of these groups, made as they are asked for. See `Node.backup`. */
+/** Streams a backup of these groups, producing the bytes on demand. See `Node.backup`. */
 export async function* takeBackup(
   of: Omit<About, 'groups'>,
   founding: Founding | undefined,
@@ -24,7 +24,8 @@ export async function* takeBackup(
   const fixed = groups.filter(({ protocol }) => protocol.givesState !== true);
   if (fixed.length > 0) throw noBackup(fixed, groups);
   const sources = groups.map(({ name, protocol, client }) => ({ name, protocol: protocol.name, source: client as GivesState }));
-  // Before the first byte: who cannot be served is told so at once, and what was acknowledged until now is in the backup of every group.
+  // Get every group's position before the first byte, so that an unavailable group fails the call early, and the backup of each group
+  // includes all commands acknowledged so far.
   const reached = await Promise.all(sources.map(({ name, source }) => source.reached(PATIENCE).catch((error) => refuse(name, error))));
   const writer = new BackupWriter();
   yield writer.about({ ...of, groups: sources.map(({ name }) => name) });

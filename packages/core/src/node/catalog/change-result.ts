@@ -1,14 +1,14 @@
 import { knowCopies } from '../../copies.js';
 import { RefusedError } from '../../errors.js';
 
-/** How far a change is in one group. */
+/** Progress of a membership change in one group. */
 export interface ChangeProgress {
   readonly group: string;
-  /** In words; absent once the group is done with it. */
+  /** Human-readable description of the condition that the change is waiting for; absent once the group has completed it. */
   readonly waitsFor?: string;
 }
 
-/** One group refuses a change of members. The groups that were reported as done have made it. */
+/** One group refused a membership change. The groups already reported as done have applied it. */
 export class GroupRefusedError extends RefusedError {
   static {
     knowCopies(GroupRefusedError, 'GroupRefusedError');
@@ -22,7 +22,10 @@ export class GroupRefusedError extends RefusedError {
   }
 }
 
-/** `changed`: the groups that had made the change before this one was deployed. */
+/**
+ * Returns the `FIXED_MEMBERS` error for a group that cannot be reconfigured. `changed` lists the groups that had applied the change before
+ * this group was deployed.
+ */
 export const fixedMembers = (group: string, reason: string, changed: readonly string[] = []): GroupRefusedError => {
   const outcome =
     changed.length === 0 ? 'nothing was changed in any group' : `only ${changed.join(', ')} changed. Keep its members running`;

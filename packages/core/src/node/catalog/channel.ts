@@ -15,7 +15,7 @@ import {
   type ListGroups,
 } from './messages.js';
 
-/** The local address at which the channel receives. */
+/** The local address at which the channel receives messages. */
 const CHANNEL = 'catalog-channel';
 
 /** Local: a request for another node. The relay adds `life`. */
@@ -41,7 +41,10 @@ export interface Received<M = CatalogRequest | CatalogResponse> {
 
 type RelayMessage = Request | Respond | CatalogRequest | CatalogResponse;
 
-/** Only actors can exchange messages with other nodes. This one does so for the channel, and drops responses to an earlier life. */
+/**
+ * The actor that sends and receives for the channel, since only actors can exchange messages with other nodes. It drops responses meant for
+ * an earlier incarnation.
+ */
 class Relay implements Role<RelayMessage> {
   #life: number | undefined;
 
@@ -89,7 +92,7 @@ export class CatalogChannel {
   readonly #own: Address;
   #lastId = 0;
 
-  /** `running` throws `StoppedError` if the node does not run. */
+  /** `running` returns the actor system, or throws `StoppedError` if the node is not running. */
   constructor(
     addresses: AddressBook,
     self: string,
@@ -115,12 +118,12 @@ export class CatalogChannel {
     );
   }
 
-  /** Throws `StoppedError`. */
+  /** Sends a request to `node`. Throws `StoppedError` if this node is not running. */
   request(node: string, message: Request['message']): void {
     this.#send({ kind: 'request', node, message });
   }
 
-  /** Call it only while handling a request. */
+  /** Sends a response to `node`. Call this only while handling a request. */
   respond(node: string, message: CatalogResponse): void {
     this.#send({ kind: 'respond', node, message });
   }

@@ -24,7 +24,7 @@ import { ChangePlanner, type Step } from './plan.js';
 import { type ChangeLocally, DelegateFailedError, type RemoteChanges } from './remote-changes.js';
 import { type LocalView, type Survey, survey$ } from './survey.js';
 
-/** A survey without a quorum reports that after this time. */
+/** Max time in ms for a survey to find a quorum before the wait is reported. */
 const SURVEY_TIMEOUT_MS = 2000;
 const REPLAN_DELAY_MS = 200;
 
@@ -37,19 +37,19 @@ export interface ChangeContext {
 }
 
 /**
- * One membership change of the whole cluster. Each round surveys the members for their groups, and changes the logs that are not done yet. The
- * change is done when a round finds none, so it includes groups that were deployed meanwhile.
+ * One cluster-wide membership change (reconfiguration). Each round surveys the members for their groups, and changes the logs that are not
+ * done yet. The change is complete when a round finds no such log, so it includes groups that were deployed meanwhile.
  */
 export class ClusterChange {
   readonly #done = new Set<string>();
   /** Nodes that failed to run a step. They are tried last. */
   readonly #failed: string[] = [];
   #isDone = false;
-  /** The last report that something is being waited for. */
+  /** The last progress report, if it was about a wait. Used to suppress duplicates. */
   #waiting: ChangeProgress | undefined;
   #end: number;
 
-  /** `deadline`: the time by which all groups must be done. Without it, each group has its own timeout. */
+  /** `deadline` is the time by which all groups must be done. Without it, each group has its own timeout. */
   constructor(
     private readonly context: ChangeContext,
     private readonly changes: PlainChanges,
@@ -85,7 +85,7 @@ export class ClusterChange {
     if (plan.kind === 'fixed') throw fixedMembers(plan.group, plan.reason, [...this.#done]);
     if (plan.kind === 'wait') return this.#wait$(plan.group, plan.reason);
     const remaining = plan.steps.filter(({ group }) => !this.#done.has(group));
-    // The other steps wait for the newcomers, so the next survey has their catalogs.
+    // Run the definite steps first. They wait for the joining nodes, so the next survey has these nodes' catalogs.
     const definite = remaining.filter(({ isTentative }) => !isTentative);
     const steps = definite.length > 0 ? definite : remaining;
     this.#isDone = steps.length === 0;

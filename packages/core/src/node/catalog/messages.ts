@@ -2,7 +2,7 @@ import { ascii, flag, index, list, message, oneOf, orNone, since, structure, tex
 import type { MessageCodec } from '../../encoding/message-codec.js';
 import { type QuorumRule, ruleField } from '../../replication/membership.js';
 
-/** The role that lists a node's groups and runs membership changes for other nodes, in the group of the directory. */
+/** Name of the role that lists a node's groups and runs membership changes for other nodes. It is in the same group as the directory. */
 export const CATALOG = 'catalog';
 
 export interface GroupPlacement {
@@ -12,9 +12,9 @@ export interface GroupPlacement {
 
 /** A group in a node's program, as that node sees it. */
 export interface CatalogEntry extends GroupPlacement {
-  /** A `log` decides its own members, a `follower` can take those of a log, and the members of a `fixed` group never change. */
+  /** The group's kind: a `log` decides its own membership, a `follower` can inherit a log's, and a `fixed` group never changes members. */
   readonly type: 'log' | 'follower' | 'fixed';
-  /** Whether the node accepts calls for this group. */
+  /** True if the node accepts calls for this group. */
   readonly acceptsCalls: boolean;
   /** For a follower: the log that the program assigns to it, if any. */
   readonly log: string | undefined;
@@ -27,9 +27,10 @@ export interface LogConfiguration {
   readonly followers: readonly string[];
 }
 
+/** The groups that a node runs, and the others that it knows of. */
 export interface Catalog {
   readonly groups: readonly CatalogEntry[];
-  /** The groups that other members last advertised, of which this node is not a member. */
+  /** Groups that do not include this node, as last advertised by other members. */
   readonly elsewhere: readonly GroupPlacement[];
 }
 
@@ -43,9 +44,9 @@ export interface PlainChanges {
   readonly force: boolean;
 }
 
-/** A response repeats both fields of its request. */
+/** Fields that match a response to its request: the response echoes both. */
 export interface Correlated {
-  /** Random, and different after each restart of the requester. */
+  /** The requester's incarnation: a random number that changes with each restart. */
   readonly life: number;
   readonly id: number;
 }
@@ -58,7 +59,7 @@ export interface GroupList extends Correlated, Catalog {
   readonly kind: 'groupList';
 }
 
-/** Asks a node to change the members of one of its groups. The requester repeats it until the change ends. */
+/** Asks a node to change the members of one of its groups. The requester repeats the message until the change ends. */
 export interface ChangeGroup extends Correlated, PlainChanges {
   readonly kind: 'changeGroup';
   readonly group: string;
@@ -66,7 +67,7 @@ export interface ChangeGroup extends Correlated, PlainChanges {
 }
 
 export interface ChangeState {
-  /** `failed`: this node cannot run the change, but another node may. */
+  /** Status of the delegated change. `failed` means that this node cannot run it, but another node may. */
   readonly status: 'waiting' | 'done' | 'refused' | 'failed';
   /** The code of the `RefusedError`, if refused. */
   readonly code: string;
@@ -94,7 +95,7 @@ const entry = structure<CatalogEntry>({
   configuration: orNone(structure<LogConfiguration>({ version: index, followers: names })),
 });
 
-/** Nodes of earlier releases drop these. */
+/** Codecs of the catalog messages. Nodes of earlier releases drop these messages. */
 export const catalogWire: Readonly<Record<(CatalogRequest | CatalogResponse)['kind'], MessageCodec>> = {
   listGroups: since(4, message<ListGroups>('listGroups', correlated)),
   groupList: since(4, message<GroupList>('groupList', { ...correlated, groups: list(entry, 9), elsewhere: placementsField })),

@@ -4,13 +4,16 @@ import { RULES } from '../../consensus/quorums/rules.js';
 import type { MemberChanges, MemberRole } from '../../replication/client.js';
 import type { PlainChanges } from './messages.js';
 
-/** Throws `RefusedError` (`BAD_CHANGE`). */
+/** Validates a membership change and converts it to serializable form. Throws `RefusedError` (`BAD_CHANGE`). */
 export const toPlainChanges = (changes: MemberChanges): PlainChanges => {
   const { roles = [], ...rest } = checkChanges(changes);
   return { ...rest, roles };
 };
 
-/** Throws `ConfigurationError` (`BAD_QUORUMS`) if this release does not know the quorum rule. */
+/**
+ * Converts a serialized change back to `MemberChanges`. Throws `ConfigurationError` (`BAD_QUORUMS`) if this release does not know the
+ * quorum rule.
+ */
 export const fromPlainChanges = ({ add, remove, replace, roles, quorums, force }: PlainChanges): MemberChanges => ({
   add,
   remove,
@@ -20,7 +23,7 @@ export const fromPlainChanges = ({ add, remove, replace, roles, quorums, force }
   ...(quorums !== undefined && { quorums: ruleOf(quorums, RULES) }),
 });
 
-/** Every node that the change names. */
+/** Returns every node that the change names. */
 export const namedIn = ({ add, remove, replace, roles }: PlainChanges): readonly string[] => [
   ...new Set([...add, ...remove, ...replace, ...roles.map(({ node }) => node)]),
 ];

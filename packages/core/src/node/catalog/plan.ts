@@ -1,15 +1,15 @@
 import type { Catalog, CatalogEntry, PlainChanges } from './messages.js';
 import { namedIn } from './plain-changes.js';
 
-/** The change of one log. */
+/** One step of a plan: the membership change of one log. */
 export interface Step {
   readonly group: string;
   readonly changes: PlainChanges;
-  /** The nodes that can run it, best first. */
+  /** The nodes that can run the step, best first. */
   readonly delegates: readonly string[];
-  /** A known reason why it may take long. */
+  /** A known reason why the step may take a long time. */
   readonly waitsFor: string | undefined;
-  /** The log runs on a subset of the nodes, and a newcomer has not reported yet whether it runs the log. */
+  /** True if the log runs on a subset of the nodes, and a joining node has not yet reported whether it runs the log. */
   readonly isTentative: boolean;
 }
 
@@ -36,17 +36,17 @@ interface ClusterGroup {
 export class ChangePlanner {
   readonly #groups: readonly ClusterGroup[];
   readonly #logs: readonly ClusterGroup[];
-  /** The members of any log. */
+  /** The nodes that are members of at least one log. */
   readonly #members: readonly string[];
 
-  /** `catalogs`: by node. `deciders`: the members that vote or may lead. */
+  /** `catalogs` is keyed by node. `deciders` are the members that vote or may lead. */
   constructor(
     self: string,
     private readonly catalogs: ReadonlyMap<string, Catalog>,
     private readonly deciders: readonly string[],
     private readonly changes: PlainChanges,
   ) {
-    // A group that only outsiders run is ignored, unless none of its members could confirm that.
+    // Ignore a group that only non-members run, unless none of its members responded to confirm that.
     this.#groups = merged(catalogs).filter(
       ({ entry: { members }, hosts }) =>
         hosts.has(self) || members.some((node) => hosts.has(node)) || !members.some((node) => catalogs.has(node)),
@@ -67,8 +67,8 @@ export class ChangePlanner {
   }
 
   /**
-   * Groups on a subset of the nodes go first: the others keep a leaving node reachable. A group in the middle of a rollout goes last, so that it
-   * does not delay the rest.
+   * Returns a log's position in the plan. Groups on a subset of the nodes go first, because the other groups keep a leaving node reachable.
+   * A group in the middle of a rollout goes last, so that it does not delay the rest.
    */
   #rank(log: ClusterGroup): number {
     if (
@@ -94,7 +94,7 @@ export class ChangePlanner {
       changes: this.#changesFor(log),
       delegates: delegates.sort((a, b) => preference(a) - preference(b)),
       waitsFor: lacking.length > 0 ? notInProgram(lacking) : undefined,
-      // Removals keep the order of `#rank`.
+      // A removal is never tentative, because removals must keep the order of `#rank`.
       isTentative:
         this.changes.remove.length === 0 &&
         this.#isSubset(log) &&
@@ -106,7 +106,9 @@ export class ChangePlanner {
     return this.#members.some((node) => !members.includes(node) && !this.changes.add.includes(node));
   }
 
-  /** A group that runs on a subset of the nodes does not take in a node whose program lacks it. */
+  /**
+   * Returns the change as it applies to one group. A group that runs on a subset of the nodes does not add a node whose program lacks it.
+   */
   #changesFor(group: ClusterGroup): PlainChanges {
     const { changes } = this;
     const { members } = group.entry;
@@ -135,13 +137,16 @@ export class ChangePlanner {
     return `it has no log, and can follow group ${log.entry.name} only from the first membership change of that group, which it missed`;
   }
 
-  /** The log that lists the follower in its configuration, or else the one that all programs assign to it. */
+  /** Returns the log that lists the follower in its configuration, or else the log that all programs assign to it. */
   #logOf(follower: ClusterGroup): ClusterGroup | undefined {
     const assigned = [...follower.hosts.values()].map(({ log }) => log);
     return this.#logs.find((log) => lists(log, follower)) ?? this.#logs.find(({ entry }) => assigned.every((log) => log === entry.name));
   }
 
-  /** A group that needs a named node, and whose members are all silent. If a member responds without the group, the group was retired. */
+  /**
+   * Finds a group that includes a node named in the change, and none of whose members responded. If a member responds without the group,
+   * the group was retired.
+   */
   #unreachableGroup(): Obstacle | undefined {
     if (this.changes.force) return undefined;
     const named = namedIn(this.changes);
@@ -160,7 +165,10 @@ export class ChangePlanner {
     };
   }
 
-  /** A newcomer without a group cannot join it. A leader without a follower would drop it from the log's configuration for good. */
+  /**
+   * Finds a group that is missing from the program of a node that needs it. A joining node without the group cannot join it, and a leader
+   * without a follower group would permanently drop it from the log's configuration.
+   */
   #incompleteProgram(): Obstacle | undefined {
     for (const group of this.#groups) {
       const { add, replace } = this.#changesFor(group);
@@ -172,7 +180,7 @@ export class ChangePlanner {
     return undefined;
   }
 
-  /** The nodes among these that responded, and do not run the group. */
+  /** Returns the nodes among `nodes` that responded and do not run the group. */
   #lacking({ hosts }: ClusterGroup, nodes: readonly string[]): readonly string[] {
     return nodes.filter((node) => this.catalogs.has(node) && !hosts.has(node));
   }

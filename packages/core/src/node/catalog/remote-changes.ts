@@ -19,15 +19,15 @@ import type { CatalogChannel } from './channel.js';
 import type { ChangeGroup, ChangeState, PlainChanges } from './messages.js';
 
 const POLL_INTERVAL_MS = 100;
-/** After this much silence, each side gives up on the other. */
+/** Time in ms without a message after which the requester or the delegate abandons the change. */
 const SILENCE_TIMEOUT_MS = 5000;
-/** The result of a change is kept this long, so that a late request does not start the change again. */
+/** Time in ms to retain the result of a change, so that a late request does not start the change again. */
 const RESULT_TTL_MS = 60_000;
 
-/** The node that was to run a change cannot do so. Another node may. */
+/** The node to which a change was delegated cannot run it. Another node may be able to. */
 export class DelegateFailedError extends Error {}
 
-/** Runs the change in a group of this node. Emits what the change is waiting for. */
+/** Runs a membership change in a group of this node. Emits the reason whenever the change has to wait. */
 export type ChangeLocally = (group: string, changes: PlainChanges, timeoutMs: number) => Observable<string>;
 
 interface Run {
@@ -55,7 +55,10 @@ export class RemoteChanges {
     });
   }
 
-  /** Emits what the change is waiting for. Errors with the delegate's `RefusedError`, or with `DelegateFailedError`. */
+  /**
+   * Runs a change on `delegate`, and emits the reason whenever it has to wait. Fails with the delegate's `RefusedError`, or with
+   * `DelegateFailedError`.
+   */
   change$(delegate: string, group: string, changes: PlainChanges, timeoutMs: number): Observable<string> {
     const { channel, scheduler } = this;
     return defer(() => {
@@ -83,7 +86,7 @@ export class RemoteChanges {
     });
   }
 
-  /** The node stops. */
+  /** Cancels the changes that run for other nodes. Called when this node stops. */
   stop(): void {
     for (const { subscription } of this.#runs.values()) subscription.unsubscribe();
     this.#runs.clear();
@@ -92,7 +95,7 @@ export class RemoteChanges {
   #start(key: string, node: string, request: ChangeGroup): Run {
     const now = this.scheduler.now();
     for (const [otherKey, other] of this.#runs) {
-      // A caller that timed out and asks again must not be blocked by its own earlier request.
+      // A caller that timed out and retries must not be blocked by its own earlier request.
       if (other.node === node && other.group === request.group)
         end(other, { status: 'refused', code: 'BUSY', reason: 'this node has started another membership change; wait until that is done' });
       if (other.subscription.closed && now - other.polledAt > RESULT_TTL_MS) this.#runs.delete(otherKey);

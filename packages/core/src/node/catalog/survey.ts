@@ -7,30 +7,33 @@ import { namedIn } from './plain-changes.js';
 
 const RETRY_INTERVAL_MS = 200;
 
-/** What the surveying node knows without asking. */
+/** The information that the surveying node has locally. */
 export interface LocalView {
   identity(): NodeIdentity;
   catalog(): Catalog;
   members(): readonly { readonly node: string; readonly roles: readonly string[] }[];
-  /** The responsive nodes of earlier releases, which have no catalog. Undefined without a directory: they then look like failed nodes. */
+  /**
+   * Returns the responsive nodes of earlier releases, which have no catalog. Without a directory it returns undefined, and such nodes look
+   * like failed ones.
+   */
   legacyNodes(): readonly string[] | undefined;
 }
 
 export interface Survey {
-  /** By node. A client's own catalog is not included: its program says nothing about the cluster. */
+  /** The catalogs received, by node. A client's own catalog is excluded, because its program is no evidence of the cluster's groups. */
   readonly catalogs: ReadonlyMap<string, Catalog>;
-  /** Whether enough nodes have responded to rely on the catalogs. */
+  /** True if enough nodes have responded for the catalogs to be reliable. */
   readonly hasQuorum: boolean;
   /** The members that have not responded. */
   readonly silent: readonly string[];
 }
 
 /**
- * Collects the catalogs of the members, and of the nodes that the change names. Emits once: when all have responded, when a quorum has and
- * the rest missed one retry interval, or at the time `end`.
+ * Collects the catalogs of the members, and of the nodes that the change names. Emits once: when all have responded, when a quorum has
+ * responded and the rest missed one retry interval, or at the time `end`.
  *
- * The quorum is a majority of the voters, or of those that stay. A membership change needs such a majority anyway. Without a directory,
- * one member's catalog must do, because nodes of earlier releases would block the change.
+ * The quorum is a majority of the voters, or of the voters that remain after the change. A membership change needs such a majority anyway.
+ * Without a directory, one member's catalog is enough, because nodes of earlier releases would otherwise block the change.
  */
 export const survey$ = (
   channel: CatalogChannel,
@@ -64,7 +67,7 @@ export const survey$ = (
     const ask = (nodes: readonly string[]): void => {
       for (const node of nodes) channel.request(node, { kind: 'listGroups', id });
     };
-    /** A catalog may name nodes that share no group with this one. */
+    /** Adds the members of a catalog's groups to the survey, since they may share no group with this node. */
     const addTargets = ({ groups, elsewhere }: Catalog): void => {
       for (const { members } of [...groups, ...elsewhere]) for (const node of members) targets.add(node);
     };

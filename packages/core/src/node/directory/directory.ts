@@ -26,38 +26,38 @@ import {
 import { Places } from './places.js';
 import { Seeds } from './seeds.js';
 
-/** ms between two questions to a node that answers. */
+/** Interval in ms between polls of a responsive node. */
 const EVERY = 30_000;
-/** ms until a question that was not answered is asked again; then twice as long each time, up to `EVERY`. */
+/** Initial delay in ms before an unanswered poll is retried. It doubles each time, up to `EVERY`. */
 const RETRY = 1_000;
-/** ms in which news gather before they are passed on. */
+/** Time in ms for which updates are batched before they are passed on. */
 const GATHER = 50;
-/** After so many questions without an answer, some eight minutes, a node that is no member is forgotten. */
+/** Number of unanswered polls (about eight minutes) after which a non-member is evicted. */
 const GIVE_UP = 20;
 
-/** What the directory must know of its node. */
+/** The facts about its node that the directory needs. */
 export interface About {
-  /** That which the cluster began with. */
+  /** The cluster's initial topology. */
   readonly topology: Topology;
   /** The nodes whose addresses the program has given to the transport. */
   readonly given: readonly string[];
-  /** The groups of this node, and the nodes that each began with. */
+  /** This node's groups, each with its initial members. */
   readonly groups: ReadonlyMap<string, readonly string[]>;
-  /** This node is a member, or may become one. Others must reach it, and it keeps what the cluster began with. */
+  /** True if this node is a member or may become one. Other nodes must then be able to reach it, and it persists the initial topology. */
   readonly takesPart: boolean;
-  /** Whether it keeps that although no member has changed: its program does not say what the cluster began with. */
+  /** True if the program does not specify the initial topology, so the node persists it even before any membership change. */
   readonly joined: boolean;
 }
 
 interface Asked {
   unanswered: number;
-  /** When to ask next. */
+  /** Time of the next poll. */
   due: number;
 }
 
 /**
- * Knows where the nodes of the cluster are, tells and asks the others, and keeps what it knows. So each may move to another address, and a
- * new one needs the address of any. It also keeps what the cluster began with, once its members are others.
+ * Peer discovery: gossips the addresses of the cluster's nodes, and persists them. Any node can therefore move to a new address, and a new
+ * node needs the address of only one member. After a membership change, the directory also persists the cluster's initial topology.
  */
 export class Directory implements Role<DirectoryMessage> {
   readonly #groups: GroupNames;
@@ -65,17 +65,20 @@ export class Directory implements Role<DirectoryMessage> {
   readonly #places: Places;
   readonly #seeds: Seeds;
   readonly #asked = new Map<string, Asked>();
-  /** Clients, and when they asked last. */
+  /** The time of each client's last request. */
   readonly #clients = new Map<string, number>();
   readonly #state: SmallState;
   readonly #self: string;
   readonly #isKept: boolean;
   #isListening = false;
   #at: string | undefined;
-  /** This node was a member with the data that it has now, and is none any more. */
+  /** True if this node was a member with its current data directory, and has been removed. */
   #hasLeft: boolean;
 
-  /** `before`: what was kept, or heard from the node that this one joined through. `seeds`: the addresses in the `join` option. */
+  /**
+   * `before` is the persisted state, or the state received from the node that this one joined through. `seeds` are the addresses in the
+   * `join` option.
+   */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<DirectoryMessage | ToNode>,
@@ -112,7 +115,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.#state.checkpointed();
   }
 
-  // ── others ─────────────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── other nodes ────────────────────────────────────────────────────────────────────────────────────────────────────
 
   tell({ ask, places, groups }: Tell, from: Address): void {
     const { node } = from;
@@ -130,7 +133,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.effects.send(from, { kind: 'cluster', founders: foundersOf(this.about.topology), ...this.#news });
   }
 
-  /** A late answer: this node knows it already. */
+  /** Ignores a late reply to a join request; this node already has the information. */
   cluster(_: Cluster): void {}
 
   membersTold({ group, membership }: MembersTold): void {
@@ -153,7 +156,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.#ask();
   }
 
-  /** Asks those whose turn it is. */
+  /** Polls the nodes that are due, and sets the timer for the next poll. */
   #ask(): void {
     const now = this.context.now();
     for (const [node, since] of this.#clients) if (now - since > 2 * EVERY || this.#places.has(node)) this.#clients.delete(node);
@@ -179,14 +182,17 @@ export class Directory implements Role<DirectoryMessage> {
     this.effects.startTimer('ask', Math.max(GATHER, next - now), { kind: 'askTimer' });
   }
 
-  /** Only members exchange their groups: a client asks for the catalog when it needs it. */
+  /**
+   * Sends this node's directory state to `node`. Only members advertise their groups to each other; a client requests the catalog when it
+   * needs it.
+   */
   #send(node: string, ask: Tell['ask']): void {
     const { places, groups } = this.#news;
     const own = this.#groups.has(this.#self) && this.#groups.has(node) ? this.#groups.without(node) : [];
     this.effects.send(this.context.address(DIRECTORY, node), { kind: 'tell', ask, places: [...places, advertisement(own)], groups });
   }
 
-  /** False for a node that this one does not ask, and for one that has left a request unanswered until the retry. */
+  /** True if this node polls `node`, and no request to it has gone unanswered long enough to be retried. */
   #isResponsive(node: string): boolean {
     const asked = this.#asked.get(node);
     return asked !== undefined && asked.unanswered <= 1;
@@ -202,7 +208,7 @@ export class Directory implements Role<DirectoryMessage> {
     return others;
   }
 
-  /** Keeps what was new, and tells it to all but the node that has been told. */
+  /** Persists an update and gossips it to all nodes except `told`, which already has it. */
   #passOn(told?: string): void {
     this.#keep();
     this.#show();
@@ -212,9 +218,9 @@ export class Directory implements Role<DirectoryMessage> {
     this.effects.startTimer('ask', GATHER, { kind: 'askTimer' });
   }
 
-  // ── news ───────────────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── updates ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Whether anything was new. */
+  /** Merges received addresses and memberships. Returns true if anything was new. */
   #learn({ places, groups }: News, from: string): boolean {
     let isNew = false;
     const before = this.#groups.members;
@@ -233,12 +239,15 @@ export class Directory implements Role<DirectoryMessage> {
     return isNew;
   }
 
-  /** Not every node executes the log, and one that lost its data would not know whom to ask for it. */
+  /**
+   * Passes a group's membership to the local node. Not every node executes the log, and one that lost its data would not know which nodes
+   * to fetch the log from.
+   */
   #tellGroup(members: GroupMembers): void {
     this.effects.send(this.context.address('node'), { kind: 'members', ...members });
   }
 
-  /** This node is where its transport says, and tells that unless it was left out. */
+  /** Records the address that the transport reports for this node, and publishes it unless the node is a client or was removed. */
   #appear(): void {
     if (!this.#isListening) return;
     const isTold = this.about.takesPart && !this.#hasLeft;
@@ -257,7 +266,7 @@ export class Directory implements Role<DirectoryMessage> {
     this.context.gauges.heard = { ...this.#news, silent, foreignGroups, legacyNodes } satisfies Heard;
   }
 
-  // ── keeping ────────────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── persistence ────────────────────────────────────────────────────────────────────────────────────────────────────
 
   get #news(): News {
     return { places: this.#places.told, groups: this.#groups.changed };
@@ -274,7 +283,7 @@ export class Directory implements Role<DirectoryMessage> {
     };
   }
 
-  /** What is sent from now on waits for it. */
+  /** Persists the directory's state. Later messages wait until it is durable. */
   #keep(): void {
     this.effects.persist(encodeKept(this.#kept));
     this.#state.persisted();

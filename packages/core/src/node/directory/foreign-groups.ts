@@ -3,12 +3,12 @@ import type { GroupPlacement } from '../catalog/messages.js';
 import type { Advertised, Place } from './messages.js';
 
 /**
- * Groups are advertised as the address of a node that cannot exist. Every earlier release ignores such an address, whereas some lose the rest
- * of the frame after a new field, and all warn about a new message.
+ * Pseudo node name under which groups are advertised as an address. Every earlier release ignores the address of a node that cannot exist,
+ * whereas some lose the rest of the frame after a new field, and all warn about a new message.
  */
 const GROUPS = '@groups';
 
-/** The `Place` that advertises these groups. Even without groups, it shows that the sender has a catalog. */
+/** Returns the `Place` that advertises these groups. Even without groups, it shows that the sender has a catalog. */
 export const advertisement = (groups: readonly GroupPlacement[]): Place => ({
   node: GROUPS,
   at: groups.map(({ name, members }) => [name, ...members].join(' ')).join('\n'),
@@ -22,9 +22,11 @@ const parse = (advertised: string): readonly GroupPlacement[] =>
     .filter((names) => names.every(isPlainName))
     .map(([name = '', ...members]) => ({ name, members }));
 
-/** The groups that other members run and that do not include this node. They are stored, so they stay known while those members are down. */
+/**
+ * The groups that other members run and that do not include this node. They are persisted, so they stay known while these members are down.
+ */
 export class ForeignGroups {
-  /** By node, its last advertisement, unless that was empty. */
+  /** Each node's last advertisement, unless it was empty. */
   readonly #advertised: Map<string, string>;
   readonly #legacy = new Set<string>();
 
@@ -45,7 +47,7 @@ export class ForeignGroups {
     return [...this.#legacy];
   }
 
-  /** Takes the advertisement among the places that a node has sent. Returns whether `stored` has changed. */
+  /** Records the advertisement among the places that `node` sent. Returns true if `stored` has changed. */
   learn(node: string, places: readonly Place[]): boolean {
     const advertised = places.find((place) => place.node === GROUPS)?.at;
     if (advertised === undefined) this.#legacy.add(node);

@@ -2,12 +2,12 @@ import { isNewer, type Membership } from '../../replication/membership.js';
 import type { GroupPlacement } from '../catalog/messages.js';
 import type { GroupMembers } from './messages.js';
 
-/** The names of the members of all groups, as far as a node has heard. */
+/** The member names of all groups, as far as this node knows them. */
 export class GroupNames {
   readonly #changed = new Map<string, GroupMembers>();
   #members: ReadonlySet<string>;
 
-  /** `founders`: what the cluster began with. `groups`: those of this node, and what each began with. */
+  /** `founders` are the cluster's initial nodes. `groups` are this node's groups, each with its initial members. */
   constructor(
     founders: readonly string[],
     private readonly groups: ReadonlyMap<string, readonly string[]>,
@@ -15,7 +15,7 @@ export class GroupNames {
     this.#members = new Set(founders);
   }
 
-  /** The groups that have changed their members. */
+  /** The groups whose membership has changed. */
   get changed(): readonly GroupMembers[] {
     return [...this.#changed.values()];
   }
@@ -29,13 +29,13 @@ export class GroupNames {
     return this.#members.has(node);
   }
 
-  /** The groups of this node that do not include that one. */
+  /** Returns this node's groups that do not include `node`. */
   without(node: string): readonly GroupPlacement[] {
     const all = [...this.groups].map(([name, first]) => ({ name, members: this.#needed(name, first) }));
     return all.filter(({ members }) => !members.includes(node));
   }
 
-  /** Whether that was new. */
+  /** Records a group's membership. Returns true if it is newer than the known one. */
   learn(told: GroupMembers): boolean {
     const known = this.#changed.get(told.group);
     if (!this.groups.has(told.group) || (known !== undefined && !isNewer(told.membership, known.membership))) return false;
@@ -50,7 +50,7 @@ export class GroupNames {
   }
 }
 
-/** Until an era is settled, the members of the one before are needed too. */
+/** Returns the nodes that a group needs. Until an era is settled, they include the members of the previous era. */
 const neededBy = ({ newest, before, settled }: Membership): readonly string[] => {
   const earlier = settled.era === newest.era ? [] : (before?.members ?? []);
   return [...newest.members, ...earlier].map(({ node }) => node);

@@ -24,21 +24,21 @@ import type { Transport } from '../../transport/transport.js';
 import type { NodeIdentity } from '../../wiring/tokens.js';
 import { type AskCluster, type Cluster, DIRECTORY, type DirectoryMessage, NODES, NODES_WIRE } from './messages.js';
 
-/** ms for which a node asks, at all addresses in turn. */
+/** Max time in ms to keep trying the join addresses in turn. */
 const PATIENCE = 30_000;
-/** ms for which one node is asked. */
+/** Max time in ms to wait for one node's reply. */
 const ANSWER = 5_000;
-/** ms after which it says that it waits, though it does not know why yet. */
+/** Time in ms after which the joining node logs that it is waiting, even if no reason is known yet. */
 const SILENCE = 2_000;
-/** ms between two questions. */
+/** Delay in ms between join requests. */
 const RETRY = 1_000;
 
-/** What a cluster says of itself, and which of its nodes said it. */
+/** A cluster's reply to a join request, with the node that sent it. */
 export interface Told extends Cluster {
   readonly by: string;
 }
 
-/** What it takes to ask. */
+/** The components that a node needs to send join requests. */
 export interface JoiningParts {
   readonly identity: NodeIdentity;
   readonly transport: Transport;
@@ -47,8 +47,8 @@ export interface JoiningParts {
 }
 
 /**
- * Starts the transport, and asks a running cluster what it began with: the number of each group in frames depends on that. Fails with
- * `ConfigurationError` (`BAD_ADDRESS`), or with `SynodError` (`CANNOT_JOIN`) if nobody answers in time.
+ * Starts the transport and fetches a running cluster's initial topology, which determines the number that identifies each group in frames.
+ * Fails with `ConfigurationError` (`BAD_ADDRESS`), or with `SynodError` (`CANNOT_JOIN`) if no node answers in time.
  */
 export const askCluster$ = (parts: JoiningParts): Observable<Told> =>
   defer(() => {
@@ -103,7 +103,7 @@ const askNode$ = (node: string, at: string, { identity: { self, cluster }, trans
           const told = message as DirectoryMessage;
           if (told.kind === 'cluster') subscriber.next(told);
         },
-        // The others may send more than this node can understand yet.
+        // Ignore undecodable messages: other nodes may already send ones that this node cannot understand yet.
         () => {},
       ),
     ),

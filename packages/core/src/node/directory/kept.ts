@@ -4,13 +4,13 @@ import { ascii, flag, list, orNone, structure, text } from '../../encoding/field
 import { StorageError } from '../../errors.js';
 import { type Advertised, type Founder, founders, type News, newsFields } from './messages.js';
 
-/** What the directory of a node keeps. */
+/** The persisted state of a node's directory. */
 export interface Kept extends News {
-  /** The topology that the cluster began with; undefined as long as it says no more than the program does. */
+  /** The cluster's initial topology; undefined while the program's own configuration is sufficient. */
   readonly founders: readonly Founder[] | undefined;
-  /** The node was a member with these data, and is none any more. */
+  /** True if the node was a member with this data directory, and has been removed. */
   readonly hasLeft: boolean;
-  /** Stored after the other fields, and only if there is any: earlier releases ignore it. */
+  /** The groups that other members advertised. Stored after the other fields, and only if not empty; earlier releases ignore it. */
   readonly advertised?: readonly Advertised[];
 }
 
@@ -27,7 +27,9 @@ export const encodeKept = (state: Kept): Uint8Array => {
   return writer.bytes;
 };
 
-/** What was kept last; undefined if nothing was. Throws `MalformedError`, and `StorageError` (`UNKNOWN_FORMAT`). */
+/**
+ * Returns the last persisted directory state, or undefined if there is none. Throws `MalformedError` or `StorageError` (`UNKNOWN_FORMAT`).
+ */
 export const lastKept = (recovered: RecoveredRole | undefined): Kept | undefined => {
   const last = [...(recovered?.checkpoint ?? []), ...(recovered?.records ?? [])].at(-1);
   if (last === undefined) return undefined;

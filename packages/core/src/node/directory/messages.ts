@@ -11,40 +11,40 @@ import { INTRODUCER, introducerWire } from '../identity/messages.js';
 import { LACKING, lackingWire } from '../lacking/messages.js';
 import { REMARKS, remarksWire } from '../remarks/messages.js';
 
-/** The group that every node has besides those of the program. No group of a program can have this name. */
+/** Name of the built-in group that every node has in addition to the program's groups. No program's group can have this name. */
 export const NODES = '@nodes';
 export const DIRECTORY = 'directory';
 
-/** Where a node is reached, as it said itself. */
+/** The address that a node advertises for itself. */
 export interface Place {
   readonly node: string;
-  /** For `Transport.reach`. */
+  /** The address, in the form that `Transport.reach` takes. */
   readonly at: string;
-  /** How often the node has moved: what it said last has the highest. */
+  /** Number of times that the node has changed its address. The newest advertisement has the highest count. */
   readonly moves: number;
 }
 
-/** The members of a group that has changed them. */
+/** The membership of a group that has been reconfigured. */
 export interface GroupMembers {
   readonly group: string;
   readonly membership: Membership;
 }
 
-/** A node of the topology that the cluster began with. */
+/** A node of the cluster's initial topology. */
 export interface Founder {
   readonly node: string;
   readonly roles: readonly string[];
 }
 
-/** What a node knows of others. */
+/** The state that directories gossip: node addresses and group memberships. */
 export interface News {
   readonly places: readonly Place[];
   readonly groups: readonly GroupMembers[];
 }
 
-/** What the directory shows on its own node. */
+/** The directory's view of the cluster, exposed to its own node as a gauge. */
 export interface Heard extends News {
-  /** Those that do not answer. */
+  /** The nodes that do not respond. */
   readonly silent: readonly string[];
   /** The groups of other members that do not include this node. */
   readonly foreignGroups: readonly GroupPlacement[];
@@ -58,30 +58,34 @@ export interface Advertised {
   readonly groups: string;
 }
 
-/** To every other node, from time to time, and as an answer to that. */
+/** The gossip message: sent periodically to every other node, and in reply to such a message. */
 export interface Tell extends News {
   readonly kind: 'tell';
-  /** `again`: the last one was not answered, so perhaps the answer went to where the asker was before. */
+  /**
+   * Whether a reply is requested. `again` means that the last request went unanswered, so the reply may have gone to the sender's old
+   * address.
+   */
   readonly ask: 'nothing' | 'answer' | 'again';
 }
 
-/** From a node that joins, which does not know yet what the cluster began with. */
+/** Requests the cluster's initial topology. Sent by a joining node. */
 export interface AskCluster {
   readonly kind: 'askCluster';
 }
 
+/** The reply to `AskCluster`. */
 export interface Cluster extends News {
   readonly kind: 'cluster';
   readonly founders: readonly Founder[];
 }
 
-/** Local: the transport has started. `at`: where this node is reached, if that is known. */
+/** Local: the transport has started. `at` is this node's address, if known. */
 export interface Listening {
   readonly kind: 'listening';
   readonly at: string | undefined;
 }
 
-/** Local: the log of a group has said so. */
+/** Local: a group's log has reported a membership change. */
 export interface MembersTold extends GroupMembers {
   readonly kind: 'membersTold';
 }
@@ -90,7 +94,7 @@ export interface AskTimer {
   readonly kind: 'askTimer';
 }
 
-/** Local: whether the transport reaches a node where it was told to. */
+/** Local: reports whether the transport can reach a node at its current address. */
 export interface Reaches {
   readonly kind: 'reaches';
   readonly node: string;
@@ -100,7 +104,7 @@ export interface Reaches {
 /** Local: the result of a `probe`, which asks the transport which node is at an address. */
 export type Probed = { readonly kind: 'probed'; readonly at: string } & ({ readonly node: string } | { readonly failure: string });
 
-/** Local, to the other parts of this node. */
+/** Local messages from the directory to the other components of its node. */
 export type ToNode =
   | { readonly kind: 'reach'; readonly node: string; readonly at: string }
   | { readonly kind: 'probe'; readonly at: string }
@@ -125,7 +129,7 @@ const wire: WireMessages<Tell | AskCluster | Cluster> = {
   cluster: message<Cluster>('cluster', { ...news, founders }),
 };
 
-/** In frames its number depends on nothing else, so that a node that knows nothing of the cluster can ask. */
+/** The id of the directory's group in frames. It is a constant, so that a node that knows nothing about the cluster can send requests. */
 export const DIRECTORY_NUMBER = hash32(`${NODES} directory/1`);
 
 export const NODES_WIRE: GroupWire = {
@@ -143,5 +147,5 @@ export const NODES_WIRE: GroupWire = {
 export const foundersOf = (topology: Pick<Topology, 'nodes' | 'roles'>): readonly Founder[] =>
   topology.nodes.map((node) => ({ node, roles: topology.roles(node) }));
 
-/** What others say is used only if it names nodes. */
+/** Validates an address received from another node: the node name must be valid, and the address not empty. */
 export const isPlace = ({ node, at }: Place): boolean => isPlainName(node) && at !== '';

@@ -13,16 +13,19 @@ import { type About, Directory } from './directory.js';
 import { DIRECTORY, type DirectoryMessage, type Heard, NODES, type ToNode } from './messages.js';
 import type { Origin } from './origin.js';
 
-/** What the log of a group says: `Notice` of its learner. */
+/** The event name of the `Notice` that a group's learner emits when the log changes its membership. */
 export const MEMBERS_CHANGED = 'members changed';
 
-/** The directory among the other parts of its node: it acts on the transport, and hears and tells of members. */
+/**
+ * Binds the directory role to the rest of its node: applies the directory's address updates to the transport, and relays membership changes
+ * between the directory and the groups.
+ */
 export class Neighbours {
   readonly #directory: Address;
   /** Addresses with a probe in flight. */
   readonly #probing = new Set<string>();
 
-  /** `entries`: by group, the role that takes the requests of clients. `forgotten` is called with each node that the transport forgets. */
+  /** `entries` maps each group to the role that takes client requests. `forgotten` is called with each node that the transport forgets. */
   constructor(
     private readonly system: ActorSystem,
     private readonly transport: Transport,
@@ -42,24 +45,24 @@ export class Neighbours {
     this.system.add(this.#directory, actor as Parameters<ActorSystem['add']>[1], recovered.roles.get(`${group}/${role}`));
   }
 
-  /** What is known of others; undefined until it has begun. */
+  /** The directory's view of the other nodes; undefined until the directory has started. */
   get heard(): Heard | undefined {
     return this.system.gauges(this.#directory).heard as Heard | undefined;
   }
 
-  /** The transport has started. */
+  /** Notifies the directory that the transport has started. */
   listening(): void {
     this.#tell({ kind: 'listening', at: this.transport.reachedAt });
   }
 
-  /** The transport says whom it reaches, and whom it does not. */
+  /** Forwards the transport's connection status for a peer to the directory. */
   transportSays(status: TransportStatus): void {
     const reaches = status.status === 'connected';
     if (reaches || (status.status === 'disconnected' && status.reason !== undefined))
       this.#tell({ kind: 'reaches', node: status.node, reaches });
   }
 
-  /** A role has told the operator something. */
+  /** Handles a role's operator notice, and forwards it to the directory if it reports a membership change. */
   noticed(group: string, notice: Notice): void {
     if (notice.event === MEMBERS_CHANGED) this.#tell({ kind: 'membersTold', group, membership: notice.membership as Membership });
   }

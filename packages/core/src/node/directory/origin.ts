@@ -9,18 +9,18 @@ import type { Told } from './joining.js';
 import { type Kept, lastKept } from './kept.js';
 import { DIRECTORY, type News, NODES } from './messages.js';
 
-/** Who a node is, and among whom, once its data are open. */
+/** A node's identity and the cluster's initial topology, as determined once the storage is open. */
 export interface Origin {
   readonly identity: NodeIdentity;
-  /** What it knows of others. */
+  /** The directory state to start from: recovered from storage, or received when joining. */
   readonly before?: News & Partial<Kept>;
-  /** The node that has told it, at an address that the program gave. */
+  /** The node that answered the join request, at an address that the program supplied. */
   readonly toldBy?: string;
 }
 
 /**
- * The topology that the cluster began with is what the node's data say; if they say nothing, what the program says; and if that says nothing
- * either, what `ask` is told.
+ * Determines the cluster's initial topology. It is taken from the node's stored data if present, otherwise from the program's options, and
+ * otherwise from a running cluster through `ask`.
  */
 export const originOf = (
   identity: NodeIdentity,
@@ -32,7 +32,7 @@ export const originOf = (
   if (before?.founders !== undefined) {
     const topology = topologyOf(before.founders);
     const given = identity.topology;
-    // A program that names the present members is not wrong either.
+    // A program may also list the current members instead of the initial ones.
     const members = before.groups.map(({ membership }) => membership.newest.members.map(({ node }) => node));
     const isKnown = isSameTopology(given, topology) || members.some((names) => isSameNames(names, given.nodes));
     if (given.nodes.length > 0 && !isKnown) logger.warn(otherTopology(identity.self, topology, given));
@@ -49,13 +49,16 @@ export const originOf = (
   );
 };
 
-/** The same node, among those that the cluster began with if these data name them: they do once members have changed. */
+/** Returns `identity` with the initial topology from the stored data, if there is one. It is stored once the membership has changed. */
 export const amongFounders = (identity: NodeIdentity, { roles }: Pick<Recovered, 'roles'>): NodeIdentity => {
   const before = lastKept(roles.get(`${NODES}/${DIRECTORY}`));
   return before?.founders === undefined ? identity : among(identity, topologyOf(before.founders), before);
 };
 
-/** Once members have changed, the cluster stands: a node that lost its data must not form it anew, though it was one of the first. */
+/**
+ * Returns `identity` with the given initial topology. After a membership change the cluster is established, so a node that lost its data
+ * must join it instead of bootstrapping it again, even if it was an initial member.
+ */
 const among = (identity: NodeIdentity, topology: Topology, { groups }: News): NodeIdentity => {
   if (identity.join !== undefined && !identity.joins) return { ...identity, topology };
   const joins = groups.length > 0 || !topology.nodes.includes(identity.self);
@@ -63,7 +66,7 @@ const among = (identity: NodeIdentity, topology: Topology, { groups }: News): No
   return { ...identity, topology, joins, quorumsAtFirst };
 };
 
-/** A client must not pass for a node of the cluster, not even for one that has left. */
+/** Throws if a client has the name of a cluster node, even a removed one, since it must not be mistaken for that node. */
 const refuseNamesake = (identity: NodeIdentity, nodes: readonly { readonly node: string }[]): void => {
   const self = nameOf(identity);
   if (nodes.some(({ node }) => node === self))

@@ -3,7 +3,7 @@ import type { Effects } from '../../actor/effect.js';
 import type { GroupNames } from './group-names.js';
 import { isPlace, type Place, type ToNode } from './messages.js';
 
-/** ms between two corrections of what others say of this node. */
+/** Min interval in ms between corrections of this node's address as gossiped by other nodes. */
 const CORRECTS_EVERY = 30_000;
 
 /**
@@ -12,18 +12,18 @@ const CORRECTS_EVERY = 30_000;
  */
 export class Places {
   readonly #places = new Map<string, Place>();
-  /** The nodes whose addresses the transport has from the program. */
+  /** The nodes whose addresses the program gave to the transport. */
   readonly #given: Set<string>;
-  /** Where the transport was told to reach nodes, in this life. */
+  /** The address passed to the transport for each node, in this incarnation. */
   readonly #reached = new Map<string, string>();
-  /** Nodes that the transport does not reach, though they may reach this one. */
+  /** Nodes that the transport cannot reach, although they may be able to reach this one. */
   readonly #unreached = new Set<string>();
   readonly #self: string;
-  /** When this node last corrected what others said of it. */
+  /** Time when this node last corrected its own address in the gossip. */
   #corrected = Number.NEGATIVE_INFINITY;
   #warned = false;
 
-  /** `given`: the nodes whose addresses the program has given to the transport. `before`: what was known before this life. */
+  /** `given` are the nodes whose addresses the program gave to the transport. `before` are the addresses known before this incarnation. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<ToNode>,
@@ -50,12 +50,12 @@ export class Places {
     return this.#places.has(node);
   }
 
-  /** Those that others are told: of this node, and of members. */
+  /** The addresses to gossip: this node's and the members'. */
   get told(): readonly Place[] {
     return [...this.#places.values()].filter(({ node }) => node === this.#self || this.groups.has(node));
   }
 
-  /** This node is reached there; undefined if others are not to know it. True if it has moved. */
+  /** Sets this node's advertised address; undefined withdraws it. Returns true if a new address was set. */
   appear(at: string | undefined): boolean {
     const known = this.#places.get(this.#self);
     if (at === undefined) this.#places.delete(this.#self);
@@ -64,21 +64,22 @@ export class Places {
     return true;
   }
 
-  /** The node `from` says so. Whether it was new. */
+  /** Merges an address gossiped by the node `from`. Returns true if it was new. */
   learn(place: Place, from: string): boolean {
     if (!isPlace(place)) return false;
     const { node, at, moves } = place;
     const known = this.#places.get(node);
     if (node === this.#self) {
       if (known === undefined || moves < known.moves || (moves === known.moves && at === known.at)) return false;
-      // This node has lost its data, and the others know how often it had moved before. Or there are two of this name: neither gives in.
+      // Either this node lost its data and the others remember a higher move count, or two nodes share this name. In that case neither
+      // yields, so corrections are rate-limited.
       const now = this.context.now();
       if (now - this.#corrected < CORRECTS_EVERY) return false;
       this.#corrected = now;
       this.#places.set(node, { node, at: known.at, moves: at === known.at ? moves : moves + 1 });
       return true;
     }
-    // Who is no member, or none yet, speaks for itself.
+    // Accept a non-member's address only from that node itself.
     if (node !== from && !this.groups.has(node)) return false;
     if (known !== undefined && known.moves >= moves) return false;
     this.#places.set(node, place);
@@ -87,7 +88,7 @@ export class Places {
     return true;
   }
 
-  /** Whether the transport reaches a node where it was told to. */
+  /** Records whether the transport can reach `node` at its current address. */
   reaches(node: string, reaches: boolean): void {
     if (reaches) this.#unreached.delete(node);
     else if (!this.#unreached.has(node)) {
@@ -100,7 +101,7 @@ export class Places {
     return this.#unreached.has(node);
   }
 
-  /** The address in use for this node does not work. Probes the advertised one, if that may be different. */
+  /** Handles a node whose current address does not work, by probing its advertised address if that may differ. */
   follow(node: string): void {
     const place = this.#places.get(node);
     if (place === undefined) this.#warn(node);
@@ -108,7 +109,7 @@ export class Places {
       this.effects.send(this.context.address('node'), { kind: 'probe', at: place.at });
   }
 
-  /** A probe found the node at this address. Returns whether the transport switches to it. */
+  /** Handles a probe that found `node` at this address. Returns true if the transport switches to the address. */
   found(node: string, at: string, isResponsive: boolean): boolean {
     return (!isResponsive || this.#places.get(node)?.at === at) && this.#reach(node, at);
   }

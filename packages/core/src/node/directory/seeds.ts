@@ -2,12 +2,12 @@ import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Probed, ToNode } from './messages.js';
 
-/** The time between two probes of the seed addresses. */
+/** Interval in ms between probes of the seed addresses. */
 const SEED_PROBE_INTERVAL_MS = 2_000;
 
 /**
- * The addresses in the `join` option. A node that has data uses them only when members do not answer at their stored addresses, for example
- * after the cluster was restarted on another transport.
+ * Seed addresses, from the `join` option. A node that has data uses them only when members do not answer at their stored addresses, for
+ * example after the cluster was restarted on another transport.
  */
 export class Seeds {
   /** The node that last answered at each address. */
@@ -36,7 +36,7 @@ export class Seeds {
     return this.#nextProbe;
   }
 
-  /** Records the result of a probe. `isIsolated`: no other member answers, so a failure is worth a warning. */
+  /** Records the result of a probe. `isIsolated` is true if no other member answers, in which case a failure is logged as a warning. */
   probed(result: Probed, isIsolated: boolean): void {
     const { at } = result;
     if (!this.addresses.includes(at)) return;

@@ -5,23 +5,23 @@ import { areKin, type Founding, identityText, isSame } from './founding.js';
 import { type Introduction, readIntroduction, writeIntroduction } from './introduction.js';
 import { introductionIn, openingForAll, openingOf } from './opening.js';
 
-/** Whose identity it is. */
+/** The local node, as `ClusterIdentity` needs to know it. */
 export interface Self {
   readonly node: string;
   readonly generation: string;
   /** The name of the cluster. */
   readonly cluster: string;
-  /** The nodes that the program names: data of another cluster may name others. */
+  /** The nodes that the program lists. Stored data from another cluster may list different ones. */
   readonly named?: readonly string[];
 }
 
-/** What is known of the members. */
+/** The membership information that `ClusterIdentity` needs. */
 export interface Members {
-  /** The nodes that vote now. */
+  /** Returns the current voting nodes. */
   voters(): readonly string[];
-  /** Whether that node, if it belongs to the cluster, must be of a version that knows identities. */
+  /** True if `node`, provided that it belongs to this cluster, must run a version that supports cluster ids. */
   isNew(node: string): boolean;
-  /** Whether a log has a format that no version reads that knows no identities. */
+  /** True if some log has a format that only versions with cluster ids can read. */
   readonly areNew: boolean;
 }
 
@@ -40,48 +40,51 @@ const notYet = (node: string): Unwelcome => ({
   detail: `this node is new, or has lost its data, and ${node} has those of a cluster that was there before: never delete them. This node comes in once most of the others agree with ${node}; if a majority has lost its data, see docs/backup.md`,
 });
 
-/** So many nodes are remembered: clients come under ever new names. */
+/** Max number of nodes tracked. A bound is needed because clients keep connecting under new names. */
 const MOST_NODES = 10_000;
 
-/** An introduction as the first message of a frame. */
+/** The two encodings of an introduction as the first message of a frame. */
 interface Openings {
   readonly forAll: Opening;
-  /** For nodes that have introduced themselves. */
+  /** The compact encoding, for nodes that have introduced themselves. */
   readonly short: Opening;
 }
 
 /**
- * Tells the nodes of this cluster from those of others, which may have the same name. (`docs/operate.md` tells operators of it)
+ * Establishes and checks the cluster id, which distinguishes this cluster's nodes from the nodes of other clusters, even of the same name.
+ * (For operators, see `docs/operate.md`.)
  *
- * - The identity is made when all voting nodes have met, and each has said that it sees the same nodes, with the same data. So all make the
- *   same, whoever comes first, and it needs no further round; who missed that finds itself among those that the others tell.
- * - A node that comes later, or without its data, takes the identity that most of the others have, not counting those of older versions, which
- *   know none.
- * - Before that, nodes without an identity take each other's messages, as they must to form a cluster.
- * - Whom others call a stranger serves nobody until a member confirms him. Who reaches nobody cannot know, and serves what he can.
+ * - Bootstrap: the id is created once all voting nodes have met, and each has reported that it sees the same nodes with the same
+ *   generations. All therefore derive the same id, in any order and without a further round. A node that missed this step finds itself in
+ *   the founding set that the others send.
+ * - A node that joins later, or has lost its data, adopts the id that a majority of the others have. Nodes of older versions, which have no
+ *   id, are not counted.
+ * - Until then, nodes without an id accept each other's messages, as they must to form a cluster.
+ * - A node that other members regard as foreign serves no calls until a member confirms its id. A node that reaches no member cannot know,
+ *   and serves as far as it can.
  */
 export class ClusterIdentity implements Introductions {
-  /** What others said last; needed until the identity is known. */
+  /** The last introduction from each node. Needed only until the id is known. */
   readonly #said = new Map<string, Introduction>();
-  /** Who has spoken last without introducing himself; needed until the identity is known. */
+  /** Nodes whose last frame had no introduction, as from older versions. Needed only until the id is known. */
   readonly #older = new Set<string>();
-  /** Who has not shown that it knows the identity. */
+  /** Nodes that have not yet shown that they know the id. */
   readonly #unaware = new Set<string>();
-  /** Who has introduced himself, so that he knows what that is. */
+  /** Nodes that have introduced themselves, and therefore understand introductions. */
   readonly #modern = new Set<string>();
   #waiting = new Set<string>();
-  /** Only the identity. */
+  /** The brief introduction, which contains only the id. */
   #brief: Openings;
   #whole: Openings;
   #seen: Founding = new Map();
   readonly #company: Company;
-  /** Called when there is news to tell others. */
+  /** Called when there is an update to send to other nodes. */
   changed: () => void = () => {};
 
-  /** Called when others have told this node the identity. */
+  /** Called when this node has adopted the id from other nodes. */
   told: () => void = () => {};
 
-  /** `founding`: as it was kept. */
+  /** `founding` is the persisted founding set, if any. */
   constructor(
     private readonly self: Self,
     private readonly members: Members,
@@ -94,7 +97,7 @@ export class ClusterIdentity implements Introductions {
     if (founding !== undefined) this.#know(founding);
   }
 
-  /** Undefined until it is known. */
+  /** The cluster's founding set; undefined until the id is known. */
   get known(): Founding | undefined {
     return this.founding;
   }
@@ -103,29 +106,38 @@ export class ClusterIdentity implements Introductions {
     return this.members.areNew;
   }
 
-  /** As people see it. */
+  /** The human-readable cluster id. */
   get text(): string | undefined {
     return this.founding && identityText(this.founding);
   }
 
-  /** Why the data of this node seem to be of another cluster: other members say so, and none has agreed yet. */
+  /**
+   * The reason why this node's data seems to belong to another cluster. Set if a member has a different id and none has confirmed this one
+   * yet.
+   */
   get doubt(): string | undefined {
     return this.#company.doubt;
   }
 
-  /** `done` is called once another member has said whether these data are of its cluster; at once if there is none, or nothing to agree on. */
+  /**
+   * Calls `done` once another member has confirmed or denied that this node's data belongs to its cluster. Calls it immediately if there is
+   * no other voter, or no id yet.
+   */
   met(done: () => void): void {
     const isAlone = this.members.voters().every((node) => node === this.self.node);
     if (isAlone || this.founding === undefined) done();
     else this.#company.met(done);
   }
 
-  /** Whether that node has introduced itself: older versions do not, and would warn of other messages that they do not know, too. */
+  /**
+   * True if `node` has introduced itself. Older versions do not, and they would also log warnings about other messages that they do not
+   * know.
+   */
   isModern(node: string): boolean {
     return this.#modern.has(node);
   }
 
-  /** Those who wait for news of this node since it was asked last. */
+  /** Returns and clears the set of nodes that are due an update from this node. */
   takeWaiting(): Iterable<string> {
     const waiting = this.#waiting;
     this.#waiting = new Set();
@@ -160,7 +172,10 @@ export class ClusterIdentity implements Introductions {
     return this.founding === undefined ? this.#learn(from, said) : this.#judge(from, said, this.founding);
   }
 
-  /** Looks whether all voting nodes have met, as a node does that is alone; or, if this one has no vote, whether others agree. */
+  /**
+   * Creates the id if all voting nodes have met and agree on the founding set, which is immediate for a single node. A node without a vote
+   * checks only whether the voters agree.
+   */
   look(): void {
     if (this.founding !== undefined) return;
     const voters = this.members.voters();
@@ -179,7 +194,7 @@ export class ClusterIdentity implements Introductions {
     this.#tell(voters.filter((node) => this.#modern.has(node)));
   }
 
-  /** Others had time to answer: who has no vote believes those who did, if they agree. */
+  /** Called after other nodes have had time to answer. A non-voting node adopts the id of the nodes that answered, if they all agree. */
   believe(): void {
     const known = this.#known;
     const [first] = known;
@@ -189,11 +204,11 @@ export class ClusterIdentity implements Introductions {
     this.told();
   }
 
-  // ── without an identity ────────────────────────────────────────────────────────────────────────────────────────────
+  // ── before the id is known ─────────────────────────────────────────────────────────────────────────────────────────
 
   #learn(from: string, said: Introduction): Unwelcome | undefined {
     const { identity, more } = said;
-    // Whoever says no more than that will, once it has heard this node.
+    // A node that sent only the id will send the full introduction once it receives a frame from this node.
     if (more === undefined) return notYet(from);
     if (this.#said.size >= MOST_NODES) this.#said.clear();
     this.#said.set(from, said);
@@ -207,7 +222,7 @@ export class ClusterIdentity implements Introductions {
     return undefined;
   }
 
-  /** A node of an older version cannot say to which cluster it belongs: those who can are enough without it. */
+  /** Records a node of an older version. It cannot report a cluster id, so a majority of the other nodes is enough. */
   #hearOlder(node: string): void {
     if (this.#older.has(node)) return;
     if (this.#older.size >= MOST_NODES) this.#older.clear();
@@ -216,7 +231,7 @@ export class ClusterIdentity implements Introductions {
     this.#known.some(({ identity }) => this.#believeMost(identity));
   }
 
-  /** Takes this identity if most of the other voting nodes have it that know of identities. */
+  /** Adopts this id if a majority of the other voting nodes have it, counting only nodes that support ids. */
   #believeMost(identity: string): boolean {
     const others = this.members.voters().filter((node) => node !== this.self.node && !this.#older.has(node));
     const agree = this.#known.filter((other) => other.identity === identity);
@@ -247,7 +262,7 @@ export class ClusterIdentity implements Introductions {
     this.changed();
   }
 
-  // ── with one ───────────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── after the id is known ──────────────────────────────────────────────────────────────────────────────────────────
 
   #judge(from: string, { identity, more }: Introduction, founding: Founding): Unwelcome | undefined {
     if (this.#unaware.size >= MOST_NODES) this.#unaware.clear();
@@ -257,11 +272,11 @@ export class ClusterIdentity implements Introductions {
       return founding.get(from) === more.generation ? undefined : unknown(from);
     }
     if (more === undefined || !areKin(founding, more.founding)) return this.#stranger(from, identity);
-    // Where members changed at that very moment, some may have met others.
+    // If the membership changed during bootstrap, nodes may have met different sets of peers, so merge the sets.
     this.#company.agrees(from);
     const all = new Map([...founding, ...more.founding]);
     if (all.size > founding.size) this.#know(all);
-    // It tells all only because it has not heard yet that this node knows the identity, too.
+    // The sender used the full introduction only because it has not yet learned that this node knows the id too.
     if (identity === this.text) this.#unaware.delete(from);
     return undefined;
   }

@@ -1,17 +1,17 @@
 /**
- * Whether the other members agree with this node on whose cluster its data are of. A node that was given another's disk finds that only
- * they can tell: until one agrees, a stranger among them is reason enough to give callers nothing.
+ * Tracks whether other members confirm this node's cluster id. If a node was given a disk from another cluster, only its peers can detect
+ * that. So until one member confirms the id, a single member with a different id is reason enough to refuse calls.
  */
 export class Company {
   #isAgreed = false;
-  /** By node, what is wrong between it and this one. */
+  /** A description of the id mismatch, for each member that has one. */
   readonly #strangers = new Map<string, string>();
   readonly #waiting: (() => void)[] = [];
 
-  /** `isMember`: whether that other node is one, as far as this node knows. */
+  /** `isMember` returns true if another node is a member, as far as this node knows. */
   constructor(private readonly isMember: (node: string) => boolean) {}
 
-  /** What other members say against the data of this node, if none of them is of its cluster. */
+  /** A description of the first id mismatch, unless some member has confirmed this node's id. */
   get doubt(): string | undefined {
     const [first] = this.#strangers.values();
     return this.#isAgreed ? undefined : first;
@@ -29,7 +29,7 @@ export class Company {
     this.#tell();
   }
 
-  /** `done` is called once a member has been heard; at once if one was. */
+  /** Calls `done` once a member has confirmed or contradicted the id; immediately if one already has. */
   met(done: () => void): void {
     if (this.#isAgreed || this.#strangers.size > 0) done();
     else this.#waiting.push(done);

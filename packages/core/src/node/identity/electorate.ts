@@ -3,15 +3,15 @@ import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 import type { Heard } from '../directory/messages.js';
 import type { Members } from './cluster-identity.js';
 
-/** The role of all protocols whose nodes vote. */
+/** Name of the voting role in all protocols. */
 const VOTER = 'acceptor';
 
-/** Who votes in this cluster, as far as the node knows: those with which it began, or whom its logs have named since. */
+/** The cluster's voting nodes as far as this node knows: the initial ones, or the ones that its logs have named since. */
 export class Electorate implements Members {
-  /** Once it is so, it stays so. */
+  /** Caches `areNew`, which never reverts to false. */
   #areNew = false;
 
-  /** `formats`: those of the logs, as far as this node has executed them. */
+  /** `formats` returns the format of each log, as far as this node has executed it. */
   constructor(
     private readonly topology: Topology,
     private readonly heard: () => Heard | undefined,

@@ -2,15 +2,18 @@ import type { Envelope } from '../../actor/envelope.js';
 import type { Outbox } from '../../actor/system.js';
 import type { ClusterIdentity } from './cluster-identity.js';
 
-/** A node that sent more, and was not told, has long found others that know no more than it does. */
+/**
+ * Max number of messages buffered. A node that sends more without receiving the cluster id has evidently found peers that do not know it
+ * either.
+ */
 const MOST = 100;
 
 /**
- * What has left before this node knew its cluster: those who know theirs did not take it. So a client, or a node that comes later, loses a round
- * trip and not the time after which its roles try again. Who did take it gets it twice, as from any network.
+ * Buffers the messages sent before this node knew its cluster id, which nodes that know theirs have rejected. Resending them costs a client
+ * or a joining node one round trip instead of a retry timeout. A node that did accept them gets duplicates, as it may from any network.
  */
 export class FirstSent<Sent> {
-  /** Undefined once it is certain that nobody needs them. */
+  /** The buffered messages; undefined once it is certain that they are not needed. */
   #sent: Sent[] | undefined = [];
 
   constructor(private readonly identity: Pick<ClusterIdentity, 'known'>) {}
@@ -21,7 +24,7 @@ export class FirstSent<Sent> {
     if (this.identity.known !== undefined || this.#sent.length > MOST) this.#sent = undefined;
   }
 
-  /** To be sent again: this node has been told to which cluster it belongs. */
+  /** Returns the messages to resend, and stops buffering. Call this when the node has adopted the cluster id. */
   taken(): readonly Sent[] {
     const sent = this.#sent ?? [];
     this.#sent = undefined;
@@ -29,7 +32,7 @@ export class FirstSent<Sent> {
   }
 }
 
-/** Sends the first messages again. */
+/** An outbox that can resend the messages sent before the cluster id was known. */
 export class FirstMessages implements Outbox {
   readonly #first: FirstSent<Envelope>;
 

@@ -1,20 +1,21 @@
 import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
 import { ascii, type Field, list, structure } from '../../encoding/fields.js';
 
-/** The nodes that had met when their cluster got its identity, and the generation of the data of each. */
+/** The founding (bootstrap) set: the nodes that had met when the cluster got its id, each with its generation. */
 export type Founding = ReadonlyMap<string, string>;
 
 /**
- * What people call a cluster: random, as generations are, of which it is the lowest. The others are what it may have been called before, by nodes that
- * had not met all of the same.
+ * Returns the cluster's human-readable ids. The first is the current id: a prefix of the lowest generation, and therefore random. The
+ * others may have been used earlier, by nodes that had met a different set of peers.
  */
 export const identityTexts = (founding: Founding): readonly string[] => [...founding.values()].sort().map((data) => data.slice(0, 16));
 
+/** Returns the human-readable cluster id. */
 export const identityText = (founding: Founding): string => identityTexts(founding)[0] as string;
 
 export const isSame = (a: Founding, b: Founding): boolean => a.size === b.size && [...a].every(([node, data]) => b.get(node) === data);
 
-/** Whether both are of one cluster: some node was there both times, and none with other data. */
+/** True if two founding sets belong to the same cluster: they share at least one node, and every shared node has the same generation. */
 export const areKin = (a: Founding, b: Founding): boolean => {
   const common = [...a].filter(([node]) => b.has(node));
   return common.length > 0 && common.every(([node, data]) => b.get(node) === data);
@@ -35,5 +36,5 @@ export const encoded = <T>(field: Field<T>, value: T): Uint8Array => {
   return writer.bytes;
 };
 
-/** A later version may have written more behind it. Throws `MalformedError`. */
+/** Decodes a `field` value, ignoring trailing bytes that a later version may have written. Throws `MalformedError`. */
 export const decoded = <T>(field: Field<T>, bytes: Uint8Array): T => field.read(new ByteReader(bytes));

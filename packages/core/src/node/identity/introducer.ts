@@ -8,13 +8,13 @@ import type { ClusterIdentity } from './cluster-identity.js';
 import { encoded, type Founding, foundingField } from './founding.js';
 import { INTRODUCER, type IntroducerMessage } from './messages.js';
 
-/** ms in which others may answer a new node; each later pause is twice as long, up to the longest. */
+/** Initial time in ms to wait for other nodes to answer a new node. Each later wait doubles, up to `LONGEST`. */
 const PATIENCE = 500;
 const LONGEST = 30_000;
 
 /**
- * Keeps the identity of the cluster, and tells others news of it. They need no message for that but a frame, since each introduces its sender;
- * so who has something to say anyway does without.
+ * Persists the cluster id and announces changes of it to other nodes. Every frame introduces its sender, so an announcement only needs to
+ * cause a frame, and any other traffic serves as well.
  */
 export class Introducer implements Role<IntroducerMessage> {
   readonly #state: SmallState;
@@ -35,7 +35,7 @@ export class Introducer implements Role<IntroducerMessage> {
     this.#wait();
   }
 
-  /** The frame has said it. */
+  /** Does nothing: the frame's introduction carried the information. */
   introduced(): void {}
 
   identityNews(): void {

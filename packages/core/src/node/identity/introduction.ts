@@ -2,8 +2,8 @@ import { ascii, type Field, flag, structure } from '../../encoding/fields.js';
 import { decoded, encoded, type Founding, foundingField } from './founding.js';
 
 /**
- * What a frame says of the cluster of its sender. `identity` alone is enough for those who know it; others are told all. While the sender does
- * not know an identity, `founding` are the voting nodes that it has met so far.
+ * The cluster-id header of a frame. Nodes that know the id need only `identity`; others are also sent `more`. While the sender has no id,
+ * `founding` holds the voting nodes that it has met so far.
  */
 export interface Introduction {
   readonly identity: string;
@@ -11,7 +11,7 @@ export interface Introduction {
 }
 
 interface More {
-  /** Of the sender's data. */
+  /** The generation of the sender's data directory. */
   readonly generation: string;
   readonly isKnown: boolean;
   readonly founding: Founding;
@@ -33,5 +33,5 @@ const field: Field<Introduction> = {
 
 export const writeIntroduction = (introduction: Introduction): Uint8Array => encoded(field, introduction);
 
-/** Throws `MalformedError`. */
+/** Decodes an introduction. Throws `MalformedError` on invalid input. */
 export const readIntroduction = (bytes: Uint8Array): Introduction => decoded(field, bytes);

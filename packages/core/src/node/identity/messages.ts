@@ -2,20 +2,23 @@ import type { Checkpointed } from '../../consensus/small-state.js';
 import { message } from '../../encoding/fields.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 
-/** The role that keeps the identity of the cluster, in the group of the directory. */
+/** Name of the role that persists the cluster id. It is in the same group as the directory. */
 export const INTRODUCER = 'introducer';
 
-/** To a node that may not know the identity, or which nodes this one has met: the frame says it. */
+/**
+ * An empty message that causes a frame, and so an introduction, to be sent to a node that may not know the cluster id, or which nodes this
+ * one has met.
+ */
 export interface Introduced {
   readonly kind: 'introduced';
 }
 
-/** Local: there is something to keep, or to tell others. */
+/** Local: there is an update of the cluster id to persist or to announce. */
 export interface IdentityNews {
   readonly kind: 'identityNews';
 }
 
-/** Local: others had time to answer. */
+/** Local timer: other nodes have had time to answer. */
 export interface PatienceTimer {
   readonly kind: 'patienceTimer';
 }

@@ -4,18 +4,18 @@ import type { Opening } from '../../transport/introductions.js';
 import { DIRECTORY_NUMBER, type Tell, tellWire } from '../directory/messages.js';
 import { encoded } from './founding.js';
 
-/** No other group has it. */
+/** The group id of introductions in frames. No other group has it. */
 const NUMBER = hash32('@introduction/1');
 
-/** In place of a node: no node can have this name. Versions that know no introductions pass over what is said of it. */
+/** A pseudo node name that no real node can have. Versions without introductions skip the address given for it. */
 const NOBODY = '@';
 
-/** The message that brings an introduction to a node which has introduced itself. */
+/** Encodes an introduction for a node that has introduced itself. */
 export const openingOf = (introduction: Uint8Array): Opening => ({ group: NUMBER, bytes: introduction });
 
 /**
- * The same for a node that may be of an older version: it would drop a message of a group that it does not know, and warn its operator each
- * time. So the introduction is in one that it takes from every node, as the address of nobody.
+ * Encodes an introduction for a node that may run an older version. Such a node would drop a message of an unknown group and log a warning
+ * each time. So the introduction travels in a directory message, which it accepts from every node, as the address of a pseudo node.
  */
 export const openingForAll = (introduction: Uint8Array): Opening => {
   const at = Array.from(introduction, (byte) => String.fromCharCode(byte)).join('');
@@ -23,7 +23,7 @@ export const openingForAll = (introduction: Uint8Array): Opening => {
   return { group: DIRECTORY_NUMBER, bytes: encoded(tellWire, tell) };
 };
 
-/** Undefined if the message is none of the two. Throws `MalformedError`. */
+/** Extracts the introduction from either encoding; returns undefined for any other message. Throws `MalformedError`. */
 export const introductionIn = ({ group, bytes }: Opening): Uint8Array | undefined => {
   if (group === NUMBER) return bytes;
   if (group !== DIRECTORY_NUMBER) return undefined;

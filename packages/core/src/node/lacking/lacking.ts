@@ -5,16 +5,16 @@ import { type Role, react } from '../../actor/react.js';
 import type { ActorSystem } from '../../actor/system.js';
 import { type AskLacking, LACKING, type LackingMessage, type Lacks, type Obstructed } from './messages.js';
 
-/** By group, the nodes whose program does not have it. */
+/** For each group, the nodes whose program does not have it. */
 export type HeardLacking = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Where nodes are replaced one by one by a program with other groups, a group may lack a majority for no other reason. This role finds out, for
- * groups in which nothing can be decided: it asks the others whether they have them. (`docs/upgrade-your-application.md`)
+ * Asks other nodes whether they run the groups that are unavailable here. During a rolling upgrade to a program with different groups, a
+ * group may lack a majority only because some nodes do not have it. (`docs/upgrade-your-application.md`)
  */
 class Lacking implements Role<LackingMessage> {
   #obstructed: readonly string[] = [];
-  /** By node, what it answered last. */
+  /** The missing groups that each node last reported. */
   readonly #said = new Map<string, readonly string[]>();
 
   constructor(
@@ -50,18 +50,18 @@ class Lacking implements Role<LackingMessage> {
   }
 }
 
-/** Adds the role to a node that has these groups. */
+/** Adds the missing-groups probe to a node. `own` are the groups that the node runs. */
 export const addLacking = (system: ActorSystem, address: Address, own: readonly string[]): void => {
   const actor = react<LackingMessage>((context, effects) => new Lacking(context, effects, new Set(own)));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };
 
-/** Tells in which groups nothing can be decided. */
+/** Reports the unavailable groups to the missing-groups probe, which then queries `nodes`. */
 export const tellObstructed = (system: ActorSystem, address: Address, groups: readonly string[], nodes: readonly string[]): void => {
   const message: Obstructed = { kind: 'obstructed', groups, nodes: nodes.filter((node) => node !== address.node) };
   system.deliver({ from: address, to: address, message });
 };
 
-/** What was heard of groups in which nothing can be decided. */
+/** Returns, for each unavailable group, the nodes that reported not having it. */
 export const heardLacking = (system: ActorSystem, address: Address): HeardLacking =>
   (system.gauges(address).heard as HeardLacking | undefined) ?? new Map();

@@ -1,21 +1,22 @@
 import { ascii, list, message, since } from '../../encoding/fields.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 
-/** The role that tells which groups a node lacks, in the group of the directory. */
+/** Name of the role that reports which groups a node lacks. It is in the same group as the directory. */
 export const LACKING = 'lacking';
 
-/** To another node: which of these groups do you not have? */
+/** Asks another node which of these groups it does not run. */
 export interface AskLacking {
   readonly kind: 'askLacking';
   readonly groups: readonly string[];
 }
 
+/** The reply to `AskLacking`: the requested groups that the sender does not run. */
 export interface Lacks {
   readonly kind: 'lacks';
   readonly groups: readonly string[];
 }
 
-/** Local: in these groups nothing can be decided; ask these nodes whether they have them. */
+/** Local: these groups are unavailable, so ask these nodes whether they run them. */
 export interface Obstructed {
   readonly kind: 'obstructed';
   readonly groups: readonly string[];
@@ -26,7 +27,7 @@ export type LackingMessage = AskLacking | Lacks | Obstructed;
 
 const groups = list(ascii, 1);
 
-/** Nodes that do not know these drop them. */
+/** Codecs of the missing-groups messages. Older nodes that do not know these messages drop them. */
 export const lackingWire: Readonly<Record<'askLacking' | 'lacks', MessageCodec>> = {
   askLacking: since(3, message<AskLacking>('askLacking', { groups })),
   lacks: since(3, message<Lacks>('lacks', { groups })),

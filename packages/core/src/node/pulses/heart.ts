@@ -5,66 +5,66 @@ import type { Role } from '../../actor/react.js';
 import type { NodeSilent } from '../../wiring/protocol.js';
 import { type Beat, type BeatTimer, type Busy, HEART } from './messages.js';
 
-/** ms between two pulses to a node that sends them too. */
+/** Interval in ms between heartbeats to a peer that also sends them. */
 const EVERY = 100;
-/** The same while no node has anything to do. */
+/** Interval in ms between heartbeats while all nodes are idle. */
 const SELDOM = 1000;
-/** ms without anything to do after which a node needs pulses only seldom. */
+/** Time in ms without work after which a node counts as idle, and needs heartbeats only rarely. */
 const CALM = 1000;
-/** ms without a pulse after which a node counts as silent, if it sends them often. */
+/** Time in ms without a heartbeat after which a peer that sends them at the fast rate is suspected to have failed (silent). */
 const SILENT = 350;
-/** The longest pause between two pulses to a node that sends none, ms: it is away, or of an older version. */
+/** Max interval in ms between heartbeats to a peer that sends none, because it is down or runs an older version. */
 const SLOWEST = 5000;
-/** ms after which a node is forgotten that is silent and that nobody asks about: it is no member any more. */
+/** Time in ms after which a silent peer that no role asks about is evicted, as it is presumably no longer a member. */
 const FORGOTTEN = 600_000;
 
 interface Other {
-  /** The last one that came. */
+  /** The last heartbeat received from the peer. */
   pulse: Pulse | undefined;
-  /** ms for which it stands besides, since the next one is to come so much later than usual. */
+  /** Extra time (ms) for which the last heartbeat stays valid, because the peer announced a longer interval. */
   stands: number;
   busy: Busy;
   silent: boolean;
-  /** When somebody last asked about it, or it sent a pulse. */
+  /** Time when a role last asked about the peer, or the peer last sent a heartbeat. */
   wantedAt: number;
-  /** When to send the next one. */
+  /** Time at which the next heartbeat to the peer is due. */
   due: number;
   pause: number;
 }
 
-/** Until when a pulse shows that its node lived. Who needs them often does not rely on those that announced a long pause. */
+/** Returns the latest time at which the peer counts as alive. An announced idle interval extends it only until some node becomes busy. */
 export const livedAt = (at: number, stands: number, busySince: number): number => Math.max(at, Math.min(at + stands, busySince));
 
 /**
- * Sends the other nodes pulses, and notices when theirs stay away. So groups that have nothing to do need no messages of their own to know
- * that the node of their leader lives, however many they are.
+ * Node-level failure detector: sends heartbeats to the other nodes, and detects when theirs stop. Any number of idle groups can thus know
+ * that their leader's node is alive, without messages of their own.
  *
- * Each pulse wakes a processor, so there are few while no node has anything to do. The first that has tells the others, and from then on
- * expects pulses as often as ever: a node that died unnoticed is silent soon.
+ * Each heartbeat wakes a CPU, so they are infrequent while all nodes are idle. The first node that becomes busy notifies the others, and
+ * from then on expects heartbeats at the normal rate, so a node that died unnoticed is soon detected.
  */
 export class Heart implements Role<Beat | BeatTimer> {
   readonly #others = new Map<string, Other>();
   readonly #life: number;
   #beatsAt = Number.POSITIVE_INFINITY;
-  /** ms by which the last timer was late. Its message waited in the queue of the node as all others do. */
+  /** Time in ms by which the last timer was late. This includes its wait in the node's queue, like that of any message. */
   #late = 0;
-  /** ms until the next timer. */
+  /** The current interval in ms between heartbeat timers. */
   #pause = EVERY;
-  /** Whether there was something to do since the last pulse. */
+  /** True if this node has had work since the last heartbeat. */
   #watched = true;
-  /** When there last was. */
+  /** Time when this node last had work. */
   #watchedAt = 0;
   #busy: Busy = 'nobody';
-  /** Since when it has been busy, or has known that another is. */
+  /** Time when this node became busy, or learned that another node is. */
   #busySince = 0;
 
-  /** `others`: the nodes that it begins with. `listeners`: the roles of this node that are told when one is silent. */
+  /** `others` are the initial peers. `listeners` are the local roles to notify when a peer falls silent. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<Beat | BeatTimer | NodeSilent>,
     others: readonly string[],
     private readonly listeners: readonly Address[],
-    /** Called when it has heard of others, or judged them. */
+    /** Called after a heartbeat was received or the peers' liveness was reevaluated. */
     private readonly changed: () => void = () => {},
   ) {
     this.#life = context.random.uint32();
@@ -75,39 +75,41 @@ export class Heart implements Role<Beat | BeatTimer> {
     this.beatTimer();
   }
 
-  /** As `ActorContext.pulseOf`. */
+  /** Returns a peer's last sign of life; implements `ActorContext.pulseOf`. */
   pulseOf(node: string): Pulse | undefined {
     const other = this.#other(node);
     if (other?.pulse === undefined || other.stands === 0) return other?.pulse;
     return { life: other.pulse.life, at: this.#livedAt(other, other.pulse) };
   }
 
-  /** The same, with how many ms it stands besides, for who looks at it later. */
+  /** Returns a peer's last heartbeat with its extra validity in ms, so that the caller can evaluate liveness later. */
   lastOf(node: string): readonly [life: number, at: number, stands: number] | undefined {
     const other = this.#other(node);
     return other?.pulse && [other.pulse.life, other.pulse.at, other.stands];
   }
 
-  /** Since when a node has had something to do; undefined if none has. */
+  /** Time since which some node has been busy; undefined if all are idle. */
   get busySince(): number | undefined {
     return this.#busy === 'nobody' ? undefined : this.#busySince;
   }
 
-  /** As `ActorContext.watchNodes`. `at once`: the next pulses are due now. */
+  /** Marks this node as busy; implements `ActorContext.watchNodes`. Returns `at once` if heartbeats must be sent immediately. */
   watch(): 'at once' | undefined {
     const isNew = !this.#watched && this.#pause > EVERY;
     this.#watched = true;
     return isNew ? 'at once' : undefined;
   }
 
-  /** The connection to that node was lost: it may have died since its last pulse, whatever pause that announced. */
+  /**
+   * Handles a lost connection. The peer may have died since its last heartbeat, so its announced interval no longer extends its liveness.
+   */
   lost(node: string): void {
     const other = this.#others.get(node);
     if (other !== undefined) other.stands = 0;
     this.changed();
   }
 
-  /** As `ActorContext.lag`. */
+  /** The current delay of the heartbeat timer in ms; see `ActorContext.lag`. */
   get lag(): number {
     return Math.max(this.#late, this.context.now() - this.#beatsAt);
   }
@@ -123,10 +125,10 @@ export class Heart implements Role<Beat | BeatTimer> {
     other.busy = busy;
     const wasSilent = other.silent;
     other.silent = false;
-    // It has just started, or the way there works again: it is to know soon that this node lives.
+    // The peer has just started or become reachable again, so reply at once to show that this node is alive.
     if (before === undefined || wasSilent || before.life !== life) this.#send(node, other, at);
     if (livedAt !== undefined && before?.life !== life && !wasSilent) this.#tell(node, livedAt);
-    // The processor is awake, and so is that of the other node: all send their pulses in the same moment, and then sleep.
+    // Both CPUs are awake now, so send early if a heartbeat is due soon. All nodes then send at the same moment, and sleep in between.
     if (at >= this.#beatsAt - this.#pause / 2 || (busy !== 'nobody' && this.#pause > EVERY)) this.beatTimer();
     else this.changed();
   }
@@ -134,7 +136,7 @@ export class Heart implements Role<Beat | BeatTimer> {
   beatTimer(): void {
     const now = this.context.now();
     this.#late = Math.max(0, now - this.#beatsAt);
-    // If this node itself stood still, what came meanwhile has not been read yet.
+    // If this node itself stalled, heartbeats that arrived meanwhile have not been read yet, so suspect no peer.
     const isLate = this.#late > EVERY;
     if (this.#watched || isLate) this.#watchedAt = now;
     this.#watched = false;
@@ -153,7 +155,7 @@ export class Heart implements Role<Beat | BeatTimer> {
     this.changed();
   }
 
-  /** Who is busy, and how often pulses are needed therefore. */
+  /** Determines which nodes are busy, and sets the heartbeat interval accordingly. */
   #judge(now: number): void {
     const others = [...this.#others.values()].filter(({ pulse, silent }) => pulse !== undefined && !silent);
     const before = this.#busy;
@@ -183,7 +185,7 @@ export class Heart implements Role<Beat | BeatTimer> {
   #send(node: string, other: Other, now: number): void {
     const answers = other.pulse !== undefined && !other.silent;
     other.pause = answers ? this.#pause : Math.min(2 * other.pause, SLOWEST);
-    // A little early is on time: the timers of this node may come early, too.
+    // Allow some slack, because this node's timers may fire early too.
     other.due = now + other.pause - this.#pause / 2;
     this.effects.send(this.context.address(HEART, node), { kind: 'beat', life: this.#life, pause: this.#pause, busy: this.#busy });
   }

@@ -1,29 +1,30 @@
 import { message, oneOf, u32 } from '../../encoding/fields.js';
 import type { GroupWire } from '../../transport/frame.js';
 
-/** The group of the hearts of all nodes. No group of a program can have this name. */
+/** Name of the built-in group of the nodes' failure detectors. No program's group can have this name. */
 export const PULSES = '@pulses';
+/** Name of the failure detector's role. */
 export const HEART = 'heart';
 
-/** Who has something to do, so that it must be noticed soon if a node falls silent: nobody, as far as the sender knows. */
+/** Which node has work, as far as the sender knows. While any node does, failures must be detected quickly. */
 export type Busy = 'nobody' | 'another node' | 'this node';
 
-/** To other nodes: this one lives. */
+/** A node heartbeat, sent to the other nodes. */
 export interface Beat {
   readonly kind: 'beat';
-  /** Drawn anew at each start. */
+  /** The sender's incarnation: a random number chosen at each start. */
   readonly life: number;
-  /** ms until the next one, at most. */
+  /** Max time in ms until the sender's next heartbeat. */
   readonly pause: number;
   readonly busy: Busy;
 }
 
-/** Local: send the next pulses, and see who is silent. */
+/** Local timer: send the next heartbeats, and check for silent peers. */
 export interface BeatTimer {
   readonly kind: 'beatTimer';
 }
 
-/** Nodes of older versions do not know this group, and drop its messages. */
+/** Wire definition of the heartbeat group. Nodes of older versions do not know this group, and drop its messages. */
 export const PULSES_WIRE: GroupWire = {
   name: PULSES,
   fingerprint: 'pulses/2',

@@ -8,12 +8,15 @@ import { type ResolvedGroup, rolesOn, takesPart } from '../parts.js';
 import { Heart } from './heart.js';
 import { type Beat, type BeatTimer, HEART, PULSES } from './messages.js';
 
-/** The heart among the other parts of its node. A node has one only if a role of its groups wants to hear of others. */
+/**
+ * Node liveness: connects the failure detector (`Heart`) to the rest of its node. A node runs one only if some role of its groups needs
+ * liveness information.
+ */
 export class Pulses {
   #heart: Heart | undefined;
   #system: ActorSystem | undefined;
   readonly #listeners: readonly Address[];
-  /** Called when something has changed that `last` and `busySince` tell. */
+  /** Called when the results of `last` or `busySince` may have changed. */
   changed: () => void = () => {};
 
   constructor(
@@ -32,18 +35,18 @@ export class Pulses {
     this.#system = system;
     const { addresses, identity } = this;
     const { self, topology } = identity;
-    // The nodes of others ask about this one, whichever roles it has.
+    // Check all roles of the protocols, not only the local ones, because other nodes monitor this one whichever roles it has.
     const areWanted = this.groups.some(({ protocol }) => protocol.roles.some(({ hearsOfNodes }) => hearsOfNodes));
     if (!takesPart(identity) || !areWanted) return;
     const actor = react<Beat | BeatTimer>((context, effects) => {
       this.#heart = new Heart(context, effects, topology.nodes, this.#listeners, () => this.changed());
       return this.#heart;
     });
-    // Otherwise this node and others would take each other for dead while one of them has much to do.
+    // Heartbeats are urgent, or nodes would suspect each other whenever one of them is under heavy load.
     system.add(addresses.of(self, PULSES, HEART), actor as Parameters<ActorSystem['add']>[1], undefined, 'urgent');
   }
 
-  /** The connection to that node was lost: roles that want it are told. */
+  /** Handles a lost connection to `node`, and notifies the roles that monitor other nodes. */
   lost(node: string): void {
     this.#heart?.lost(node);
     this.watch();
@@ -51,19 +54,19 @@ export class Pulses {
     for (const listener of this.#listeners) this.#system?.deliver({ from: listener, to: listener, message });
   }
 
-  /** As `ActorContext.watchNodes`. */
+  /** Marks this node as busy, so that failures are detected quickly; implements `ActorContext.watchNodes`. */
   watch(): void {
     if (this.#heart?.watch() !== 'at once') return;
     const heart = this.addresses.of(this.identity.self, PULSES, HEART);
     this.#system?.deliver({ from: heart, to: heart, message: { kind: 'beatTimer' } });
   }
 
-  /** As `ActorContext.pulseOf`. */
+  /** Returns a peer's last sign of life; implements `ActorContext.pulseOf`. */
   of(node: string): Pulse | undefined {
     return this.#heart?.pulseOf(node);
   }
 
-  /** What `of` goes by, for who looks at it later: as `Heart.lastOf`. */
+  /** Returns the raw heartbeat data behind `of` for each node, for later evaluation; see `Heart.lastOf`. */
   last(nodes: readonly string[]): ReadonlyMap<string, readonly [life: number, at: number, stands: number]> {
     return new Map(
       nodes.flatMap((node) => {
@@ -73,12 +76,12 @@ export class Pulses {
     );
   }
 
-  /** As `Heart.busySince`. */
+  /** Time since which some node has been busy; see `Heart.busySince`. */
   get busySince(): number | undefined {
     return this.#heart?.busySince;
   }
 
-  /** As `ActorContext.lag`. */
+  /** This node's current processing delay in ms; implements `ActorContext.lag`. */
   get lag(): number {
     return Math.max(this.#heart?.lag ?? 0, this.#system?.delay ?? 0);
   }

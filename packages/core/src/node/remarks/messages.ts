@@ -1,20 +1,21 @@
 import { message, text } from '../../encoding/fields.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
 
-/** The role that tells other nodes what the program of this one says of itself, in the group of the directory. */
+/** Name of the role that publishes this node's metadata (`remark`) to other nodes. It is in the same group as the directory. */
 export const REMARKS = 'remarks';
 
-/** To another node: what does your program say? */
+/** Requests another node's remark. */
 export interface AskRemark {
   readonly kind: 'askRemark';
 }
 
+/** The reply to `AskRemark`. */
 export interface Remark {
   readonly kind: 'remark';
   readonly text: string;
 }
 
-/** Local: ask these nodes. */
+/** Local: request the remarks of these nodes. */
 export interface AskNodes {
   readonly kind: 'askNodes';
   readonly nodes: readonly string[];
@@ -22,7 +23,7 @@ export interface AskNodes {
 
 export type RemarksMessage = AskRemark | Remark | AskNodes;
 
-/** Nodes that do not know these drop them. */
+/** Codecs of the remark messages. Older nodes that do not know these messages drop them. */
 export const remarksWire: Readonly<Record<'askRemark' | 'remark', MessageCodec>> = {
   askRemark: { ...message<AskRemark>('askRemark', {}), since: 2 },
   remark: { ...message<Remark>('remark', { text }), since: 2 },

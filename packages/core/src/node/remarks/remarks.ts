@@ -5,12 +5,12 @@ import { type Role, react } from '../../actor/react.js';
 import type { ActorSystem } from '../../actor/system.js';
 import { type AskNodes, type AskRemark, REMARKS, type Remark, type RemarksMessage } from './messages.js';
 
-/** By node, what its program says of itself. */
+/** The last remark received from each node. */
 export type HeardRemarks = ReadonlyMap<string, string>;
 
 const NONE: HeardRemarks = new Map();
 
-/** Answers others what the program of this node says of itself, and keeps what theirs answered last. */
+/** Exchanges node metadata: serves this node's `remark` string to other nodes, and caches their latest replies. */
 class Remarks implements Role<RemarksMessage> {
   constructor(
     private readonly context: ActorContext,
@@ -35,13 +35,13 @@ class Remarks implements Role<RemarksMessage> {
 
 const heardOf = (gauges: Readonly<Record<string, unknown>>): HeardRemarks => (gauges.heard as HeardRemarks | undefined) ?? NONE;
 
-/** Adds the role to a node. */
+/** Adds the metadata role to a node. `own` is the node's remark. */
 export const addRemarks = (system: ActorSystem, address: Address, own: string): void => {
   const actor = react<RemarksMessage>((context, effects) => new Remarks(context, effects, own));
   system.add(address, actor as Parameters<ActorSystem['add']>[1]);
 };
 
-/** What was heard by now; asks these nodes again. */
+/** Returns the remarks received so far, and requests them again from `nodes`. */
 export const askRemarks = (system: ActorSystem, address: Address, nodes: readonly string[]): HeardRemarks => {
   const message: AskNodes = { kind: 'askNodes', nodes: nodes.filter((node) => node !== address.node) };
   system.deliver({ from: address, to: address, message });

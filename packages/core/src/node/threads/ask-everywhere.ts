@@ -4,18 +4,18 @@ import type { LeadingNode } from '../leading-node.js';
 import type { GroupThreads } from './group-threads.js';
 import type { Question } from './messages.js';
 
-/** What an operator may say to the groups of a node. */
+/** The options that all admin calls on a node's groups share. */
 interface Options {
   readonly groups?: readonly string[];
 }
 
-/** The same node, without the groups that other threads run. */
+/** Returns the node's admin context without the groups that run in worker threads. */
 export const withoutThreads = (node: LeadingNode, threads: GroupThreads | undefined): LeadingNode =>
   threads === undefined ? node : { ...node, groups: node.groups.filter((group) => !threads.runs(group)) };
 
 /**
- * Asks the groups of this thread by `ask$`, and those of the others there. Emits what came of it, by group. `threads`: undefined if there are no
- * others.
+ * Runs an admin call on groups in all threads: through `ask$` for this thread's groups, and in their workers for the others. Emits the
+ * merged results by group. `threads` is undefined if there are no workers.
  */
 export const askEverywhere$ = <Asked extends Options, Value>(
   node: LeadingNode,
@@ -32,7 +32,7 @@ export const askEverywhere$ = <Asked extends Options, Value>(
     const here = named?.length === 0 ? [] : [ask$({ ...node, groups: own }, named === undefined ? options : { ...options, groups: named })];
     const there = threads.asks(what, options) as readonly Observable<ReadonlyMap<string, Value>>[];
     let refused: unknown;
-    // Who asks for all groups means those that this node leads, wherever they run.
+    // A call for all groups means the groups that this node leads, in any thread, so ignore a thread that leads none.
     const unlessLed = (error: unknown): Observable<never> => {
       if (options.groups !== undefined || !(error instanceof RefusedError) || error.code !== 'NOT_LEADING') return throwError(() => error);
       refused = error;

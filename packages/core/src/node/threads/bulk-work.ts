@@ -40,6 +40,6 @@ export class BulkWork {
   }
 }
 
-/** Does nothing to a frozen object. */
+/** Replaces a property of `target`. Has no effect on a frozen object. */
 const replace = (target: object, name: PropertyKey, value: unknown): void =>
   void Reflect.defineProperty(target, name, { value, configurable: true, writable: true });

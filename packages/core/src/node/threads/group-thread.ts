@@ -38,34 +38,34 @@ import { WorkerInbox } from './worker-inbox.js';
 import { WorkerRequests } from './worker-requests.js';
 import { WorkerWriter } from './worker-writer.js';
 
-/** What the threads of a node have to do with the rest of it. */
+/** The node's components that its worker threads interact with. */
 export interface NodeOfThreads {
   readonly self: string;
   readonly system: ActorSystem;
   readonly addresses: AddressBook;
-  /** Of frames to other nodes. */
+  /** Codec for frames to other nodes. */
   readonly codec: FrameCodec;
-  /** Of frames between threads, which introduce nobody. */
+  /** Codec for frames between threads, which carry no introduction (cluster-id header). */
   readonly inner: FrameCodec;
   readonly transport: Transport;
   readonly journal: SharedJournal;
   readonly counters: Counters;
   readonly pulses: Pulses;
   readonly traffic: Pick<Traffic, 'lostAt'>;
-  /** Frames that left before this node knew its cluster. */
+  /** Frames that were sent before this node knew its cluster id. */
   readonly first: FirstSent<Sent>;
   readonly tracer: Tracer;
   readonly logger: Logger;
   readonly wallClock: WallClock;
 }
 
-/** A frame, and the node that it is for. */
+/** A frame and its destination node. */
 export interface Sent {
   readonly to: string;
   readonly frame: Uint8Array;
 }
 
-/** Introduces this node, and sends the frame. */
+/** Adds this node's introduction (cluster-id header) to a frame, and sends it. */
 export const sendFrame = (
   { codec, transport, counters }: Pick<NodeOfThreads, 'codec' | 'transport' | 'counters'>,
   { to, frame }: Sent,
@@ -74,12 +74,12 @@ export const sendFrame = (
   if (!(to === EVERY_NODE ? transport.broadcast?.(whole) : transport.send(to, whole))) counters.count('frames.dropped');
 };
 
-/** A SCHEDULER delay: when all sockets that can be read have been. */
+/** A SCHEDULER delay that defers work to the next event-loop iteration, after all readable sockets have been read. */
 const NEXT_ROUND = 0.001;
-/** A node that is stopping waits this long for a blocked thread, and this long for a thread's teardown. */
+/** Max time in ms that a stopping node waits for a blocked thread, and separately for a thread's teardown. */
 const CLOSE_TIMEOUT_MS = 10_000;
 
-/** A thread that runs groups of this node, as the rest of the node sees it. */
+/** The main thread's handle to a worker thread that runs some of this node's groups. */
 export class GroupThread {
   readonly #parcel: Parcel<ToThread>;
   readonly #subscription: Subscription;
@@ -97,7 +97,10 @@ export class GroupThread {
   #hasEnded = false;
   load: ThreadLoad = { handled: 0, queued: 0, isShort: false };
 
-  /** `timeoutMs`: as `Threads.timeout`. `loaded` is called with the names of the groups that it could run, `ready` when its actors have their data. */
+  /**
+   * `timeoutMs` is `Threads.timeout`. `loaded` is called with the names of the groups that the worker could run, and `ready` once its
+   * actors have recovered their data.
+   */
   constructor(
     private readonly port: ThreadPort,
     private readonly scheduler: SchedulerLike,
@@ -134,13 +137,13 @@ export class GroupThread {
     this.surround();
   }
 
-  /** The watchdog starts only here, because loading the module and the data may take any time. */
+  /** Starts the worker's actors. The watchdog starts only here, because loading the module and the data may take arbitrarily long. */
   run(): void {
     this.#parcel.next.run = true;
     this.#watchdog?.start();
   }
 
-  /** A message to a role there, from one here. */
+  /** Sends a message from a role in the main thread to a role in the worker. */
   send(envelope: Envelope): void {
     const isEncodable = this.#node?.inner.carries(envelope);
     this.#inbox.addLocal(isEncodable ? envelope : undefined);
@@ -148,9 +151,9 @@ export class GroupThread {
     else this.#parcel.add('local', plainMessage(this.#reads.outbound(envelope)));
   }
 
-  /** A message to a role there, from another node. */
+  /** Forwards an encoded message from another node to a role in the worker. */
   handOn(from: string, message: Uint8Array): void {
-    // A view would keep its whole frame in memory for as long as the stall lasts.
+    // Copy the message during a stall, because a view would keep its whole frame in memory until the stall ends.
     if (this.#inbox.addRemote(from, this.isStalled ? new Uint8Array(message) : message)) void this.#parcel.next;
     else this.#node?.counters.count('messages.dropped');
   }
@@ -168,7 +171,7 @@ export class GroupThread {
     return this.isStalled ? { ...gauges, stalled: `${this.#name} is blocked` } : gauges;
   }
 
-  /** Tells it what is known of other nodes now. */
+  /** Sends the worker the current liveness of other nodes, and this node's lag and free disk space. */
   surround(): void {
     if (this.#node === undefined) return;
     const { pulses, journal, traffic } = this.#node;
@@ -179,7 +182,7 @@ export class GroupThread {
     this.#parcel.next.surroundings = surroundings;
   }
 
-  /** Emits once it has answered. */
+  /** Sends an admin call to the worker, and emits its answer. */
   ask$(what: Question['what'], options: object): Observable<unknown> {
     return defer(() => this.#requests.ask$(what, options));
   }
@@ -235,7 +238,7 @@ export class GroupThread {
     const { groups, isReady, heard = 0, failure, answers = [] } = message;
     if (message.isClosed) return failure === undefined ? this.#closed$.complete() : this.#closed$.error(errorOf(failure));
     const node = this.#node;
-    // Deactivation handlers may log.
+    // Keep forwarding log lines during shutdown, because deactivation handlers may log.
     if (this.#hasEnded) {
       for (const told of message.told ?? []) if (told.kind === 'log') node?.logger[told.level](told.message, told.details);
       return;
@@ -246,7 +249,7 @@ export class GroupThread {
     if (failure !== undefined) return this.failed(errorOf(failure));
     if (groups !== undefined) this.loaded(groups);
     if (node === undefined) return;
-    // What it traced comes before what others can know of it.
+    // Relay traces first, so that each event is traced before its effects are visible to others.
     this.#tell(message, node);
     this.#writer?.write(message);
     this.#deliver(message, node);
@@ -254,7 +257,10 @@ export class GroupThread {
     if (isReady) this.ready();
   }
 
-  /** What leaves was held back until the records before it were durable: those that come with it are others. */
+  /**
+   * Delivers the worker's outgoing messages immediately. The worker already held them until the preceding records were durable; the records
+   * in the same batch are later ones.
+   */
   #deliver({ frames, local = [] }: FromThread, node: NodeOfThreads): void {
     const { self, inner, system, addresses, counters, first } = node;
     for (const [i, frame] of (frames === undefined ? [] : unpack(frames.bytes)).entries()) {
@@ -299,7 +305,7 @@ export class GroupThread {
 
 const HUNG_REMEDY = 'Look for a command or read that never returns. If it is only slow, raise "timeout" of threads(…)';
 
-/** ms by which the clock is ahead of `Date.now()`. Exactly 0 for the system clock, even if it advances between the calls. */
+/** Returns how far `clock` is ahead of `Date.now()`, in ms. Exactly 0 for the system clock, even if it advances between the calls. */
 const offsetOf = (clock: WallClock): number => {
   const [before, now, after] = [Date.now(), clock.now(), Date.now()];
   return before <= now && now <= after ? 0 : now - after;

@@ -35,23 +35,26 @@ import type { ModuleExports, Threads } from './port.js';
 import { signatureOf } from './worker-deployment.js';
 
 /**
- * How long this thread's import of the module may take after the workers have finished theirs. It never finishes if the module itself awaits the start of
- * the node, behind a check for the main thread.
+ * Max time in ms that this thread's import of the module may take after the workers have finished theirs. The import never finishes if the
+ * module itself awaits the node's start, guarded by a check for the main thread.
  */
 const IMPORT_GRACE_MS = 1000;
 
-/** The threads that run groups of a node. Its callers, sockets and disk stay in this one, and so do the roles that take requests of callers. */
+/**
+ * The pool of worker threads that run a node's groups. Callers, sockets and the disk stay in the main thread, and so do the roles that take
+ * callers' requests.
+ */
 export class GroupThreads implements Elsewhere {
   readonly #threads: readonly GroupThread[];
   readonly #of = new Map<Address, GroupThread>();
-  /** The entry roles, in this thread, of the groups that a worker runs. */
+  /** Maps the entry role (in this thread) of each group that a worker runs to that worker. */
   readonly #entries = new Map<Address, GroupThread>();
-  /** By thread, its groups and their signatures. */
+  /** Each worker's groups, with their signatures. */
   readonly #groups = new Map<GroupThread, Map<string, string>>();
   readonly #loaded$ = new ReplaySubject<never>();
   readonly #ready$ = new ReplaySubject<never>();
   readonly #isMonitored: boolean;
-  /** The names of the groups that the threads have found in the module. */
+  /** The names of the groups that the workers found in the module. */
   #known: ReadonlySet<string> = new Set();
   #exports: ModuleExports | undefined;
   #selection: Selection | undefined;
@@ -59,7 +62,7 @@ export class GroupThreads implements Elsewhere {
   #addresses: AddressBook | undefined;
   #self = '';
 
-  /** Starts them. `failed`: one of them has; then the node must end. */
+  /** Starts the workers. `failed` is called if one of them fails; the node must then stop. */
   constructor(threads: Threads, scheduler: SchedulerLike, failed: (error: Error) => void) {
     let loading = threads.count;
     let waking = threads.count;
@@ -88,17 +91,17 @@ export class GroupThreads implements Elsewhere {
     );
   }
 
-  /** Completes once all have loaded the program. */
+  /** Completes once all workers have loaded the program. */
   get loaded$(): Observable<never> {
     return this.#loaded$;
   }
 
-  /** Completes once their actors have their data. */
+  /** Completes once the actors of all workers have recovered their data. */
   get ready$(): Observable<never> {
     return this.#ready$;
   }
 
-  /** Decides which thread runs which group. */
+  /** Assigns groups to worker threads. */
   place(identity: NodeIdentity, groups: readonly WiredGroup[], addresses: AddressBook, scope: Scope): void {
     const { self } = identity;
     this.#self = self;
@@ -132,7 +135,7 @@ export class GroupThreads implements Elsewhere {
     };
   }
 
-  /** Gives each thread its data. */
+  /** Sends each worker its configuration and recovered data. */
   begin(node: NodeOfThreads, identity: NodeIdentity, recovered: Recovered, stateDirectory: string | undefined): void {
     const { transport, tracer } = node;
     for (const thread of this.#threads) {
@@ -158,7 +161,7 @@ export class GroupThreads implements Elsewhere {
     };
   }
 
-  /** This node has been told to which cluster it belongs. */
+  /** Resends the workers' early frames, now that this node has learned its cluster id. */
   sendAgain(node: NodeOfThreads): void {
     for (const sent of node.first.taken()) sendFrame(node, sent);
   }
@@ -167,7 +170,7 @@ export class GroupThreads implements Elsewhere {
     for (const thread of this.#threads) thread.run();
   }
 
-  /** For the codec of this node's frames. */
+  /** Hook for the node's frame codec: forwards a received message to the worker that runs its role, if any. */
   readonly handOn: HandOn = (from, group, role, message) => {
     const thread = this.#addresses && this.#of.get(this.#addresses.of(this.#self, group, role));
     thread?.handOn(from, message);
@@ -198,17 +201,17 @@ export class GroupThreads implements Elsewhere {
     return this.#threads.reduce((sum, { load }) => sum + load.queued, 0);
   }
 
-  /** Whether the memory of a thread runs short. */
+  /** True if any worker is short of memory. */
   get isShort(): boolean {
     return this.#threads.some(({ load }) => load.isShort);
   }
 
-  /** Whether a thread runs that group. */
+  /** True if a worker runs this group. */
   runs({ group }: ResolvedGroup): boolean {
     return [...this.#groups.values()].some((names) => names.has(group.name));
   }
 
-  /** Asks each thread that runs one of these groups, by default all. */
+  /** Returns an admin call for each worker that runs one of `options.groups`, which defaults to all groups. */
   asks(what: Question['what'], options: { readonly groups?: readonly string[] }): readonly Observable<unknown>[] {
     return [...this.#groups].flatMap(([thread, names]) => {
       const groups = [...names.keys()].filter((name) => options.groups?.includes(name) ?? true);
@@ -217,7 +220,7 @@ export class GroupThreads implements Elsewhere {
     });
   }
 
-  /** Ends all threads, and only then closes the storage: its lock protects the files of their state machines. */
+  /** Terminates all workers, and only then closes the storage, because its lock protects the files of their state machines. */
   end$(closeStorage: () => ObservableInput<unknown> = () => EMPTY): Observable<never> {
     const storage$ = closeAll$(closeStorage);
     const threads$ = closeAll$(...this.#threads.map((thread) => () => thread.end()));
@@ -243,5 +246,5 @@ export class GroupThreads implements Elsewhere {
   }
 }
 
-/** In a buffer of their own, so that nothing else is copied with them. */
+/** Copies the arrays into a buffer of their own, so that posting them to a worker clones no other data. */
 const own = (arrays: Iterable<Uint8Array>): readonly Uint8Array[] => unpack(pack([...arrays]));

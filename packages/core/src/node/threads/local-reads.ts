@@ -17,7 +17,7 @@ export class LocalReads {
   readonly #pending = new Map<number, { readonly call: Call; readonly timer: Subscription | undefined }>();
   #nextId = 0;
 
-  /** `expired` passes the answer to the client of that group. */
+  /** `expired` delivers a timeout answer to the client of the request's group. */
   constructor(
     private readonly scheduler: SchedulerLike,
     private readonly expired: (request: Envelope, answer: CallSettled) => void,
@@ -51,7 +51,7 @@ export class LocalReads {
     return { ...envelope, message };
   }
 
-  /** The node has stopped or failed. Its clients reject their calls themselves. */
+  /** Drops all pending reads when the node stops or fails. The node's clients reject their calls themselves. */
   close(): void {
     for (const { timer } of this.#pending.values()) timer?.unsubscribe();
     this.#pending.clear();

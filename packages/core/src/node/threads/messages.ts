@@ -4,9 +4,9 @@ import type { Tracing } from '../../actor/tracer.js';
 import type { TransportCapabilities } from '../../transport/transport.js';
 import type { Packed } from './packed.js';
 
-// What the thread of a node's sockets, disk and callers, and one that runs groups, say to each other. All of it can be cloned.
+// Messages between a node's main thread (sockets, disk, callers) and its worker threads (groups). All of them are structured-cloneable.
 
-/** An address: node, group, role. */
+/** An address in cloneable form: node, group, role. */
 export type PlainAddress = readonly [node: string, group: string, role: string];
 
 /** A message that never leaves its node, and so has no codec. */
@@ -16,7 +16,7 @@ export interface LocalMessage {
   readonly message: unknown;
 }
 
-/** `NodeIdentity`, as data. */
+/** `NodeIdentity` in cloneable form. */
 export interface PlainIdentity {
   readonly self: string;
   readonly cluster: string;
@@ -32,23 +32,23 @@ export interface PlainToken {
   readonly isSymbol: boolean;
 }
 
-/** All that a thread needs to make its actors. */
+/** Everything that a worker needs to create its actors. */
 export interface Beginning {
   readonly identity: PlainIdentity;
-  /** The groups whose actors it runs, each with its `signatureOf` in the main thread. */
+  /** The groups whose actors the worker runs, each with its `signatureOf` in the main thread. */
   readonly groups: ReadonlyMap<string, string>;
-  /** Whether the node has more than one group, in any thread. */
+  /** True if the node has more than one group, across all threads. */
   readonly hasSeveralGroups: boolean;
-  /** The names of the exports to load. Undefined: all that contain groups. */
+  /** The names of the exports to load. If undefined, all exports that contain groups are loaded. */
   readonly exports: readonly string[] | undefined;
   /** Tokens that only the main thread has a binding for. */
   readonly withheld: readonly PlainToken[];
-  /** Whether a watchdog monitors it. */
+  /** True if a watchdog monitors the worker. */
   readonly isMonitored: boolean;
   readonly generation: string;
-  /** Of the next record in the log. */
+  /** The position of the next record in the node's log. */
   readonly position: number;
-  /** By role, what the log has of it. */
+  /** The recovered checkpoint and records of each role. */
   readonly roles: ReadonlyMap<string, RecoveredRole>;
   readonly tracing: Tracing;
   readonly capabilities: TransportCapabilities;
@@ -56,47 +56,53 @@ export interface Beginning {
   readonly stateDirectory?: string | undefined;
 }
 
-/** What the node knows of others and of itself, as the heart and the transport tell it. Times are on the clock of the node. */
+/**
+ * The main thread's view of other nodes and of its own health, from the failure detector and the transport. Times are on the node's clock.
+ */
 export interface Surroundings {
-  /** By node: the `life` of its last pulse, when that came, and for how many ms it stands besides. */
+  /** Each node's last heartbeat: its incarnation (`life`), its arrival time, and its extra validity in ms. */
   readonly pulses: ReadonlyMap<string, readonly [life: number, at: number, stands: number]>;
-  /** Since when a node has had something to do; undefined if none has. */
+  /** Time since which some node has been busy; undefined if all are idle. */
   readonly busySince: number | undefined;
   readonly lostAt: ReadonlyMap<string, number | undefined>;
   readonly lag: number;
   readonly freeBytes: number;
 }
 
-/** What an operator asks of the groups of a thread. */
+/** An admin call to the groups of a worker. */
 export interface Question {
   readonly id: number;
   readonly what: 'handOver' | 'believeClocks' | 'skip' | 'leave';
   readonly options: object;
-  /** On the clock of the node. After it, the caller has already received an error. */
+  /** Expiry time on the node's clock. After it, the caller has already received an error. */
   readonly expiresAt?: number | undefined;
 }
 
+/** One batch of messages from the main thread to a worker. */
 export interface ToThread {
-  /** The node is stopping: unsubscribe from the actors, close the containers, and answer `isClosed`. Sent only after `needsClose`. */
+  /**
+   * True if the node is stopping: the worker must unsubscribe from the actors, close the containers, and reply with `isClosed`. Sent only
+   * after `needsClose`.
+   */
   readonly close?: boolean;
   readonly begin?: Beginning;
-  /** All parts of the node are ready. */
+  /** True once all parts of the node are ready, so the worker may start its actors. */
   readonly run?: boolean;
   readonly frames?: Packed;
   readonly local?: readonly LocalMessage[];
-  /** So many appends have become durable. */
+  /** Number of the worker's appends that have become durable since the last batch. */
   readonly durable?: number;
-  /** Whose checkpoints have. */
+  /** The roles whose checkpoints have become durable. */
   readonly saved?: readonly string[];
   readonly surroundings?: Surroundings;
   readonly questions?: readonly Question[];
   /** Actors whose function gauges are requested. */
   readonly compute?: readonly PlainAddress[];
-  /** ms by which the node's wall clock is ahead of `Date.now()`. Absent if it is not. */
+  /** Offset in ms of the node's wall clock ahead of `Date.now()`. Absent if it is 0. */
   readonly clockOffset?: number;
 }
 
-/** An error of Synod, or another. */
+/** An error in cloneable form, whether a `SynodError` or any other. */
 export interface PlainError {
   readonly name: string;
   readonly code?: string | undefined;
@@ -105,36 +111,37 @@ export interface PlainError {
   readonly cause?: PlainError | undefined;
 }
 
+/** A worker's reply to a `Question`. */
 export interface Answer {
   readonly id: number;
   readonly value?: unknown;
   readonly error?: PlainError;
 }
 
-/** One append. */
+/** The records of one append. */
 export interface Records {
   readonly roles: readonly string[];
-  /** Of each record, which of `roles` it belongs to. */
+  /** For each record, the index of its role in `roles`. */
   readonly of: Uint32Array;
   readonly bytes: Packed;
 }
 
-/** Some pieces of a checkpoint, which is written when all are there. */
+/** Some chunks of a checkpoint. The checkpoint is written once all its chunks have arrived. */
 export interface Pieces {
   readonly role: string;
-  /** Which of `places` it covers. */
+  /** The id, from `places`, of the log position that the checkpoint covers. */
   readonly place: number;
   readonly bytes: Packed;
   readonly isLast: boolean;
 }
 
-/** What people and programs are told of the groups. */
+/** A notice, trace event or log line that a worker relays to the main thread. */
 export type Told =
   | { readonly kind: 'notice'; readonly from: PlainAddress; readonly notice: { readonly event: string } }
   | { readonly kind: 'trace'; readonly event: object }
   | { readonly kind: 'log'; readonly level: keyof Logger; readonly message: string; readonly details: object | undefined };
 
-/** What was counted or measured under one name. `group`: undefined for the thread as a whole. */
+/** The values recorded for one metric. `group` is undefined for a metric of the whole thread. */
 export interface Measured {
   readonly group: string | undefined;
   readonly kind: 'count' | 'duration' | 'size';
@@ -142,7 +149,7 @@ export interface Measured {
   readonly values: readonly number[];
 }
 
-/** What an actor shows of itself. */
+/** The gauges of one actor. */
 export interface Shown {
   readonly actor: PlainAddress;
   readonly gauges: RoleGauges;
@@ -156,41 +163,45 @@ export interface Computed {
   readonly results: Readonly<Record<string, unknown>>;
 }
 
-/** How much a thread has to do. */
+/** A worker's load statistics. */
 export interface ThreadLoad {
-  /** As `ActorSystem.handled`. */
+  /** Number of messages that the worker has handled; see `ActorSystem.handled`. */
   readonly handled: number;
   readonly queued: number;
-  /** Whether its memory runs short. */
+  /** True if the worker is short of memory. */
   readonly isShort: boolean;
 }
 
+/** One batch of messages from a worker to the main thread. */
 export interface FromThread {
-  /** It has actors to unsubscribe from or services to deactivate, so it must receive `close` before it is terminated. */
+  /** True if the worker has actors to unsubscribe from or services to deactivate, so it must receive `close` before it is terminated. */
   readonly needsClose?: boolean;
-  /** With `failure` if a deactivation handler threw. */
+  /** True once the worker has finished closing. `failure` is also set if a deactivation handler threw. */
   readonly isClosed?: boolean;
-  /** The names of the groups that it could run: it has loaded the program. */
+  /** The names of the groups that the worker could run. Sent once it has loaded the program. */
   readonly groups?: readonly string[];
-  /** Its actors have read their data. */
+  /** True once the worker's actors have recovered their data. */
   readonly isReady?: boolean;
-  /** So many messages of the other side have come since the last time. */
+  /** Acknowledgment: the number of batches received from the main thread since the worker's last batch. */
   readonly heard?: number;
   readonly frames?: { readonly to: readonly string[]; readonly bytes: Packed };
   readonly local?: readonly LocalMessage[];
   readonly records?: readonly Records[];
-  /** Positions whose places in the log are to be remembered under a number, each for one checkpoint (`Journal.placeOf`). */
+  /**
+   * For each checkpoint, an id and the worker's position that it covers. The main thread stores the matching position in the shared log
+   * under that id (`Journal.placeOf`).
+   */
   readonly places?: readonly (readonly [place: number, covers: number])[];
   readonly pieces?: readonly Pieces[];
   readonly told?: readonly Told[];
   readonly gauges?: readonly Shown[];
   readonly computed?: readonly Computed[];
-  /** A snapshot, restore or migration starts or has ended. Sent in a message of its own. */
+  /** True when a snapshot, restore or migration starts, and false when it ends. Sent in a message of its own. */
   readonly isInBulkWork?: boolean;
   readonly measured?: readonly Measured[];
-  /** The nodes whose pulses it wants to know. */
+  /** The nodes whose heartbeats the worker subscribes to. */
   readonly watched?: readonly string[];
-  /** There is something to do (`ActorContext.watchNodes`). */
+  /** True if the worker has work, so that node failures must be detected quickly (`ActorContext.watchNodes`). */
   readonly isBusy?: boolean;
   readonly load?: ThreadLoad;
   readonly answers?: readonly Answer[];

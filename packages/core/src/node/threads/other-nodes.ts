@@ -3,12 +3,12 @@ import { livedAt } from '../pulses/heart.js';
 import type { FromThread, Surroundings } from './messages.js';
 import type { Parcel } from './parcel.js';
 
-/** ms between two times that a thread says that there is something to do. */
+/** Min interval in ms between a worker's reports that it is busy. */
 const SAYS_EVERY = 100;
 
 const NOTHING: Surroundings = { pulses: new Map(), busySince: undefined, lostAt: new Map(), lag: 0, freeBytes: Number.POSITIVE_INFINITY };
 
-/** What actors of a thread may know of other nodes. The heart of this one beats in another thread, and tells it. */
+/** A worker's view of other nodes' liveness. The node's failure detector runs in the main thread, and sends it updates. */
 export class OtherNodes {
   #known = NOTHING;
   readonly #watched = new Set<string>();
@@ -23,7 +23,7 @@ export class OtherNodes {
     this.#known = known;
   }
 
-  /** As `ActorContext.pulseOf`. */
+  /** Returns a peer's last sign of life, and subscribes to updates; implements `ActorContext.pulseOf`. */
   pulseOf(node: string): Pulse | undefined {
     if (!this.#watched.has(node)) {
       this.#watched.add(node);
@@ -35,7 +35,7 @@ export class OtherNodes {
     return { life, at: livedAt(at, stands, this.#known.busySince ?? this.now()) };
   }
 
-  /** As `ActorContext.watchNodes`. */
+  /** Reports this worker as busy, with rate limiting; implements `ActorContext.watchNodes`. */
   watch(): void {
     const now = this.now();
     if (now - this.#saidAt < SAYS_EVERY) return;

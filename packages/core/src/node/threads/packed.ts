@@ -1,10 +1,10 @@
 /**
- * Many arrays of bytes as one. A message between threads copies the whole buffer of each array that it holds, and most of them are small parts of large
- * ones.
+ * Many byte arrays packed into one buffer. A message between threads copies the whole underlying buffer of each array in it, and most
+ * arrays are small views of large buffers.
  */
 export interface Packed {
   readonly bytes: Uint8Array;
-  /** Where each ends. */
+  /** The end offset of each array in `bytes`. */
   readonly ends: Uint32Array;
 }
 
@@ -17,7 +17,7 @@ export const pack = (arrays: readonly Uint8Array[]): Packed => {
   return { bytes, ends };
 };
 
-/** Views of one buffer. */
+/** Returns the packed arrays as views of the shared buffer. */
 export const unpack = ({ bytes, ends }: Packed): readonly Uint8Array[] => {
   const arrays: Uint8Array[] = [];
   let from = 0;

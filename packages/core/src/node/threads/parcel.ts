@@ -4,8 +4,8 @@ import type { ThreadPort } from './port.js';
 type Lists<Message> = { -readonly [Field in keyof Message]?: Message[Field] };
 
 /**
- * Gathers what is to be said to another thread: one message a turn. Where the other side says what it has heard, the next message waits for that: a busy
- * thread gets few large ones, which cost it less.
+ * Batches the messages for another thread into one post per turn. If the other side acknowledges posts, the next one waits for the
+ * acknowledgment, so a busy thread gets a few large batches, which cost it less.
  */
 export class Parcel<Message extends object> {
   #next: Lists<Message> = {};
@@ -14,7 +14,10 @@ export class Parcel<Message extends object> {
   #isUnheard = false;
   #hasMore = false;
 
-  /** `delay`: as `SCHEDULER` takes it. `sealed` may add to what leaves. `isAnswered`: `heard` will be called for each message. */
+  /**
+   * `delay` is the `SCHEDULER` delay before a batch is posted. `sealed` may add to a batch just before it is posted. `isAnswered` is true
+   * if `heard` will be called for each batch.
+   */
   constructor(
     private readonly port: Pick<ThreadPort, 'post'>,
     private readonly scheduler: SchedulerLike,
@@ -23,7 +26,7 @@ export class Parcel<Message extends object> {
     private readonly isAnswered = false,
   ) {}
 
-  /** What leaves next, to be added to. */
+  /** The pending batch, for the caller to add to. Reading this property schedules the post. */
   get next(): Lists<Message> {
     this.#hasMore = true;
     this.#send();
@@ -42,7 +45,7 @@ export class Parcel<Message extends object> {
     this.#owned.push(buffer);
   }
 
-  /** The other side has heard the last message. */
+  /** Records that the other side has acknowledged the last batch. */
   heard(): void {
     this.#isUnheard = false;
     if (this.#hasMore) this.#send();

@@ -23,7 +23,7 @@ const MAIN_THREAD_ONLY: readonly ServiceIdentifier[] = [
   METRICS,
   USER_ACTOR,
 ];
-/** A worker has its own equivalent of these, or relays to the main thread. */
+/** Tokens for which a worker has its own equivalent, or relays to the main thread. */
 const PROVIDED_IN_WORKERS: readonly ServiceIdentifier[] = [...MAIN_THREAD_ONLY, TRACING, WALL_CLOCK, RANDOM, MEMORY, GROUP, PARTITIONED];
 
 export const isPart = (found: unknown): found is ContainerModule =>
@@ -32,7 +32,7 @@ export const isPart = (found: unknown): found is ContainerModule =>
 /** The exports that workers load. */
 export interface Selection {
   readonly exports: readonly string[];
-  /** The names of the groups in them. */
+  /** The names of the groups in the selected exports. */
   readonly groups: ReadonlySet<string>;
   /** Tokens that are bound by parts of the node which workers do not load. */
   readonly withheld: readonly PlainToken[];
@@ -69,7 +69,10 @@ const selectExports = (exported: ModuleExports, scope: Scope, groups: readonly R
   return { exports: [...selected.values()], groups: names, withheld: [...new Set(withheld)].flatMap(plainToken) };
 };
 
-/** Classes and unregistered symbols have no name that another thread could resolve. */
+/**
+ * Converts a token to cloneable form, unless workers provide it. Classes and unregistered symbols are omitted, because they have no name
+ * that another thread could resolve.
+ */
 const plainToken = (token: ServiceIdentifier): PlainToken[] => {
   if (PROVIDED_IN_WORKERS.includes(token)) return [];
   if (typeof token === 'string') return [{ key: token, isSymbol: false }];
@@ -77,12 +80,16 @@ const plainToken = (token: ServiceIdentifier): PlainToken[] => {
   return key === undefined ? [] : [{ key, isSymbol: true }];
 };
 
-/** The groups that can run in workers. A log and the groups that follow its members are wired together, so workers need all of them or run none. */
+/**
+ * Returns the groups that can run in workers. A log and the groups that follow its membership are wired together, so workers must load all
+ * of them or run none.
+ */
 const movableGroups = (groups: readonly ResolvedGroup[], loaded: ReadonlySet<string>): readonly ResolvedGroup[] => {
   const isLoaded = ({ group }: ResolvedGroup): boolean => loaded.has(group.name);
   const logs = groups.filter(({ protocol }) => protocol.changesMembers === 'by call');
   const followers = groups.filter(({ protocol }) => protocol.changesMembers === 'with another group');
-  // These name no log, so the configuration of any log may list them. A log that is wired without its follower would leave it behind.
+  // These groups name no log, so any log's configuration may list them. A log that is wired without its follower would reconfigure without
+  // it.
   const unattached = groups.filter(({ protocol }) => protocol.follows !== undefined && protocol.changesMembers === undefined);
   if (unattached.length > 0) {
     const linked = new Set([...logs, ...followers, ...unattached]);
@@ -97,7 +104,9 @@ const movableGroups = (groups: readonly ResolvedGroup[], loaded: ReadonlySet<str
   return groups.filter((each) => isLoaded(each) && !pinned.has(each));
 };
 
-/** Which groups move to workers, and what the workers load. Without `exported`, groups are matched by the names in `known`. */
+/**
+ * Decides which groups move to workers, and which exports the workers load. Without `exported`, groups are matched by the names in `known`.
+ */
 export const planPlacement = (
   exported: ModuleExports | undefined,
   known: ReadonlySet<string>,
@@ -105,7 +114,8 @@ export const planPlacement = (
   groups: readonly ResolvedGroup[],
 ): { readonly movable: readonly ResolvedGroup[]; readonly selection?: Selection } => {
   if (exported === undefined) return { movable: movableGroups(groups, known) };
-  // An export with a group that stays is not loaded, which can make further groups stay.
+  // An export that contains a group of the main thread is not loaded, which can keep further groups there. Iterate until the result is
+  // stable.
   for (let candidates = groups; ; ) {
     const selection = selectExports(exported, scope, candidates);
     const movable = movableGroups(groups, selection.groups);

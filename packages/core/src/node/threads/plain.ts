@@ -6,7 +6,7 @@ import type { NodeIdentity } from '../../wiring/tokens.js';
 import { topologyOf, UNKNOWN } from '../../wiring/topology.js';
 import type { LocalMessage, PlainAddress, PlainError, PlainIdentity } from './messages.js';
 
-// What threads cannot hand over as it is: addresses, which are compared as objects, errors, and the topology.
+// Cloneable forms of values that threads cannot pass as they are: addresses (which are compared by identity), errors, and the topology.
 
 export const plainAddress = ({ node, group, role }: Address): PlainAddress => [node, group, role];
 
@@ -38,7 +38,7 @@ export const identityOf = ({ nodes, quorumsAtFirst, changed, ...identity }: Plai
   ...(changed !== undefined && { changed }),
 });
 
-/** The details of a log line, in a form that `postMessage` accepts. */
+/** Converts the details of a log line to a form that `postMessage` accepts. */
 export const plainDetails = (details: object | undefined): object | undefined => {
   try {
     return structuredClone(details);
@@ -55,7 +55,7 @@ const cloneOrText = (value: unknown): unknown => {
   }
 };
 
-/** How many causes of causes are told. */
+/** Max depth of an error's `cause` chain that is passed between threads. */
 const MOST_CAUSES = 5;
 
 export const plainError = (error: Error, causes = MOST_CAUSES): PlainError => ({
@@ -68,7 +68,7 @@ export const plainError = (error: Error, causes = MOST_CAUSES): PlainError => ({
 
 const CLASSES = [ConfigurationError, RefusedError, StorageError, ApplyError];
 
-/** Of the class that it had, if that is one of those that a node fails with. */
+/** Rebuilds an error from its cloneable form, with its original class if that is one of the classes that a node fails with. */
 export const errorOf = ({ name, code, message, stack, cause }: PlainError): Error => {
   const options = cause && { cause: errorOf(cause) };
   const Known = CLASSES.find((each) => each.name === name) ?? SynodError;

@@ -2,17 +2,20 @@ import type { ServiceIdentifier } from 'inversify';
 import type { Observable, ObservableInput } from 'rxjs';
 import { errorFrom } from '../../errors.js';
 
-/** The way to another thread. Messages are cloned, arrive in order, and none is lost. */
+/** A channel to another thread. Messages are cloned, arrive in order, and are never lost. */
 export interface ThreadPort {
-  /** `owned`: buffers in it that the sender does not need any more. */
+  /** Posts a message. `owned` are buffers in it that the sender no longer needs, and that may be transferred. */
   post(message: object, owned: readonly ArrayBufferLike[]): void;
-  /** What the other side posts. Fails if that ends without being asked to. */
+  /** The messages that the other thread posts. Emits an error if that thread exits unexpectedly. */
   readonly messages$: Observable<object>;
-  /** Ends the other side. */
+  /** Terminates the other thread. */
   close(): ObservableInput<unknown>;
 }
 
-/** Reports a message that cannot be posted to `failed`. The node must end then: the message is lost, and the worker would never acknowledge it. */
+/**
+ * Wraps a port so that a failure to post is reported to `failed`. The node must then stop, because the message is lost and the worker would
+ * never acknowledge it.
+ */
 export const reportingErrors = (port: ThreadPort, failed: (error: Error) => void): Pick<ThreadPort, 'post'> => ({
   post: (message, owned) => {
     try {
@@ -27,18 +30,21 @@ export const reportingErrors = (port: ThreadPort, failed: (error: Error) => void
 /** The exports of the module that workers import, by name. */
 export type ModuleExports = ReadonlyMap<string, unknown>;
 
-/** Where a node runs its groups besides. */
+/** The worker threads in which a node runs its groups. */
 export interface Threads {
   readonly count: number;
-  /** Whether what decorates the actors of the node does so in the threads, too. */
+  /** True if the node's actor decorators also apply in the worker threads. */
   readonly decorates?: boolean;
-  /** A thread that is blocked for this many ms fails the node. Without it, threads are not monitored. */
+  /** Max time in ms that a worker may be blocked before it fails the node. If absent, workers are not monitored. */
   readonly timeout?: number;
-  /** The exports that the threads pass to `runGroups`, as this thread sees them. Without it, groups are matched by name. */
+  /** Returns the exports that the workers pass to `runGroups`, as this thread sees them. If absent, groups are matched by name. */
   exports?(): ObservableInput<ModuleExports>;
-  /** Starts one, which calls `runGroups`. */
+  /** Starts a worker thread, which must call `runGroups`. */
   open(index: number): ThreadPort;
 }
 
-/** Bound by parts such as `threads`. Without it a node runs all groups in the thread of its sockets, disk and callers. */
+/**
+ * Token for the worker threads, bound by parts such as `threads`. If it is unbound, a node runs all groups in the main thread, with its
+ * sockets, disk and callers.
+ */
 export const THREADS = Symbol.for('@synod/core/threads') as ServiceIdentifier<Threads>;

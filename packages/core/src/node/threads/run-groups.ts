@@ -25,22 +25,22 @@ import { ThreadActors } from './thread-actors.js';
 import { ThreadJournal } from './thread-journal.js';
 import { wireWorker } from './worker-deployment.js';
 
-/** The minimum time from the end of a turn until the thread reports gauges and metrics. */
+/** Min time in ms from the end of a turn until the worker reports gauges and metrics. */
 const REPORT_DELAY_MS = 50;
 const MAX_REPORT_DELAY_MS = 1000;
-/** With many groups the delay grows, so that reporting takes at most this share of the thread's time. */
+/** Max fraction of the worker's time spent on reporting. With many groups, the report delay grows to keep within it. */
 const MAX_REPORT_SHARE = 0.05;
 
-/** The exports of a module that contain groups, and `parentContainer(…)`. */
+/** Selects the exports of a module that contain groups, and `parentContainer(…)`. */
 export const groupsAmong = (exported: readonly unknown[]): readonly ContainerModule[] =>
   [...new Set(exported)].filter(isPart).filter((part) => parentAmong([part]) !== undefined || groupsIn(part).length > 0);
 
-/** A list of parts, all of which are loaded; or the exports of a module, of which the main thread selects. */
+/** Either a list of parts, all of which are loaded, or a module's exports, from which the main thread selects. */
 type WorkerParts = readonly ContainerModule[] | ModuleExports;
 
 /**
- * Runs groups of a node in this thread. The main thread names the groups, and sends their data. `scheduler`: on the clock of the node. `mode`: `async`
- * supports async bindings and deactivation; virtual time needs `sync`.
+ * The entry point of a worker thread: runs some of a node's groups in this thread. The main thread names the groups and sends their data.
+ * `scheduler` must use the node's clock. The `async` mode supports async bindings and deactivation; virtual time needs `sync`.
  */
 export const runGroups = (port: ThreadPort, scheduler: SchedulerLike, parts: WorkerParts, mode: Mode = 'sync'): void => {
   const thread = new GroupThread(port, scheduler, parts, mode);
@@ -93,7 +93,7 @@ class GroupThread {
     if (close) return void this.#close();
     this.#heard++;
     this.#clockOffsetMs = message.clockOffset ?? 0;
-    // Whatever comes of it, the other side must know.
+    // Schedule a reply regardless of the outcome, because the main thread waits for the acknowledgment.
     void this.#parcel.next;
     this.#try(() => {
       if (surroundings !== undefined) this.#others.told(surroundings);
@@ -187,7 +187,7 @@ class GroupThread {
     const { next } = this.#parcel;
     const begun = this.scheduler.now();
     const actors = this.#actors;
-    // An earlier report may be in the same message.
+    // Append, because the pending batch may already hold an earlier report.
     if (actors !== undefined)
       next.gauges = [...(next.gauges ?? []), ...this.#showing.changed(actors.actors, (actor) => actors.system.gauges(actor))];
     next.measured = [...(next.measured ?? []), ...this.#measuring.taken()];
@@ -218,7 +218,7 @@ class GroupThread {
     } catch (error) {
       this.#parcel.add('answers', { id, error: plainError(errorFrom(error)) });
     }
-    // The caller may read the status as soon as it has the answer.
+    // Update the gauges now, because the caller may read the status as soon as it has the answer.
     this.#try(() => this.#tell());
   }
 

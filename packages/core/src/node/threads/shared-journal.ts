@@ -1,43 +1,43 @@
 import { from, Observable, type ObservableInput } from 'rxjs';
 import type { Journal, JournalRecord } from '../../actor/gate.js';
 
-/** One of those who write to a log, with positions of its own. */
+/** One of several writers to a shared log. Each numbers its records with its own positions. */
 export interface JournalWriter {
   append(records: readonly JournalRecord[]): Observable<never>;
-  /** As `Journal.placeOf`. */
+  /** Translates one of this writer's positions to a position in the shared log; see `Journal.placeOf`. */
   placeOf(covers: number): number;
 }
 
-/** From which of its own positions on the records of a writer have which positions in the log. */
+/** Maps a run of a writer's records, starting at its position `own`, to the shared log, starting at `shared`. */
 interface Stretch {
   readonly own: number;
   readonly shared: number;
 }
 
 /**
- * A checkpoint covers records of the newest batch that was durable when it began, or of one before which its role has written nothing since. So
- * older stretches need not be known.
+ * Number of stretches kept per writer. A checkpoint covers the newest batch that was durable when it started, or an earlier batch after
+ * which its role has written nothing. Older stretches are therefore not needed.
  */
 const KEPT = 4;
 
 interface Append {
   readonly records: readonly JournalRecord[];
-  /** The position of the first. */
+  /** Called with the position of the first record in the shared log. */
   begins(at: number): void;
   done(): void;
   failed(error: unknown): void;
 }
 
 /**
- * One log for the actors of several threads, each of which counts the positions of its records by itself. What they write while an append is
- * under way leaves as the next one: one sync for all.
+ * Shares one log among the actors of several threads, each of which numbers its own records. Group commit: writes that arrive while an
+ * append is in flight are merged into the next append, with a single sync.
  */
 export class SharedJournal {
   #waiting: Append[] = [];
   #isWriting = false;
   #end: number;
 
-  /** `position`: of the next record. */
+  /** `position` is the position of the next record in the log. */
   constructor(
     private readonly journal: Journal,
     private readonly position: number,
@@ -45,7 +45,7 @@ export class SharedJournal {
     this.#end = position;
   }
 
-  /** For one writer, whose positions begin where those of the log did. */
+  /** Creates a writer, whose positions start at the log's initial position. */
   writer(): JournalWriter {
     const { position } = this;
     const stretches: Stretch[] = [{ own: position, shared: position }];
@@ -66,17 +66,17 @@ export class SharedJournal {
     return { append, placeOf };
   }
 
-  /** As `Journal.checkpoint`. */
+  /** Writes a checkpoint; see `Journal.checkpoint`. */
   checkpoint(role: string, place: number, state: Iterable<Uint8Array>): ObservableInput<unknown> {
     return this.journal.checkpoint(role, place, state);
   }
 
-  /** As `ActorContext.freeBytes`. */
+  /** The storage's free space in bytes; see `ActorContext.freeBytes`. */
   get freeBytes(): number {
     return this.journal.freeBytes?.() ?? Number.POSITIVE_INFINITY;
   }
 
-  /** For the actors of this thread. */
+  /** Creates the journal for the actors of the main thread. */
   own(): Journal {
     const { append, placeOf } = this.writer();
     const { journal } = this;
@@ -103,7 +103,7 @@ export class SharedJournal {
     }
     let isSynchronous = true;
     from(this.journal.append(appends.flatMap(({ records }) => records))).subscribe({
-      // Nothing is written after that: whoever hears of it stops the node.
+      // Nothing more is written after an error, and the writers that receive it stop the node.
       error: (error) => {
         for (const { failed } of appends) failed(error);
       },

@@ -4,14 +4,14 @@ import type { Meter } from '../../actor/meter.js';
 import type { Computed, Measured, Shown } from './messages.js';
 import { plainAddress } from './plain.js';
 
-/** What a thread has measured, until it tells it. */
+/** Buffers a worker's metrics until they are sent to the main thread. */
 export class Measuring {
   #measured = new Map<
     string,
     { readonly group: string | undefined; readonly kind: Measured['kind']; readonly name: string; values: number[] }
   >();
 
-  /** `group`: undefined for the thread as a whole. */
+  /** Returns the meter for a group, or for the whole thread if `group` is undefined. */
   of(group: string | undefined): Meter {
     return {
       count: (name, by = 1) => {
@@ -37,11 +37,11 @@ export class Measuring {
   }
 }
 
-/** What the actors of a thread show of themselves, as data. */
+/** Tracks the gauges of a worker's actors in cloneable form, so that only changes are sent. */
 export class Showing {
   readonly #shown = new Map<Address, Shown>();
 
-  /** Those that show something else than the last time. */
+  /** Returns the gauges of the actors whose gauges have changed since the last call. */
   changed(actors: Iterable<Address>, gaugesOf: (actor: Address) => Readonly<RoleGauges>): readonly Shown[] {
     const changed: Shown[] = [];
     for (const actor of actors) {
@@ -55,7 +55,10 @@ export class Showing {
   }
 }
 
-/** Functions are not called here, since they may be expensive. One with parameters can only be called in this thread. */
+/**
+ * Converts an actor's gauges to cloneable form. Function gauges are not called here, since they may be expensive. A function with
+ * parameters is omitted, because it can be called only in this thread.
+ */
 const shownBy = (actor: Address, all: Readonly<RoleGauges>): Shown => {
   const gauges: RoleGauges = {};
   const functions: string[] = [];

@@ -14,22 +14,25 @@ import { PULSES_WIRE } from '../pulses/messages.js';
 import { codecOf } from '../traffic.js';
 import type { Beginning } from './messages.js';
 
-/** Bytes of a frame that are left for the introduction of its node. */
+/** Bytes of each frame that are reserved for the node's introduction (cluster-id header). */
 const INTRODUCTION = 1024;
 
-/** Where messages of a thread go that are not for its own actors. */
+/** The outputs for a worker's messages that are not addressed to its own actors. */
 export interface WaysOut {
-  /** A frame for that node: for this one, if a role of it runs in the other thread. */
+  /** Sends a frame to node `to`, which is this node itself if the recipient role runs in another thread. */
   frame(to: string, frame: Uint8Array): void;
-  /** Call `flush` soon. */
+  /** Requests that `flush` be called soon. */
   soon(): void;
-  /** A message that no frame can carry. */
+  /** Sends a local message that has no codec, and so cannot travel in a frame. */
   local(envelope: Envelope): void;
 }
 
 type FromNode = Omit<SystemParts, 'node' | 'generation' | 'position' | 'addresses' | 'outbox' | 'elsewhere' | 'broadcasts'>;
 
-/** The actors of some groups of a node. Those that take the requests of callers stay with these, in the other thread. */
+/**
+ * The actors that a worker runs for some of a node's groups. The roles that take callers' requests stay with the callers, in the main
+ * thread.
+ */
 export class ThreadActors {
   readonly addresses: AddressBook;
   readonly actors = new Set<Address>();
@@ -37,10 +40,10 @@ export class ThreadActors {
   readonly system: ActorSystem;
   readonly #codec: FrameCodec;
   readonly #self: string;
-  /** For roles of this node in the other thread. */
+  /** The outbox for this node's roles in the main thread. */
   readonly #home: FrameOutbox;
 
-  /** `all`: the groups of which `beginning` names some. */
+  /** `all` are all loaded groups; `beginning` names the ones to run. */
   constructor(
     identity: NodeIdentity,
     all: readonly WiredGroup[],
@@ -86,13 +89,13 @@ export class ThreadActors {
       for (const role of rolesApart(identity, protocol)) {
         const address = addresses.of(self, group.name, role.name);
         this.actors.add(address);
-        // The cast is safe: an actor gets only the messages that its role declares.
+        // The cast is safe: an actor receives only the messages that its role declares.
         const actor = decorated(get(container, role.actor) as Actor, container, role.name);
         system.add(address, actor, recoveredOf(roles, `${group.name}/${role.name}`));
       }
   }
 
-  /** A frame of another node, or of a role of this one in the other thread. */
+  /** Decodes and delivers a frame from another node, or from one of this node's roles in the main thread. */
   read(frame: Uint8Array, refused: (detail: string) => void): void {
     const deliver = (envelope: Envelope): void => {
       if (envelope.from.node === this.#self) this.system.take(envelope);
@@ -101,7 +104,7 @@ export class ThreadActors {
     this.#codec.decode(frame, deliver, (_, detail) => refused(detail));
   }
 
-  /** What roles of this node are told in the other thread leaves now. */
+  /** Sends the queued messages for this node's roles in the main thread. */
   flush(): void {
     this.#home.flush();
   }

@@ -4,11 +4,11 @@ import type { FromThread, Records } from './messages.js';
 import { pack } from './packed.js';
 import type { Parcel } from './parcel.js';
 
-/** So many bytes of a checkpoint are read out, or for so many ms, before the event loop has its turn. */
+/** Max bytes of a checkpoint to read before yielding to the event loop. `LONGEST` is the corresponding time limit, in ms. */
 const PIECES_BYTES = 1024 * 1024;
 const LONGEST = 5;
 
-/** The log of the node, as a thread writes to it. */
+/** A worker's proxy for the node's log: forwards appends and checkpoints to the main thread. */
 export class ThreadJournal implements Journal {
   readonly #appends: (() => void)[] = [];
   readonly #checkpoints = new Map<string, () => void>();
@@ -18,7 +18,7 @@ export class ThreadJournal implements Journal {
     private readonly parcel: Parcel<FromThread>,
     private readonly scheduler: SchedulerLike,
     readonly freeBytes: () => number,
-    /** Runs work that reads the state. */
+    /** Runs work that reads the state, announcing it to the watchdog as bulk work. */
     private readonly inBulk: (work: () => void) => void,
   ) {}
 
@@ -31,7 +31,7 @@ export class ThreadJournal implements Journal {
     });
   }
 
-  /** Returns the number under which the other thread remembers it. */
+  /** Returns the id under which the main thread stores the shared log's position for `covers`. */
   placeOf(covers: number): number {
     const place = this.#places++;
     this.parcel.add('places', [place, covers]);
@@ -66,12 +66,12 @@ export class ThreadJournal implements Journal {
     });
   }
 
-  /** So many appends have become durable. */
+  /** Completes the oldest `appends` pending appends, which have become durable. */
   durable(appends: number): void {
     for (const done of this.#appends.splice(0, appends)) done();
   }
 
-  /** The checkpoint of that role has. */
+  /** Completes the pending checkpoint of `role`, which has become durable. */
   saved(role: string): void {
     const done = this.#checkpoints.get(role);
     this.#checkpoints.delete(role);

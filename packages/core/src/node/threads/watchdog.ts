@@ -1,17 +1,20 @@
 import type { SchedulerLike, Subscription } from 'rxjs';
 
 const TICK_MS = 1000;
-/** The first silent tick sends a ping, so the second one means that the ping has no answer. */
+/**
+ * Number of silent ticks after which a worker counts as stalled. The first silent tick sends a ping, so the second means that the ping went
+ * unanswered.
+ */
 const STALLED_AFTER_TICKS = 2;
-/** A snapshot, restore or migration may block a worker this many times longer than anything else. */
+/** Factor by which the timeout is extended during a snapshot, restore or migration. */
 const BULK_WORK_FACTOR = 20;
 
-/** What a watchdog does to its worker. */
+/** The callbacks through which a watchdog acts on its worker. */
 export interface WatchdogActions {
   ping(): void;
   /** Called at each tick at which the worker is stalled. */
   stalled(): void;
-  /** Called once. */
+  /** Called once, when the worker exceeds its timeout. */
   expired(silentMs: number): void;
 }
 
@@ -44,7 +47,10 @@ export class Watchdog {
     this.#timer?.unsubscribe();
   }
 
-  /** A message has arrived from the worker. `isInBulkWork`: it announces a snapshot, restore or migration. */
+  /**
+   * Resets the silence count, because a message has arrived from the worker. `isInBulkWork` is true if it announces a snapshot, restore or
+   * migration.
+   */
   reset(isInBulkWork: boolean): void {
     this.#silentTicks = 0;
     this.#isInBulkWork = isInBulkWork;
@@ -54,12 +60,12 @@ export class Watchdog {
     return this.#silentTicks >= STALLED_AFTER_TICKS;
   }
 
-  /** Whether the worker has been blocked for this long by anything but bulk work, or has exceeded its timeout. */
+  /** True if the worker has been blocked for `ms` by anything other than bulk work, or has exceeded its timeout. */
   isHungFor(ms: number): boolean {
     return this.#hasExpired || (!this.#isInBulkWork && this.#silentMs >= ms);
   }
 
-  /** A lower bound: the worker may have been idle until the first ping. */
+  /** A lower bound on the time in ms for which the worker has been blocked; it may have been idle until the first ping. */
   get #silentMs(): number {
     return (this.#silentTicks - 1) * TICK_MS;
   }

@@ -19,7 +19,7 @@ export interface RelayedParts {
   readonly wallClock: WallClock;
 }
 
-/** What the main thread and a worker can compare of a group. Functions cannot be compared. */
+/** Returns a summary of a group that the main thread and a worker can compare, since functions cannot be compared. */
 export const signatureOf = ({ protocol, topology, machine }: WiredGroup): string =>
   [
     `protocol ${protocol.name} ${protocol.fingerprint(topology)}`,
@@ -27,7 +27,10 @@ export const signatureOf = ({ protocol, topology, machine }: WiredGroup): string
     `versions ${machine?.versions?.known.join(', ') ?? 1}`,
   ].join('; ');
 
-/** Wires the groups in a worker, and returns all that it has loaded. Throws `ConfigurationError` if the result differs from the main thread's. */
+/**
+ * Wires the groups in a worker, and returns all groups that it has loaded. Throws `ConfigurationError` if the result differs from the main
+ * thread's.
+ */
 export function* wireWorker(
   scope: Scope,
   mode: Mode,
@@ -38,7 +41,7 @@ export function* wireWorker(
 ): Steps<readonly WiredGroup[]> {
   try {
     const { container } = yield* deploymentOf(scope, mode, identity, [...parts, standIns(beginning, relayed)]);
-    // Without this, an optional dependency would silently take its default.
+    // Bind withheld tokens to an error. Otherwise an optional dependency would silently take its default.
     for (const { key, isSymbol } of beginning.withheld) {
       const token = isSymbol ? Symbol.for(key) : key;
       if (!container.isCurrentBound(token)) container.bind(token).toDynamicValue(() => refuseWithheld(key));

@@ -27,7 +27,7 @@ export class WorkerGauges {
     this.#results.set(actor, results);
   }
 
-  /** The worker has handled messages, so the results may be outdated. */
+  /** Marks the cached results as stale, because the worker has handled messages. */
   invalidate(): void {
     this.#requested.clear();
   }

@@ -1,20 +1,23 @@
 import type { Envelope } from '../../actor/envelope.js';
 import type { FrameCodec } from '../../transport/frame.js';
 
-/** Limits of the messages from other nodes that wait for one worker. The first also applies, separately, to those of this node. */
+/**
+ * Max number of messages from other nodes that may be queued for one worker; `MAX_BYTES` bounds their total size. The count also applies,
+ * separately, to this node's own messages.
+ */
 const MAX_MESSAGES = 65_536;
 const MAX_BYTES = 32 * 1024 * 1024;
 
-/** Messages that wait in the main thread until a worker has taken the previous batch. */
+/** Queues messages in the main thread until the worker has acknowledged the previous batch. */
 export class WorkerInbox {
-  /** By sender, in order. */
+  /** Messages from other nodes in arrival order, grouped into runs by sender. */
   #remote: { readonly from: string; readonly messages: Uint8Array[] }[] = [];
   #remoteCount = 0;
   #remoteBytes = 0;
   #local: Envelope[] = [];
   #localCount = 0;
 
-  /** Returns false if the message is dropped, as a network may do. */
+  /** Queues a message from another node. Returns false if the queue is full and the message is dropped, as a network might drop it. */
   addRemote(from: string, message: Uint8Array): boolean {
     if (this.#remoteCount >= MAX_MESSAGES || this.#remoteBytes >= MAX_BYTES) return false;
     this.#remoteCount++;
@@ -25,7 +28,10 @@ export class WorkerInbox {
     return true;
   }
 
-  /** Messages between the roles of one node are never dropped: `isFull` stops callers instead. Without `envelope`, counts one that is queued elsewhere. */
+  /**
+   * Queues a message between two roles of this node. These are never dropped; `isFull` applies backpressure to callers instead. Without
+   * `envelope`, only counts a message that is queued elsewhere.
+   */
   addLocal(envelope?: Envelope): void {
     this.#localCount++;
     if (envelope !== undefined) this.#local.push(envelope);

@@ -4,10 +4,13 @@ import { ConfigurationError, errorFrom, RefusedError, StoppedError, SynodError }
 import type { Answer, Question } from './messages.js';
 import { errorOf } from './plain.js';
 
-/** A responsive worker enforces the deadline itself, with a more specific error. Its answer gets this long to arrive. */
+/**
+ * Extra time in ms after a deadline for the worker's answer to arrive. A responsive worker enforces the deadline itself, with a more
+ * specific error.
+ */
 const ANSWER_GRACE_MS = 500;
 const SKIP_DEADLINE_MS = 10_000;
-/** Longer delays overflow the platform's timers. */
+/** Max timer delay in ms; longer delays overflow the platform's timers. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Operator calls that a worker has not answered yet. Their deadlines are enforced here, so they hold even if the worker is blocked. */
@@ -20,7 +23,7 @@ export class WorkerRequests {
     private readonly send: (question: Question) => void,
   ) {}
 
-  /** Emits the answer. `leave` has no deadline. */
+  /** Sends an admin call to the worker, and emits its answer. `leave` has no deadline. */
   ask$(what: Question['what'], options: { readonly deadline?: number }): Observable<unknown> {
     if (what === 'leave') return this.#answer$({ what, options });
     const deadlineMs = endOfCall(0, options.deadline ?? (what === 'skip' ? SKIP_DEADLINE_MS : undefined));
@@ -50,7 +53,7 @@ export class WorkerRequests {
     for (const { what, subscriber } of [...this.#pending.values()]) if (what === 'leave') subscriber.complete();
   }
 
-  /** The node has stopped or failed. */
+  /** Ends all pending calls, because the node has stopped or failed. */
   close(): void {
     this.abandonLeave();
     for (const { what, subscriber } of [...this.#pending.values()])
@@ -67,7 +70,7 @@ export class WorkerRequests {
   }
 }
 
-/** Otherwise `postMessage` would throw later, outside the call. */
+/** Clones the options early, because `postMessage` would otherwise throw later, outside the call. */
 const cloned = (what: string, options: object): object => {
   try {
     return structuredClone(options);

@@ -8,9 +8,9 @@ import type { JournalWriter, SharedJournal } from './shared-journal.js';
 /** Writes the records and checkpoints of one worker to the node's log, and acknowledges them. */
 export class WorkerWriter {
   readonly #writer: JournalWriter;
-  /** By the number of its place, the pieces of a checkpoint that have arrived. */
+  /** The chunks received so far of each checkpoint, by the id of its log position. */
   readonly #pieces = new Map<number, Uint8Array[]>();
-  /** Places in the log, by the number under which the worker knows them. */
+  /** Positions in the shared log, by the id that the worker assigned to them. */
   readonly #places = new Map<number, number>();
 
   constructor(
@@ -22,7 +22,7 @@ export class WorkerWriter {
   }
 
   write({ places = [], records = [], pieces = [] }: FromThread): void {
-    // Places come first: the records in the same message are later.
+    // Resolve the positions first, because the records in the same message come after them.
     for (const [place, covers] of places) this.#places.set(place, this.#writer.placeOf(covers));
     for (const each of records)
       this.#writer.append(recordsOf(each)).subscribe({

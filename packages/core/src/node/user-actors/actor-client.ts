@@ -43,11 +43,11 @@ export class AskError extends SynodError {
 /** The connection from `Asker` to its node. */
 export interface AskerPort {
   readonly self: string;
-  /** Differs at each start of the node, so that a late reply cannot match a request of a later start. */
+  /** A value that differs at each start of the node, so that a late reply cannot match a request of a later start. */
   readonly incarnation: string;
   readonly scheduler: SchedulerLike;
   readonly maxFrameBytes: number;
-  /** Throws `StoppedError` or `OverloadedError` if the delivery was not queued. */
+  /** Queues a delivery for `node`. Throws `StoppedError` or `OverloadedError` if it was not queued. */
   send(node: string, delivery: Delivery): void;
 }
 
@@ -61,7 +61,7 @@ const MAX_PENDING_ASKS = 100_000;
 
 /** Sends messages from application code to user actors, and matches replies to requests. */
 export class Asker {
-  /** By the role of the reply address. */
+  /** The pending requests, keyed by the role of their reply address. */
   readonly #pending = new Map<string, PendingAsk>();
   #sequence = 0;
 
@@ -84,7 +84,7 @@ export class Asker {
     ask.subscriber.complete();
   }
 
-  /** Rejects all pending requests, because the node has stopped. `cause`: its failure, if it failed. */
+  /** Rejects all pending requests, because the node has stopped. `cause` is the node's failure, if it failed. */
   close(cause: Error | undefined): void {
     const ended = cause === undefined ? 'stopped' : `failed (${cause.message})`;
     for (const { subscriber, target } of this.#pending.values())

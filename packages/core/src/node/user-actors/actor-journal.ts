@@ -14,7 +14,7 @@ export interface Compacted {
 }
 
 const MIN_COMPACTION_DELAY_MS = 10_000;
-/** Bounds the disk bandwidth that rewriting a long history takes. */
+/** Max average rate of compaction writes, in bytes per ms. Bounds the disk bandwidth used to rewrite a long history. */
 const COMPACTION_BYTES_PER_MS = 1000;
 
 /**
@@ -23,9 +23,9 @@ const COMPACTION_BYTES_PER_MS = 1000;
  */
 export class ActorJournal {
   readonly #history: RecordHistory;
-  /** Whether the log has entries that no started compaction covers. */
+  /** True if the log has entries that no started compaction covers. */
   #dirty = false;
-  /** Whether a compaction is scheduled or running. */
+  /** True if a compaction is scheduled or running. */
   #compacting = false;
 
   constructor(
@@ -41,7 +41,7 @@ export class ActorJournal {
     return this.#history.recovered();
   }
 
-  /** The supervisor receives `then` once the record is durable. */
+  /** Persists a record. The supervisor receives `then` once the record is durable. */
   persist(record: Uint8Array, then: Message | undefined): void {
     this.effects.persist(this.#history.addRecord(record), then);
     this.#scheduleCompaction();

@@ -70,7 +70,7 @@ export class ActorPart<In extends Message, Out extends Message> extends Containe
   }
 }
 
-/** Also recognizes a part that another copy of this package created. */
+/** True if `part` is a user actor, even one created by another copy of this package. */
 export const isActorPart = (part: object): part is ActorWithClient<unknown> => 'actorDefinition' in part;
 
 const DEFAULT_MIN_BACK_OFF_MS = 100;

@@ -28,17 +28,17 @@ export class RecordHistory {
     return this.#bytes;
   }
 
-  /** Returns the entry to persist. */
+  /** Appends a record to the history. Returns the entry to persist. */
   addRecord(record: Uint8Array): Uint8Array {
     return this.#add(entryOf(RECORD, record));
   }
 
-  /** Replaces the history. Returns the entry to persist. */
+  /** Replaces the history with a checkpoint. Returns the entry to persist. */
   addCheckpoint(pieces: readonly Uint8Array[]): Uint8Array {
     return this.#add(entryOf(CHECKPOINT, joinPieces(pieces)));
   }
 
-  /** Returns all entries, as the pieces of a storage checkpoint. */
+  /** Returns all entries, as the chunks of a storage checkpoint. */
   entries(): readonly Uint8Array[] {
     return [...this.#entries];
   }

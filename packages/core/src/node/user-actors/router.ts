@@ -2,7 +2,10 @@ import type { Actor } from '../../actor/actor.js';
 import { react } from '../../actor/react.js';
 import { ASKER, type Forward, REPLY_PREFIX, ROUTER, type RouterMessage, rejectionOf } from './messages.js';
 
-/** Forwards each delivery to the user actor that it names, and each reply to the pending `ask`. `names`: the user actors of this node. */
+/**
+ * Creates the router actor, which forwards each delivery to the user actor that it names, and each reply to the pending `ask`. `names` are
+ * this node's user actors.
+ */
 export const router = (names: ReadonlySet<string>): Actor =>
   react<RouterMessage | Forward>(({ address }, effects) => ({
     forward: ({ node, delivery }) => effects.send(address(ROUTER, node), delivery),

@@ -13,7 +13,7 @@ import { ActorJournal, type Compact, type Compacted } from './actor-journal.js';
 import type { ActorDefinition } from './actor-part.js';
 import { ACTORS, contentOf, type Delivery, deliveryOf, REPLY_PREFIX, type Rejection, ROUTER, rejectionOf } from './messages.js';
 
-/** The back-off has elapsed. */
+/** Timer message: the restart backoff has elapsed. */
 interface Restart {
   readonly kind: 'restart';
 }
@@ -27,7 +27,7 @@ interface Durable {
 
 type SupervisorMessage = Delivery | Restart | Durable | Compact | Compacted;
 
-/** The number of messages that may wait for an actor to restart. */
+/** Max number of messages that are queued while an actor waits to restart. */
 const MAX_WAITING_MESSAGES = 10_000;
 
 /** Returns the actor that runs a user actor under its supervision strategy. */
@@ -48,7 +48,7 @@ class Supervisor implements Role<SupervisorMessage> {
   readonly #journal: ActorJournal;
   readonly #backOff: BackOff;
   readonly #waiting: Delivery[] = [];
-  /** Undefined during the back-off. */
+  /** The actor's current run; undefined during the restart backoff. */
   #run: ActorRun | undefined;
   /** The delivery that the actor is handling synchronously. */
   #handling: Delivery | undefined;
@@ -133,7 +133,7 @@ class Supervisor implements Role<SupervisorMessage> {
     if (rejection !== undefined) this.effects.send(this.context.address(ROUTER, delivery.fromNode), rejection);
   }
 
-  /** An invalid effect throws here, where it fails only this actor. */
+  /** Validates and performs an effect. An invalid effect throws here, where it fails only this actor. */
   #perform(effect: Effect, run: ActorRun, timers: Timers): void {
     const durable = (message: Message | undefined): Durable | undefined => message && { kind: 'durable', run, message };
     switch (effect?.effect) {

@@ -19,10 +19,10 @@ import { supervised } from './supervisor.js';
 export class UserActors {
   readonly #clients = new Map<ActorDefinition, ActorClient<Message, Message>>();
   readonly #maxFrameBytes: number;
-  /** Undefined if the node has no user actor. */
+  /** Matches replies to requests; undefined if the node has no user actors. */
   readonly #asker: Asker | undefined;
 
-  /** `running` throws `StoppedError` if the node is not running. */
+  /** `running` returns the actor system, or throws `StoppedError` if the node is not running. */
   constructor(
     private readonly container: Container,
     private readonly self: string,
@@ -56,7 +56,7 @@ export class UserActors {
     }
   }
 
-  /** Throws `ConfigurationError` (`UNKNOWN_ACTOR`). */
+  /** Returns the client of a user actor. Throws `ConfigurationError` (`UNKNOWN_ACTOR`) if this node does not have the actor. */
   clientOf(definition: ActorDefinition): ActorClient<Message, Message> {
     const client = this.#clients.get(definition);
     if (client !== undefined) return client;
@@ -66,7 +66,7 @@ export class UserActors {
     );
   }
 
-  /** Rejects the pending requests. `failure`: why the node failed, if it did. */
+  /** Rejects the pending requests. `failure` is the node's failure, if it failed. */
   close(failure: Error | undefined): void {
     this.#asker?.close(failure);
   }
