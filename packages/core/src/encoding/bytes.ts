@@ -1,26 +1,26 @@
-/** Bytes that do not say what they should. The frame or record that holds them is refused. */
+/** Thrown when bytes cannot be decoded. The frame or record that contains them is rejected. */
 export class MalformedError extends Error {
   override readonly name = 'MalformedError';
 }
 
 const SLAB_BYTES = 64 * 1024;
 /**
- * Up to this size messages share a slab, which is cheaper than an allocation each. A larger one has its own buffer, which keeps nothing
- * else in memory.
+ * Max size in bytes of a message that is allocated from a shared slab, which is cheaper than its own allocation. A larger message gets its
+ * own buffer, so that it keeps no other data alive.
  */
 const MAX_IN_SLAB = 1024;
 let slab = new DataView(new ArrayBuffer(SLAB_BYTES));
 let slabUsed = 0;
 
-/** Writes into a buffer whose size is known beforehand: a message is sized, then written, and nothing grows or moves. */
+/** Binary encoder over a fixed-size buffer. A message is sized first and then written, so the buffer never grows or moves. */
 export class ByteWriter {
   readonly bytes: Uint8Array;
   readonly #view: DataView;
-  /** Where `bytes` begins in the view. */
+  /** Offset of `bytes` within the view. */
   readonly #start: number;
   #at = 0;
 
-  /** `lasting`: the bytes will be kept for long, so they must not keep a whole slab in memory. */
+  /** Set `lasting` if the bytes will be long-lived, so that they do not keep a whole slab alive. */
   constructor(size: number, lasting = false) {
     if (lasting || size > MAX_IN_SLAB) {
       this.bytes = new Uint8Array(size);
@@ -51,19 +51,19 @@ export class ByteWriter {
     this.#at += 4;
   }
 
-  /** Any number, in 8 bytes; integers are exact up to 2^53. */
+  /** Writes any number as 8 bytes; integers are exact up to 2^53. */
   f64(value: number): void {
     this.#view.setFloat64(this.#start + this.#at, value);
     this.#at += 8;
   }
 
-  /** Up to 255 characters of ASCII. */
+  /** Writes a string of up to 255 ASCII characters. */
   ascii(text: string): void {
     this.bytes[this.#at++] = text.length;
     for (let i = 0; i < text.length; i++) this.bytes[this.#at++] = text.charCodeAt(i);
   }
 
-  /** A u32 length, then the bytes. */
+  /** Writes a u32 length, followed by the bytes. */
   blob(bytes: Uint8Array): void {
     this.u32(bytes.length);
     this.bytes.set(bytes, this.#at);
@@ -74,7 +74,7 @@ export class ByteWriter {
 export const sizeOfAscii = (text: string): number => 1 + text.length;
 export const sizeOfBlob = (bytes: Uint8Array): number => 4 + bytes.length;
 
-/** Reads what `ByteWriter` wrote. Throws `MalformedError` on anything else; blobs are views, not copies. */
+/** Binary decoder for the output of `ByteWriter`. Throws `MalformedError` on invalid input. Blobs are returned as views, not copies. */
 export class ByteReader {
   readonly #view: DataView;
   #at = 0;
@@ -84,8 +84,8 @@ export class ByteReader {
   constructor(bytes: Uint8Array) {
     const { buffer, byteOffset, byteLength } = bytes;
     this.#view = new DataView(buffer, byteOffset, byteLength);
-    // Some transports and storages hand over a Buffer of Node. State machines would find it in their commands, on some replicas and not on
-    // others.
+    // Some transports and storages supply a Node `Buffer`. Convert it, or state machines would see a `Buffer` in their commands on only
+    // some replicas.
     this.bytes = bytes.constructor === Uint8Array ? bytes : new Uint8Array(buffer, byteOffset, byteLength);
   }
 
@@ -105,7 +105,7 @@ export class ByteReader {
     return this.#view.getFloat64(this.#advance(8));
   }
 
-  /** A slot, a round, a count: an integer from 0 to 2^53 - 1. */
+  /** Reads an integer from 0 to 2^53 - 1, such as a slot, a round or a count. */
   index(): number {
     const value = this.f64();
     if (!Number.isSafeInteger(value) || value < 0) throw new MalformedError(`expected a whole number from 0 to 2^53 - 1, found ${value}`);
@@ -126,7 +126,9 @@ export class ByteReader {
     return this.bytes.subarray(at, at + length);
   }
 
-  /** The number of things that follow, each of at least `least` bytes: refused before anything is allocated for them. */
+  /**
+   * Reads the length of a list whose items take at least `least` bytes each. An impossible length is rejected before anything is allocated.
+   */
   count(least: number): number {
     const count = this.u32();
     if (count * least > this.remaining) throw new MalformedError(`${count} items announced, ${this.remaining} bytes left`);
@@ -145,7 +147,7 @@ export class ByteReader {
   }
 }
 
-/** Whether both have the same bytes. */
+/** True if the two arrays have the same contents. */
 export const sameBytes = (a: Uint8Array, b: Uint8Array): boolean => {
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;

@@ -43,17 +43,17 @@ const bySlicing = (bytes: Uint8Array, start: number, end: number, seed: number):
   return ~crc >>> 0;
 };
 
-/** What is used of Node, if this is Node. */
+/** The subset of Node's `process` that is used here, when running on Node. */
 interface NodeProcess {
   readonly getBuiltinModule?: (name: 'node:zlib') => { readonly crc32?: (bytes: Uint8Array, seed: number) => number };
 }
 
-// Asked for, not imported: this also runs where there is no Node.
+// Look up zlib at run time instead of importing it, because this code also runs outside Node.
 const native = (globalThis as { readonly process?: NodeProcess }).process?.getBuiltinModule?.('node:zlib')?.crc32;
 
-/** Below this many bytes crossing into native code costs more than it saves. */
+/** Min size in bytes for using zlib. Below it, the native call costs more than it saves. */
 const NATIVE_BYTES = 128;
 
-/** The checksum of `bytes[start, end)`, continued from `seed`. */
+/** Returns the CRC-32 of `bytes[start, end)`, continuing from `seed`. */
 export const crc32 = (bytes: Uint8Array, seed = 0, start = 0, end = bytes.length): number =>
   native && end - start >= NATIVE_BYTES ? native(bytes.subarray(start, end), seed) : bySlicing(bytes, start, end, seed);

@@ -2,37 +2,37 @@ import type { Message } from '../actor/envelope.js';
 import { type ByteReader, type ByteWriter, MalformedError, sizeOfAscii, sizeOfBlob } from './bytes.js';
 import type { MessageCodec } from './message-codec.js';
 
-/** How one field of a message becomes bytes. */
+/** Binary codec for one field of a message. */
 export interface Field<T> {
   size(value: T): number;
   write(value: T, writer: ByteWriter): void;
-  /** Throws `MalformedError`. */
+  /** Decodes the field. Throws `MalformedError` on invalid input. */
   read(reader: ByteReader): T;
 }
 
-/** An integer from 0 to 2^53 - 1: a slot, a round, a count. */
+/** Field codec for an integer from 0 to 2^53 - 1, such as a slot, a round or a count. */
 export const index: Field<number> = { size: () => 8, write: (value, writer) => writer.f64(value), read: (reader) => reader.index() };
 
-/** An integer from 0 to 2^32 - 1. */
+/** Field codec for an integer from 0 to 2^32 - 1. */
 export const u32: Field<number> = { size: () => 4, write: (value, writer) => writer.u32(value), read: (reader) => reader.u32() };
 
-/** Yes or no, in one byte. */
+/** Field codec for a boolean, in one byte. */
 export const flag: Field<boolean> = {
   size: () => 1,
   write: (value, writer) => writer.u8(value ? 1 : 0),
   read: (reader) => reader.u8() !== 0,
 };
 
-/** Up to 255 characters of ASCII: the name of a node, a generation. */
+/** Field codec for a string of up to 255 ASCII characters, such as a node name or a generation. */
 export const ascii: Field<string> = { size: sizeOfAscii, write: (value, writer) => writer.ascii(value), read: (reader) => reader.ascii() };
 
-/** Bytes, after their number. */
+/** Field codec for a length-prefixed byte array. */
 export const blob: Field<Uint8Array> = { size: sizeOfBlob, write: (value, writer) => writer.blob(value), read: (reader) => reader.blob() };
 
 const utf8 = new TextEncoder();
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Any text, as a blob of UTF-8. */
+/** Field codec for any string, as a UTF-8 blob. */
 export const text: Field<string> = {
   size: (value) => sizeOfBlob(utf8.encode(value)),
   write: (value, writer) => writer.blob(utf8.encode(value)),
@@ -46,7 +46,7 @@ export const text: Field<string> = {
   },
 };
 
-/** One of a few words, in one byte: only ever append to the list. */
+/** Returns a one-byte codec for an enum of strings. Their order is the wire format, so only append to the list. */
 export const oneOf = <T extends string>(...words: readonly T[]): Field<T> => ({
   size: () => 1,
   write: (value, writer) => writer.u8(words.indexOf(value)),
@@ -57,7 +57,7 @@ export const oneOf = <T extends string>(...words: readonly T[]): Field<T> => ({
   },
 });
 
-/** Any number of the same; `least` is the fewest bytes that one takes. */
+/** Returns a codec for a list of `field` values. `least` is the min encoded size of one item, in bytes. */
 export const list = <T>(field: Field<T>, least: number): Field<readonly T[]> => ({
   size(values) {
     let size = 4;
@@ -75,7 +75,7 @@ export const list = <T>(field: Field<T>, least: number): Field<readonly T[]> => 
   },
 });
 
-/** A value that may be missing. */
+/** Returns a codec for an optional value. */
 export const orNone = <T>(field: Field<T>): Field<T | undefined> => ({
   size: (value) => 1 + (value === undefined ? 0 : field.size(value)),
   write(value, writer) {
@@ -87,7 +87,10 @@ export const orNone = <T>(field: Field<T>): Field<T | undefined> => ({
 
 type FieldsOf<T> = { readonly [Key in Exclude<keyof T, 'kind'>]-?: Field<T[Key]> };
 
-/** A structure, field by field in the order given: that order is the wire format. What is read begins as `begun` makes it. */
+/**
+ * Returns a codec for an object, encoded field by field. The order of `fields` is the wire format. `begun` creates the object that decoding
+ * fills in.
+ */
 export const structure = <T extends object>(fields: FieldsOf<T>, begun: () => object = () => ({})): Field<T> => {
   const parts = Object.entries(fields) as [string, Field<unknown>][];
   return {
@@ -108,18 +111,18 @@ export const structure = <T extends object>(fields: FieldsOf<T>, begun: () => ob
 };
 
 /**
- * The codec of one kind of message, field by field in the order given: that order is the wire format. Later fields come behind all of these
- * (`withLater`), and never into a structure within: only what is left at the end of a message is skipped.
+ * Returns the codec for one message kind, encoded field by field. The order of `fields` is the wire format. Add new fields after all of
+ * these (`withLater`), never inside a nested structure, because decoders skip only the trailing bytes of a message.
  */
 export const message = <M extends Message>(kind: M['kind'], fields: FieldsOf<M>): MessageCodec<M> => structure<M>(fields, () => ({ kind }));
 
 /**
- * A codec with fields that its messages did not have at first, and may be without: only ever append. What comes after the last one that is
- * there is left out, so that a message without any is as it was.
+ * Extends a message codec with optional trailing fields; only ever append to them. Absent fields after the last present one are omitted, so
+ * a message without any keeps its original encoding. The message must be correct without these fields, since older nodes neither send nor
+ * read them. If it would not be, define a new message kind.
  *
- * The message must be right without the field, since older nodes neither send nor read it; if it would not be, it is a new kind of message. Nodes of
- * releases before 402fed79 lose the rest of the frame behind such a field. As long as they may serve beside newer ones, tell the fact in a new
- * message (`since`).
+ * Nodes of releases before 402fed79 lose the rest of the frame after such a field. While they may run alongside newer nodes, send the
+ * information in a new message (`since`).
  */
 export const withLater = <M extends Message, Later extends object>(
   codec: MessageCodec<M>,
@@ -144,10 +147,16 @@ export const withLater = <M extends Message, Later extends object>(
   };
 };
 
-/** For a message that came later than others which nodes may know without it; see `MessageCodec.since`. */
+/**
+ * Marks a codec with the version that introduced it, for a message that is newer than others which a node may know; see
+ * `MessageCodec.since`.
+ */
 export const since = <M extends Message>(version: number, codec: MessageCodec<M>): MessageCodec<M> => ({ ...codec, since: version });
 
-/** A later form of a message, for those that have one of these fields: the others go in the first form, which every node knows. */
+/**
+ * Marks a codec as a newer form of a message, used only if one of `fields` is set. Other messages use the original form, which every node
+ * knows.
+ */
 export const newForm = <M extends Message>(codec: MessageCodec<M>, ...fields: readonly (keyof M)[]): MessageCodec<M> => ({
   ...codec,
   needed: (message) => fields.some((field) => message[field] !== undefined),

@@ -1,4 +1,4 @@
-/** The parts as one, in their order. One alone is not copied. */
+/** Concatenates byte arrays. A single array is returned as is, without a copy. */
 export const joined = (parts: readonly Uint8Array[]): Uint8Array => {
   const [only] = parts;
   if (parts.length === 1 && only !== undefined) return only;

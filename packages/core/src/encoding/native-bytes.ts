@@ -6,12 +6,12 @@ const view: View = Buffer === undefined ? (buffer, at, length) => new Uint8Array
 
 const prototype: unknown = Object.getPrototypeOf(view(new ArrayBuffer(0), 0, 0));
 
-/** Whether these are a `Buffer`, or a `Uint8Array` where there is none. */
+/** True if `bytes` has the platform's native class: `Buffer`, or `Uint8Array` where `Buffer` does not exist. */
 export const areNative = (bytes: ArrayBufferView): boolean => Object.getPrototypeOf(bytes) === prototype;
 
 /**
- * The same bytes as a `Buffer`, or a `Uint8Array` where there is none. Decoders give back parts of the class that the whole has, and that depends on
- * the way on which it came: from a socket, a disk, or this process.
+ * Returns a view of `bytes` with the native class: `Buffer`, or `Uint8Array` where `Buffer` does not exist. Decoders return slices of the
+ * same class as their input, which would otherwise depend on its source: a socket, a disk, or this process.
  */
 export const native = (bytes: Uint8Array): Uint8Array =>
   areNative(bytes) ? bytes : view(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -1,15 +1,15 @@
 import { ByteWriter, sizeOfAscii } from './bytes.js';
 
-/** From so many bytes on, a blob is not copied. */
+/** Min size in bytes of a blob that is referenced instead of copied. */
 export const LARGE = 64 * 1024;
-/** What is written between large blobs is mostly shorter. */
+/** Default size in bytes of the buffers between large blobs; the data there is usually shorter. */
 const ROOM = 1024;
 
-/** Writes what a `ByteWriter` writes, in pieces: large blobs stay where they are. */
+/** A `ByteWriter` that produces the same bytes as a list of chunks, so that large blobs are not copied. */
 export class PieceWriter extends ByteWriter {
   readonly #pieces: Uint8Array[] = [];
   #part = new ByteWriter(ROOM);
-  /** Of all pieces. */
+  /** Total bytes in the completed chunks. */
   #length = 0;
 
   constructor() {
@@ -20,7 +20,7 @@ export class PieceWriter extends ByteWriter {
     return this.#length + this.#part.length;
   }
 
-  /** All that was written, in order. Nothing more must be written then. */
+  /** All chunks written, in order. Nothing may be written after this is read. */
   get pieces(): readonly Uint8Array[] {
     this.#cut();
     return this.#pieces;
@@ -49,7 +49,7 @@ export class PieceWriter extends ByteWriter {
     this.#add(bytes);
   }
 
-  /** What has room for so many bytes. */
+  /** Returns a writer with at least `bytes` bytes of free space. */
   #with(bytes: number): ByteWriter {
     if (this.#part.length + bytes > this.#part.bytes.length) {
       this.#cut();
