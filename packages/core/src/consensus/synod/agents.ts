@@ -28,11 +28,11 @@ import { DEFAULTS, type SynodOptions } from './options.js';
 import { type Placement, placementOf } from './placement.js';
 import { type Ballots, Proposer } from './proposer/proposer.js';
 
-/** Who takes part in a decision. */
+/** Options of a standalone participant (acceptor, proposer or learner) in a single decision. */
 export interface Agent extends AgentOptions, Partial<Pick<SynodOptions, 'retry' | 'backOff'>> {
-  /** All that vote: the same for every agent. They are also told of votes as learners. */
+  /** Names of all acceptors; must be the same for every agent. Votes are also sent to the learners of these names. */
   readonly acceptors: readonly string[];
-  /** `majority` unless said. */
+  /** The quorum rule. Defaults to `majority`. */
   readonly quorums?: Quorums;
 }
 
@@ -41,8 +41,8 @@ const codec = plainData<unknown>('the value');
 const placed = ({ acceptors, quorums }: Agent): Placement => placementOf(colocated(acceptors), 'all', quorums);
 
 /**
- * An acceptor as *Paxos Made Simple* has it, as a stream: from the messages of a network to its answers. It has no disk; in a node
- * (`createNode(…, synod())`) it has one, and the same rules.
+ * The acceptor of *Paxos Made Simple* as a stream transform, from network messages to replies. It keeps its state in memory only. In a node
+ * (`createNode(…, synod())`), the same rules run with durable storage.
  */
 export const acceptor = (who: Agent, network$: Observable<Envelope>): Observable<Envelope> =>
   agent<Prepare | Accept | Ask>(
@@ -63,7 +63,7 @@ export const acceptor = (who: Agent, network$: Observable<Envelope>): Observable
     network$,
   );
 
-/** A proposer that wants this value, and takes one ballot after another until some value is chosen. */
+/** A standalone proposer that proposes `value`, and tries successive ballots until some value is chosen. */
 export const proposer = ({ value, ...who }: Agent & { readonly value: unknown }, network$: Observable<Envelope>): Observable<Envelope> =>
   agent<Promise1b | Accepted | Nack | RetryTimer | BackOffTimer>(
     'proposer',
@@ -78,7 +78,10 @@ export const proposer = ({ value, ...who }: Agent & { readonly value: unknown },
     network$,
   );
 
-/** A learner: asks what it has missed, and says what is chosen (`decisions`). It may come at any time, and be none of the acceptors. */
+/**
+ * A standalone learner. It queries the acceptors for votes that it missed, and announces the chosen value (see `decisions`). It may start
+ * at any time, and need not be one of the acceptors.
+ */
 export const learner = (who: Agent, network$: Observable<Envelope>): Observable<Envelope> =>
   agent<Accepted | Chosen | AskTimer>(
     'learner',
@@ -96,17 +99,17 @@ export const learner = (who: Agent, network$: Observable<Envelope>): Observable<
     network$,
   );
 
-/** What learners say that is chosen. */
+/** Extracts the chosen values that learners announce from a stream of network messages. */
 export const decisions = <Value>(network$: Observable<Envelope>): Observable<{ readonly node: string; readonly value: Value }> =>
   network$.pipe(
     filter(({ message }) => message.kind === 'decided'),
     map(({ from: { node }, message }) => ({ node, value: codec.decode((message as Decided).value) as Value })),
   );
 
-/** The value in a message of the Synod, or in an event, as text. */
+/** Formats the encoded value of a Synod message or trace event as a string. */
 export const shownValue = (value: unknown): string => JSON.stringify(codec.decode(value as Uint8Array));
 
-/** Ballots that nothing holds back, each above all that were seen. */
+/** An unrestricted ballot source: a ballot may always be taken, and each is higher than all ballots seen. */
 class FreeBallots implements Ballots {
   readonly mayTake = true;
   readonly term = undefined;

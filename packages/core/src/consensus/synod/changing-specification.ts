@@ -4,16 +4,16 @@ import { eraOfTerm, isTakingOver, termOf } from '../membership/term.js';
 import { acceptorOf, type State as SynodState, type Steps as SynodSteps, synodSpecification } from './specification.js';
 
 export interface State extends SynodState {
-  /** The last term that has begun. */
+  /** The latest term that has started. */
   term: number;
 }
 
 export interface Steps extends SynodSteps {
-  /** The log that decides on members begins a term. */
+  /** The log that decides the membership starts a new term. */
   readonly begin: { readonly term: number };
 }
 
-/** Which acceptors of an era are a quorum. */
+/** The quorum rules of an era's acceptors. */
 export interface Quorum {
   isPhase1(acceptors: ReadonlySet<string>): boolean;
   isPhase2(acceptors: ReadonlySet<string>): boolean;
@@ -21,7 +21,7 @@ export interface Quorum {
 
 const termAt = ({ ballot }: { readonly ballot: Ballot }): number => termOf(ballot.round);
 
-/** The Synod with members that change with those of a log. (`RULES.md` §3.6) */
+/** Specification of the Synod with reconfiguration: its membership follows a log's. (`RULES.md` §3.6) */
 export const changingSynodSpecification = (quorum: (era: number) => Quorum): Specification<State, Steps> => {
   const synod = synodSpecification({
     isPhase1: (acceptors, ballot) => {

@@ -1,6 +1,4 @@
-/**
- * `@synod/core/synod`: the parts of the single-decree Synod, for protocols that decide one value in a way of their own.
- */
+/** `@synod/core/synod`: building blocks of the single-decree Synod, for protocols that decide one value in their own way. */
 
 export {
   type AcceptorState,

@@ -5,15 +5,15 @@ import type { Checkpointed } from '../small-state.js';
 import type { Call } from './client/calls.js';
 
 /**
- * What the roles of the single-decree Synod say to each other; `RULES.md` §2. Messages marked local never leave a node. A
- * value is opaque bytes.
+ * Messages between the roles of the single-decree Synod; see `RULES.md` §2. Messages marked local never leave a node. Values are opaque
+ * bytes.
  */
 
 // ── to the acceptor ──────────────────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Phase 1a: promise `ballot`, and send your last vote. `nonce` is drawn for each phase 1: a node that was started from an old copy of its
- * data may use a ballot a second time, and must not count promises that answered the first use.
+ * Phase 1a: asks an acceptor to promise `ballot` and return its last vote. `nonce` is random for each phase 1, because a node started from
+ * a stale copy of its data may reuse a ballot, and must not count promises that answered the first use.
  */
 export interface Prepare {
   readonly kind: 'prepare';
@@ -21,38 +21,38 @@ export interface Prepare {
   readonly nonce: number;
 }
 
-/** Phase 2a. */
+/** Phase 2a: asks an acceptor to vote for `value` at `ballot`. */
 export interface Accept {
   readonly kind: 'accept';
   readonly ballot: Ballot;
   readonly value: Uint8Array;
 }
 
-/** From a learner that does not know the decision: what did you vote for last? */
+/** Asks an acceptor for its last vote. Sent by a learner that does not know the decision. */
 export interface Ask {
   readonly kind: 'ask';
 }
 
-/** From a proposer before the first ballot of its life: what have you promised? Changes nothing. */
+/** Asks an acceptor for its current promise, without changing it. Sent by a proposer before the first ballot of each incarnation. */
 export interface Probe {
   readonly kind: 'probe';
   readonly nonce: number;
-  /** Only an acceptor answers that may do so in this term; undefined for the first. */
+  /** Only acceptors that are eligible in this term reply. Undefined means the first term. */
   readonly term?: number | undefined;
 }
 
 // ── to the proposer ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** Phase 1b, with the last vote, if there was one: `voted` is its place, `value` what it was for. */
+/** Phase 1b: an acceptor's promise, with its last vote, if any. `voted` is the ballot of that vote, and `value` its value. */
 export interface Promise1b {
   readonly kind: 'promise';
   readonly ballot: Ballot;
-  /** Of the Prepare. */
+  /** The nonce of the Prepare that this promise answers. */
   readonly nonce: number;
   readonly voted: Ballot;
-  /** Empty without a vote. */
+  /** The value of the last vote; empty if there is no vote. */
   readonly value: Uint8Array;
-  /** The generation of whoever answers, if it became a member after the cluster was formed. */
+  /** The sender's generation, if it became a member after the cluster was formed. */
   readonly by?: string | undefined;
 }
 
@@ -63,7 +63,7 @@ export interface Accepted {
   readonly value: Uint8Array;
 }
 
-/** `ballot` is refused: the higher `promised` stands. */
+/** Rejects `ballot`, because the acceptor has promised the higher ballot `promised`. */
 export interface Nack {
   readonly kind: 'nack';
   readonly ballot: Ballot;
@@ -75,13 +75,13 @@ export interface Probed {
   readonly kind: 'probed';
   readonly nonce: number;
   readonly promised: Ballot;
-  /** As in `Promise1b`. */
+  /** The sender's generation, if it became a member after the cluster was formed. */
   readonly by?: string | undefined;
 }
 
 /**
- * To a proposer: get a value decided, and tell the learner of node `origin`. If it `proposes`, propose `value` unless phase 1 finds a vote;
- * otherwise only finish what an acceptor has voted for already.
+ * Asks a proposer to get a value decided, and to notify the learner of node `origin`. If `proposes` is true, the proposer proposes `value`
+ * unless phase 1 finds a vote. Otherwise it only completes a value that an acceptor has already voted for.
  */
 export interface Request {
   readonly kind: 'request';
@@ -90,11 +90,11 @@ export interface Request {
   readonly value: Uint8Array;
 }
 
-/** Local timers. */
+/** A local timer: resend the current phase's request to the acceptors that have not answered. */
 export interface RetryTimer {
   readonly kind: 'retryTimer';
 }
-/** A local timer: the proposer has waited long enough to try again. */
+/** A local timer: the preempted proposer's backoff has elapsed, so it may try again. */
 export interface BackOffTimer {
   readonly kind: 'backOffTimer';
 }
@@ -111,7 +111,7 @@ export interface Chosen {
   readonly value: Uint8Array;
 }
 
-/** From a preempted proposer: ask the proposer of `node`, which has a higher ballot. */
+/** A redirect from a preempted proposer to the proposer of `node`, which has a higher ballot. */
 export interface LeaderIs {
   readonly kind: 'leaderIs';
   readonly node: string;
@@ -123,22 +123,22 @@ export interface Propose {
   readonly call: Call;
 }
 
-/** Local, from the client: find out what is decided. */
+/** Local, from the client: learn the decided value. */
 export interface Learn {
   readonly kind: 'learn';
   readonly call: Call;
 }
 
-/** Local, from the client: tell me the decision, whenever it comes. */
+/** Local, from the client: subscribe to the decision, without a deadline. */
 export interface Watch {
   readonly kind: 'watch';
 }
 
-/** A local timer: ask again what was decided. */
+/** A local timer: query the acceptors for their votes again. */
 export interface AskTimer {
   readonly kind: 'askTimer';
 }
-/** A local timer: look whether a decision is overdue. */
+/** A local timer: check for expired calls, and whether another request to a proposer is due. */
 export interface LookTimer {
   readonly kind: 'lookTimer';
 }
@@ -173,7 +173,7 @@ export type ProposerMessage =
   | TakeStates
   | Checkpointed;
 export type LearnerMessage = Accepted | Chosen | LeaderIs | Propose | Learn | Watch | MembersTold | AskTimer | LookTimer;
-/** What a client takes from the roles of its node. */
+/** Messages that a client receives from the roles of its node. */
 export type ClientMessage = Decided | Expired;
 
 export type SynodMessage = AcceptorMessage | ProposerMessage | LearnerMessage | ClientMessage | StatesTaken;

@@ -3,23 +3,26 @@ import { plainData } from '../../replication/plain-data.js';
 import { SettingsCheck, shown } from '../settings.js';
 
 /**
- * How learners learn the decision (Paxos Made Simple §2.3). `all`: every acceptor sends its votes to every learner, which takes the
- * fewest message delays and the most messages. `distinguished`: acceptors send them only to these learners, which tell the others. Name
- * more than one, or it takes longer while that one is away. A learner that nothing reaches asks the acceptors.
+ * How learners learn the decision (Paxos Made Simple §2.3).
+ * - `all`: every acceptor sends its votes to every learner. This takes the fewest message delays and the most messages.
+ * - `distinguished`: acceptors send votes only to these learners, which notify the others. List more than one, or learning is slower while
+ *   that one is down.
+ *
+ * A learner that receives nothing queries the acceptors.
  */
 export type Learning = 'all' | { readonly distinguished: readonly string[] };
 
-/** The options that are numbers. Times in ms; the defaults suit a local network. */
+/** The numeric options of the Synod. Times are in ms; the defaults suit a local network. */
 export interface SynodOptions {
-  /** How long to wait for an answer before a message is sent again. */
+  /** Time in ms to wait for a reply before a message is resent. */
   readonly retry: number;
-  /** How long a preempted proposer waits before it takes a higher ballot: a random time, which doubles each time, up to `most`. */
+  /** Backoff in ms before a preempted proposer takes a higher ballot. It is randomized, and doubles each time, up to `most`. */
   readonly backOff: { readonly least: number; readonly most: number };
-  /** How long `learn` only asks acceptors, before its last resort. */
+  /** Time in ms for which `learn` only queries the acceptors, before it falls back to its `lastResort`. */
   readonly patience: number;
-  /** The largest value, encoded, bytes: 1 MiB, or what the transport carries if that is less. */
+  /** Max size of an encoded value, in bytes. Defaults to 1 MiB, or to the transport's limit if that is lower. */
   readonly valueBytes: number;
-  /** How many callers may wait on a node. */
+  /** Max number of pending calls on a node. */
   readonly callers: number;
 }
 
@@ -31,28 +34,31 @@ export const DEFAULTS: SynodOptions = {
   callers: 1024,
 };
 
-/** The options; those left out have defaults. Every node must have the same `learning`, and a codec that understands the others'. */
+/** Settings of a Synod group; omitted ones have defaults. All nodes must have the same `learning` and compatible codecs. */
 export type SynodSettings<Value = unknown> = {
   readonly learning?: Learning;
-  /** Values to bytes and back; MessagePack unless said. */
+  /** Codec for values. Defaults to MessagePack. */
   readonly codec?: Codec<Value>;
 } & {
   readonly [Name in keyof SynodOptions]?: SynodOptions[Name] extends object ? Partial<SynodOptions[Name]> : SynodOptions[Name];
 };
 
-/** The options above that may have fractions. */
+/** Paths of the options that are durations, and so may be fractional. */
 export const TIMES = ['retry', 'backOff.least', 'backOff.most', 'patience'] as const;
 
 const check = new SettingsCheck('synod', TIMES, ['learning', 'codec']);
 
-/** `by`: in the name of which protocol. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
+/**
+ * Validates the settings and fills in defaults. `by` is the validator of the protocol that errors should name. Throws `ConfigurationError`
+ * (`BAD_OPTION`), naming the option.
+ */
 export const withDefaults = (settings: Omit<SynodSettings, 'codec' | 'learning'>, by = check): SynodOptions => {
   const whole = by.merged(settings, DEFAULTS);
   by.ordered(whole.backOff, 'backOff');
   return whole;
 };
 
-/** Throws `ConfigurationError` (`BAD_OPTION`). */
+/** Validates the `learning` option. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const checkedLearning = (given: unknown = 'all'): Learning => {
   if (given === 'all') return given;
   const distinguished: unknown = (given as { readonly distinguished?: unknown } | null)?.distinguished;
@@ -63,21 +69,24 @@ export const checkedLearning = (given: unknown = 'all'): Learning => {
   return { distinguished: [...new Set(distinguished as string[])] };
 };
 
-/** Throws `ConfigurationError` (`BAD_OPTION`). */
+/** Validates the `codec` option. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const checkedCodec = <Value>(given: Codec<Value> = plainData('value'), by = check): Codec<Value> => {
   if (typeof given?.encode === 'function' && typeof given.decode === 'function') return given;
   return by.refuse(`codec is ${shown(given)}; it must have encode and decode`);
 };
 
-/** What a message holds besides its value, at most: headers, names, ballots. */
+/** Max overhead in bytes of a message in addition to its value: headers, names and ballots. */
 const ENVELOPE_BYTES = 4096;
 
-/** No size is made to fit by less: a node that starts and then refuses every value is worse than one that does not start. */
+/**
+ * Min size in bytes to which the default `valueBytes` is lowered. A node that starts and then refuses every value is worse than one that
+ * fails to start.
+ */
 const MIN_FITTED = 1024;
 
 /**
- * The options on a transport that carries frames of `maxFrameBytes`: a size that was not set is made to fit. Throws
- * `ConfigurationError` (`BAD_OPTION`) if one that was set does not.
+ * Adapts the options to a transport whose frames hold `maxFrameBytes`, lowering a default `valueBytes` to fit. Throws `ConfigurationError`
+ * (`BAD_OPTION`) if `valueBytes` was set explicitly and does not fit.
  */
 export const fitted = <Options extends Pick<SynodOptions, 'valueBytes'>>(
   options: Options,

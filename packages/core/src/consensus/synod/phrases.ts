@@ -4,10 +4,10 @@ import { type Fields, type Phrasebook, say } from '../../tracing/phrases.js';
 import { type Ballot, NO_BALLOT, sameBallot } from '../ballot.js';
 import { type Epoch, type Epochs, lastOf } from '../enrolment/epochs.js';
 
-/** Values are opaque: what tells them apart is a digest. */
+/** Formats a value for transcripts. Values are opaque, so a digest identifies them. */
 export const tellValue = (value: unknown): string => `value #${(digestBytes(value as Uint8Array) >>> 0).toString(16)}`;
 
-/** The Synod in the words of the papers, for transcripts, with values as `tell` has them. `⊥` is no ballot. */
+/** Builds a transcript phrasebook that describes the Synod in the terms of the papers. `tellValue` formats values; `⊥` means no ballot. */
 export const synodPhrasesWith = (tellValue: (value: unknown) => string): Phrasebook => {
   const tellEntry = ({ entry, entries }: Fields): string => tellValue(((entry ?? (entries as readonly Entry[])[0]) as Entry).payload);
   return {
@@ -45,10 +45,10 @@ export const synodPhrasesWith = (tellValue: (value: unknown) => string): Phraseb
       apply: (fields) => `learns ${tellEntry(fields)}`,
       ignore: 'ignores {message}: {reason}',
     },
-    // What is proposed is in the Accepts, and who is on record in `enrolled`.
+    // These events are redundant: the Accepts show the proposal, and `enrolled` shows which node is on record.
     routine: { messages: ['ask'], events: ['propose', 'record'] },
   };
 };
 
-/** How transcripts tell the messages of the single-decree Synod. */
+/** The phrasebook with which transcripts describe the messages of the single-decree Synod. */
 export const synodPhrases: Phrasebook = synodPhrasesWith(tellValue);

@@ -6,18 +6,18 @@ import type { Quorums } from '../quorum.js';
 import { quorumsOf } from '../quorums/part.js';
 import type { Learning } from './options.js';
 
-/** The nodes of each role in this group: the same on every node. */
+/** The nodes that have each role in this group. Identical on every node. */
 export interface Placement extends FirstMembers {
   readonly proposers: readonly string[];
   readonly acceptors: readonly string[];
   readonly learners: readonly string[];
   /** The learners to which acceptors send their votes. */
   readonly told: readonly string[];
-  /** Whether these are all learners, whoever they are by now. */
+  /** True if votes go to all learners, including any added by a reconfiguration. */
   readonly tellsAll: boolean;
 }
 
-/** Throws `ConfigurationError` (`BAD_QUORUMS`). */
+/** Derives a group's placement from the topology. Throws `ConfigurationError` (`BAD_QUORUMS`). */
 export const placementOf = (
   topology: Pick<Topology, 'playing' | 'nodes' | 'roles'>,
   learning: Learning,
@@ -40,7 +40,10 @@ export const placementOf = (
   };
 };
 
-/** Throws `ConfigurationError` (`MISSING_ROLE`, `BAD_OPTION`). */
+/**
+ * Checks that every role has a node, and that each distinguished learner is a learner. Throws `ConfigurationError` (`MISSING_ROLE`,
+ * `BAD_OPTION`).
+ */
 export const checkRoles = (topology: Pick<Topology, 'playing'>, learning: Learning): void => {
   needRoles(topology, ['proposer', 'acceptor', 'learner'], 'the Synod');
   if (learning === 'all') return;

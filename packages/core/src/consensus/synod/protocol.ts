@@ -14,21 +14,22 @@ import { checkRoles, placementOf } from './placement.js';
 import { recordedProposer } from './proposer/recorded.js';
 import { acceptorWire, laterWire, learnerWire, proposerWire } from './wire.js';
 
+/** Options of `synod()`. */
 export type SynodParts<Value> = SynodSettings<Value> & {
   /**
-   * The name of a group with a log on the same nodes: when its members change, so do those of this group. By default the only one that the
-   * deployment has. With none, or with several and no name, the members are always those that the cluster began with.
+   * Name of a log group on the same nodes whose membership this group follows. Defaults to the deployment's only log group. If there is no
+   * log group, or there are several and none is named, this group keeps the cluster's initial members.
    */
   readonly membersOf?: string;
 };
 
 /**
- * The single-decree Synod: a group that decides one value, once and for good. (Lamport, The Part-Time Parliament §2; Paxos Made Simple
- * §2) Roles: `proposer`, `acceptor`, `learner`. Throws `ConfigurationError` (`BAD_OPTION`).
+ * Single-decree Paxos (the Synod): a group that decides one value permanently. (Lamport, The Part-Time Parliament §2; Paxos Made Simple §2)
+ * Roles: `proposer`, `acceptor`, `learner`. Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export const synod = <Value>(parts: SynodParts<Value> = {}): ProtocolPart<SynodClient<Value>> => {
   const { membersOf, ...rest } = parts ?? {};
-  // What is no object is refused below.
+  // Pass on a falsy `parts`, such as null, so that the validation below rejects it.
   const settings = parts && rest;
   const options = withDefaults(settings);
   const codec = checkedCodec(settings.codec);
@@ -45,7 +46,8 @@ export const synod = <Value>(parts: SynodParts<Value> = {}): ProtocolPart<SynodC
     },
     protocol: ({ quorum, quorumsOf }, options, actors) => ({
       name: 'synod/2',
-      // Clients talk to a learner, since those who propose want to learn the decision, and a node outside the topology owns no ballots.
+      // The learner is the entry point, because a caller that proposes also wants the decision, and a node outside the topology owns no
+      // ballots.
       entry: 'learner',
       roles: [
         { name: 'proposer', messages: proposerWire, later: laterWire.proposer, onClients: false, actor: actors.proposer },

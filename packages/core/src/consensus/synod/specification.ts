@@ -1,38 +1,41 @@
 import type { Specification } from '../../specification/specification.js';
 import { type Ballot, compareBallots } from '../ballot.js';
 
-/** A value, and the number under which it is proposed: a ballot. */
+/** A value and its proposal number (ballot). */
 export interface Proposal {
   readonly ballot: Ballot;
   readonly value: string;
 }
 
-/** Whatever an acceptor has ever said, ascending by ballot. It stays said: who has not heard of it yet still may. */
+/**
+ * Every promise and vote that an acceptor has ever made, in ascending ballot order. None is removed, because its message may still be
+ * delivered.
+ */
 export interface Acceptor {
   readonly promised: readonly { readonly ballot: Ballot }[];
   readonly accepted: readonly Proposal[];
 }
 
-/** All objects in it are frozen, but for the record by name. */
+/** The specification's state. All nested objects are frozen, except the record keyed by name. */
 export interface State {
   readonly acceptors: Record<string, Acceptor>;
   proposed: readonly Proposal[];
   learned: readonly Proposal[];
 }
 
-/** Every step that the specification allows, with what it is given. */
+/** The steps that the specification allows, with their parameters. */
 export interface Steps {
-  /** Phase 1(b): an acceptor answers a prepare request. That request, phase 1(a), binds nobody, so it is no step. */
+  /** Phase 1(b): an acceptor answers a prepare request. The request itself, phase 1(a), constrains no process, so it is not a step. */
   readonly promise: { readonly at: string; readonly ballot: Ballot };
-  /** Phase 2(a): a proposer that has the promises of the acceptors `by` requests that they accept this. */
+  /** Phase 2(a): a proposer that has the promises of the acceptors in `by` requests that they accept this proposal. */
   readonly accept: Proposal & { readonly by: readonly string[] };
-  /** Phase 2(b): an acceptor accepts it. */
+  /** Phase 2(b): an acceptor accepts a proposal. */
   readonly accepted: Proposal & { readonly at: string };
   /** §2.3: a learner learns that the value of this proposal is chosen. */
   readonly learn: Proposal;
 }
 
-/** Which acceptors are a majority at a ballot; or a quorum, if every one of phase 1 meets every one of phase 2 at the ballots below. */
+/** Defines the majorities at each ballot. Any quorums will do, if each phase-1 quorum intersects every phase-2 quorum of lower ballots. */
 export interface Majority {
   isPhase1(acceptors: ReadonlySet<string>, ballot: Ballot): boolean;
   isPhase2(acceptors: ReadonlySet<string>, ballot: Ballot): boolean;
@@ -45,8 +48,8 @@ const SILENT: Acceptor = freeze({ promised: freeze([]), accepted: freeze([]) });
 export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? SILENT;
 
 /**
- * The single-decree Synod, as Lamport derives it in Paxos Made Simple, §2: P1a is the rule of acceptors, and P2c that of proposers. An
- * acceptor may promise whatever it is asked for: below another promise, it binds to nothing new.
+ * Specification of the single-decree Synod, as Lamport derives it in Paxos Made Simple, §2: P1a is the rule for acceptors, and P2c the rule
+ * for proposers. An acceptor may promise any ballot, because a promise below an earlier one adds no constraint.
  */
 export const synodSpecification = ({ isPhase1, isPhase2 }: Majority): Specification<State, Steps> => {
   const isChosen = (state: State, proposal: Proposal): boolean =>

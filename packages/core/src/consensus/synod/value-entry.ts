@@ -3,10 +3,10 @@ import { type Entry, EntryType, emptyEntry } from '../../replication/entry.js';
 import type { Ballot } from '../ballot.js';
 import type { ConsensusEvent } from '../trace-events.js';
 
-/** The one slot that there is, in the words of the events that protocols of ballots and slots trace. */
+/** The slot number under which the single decree appears in the trace events shared by protocols with ballots and slots. */
 export const SLOT = 0;
 
-/** A value as those events and their checkers know it, numbered by a digest. Only where `context.tracing` holds. */
+/** Wraps a value as a log entry for trace events and their checkers, with its digest as `seq`. Use only if `context.tracing` is true. */
 export const entryOf = (value: Uint8Array): Entry => ({
   ...emptyEntry(EntryType.Noop, 0),
   type: EntryType.Batch,
@@ -15,8 +15,8 @@ export const entryOf = (value: Uint8Array): Entry => ({
 });
 
 /**
- * What is traced once a ballot's owner proposes `value`: `adopted` is 1 if somebody may have voted for it. `by`: the acceptors whose promises
- * it has.
+ * Returns the trace events for a ballot's owner proposing `value`. `adopted` is 1 if an acceptor may already have voted for the value. `by`
+ * lists the acceptors that promised the ballot.
  */
 export const proposalEvents = (ballot: Ballot, value: Uint8Array, adopted: 0 | 1, by?: readonly string[]): readonly ConsensusEvent[] => [
   { event: 'lead', ballot, from: SLOT, end: SLOT + 1, adopted, gaps: 0, ...(by && { by }) },

@@ -12,7 +12,7 @@ const promise = { ballot, nonce: u32, voted: ballot, value: blob };
 const probed = { nonce: u32, promised: ballot };
 const by = orNone(ascii);
 
-/** What each role takes from other nodes. Local messages are not here, so no frame can bring one. */
+/** Codecs of the messages that an acceptor receives from other nodes. Local messages are omitted, so no frame can deliver one. */
 export const acceptorWire: WireMessages<M.Prepare | M.Accept | M.Ask | M.Probe | Enrol | Enrolled> = {
   prepare: message<M.Prepare>('prepare', { ballot, nonce: u32 }),
   accept: message<M.Accept>('accept', { ballot, value: blob }),
@@ -21,7 +21,7 @@ export const acceptorWire: WireMessages<M.Prepare | M.Accept | M.Ask | M.Probe |
   ...enrolWire,
 };
 
-/** The codecs of what a proposer takes from other nodes. */
+/** Codecs of the messages that a proposer receives from other nodes. */
 export const proposerWire: WireMessages<M.Promise1b | M.Accepted | M.Nack | M.Probed | M.Request | Enrolled> = {
   promise: message<Omit<M.Promise1b, 'by'>>('promise', promise),
   accepted,
@@ -31,14 +31,14 @@ export const proposerWire: WireMessages<M.Promise1b | M.Accepted | M.Nack | M.Pr
   enrolled: enrolWire.enrolled,
 };
 
-/** The codecs of what a learner takes from other nodes. */
+/** Codecs of the messages that a learner receives from other nodes. */
 export const learnerWire: WireMessages<M.Accepted | M.Chosen | M.LeaderIs> = {
   accepted,
   chosen: message<M.Chosen>('chosen', { value: blob }),
   leaderIs: message<M.LeaderIs>('leaderIs', { node: ascii }),
 };
 
-/** Messages that were added after the first release, by role: they are sent once members have changed. */
+/** Codecs of messages added after the first release, by role. They are sent only after a reconfiguration. */
 export const laterWire = {
   acceptor: {
     ...settledWire,

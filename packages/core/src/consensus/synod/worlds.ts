@@ -6,14 +6,14 @@ import { termOf } from '../membership/term.js';
 import type { State as ChangingState, Steps as ChangingSteps } from './changing-specification.js';
 import { acceptorOf, type Proposal, type State, type Steps } from './specification.js';
 
-/** What there is in a small world of the Synod. */
+/** Bounds of a finite model of the Synod, for model checking. */
 export interface SynodWorld {
   readonly acceptors: readonly string[];
   readonly ballots: readonly Ballot[];
   readonly values: readonly string[];
 }
 
-/** Where everybody may say anything that there is to say. */
+/** Builds a bounded model of the Synod in which every participant may attempt every possible step. */
 export const synodWorld = ({ acceptors, ballots, values }: SynodWorld): World<State, Steps> => {
   const proposals: readonly Proposal[] = ballots.flatMap((ballot) => values.map((value) => ({ ballot, value })));
   const atEach = <Said extends object>(all: readonly Said[]) => acceptors.flatMap((at) => all.map((said) => ({ ...said, at })));
@@ -22,7 +22,7 @@ export const synodWorld = ({ acceptors, ballots, values }: SynodWorld): World<St
   const accepted = atEach(proposals);
   return {
     tries: { promise: () => promise, accept: () => accept, accepted: () => accepted, learn: () => proposals },
-    // Acceptors differ in what they have said alone.
+    // Symmetry reduction: acceptors differ only in their promises and votes.
     representative: (state) => {
       const said = acceptors.map((at) => acceptorOf(state, at)).sort((one, other) => fingerprint(one) - fingerprint(other));
       return { ...state, acceptors: Object.fromEntries(said.map((one, i) => [acceptors[i], one])) };
@@ -30,7 +30,10 @@ export const synodWorld = ({ acceptors, ballots, values }: SynodWorld): World<St
   };
 };
 
-/** The same while terms begin, up to those of the ballots. Then it matters who an acceptor is. */
+/**
+ * Builds a bounded model of the Synod with reconfiguration, in which terms start up to the highest term of the ballots. Acceptors are not
+ * interchangeable here, so there is no symmetry reduction.
+ */
 export const changingSynodWorld = (world: SynodWorld): World<ChangingState, ChangingSteps> => {
   const last = Math.max(...world.ballots.map(({ round }) => termOf(round)));
   return { tries: { ...synodWorld(world).tries, begin: ({ term }) => (term < last ? [{ term: term + 1 }] : []) } };

@@ -6,20 +6,20 @@ import { type Ballot, ballotField, ballotOf, higherBallot, NO_BALLOT, type Step,
 import { type AdmissionState, admissionField, noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
 import { recordOf, unknownRecord } from '../../record.js';
 
-/** What an acceptor must never forget: the triple of the Synod, and who may vote. */
+/** An acceptor's durable state: the Synod's triple (promise, last vote, value), and the records of which nodes may vote. */
 export interface AcceptorState {
-  /** It votes at no lower ballot. */
+  /** The highest ballot promised. The acceptor does not vote at lower ballots. */
   promised: Ballot;
-  /** Where it voted last. */
+  /** The step of the last vote. */
   voted: Step;
-  /** What it voted for then; empty before. */
+  /** The value of the last vote; empty before the first vote. */
   value: Uint8Array;
   readonly admission: AdmissionState;
-  /** Once they have changed. */
+  /** The group's membership; set only after a reconfiguration. */
   members?: Membership;
 }
 
-/** 2 and 5 were of votes without a step; the others are of its admission. */
+/** Record kinds. 2 and 5 are retired kinds for votes without a step; the other missing numbers belong to admission records. */
 const Kind = { Promise: 1, Vote: 9, Head: 10, Members: 11, HeadAndMembers: 12 } as const;
 const BEFORE_RELEASE = [2, 5];
 
@@ -32,19 +32,19 @@ const headAndMembers = structure<Required<AcceptorState>>({ ...state, members: m
 
 export const promiseRecord = (ballot: Ballot): Uint8Array => recordOf(Kind.Promise, ballotField, ballot);
 
-/** A vote, and the promise that goes with it, in one record: all or nothing. */
+/** Encodes a vote and its implied promise as one record, so that both become durable atomically. */
 export const voteRecord = (at: Step, value: Uint8Array): Uint8Array => recordOf(Kind.Vote, vote, { at, value });
 
-/** The whole state as it is now, in one piece. */
+/** Encodes the acceptor's whole current state as a single chunk. */
 export const acceptorCheckpoint = ({ members, ...others }: AcceptorState): Uint8Array =>
   members === undefined ? recordOf(Kind.Head, head, others) : recordOf(Kind.HeadAndMembers, headAndMembers, { ...others, members });
 
-/** Who the members are, before it answers at a ballot of a new term. */
+/** Encodes the membership, which the acceptor persists before it answers a ballot of a new term. */
 export const membersRecord = (membership: Membership): Uint8Array => recordOf(Kind.Members, membershipField, membership);
 
 /**
- * Puts together what was persisted. Throws `MalformedError` if that was not written by an acceptor, and `StorageError`
- * (`UNKNOWN_FORMAT`) if by that of another version.
+ * Rebuilds the acceptor's state from its checkpoint and records. Throws `MalformedError` if they were not written by an acceptor, and
+ * `StorageError` (`UNKNOWN_FORMAT`) if they were written by the acceptor of another version.
  */
 export const recoverAcceptor = ({ checkpoint = [], records }: RecoveredRole): AcceptorState => {
   const state: AcceptorState = { promised: NO_BALLOT, voted: NO_BALLOT, value: NOTHING, admission: noAdmission() };

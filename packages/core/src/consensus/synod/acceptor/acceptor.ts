@@ -10,7 +10,7 @@ import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
 import { Voter } from './voter.js';
 
-/** The acceptor: votes as `Voter` says, and tells the proposer and the learners. */
+/** The acceptor role of single-decree Paxos. It votes by the rules of `Voter`, and sends its votes to the proposer and the learners. */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly admission: Admission;
   readonly #voter: Voter;
@@ -39,12 +39,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       this.#learners = playing(this.#members.membership.newest, 'learner').map(({ node }) => this.context.address('learner', node));
   }
 
-  /** Phase 1. */
+  /** Handles a phase-1 request. */
   prepare(message: Prepare, proposer: Address): void {
     this.#voter.prepare(message, proposer);
   }
 
-  /** Phase 2. */
+  /** Handles a phase-2 request. */
   accept(message: Accept, proposer: Address): void {
     if (!this.#voter.accept(message, proposer)) return;
     tellVote(this.effects, { ballot: message.ballot, value: this.#voter.state.value }, proposer, this.#learners);
@@ -63,7 +63,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 }
 
-/** Phase 2b. If an Accept is repeated, the vote is sent to all again: somebody may have missed it. */
+/** Phase 2b: sends a vote to the proposer and the learners. A repeated Accept resends it to all of them, since any may have missed it. */
 export const tellVote = (
   effects: Effects<Accepted>,
   { ballot, value }: Omit<Accepted, 'kind'>,

@@ -8,26 +8,27 @@ import type { Accept, Accepted, Ask, Nack, Prepare, Probe, Probed, Promise1b } f
 import { entryOf, SLOT } from '../value-entry.js';
 import { type AcceptorState, promiseRecord, voteRecord } from './acceptor-log.js';
 
-/** What an acceptor of one decree knows: its promise, and its last vote. */
+/** The core state of a single-decree acceptor: its promise, and the ballot and value of its last vote. */
 export type Triple = Pick<AcceptorState, 'promised' | 'voted' | 'value'>;
 
-/** What a deployment adds to the rules: who may answer at all, and that answers outlive a crash. */
+/** Hooks by which a deployment extends the acceptor rules with voting eligibility and crash persistence. */
 export interface Licence {
-  /** Why a message at this ballot is ignored, in words; undefined if it is not. */
+  /** Returns a human-readable reason to ignore a message at this ballot, or undefined if the message may be handled. */
   refuses(ballot: Ballot, counts: 'may vote' | 'may promise', proposer: Address): string | undefined;
-  /** The generation of its data, if it became a member after the cluster was formed. */
+  /** The generation of the acceptor's data directory, if it became a member after the cluster was formed. */
   readonly by: string | undefined;
-  /** A promise or a vote was persisted. */
+  /** Called after a promise or a vote was persisted. */
   used(): void;
 }
 
-/** Without a deployment: everybody may answer. */
+/** No-op hooks for use outside a deployment: every acceptor may answer. */
 export const UNLICENSED: Licence = { refuses: () => undefined, by: undefined, used: () => {} };
 
 /**
- * The rules of an acceptor of one decree, and nothing else. (Paxos Made Simple §2.2; `RULES.md` §2, rules 1 and 2) Promise and vote are
- * durable before an answer leaves: the gate of a node ensures that. Who uses this class decides to whom votes are sent, and whether others than the
- * owner of a ballot may ask for one.
+ * The bare rules of a single-decree Paxos acceptor. (Paxos Made Simple §2.2; `RULES.md` §2, rules 1 and 2)
+ *
+ * The node's durability gate ensures that a promise or vote is durable before the reply leaves. The user of this class decides where votes
+ * are sent, and whether nodes other than a ballot's owner may request one.
  */
 export class AcceptorRules {
   constructor(
@@ -37,14 +38,17 @@ export class AcceptorRules {
     private readonly licence: Licence = UNLICENSED,
   ) {}
 
-  /** Phase 1. */
+  /** Handles a phase-1 request: promises the ballot if allowed, and replies with the last vote. */
   prepare({ ballot, nonce }: Prepare, proposer: Address): void {
     if (!this.promise('prepare', ballot, proposer)) return;
     const { voted, value } = this.state;
     this.effects.send(proposer, { kind: 'promise', ballot, nonce, voted, value, by: this.licence.by });
   }
 
-  /** Phase 2, at the step of the ballot's owner. True if it has voted for this, now or before, and who should know is to be told. */
+  /**
+   * Handles a phase-2 request at the step of the ballot's owner. Returns true if the acceptor has voted for this proposal, now or earlier;
+   * the caller must then send out the vote.
+   */
   accept({ ballot, value }: Accept, proposer: Address): boolean {
     if (this.#refused('accept', ballot, proposer, 'may vote')) return false;
     if (!sameStep(ballot, this.state.voted)) this.vote(ballot, value);
@@ -55,7 +59,7 @@ export class AcceptorRules {
     return true;
   }
 
-  /** Answered even if this acceptor may not vote now: its earlier votes still count. */
+  /** Sends the last vote to a learner, even if this acceptor may not vote at present: its earlier votes still count. */
   ask(_question: Ask, learner: Address): void {
     const { voted: ballot, value } = this.state;
     if (!sameBallot(ballot, NO_BALLOT)) this.effects.send(learner, { kind: 'accepted', ballot, value });
@@ -65,7 +69,9 @@ export class AcceptorRules {
     this.effects.send(proposer, { kind: 'probed', nonce, promised: this.state.promised, by: this.licence.by });
   }
 
-  /** Promises the ballot of a `message` of this kind, if it has not already. False if it must not. */
+  /**
+   * Promises `ballot` unless it is already promised. Returns false if it must be refused. `message` is the kind of the request, for traces.
+   */
   promise(message: string, ballot: Ballot, proposer: Address): boolean {
     if (this.#refused(message, ballot, proposer, 'may promise')) return false;
     if (sameBallot(ballot, this.state.promised)) return true;
@@ -75,11 +81,11 @@ export class AcceptorRules {
     return true;
   }
 
-  /** Votes. The caller must have checked that it may. A vote is also a promise of its ballot. */
+  /** Records a vote, which also promises its ballot. The caller must have checked that the vote is allowed. */
   vote(at: Step, value: Uint8Array): void {
     this.state.promised = ballotOf(at);
     this.state.voted = at;
-    // A copy: what it was sent is a view of a frame.
+    // Copy the value, because the received bytes are a view into a frame.
     this.state.value = value.slice();
     this.#persist(voteRecord(at, value));
     if (this.context.tracing)
@@ -91,14 +97,14 @@ export class AcceptorRules {
     if (this.context.tracing) this.effects.trace({ event: 'ignore', message, reason } satisfies ConsensusEvent);
   }
 
-  /** For the node's status. */
+  /** Updates the gauges for the node's status. */
   show(): void {
     const { gauges } = this.context;
     gauges.promised = formatBallot(this.state.promised);
     gauges.voted = formatBallot(this.state.voted);
   }
 
-  /** Whether the message must be ignored. If its ballot is below the promise, the proposer is told. */
+  /** Returns true if the message must be refused. Sends the proposer a Nack if the ballot is below the promise. */
   #refused(message: string, ballot: Ballot, proposer: Address, counts: 'may vote' | 'may promise'): boolean {
     const { promised } = this.state;
     const obstacle = this.licence.refuses(ballot, counts, proposer);

@@ -15,8 +15,8 @@ import { type AcceptorState, acceptorCheckpoint, membersRecord, recoverAcceptor 
 import { AcceptorRules, type Licence } from './rules.js';
 
 /**
- * The rules of an acceptor in a deployment: it remembers what it did in earlier lives, votes only if its data are whole and it is a member, and says
- * so where it is not.
+ * The acceptor rules combined with persistence and voting eligibility. The acceptor recovers its state from earlier incarnations, votes
+ * only if its data is intact and it is a member, and reports when it is not eligible.
  */
 export class Voter implements Licence {
   readonly admission: Admission;
@@ -26,7 +26,8 @@ export class Voter implements Licence {
   readonly #rights: EraRights | undefined;
 
   /**
-   * `retry` as for `Admission`. `members`: where they can change. Throws as `Admission` does, and as `recoverAcceptor`.
+   * `retry` is passed to `Admission`. `members` is given if the membership can change. Throws the errors of `Admission` and
+   * `recoverAcceptor`.
    */
   constructor(
     context: ActorContext,
@@ -93,20 +94,21 @@ export class Voter implements Licence {
     this.#kept.checkpointed();
   }
 
-  /** The group that decides on the members says who they are. */
+  /** Applies and persists a membership update from the group that decides the membership. */
   learn(membership: Membership): void {
     const was = this.#rights?.by;
     if (this.#rights?.learn(membership) !== true) return;
     this.#state.members = membership;
     const comesIn = was === undefined && this.#rights.by !== undefined;
-    // From now on others believe its records of them, and those that it made before may be of old copies, which the members had refused.
+    // From now on other nodes trust this acceptor's enrolment records. Its earlier records may describe stale copies that the members had
+    // rejected, so drop them.
     if (comesIn) this.#state.admission.enrolled.clear();
-    // In one record: its next life must not know that it is a member and still have those.
+    // Use a single record, so that a restart cannot recover the new membership together with the dropped enrolment records.
     this.effects.persist(comesIn ? acceptorCheckpoint(this.#state) : membersRecord(membership));
     this.#kept.persisted();
   }
 
-  // ── its licence ────────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── `Licence` hooks ────────────────────────────────────────────────────────────────────────────────────────────────
 
   get by(): string | undefined {
     return this.#rights?.by;
@@ -124,7 +126,7 @@ export class Voter implements Licence {
     return isPlausible(ballot, this.#state.promised.round, term) ? undefined : 'an implausible leap of rounds';
   }
 
-  /** Why it does not answer in that term. A proposer whose term has ended is told who the members are. */
+  /** Returns the reason why this acceptor does not answer in `term`, if any. Sends the membership to a proposer whose term has ended. */
   #obstacle(term: number, counts: 'may vote' | 'may promise', proposer: Address): string | undefined {
     if (this.members === undefined || this.#rights === undefined) return this.admission.mayVote ? undefined : NOT_ADMITTED;
     const { membership, settled } = this.members;

@@ -1,12 +1,12 @@
 import { type Random, randomBelow } from '../../../actor/random.js';
 import type { Request } from '../messages.js';
 
-/** Asks a proposer only to finish what somebody has voted for, and to tell the learner of `origin`. */
+/** Builds a request that asks a proposer only to complete a value that already has a vote, and to notify the learner of `origin`. */
 export const finishing = (origin: string): Request => ({ kind: 'request', origin, proposes: false, value: new Uint8Array(0) });
 
 /**
- * Which proposer to ask: the one that another named, that of the own node, or one after the other. It is only a hint: any of them would
- * do, but two at once disturb each other. (`RULES.md` §2, S2.1)
+ * Picks the proposer to ask: the one that another proposer named, the local one, or the others in round-robin order. This is only a hint.
+ * Any proposer would do, but two at once preempt each other. (`RULES.md` §2, S2.1)
  */
 export class ProposerBelief {
   #named: string | undefined;
@@ -23,14 +23,14 @@ export class ProposerBelief {
     this.#turn = proposers.includes(own) ? 0 : randomBelow(random, others.length);
   }
 
-  /** A node was named. False if it was known already, or is not a proposer. */
+  /** Records a hint to ask `node`. Returns false if that hint is already recorded, or `node` is not a proposer. */
   told(node: string): boolean {
     if (node === this.#named || !this.proposers.includes(node)) return false;
     this.#named = node;
     return true;
   }
 
-  /** The proposer to ask now. Each further call gives another, since the last one has not answered. */
+  /** Returns the proposer to ask now. Each further call moves on to another one, assuming that the last did not answer. */
   next(): string {
     const named = this.#named;
     this.#named = undefined;

@@ -9,27 +9,24 @@ import type { Call } from './calls.js';
 
 const NOTHING = new Uint8Array(0);
 
-/** How a node gets a decision for its callers. */
+/** The strategy by which a node obtains a decision for its callers. */
 export interface Recourse {
-  /** The role that owns ballots, to which requests go. */
+  /** Name of the role that owns ballots and receives the requests. */
   readonly role: string;
   readonly belief: Pick<ProposerBelief, 'told' | 'next'>;
-  /** The pauses between two requests, which leave time for the proposer that is at work. */
+  /** Backoff between requests, which gives the active proposer time to finish. */
   readonly pauses: BackOff;
-  /** If values can be proposed without the owner of a ballot: does that, before each request to one. */
+  /** Proposes a value directly, if the protocol allows that without a ballot's owner. Called before each request to an owner. */
   readonly propose?: (value: Uint8Array) => void;
 }
 
-/**
- * The callers of a node that wait for a decision: asks for one on their behalf, and tells them the decision, or that their deadline has
- * passed.
- */
+/** Tracks a node's pending calls. Requests a decision on their behalf, and notifies the client of the decision or of expired deadlines. */
 export class Callers {
-  /** In the order in which they came. */
+  /** Pending calls, in arrival order. */
   readonly #calls = new Set<Call>();
   readonly #client: Address;
   #decided: Uint8Array | undefined;
-  /** When the next request may be made, on this node's clock. */
+  /** Earliest time for the next request, on this node's clock. */
   #nextRequest = 0;
 
   constructor(
@@ -45,21 +42,21 @@ export class Callers {
     if (this.context.tracing && value !== undefined)
       this.effects.trace({ event: 'request', session: 0, seq: 0, payload: value } satisfies ConsensusEvent);
     if (this.#decided !== undefined) return this.tell(this.#decided);
-    // The first value to propose does not wait for the pause, if only the owner of a ballot can propose it.
+    // The first value skips the backoff if only a ballot's owner can propose it.
     const isFirst = value !== undefined && proposerAt <= this.context.now() && !this.#hasProposed;
     if (isFirst && this.recourse.propose === undefined) this.#nextRequest = this.context.now();
     this.#calls.add(call);
     this.lookTimer();
   }
 
-  /** The proposer that was asked is preempted: asks the one that it names. */
+  /** Handles a redirect from a preempted proposer by asking the proposer that it names. */
   leaderIs({ node }: LeaderIs): void {
     if (!this.recourse.belief.told(node)) return;
     this.#nextRequest = this.context.now();
     this.lookTimer();
   }
 
-  /** Tells all callers the decision. */
+  /** Completes all pending calls with the decided value. */
   decided(value: Uint8Array): void {
     this.#decided = value;
     this.effects.stopTimer('look');
@@ -68,12 +65,12 @@ export class Callers {
     this.show();
   }
 
-  /** Tells the client of this node what is decided. */
+  /** Sends the decided value to this node's client. */
   tell(value: Uint8Array): void {
     this.effects.send(this.#client, { kind: 'decided', value });
   }
 
-  /** Ends calls whose deadline has passed, asks for a decision if that is due, and sets the timer for the next of either. */
+  /** Expires overdue calls, requests a decision if a request is due, and sets the timer for the next deadline or request. */
   lookTimer(): void {
     if (this.#decided !== undefined) return;
     const now = this.context.now();
@@ -88,7 +85,7 @@ export class Callers {
     this.show();
   }
 
-  /** For the node's status. */
+  /** Updates the gauge for the node's status. */
   show(): void {
     this.context.gauges.callers = this.#calls.size;
   }
@@ -101,7 +98,7 @@ export class Callers {
   #act(now: number): void {
     const { role, belief, pauses, propose } = this.recourse;
     const due = [...this.#calls].filter(({ proposerAt }) => proposerAt <= now);
-    // One value of this node is enough: the oldest, so that the same is proposed each time.
+    // One value per node is enough. Pick the oldest, so that every retry proposes the same value.
     const proposing = due.find(({ value }) => value !== undefined);
     const value = proposing?.value ?? NOTHING;
     const isDirect = proposing !== undefined && propose !== undefined && !this.#hasProposed;

@@ -11,50 +11,51 @@ import type { ClientMessage, Learn, Propose, Watch } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import { Call } from './calls.js';
 
-/** What `propose` takes. */
+/** Options of `propose`. */
 export interface ProposeOptions {
-  /** ms after which the call ends with what is known by then; by default 5,000. */
+  /** Time in ms after which the call ends with the outcome known by then. Defaults to 5,000. */
   readonly deadline?: number;
 }
 
-/** What `learn` takes. */
+/** Options of `learn`. */
 export interface LearnOptions<Value> extends ProposeOptions {
   /**
-   * What to do if asking acceptors for the deployment's `patience` gave no decision. The first and the last may disturb a proposer that
-   * is at work:
-   *
-   * - `finish` (the default): let a proposer finish what an acceptor has voted for; if none has voted, it proposes nothing;
-   * - `nothing`: go on asking;
-   * - `{ propose: value }`: let a proposer finish what an acceptor has voted for, or propose this if none has voted.
+   * The fallback if querying the acceptors yields no decision within the deployment's `patience`. The first and the last choice may preempt
+   * an active proposer:
+   * - `finish` (the default): have a proposer complete a value that an acceptor has voted for; if there is no vote, nothing is proposed;
+   * - `nothing`: keep querying the acceptors;
+   * - `{ propose: value }`: have a proposer complete a value that an acceptor has voted for, or propose `value` if there is no vote.
    */
   readonly lastResort?: 'finish' | 'nothing' | { readonly propose: Value };
 }
 
-/** What `node.of(group)` offers for a single decree: one value, decided once and for good. */
+/** The client that `node.of(group)` returns for a single-decree group, which decides one value permanently. */
 export interface SynodClient<Value> {
   /**
-   * Gets a value decided, this one or another, and resolves with the decided value: the same for all callers, on all nodes. Rejects with
-   * `RefusedError` (the value was not proposed; `OverloadedError` if too many wait) or `UnknownOutcomeError` (it may be decided, now or
-   * later; `retry()` of the error proposes it again, which does no harm if it is decided).
+   * Proposes `value` and resolves with the decided value, which may be a different one. All callers on all nodes get the same value.
+   *
+   * Rejects with `RefusedError` if the value was not proposed (`OverloadedError` if too many calls are pending). Rejects with
+   * `UnknownOutcomeError` if the value may be decided, now or later; the error's `retry()` proposes it again, which is harmless if it is
+   * already decided.
    */
   propose(value: Value, options?: ProposeOptions): Promise<Value>;
   /**
-   * Resolves with the decided value. Rejects with `RefusedError` (`UNDECIDED`) if none is known in time; if `lastResort` is a value, also
-   * as `propose` does.
+   * Resolves with the decided value. Rejects with `RefusedError` (`UNDECIDED`) if no decision is known by the deadline. If `lastResort`
+   * proposes a value, it can also reject like `propose`.
    */
   learn(options?: LearnOptions<Value>): Promise<Value>;
-  /** As `propose`; begins when subscribed to. */
+  /** Observable form of `propose`. The call starts on subscription. */
   propose$(value: Value, options?: ProposeOptions): Observable<Value>;
-  /** As `learn`; begins when subscribed to. */
+  /** Observable form of `learn`. The call starts on subscription. */
   learn$(options?: LearnOptions<Value>): Observable<Value>;
   /**
-   * The decided value, once this node knows it, however long that takes; then it completes. Completes without one if the node stops. Proposes
-   * nothing, but where votes alone do not tell what is decided, it has a proposer finish what somebody has voted for.
+   * Emits the decided value once this node knows it, with no deadline, and then completes. Completes without a value if the node stops. It
+   * proposes no value of its own, but if the votes are inconclusive, it has a proposer complete a value that already has a vote.
    */
   readonly decided$: Observable<Value>;
 }
 
-/** What the client needs of its node. */
+/** The client's interface to its node. */
 export interface Door extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Propose | Learn | Watch): void;
 }
@@ -64,7 +65,7 @@ interface Watcher {
   stopped(): void;
 }
 
-/** Makes the client of a group on this node. */
+/** Creates this node's client for a single-decree group. */
 export const decreeClient = <Value>(port: ClientPort, options: ClientOptions, codec: Codec<Value>): SynodClient<Value> => {
   const decree = new DecreeClient(port, codec, options);
   port.replies$.subscribe({
@@ -76,7 +77,7 @@ export const decreeClient = <Value>(port: ClientPort, options: ClientOptions, co
 
 type ClientOptions = Pick<SynodOptions, 'valueBytes' | 'patience' | 'callers'>;
 
-/** Turns calls into messages to the learner of this node, and its answers into values and typed errors. */
+/** The single-decree client. Turns calls into messages to the local learner, and the learner's replies into values and typed errors. */
 export class DecreeClient<Value> implements SynodClient<Value> {
   readonly #waiting = new Set<Call>();
   readonly #watching = new Set<Watcher>();
@@ -122,7 +123,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     return () => this.#watching.delete(watcher);
   });
 
-  /** A message from the learner of this node. */
+  /** Handles a message from the local learner. */
   told(message: ClientMessage): void {
     if (message.kind === 'expired') {
       for (const call of message.calls) if (this.#waiting.delete(call)) call.settle.reject(this.#tooLate(call));
@@ -133,7 +134,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     for (const watcher of [...this.#watching]) watcher.decided(this.#decided);
   }
 
-  /** The node stops or has failed: nobody answers any more. */
+  /** Rejects all pending calls and completes all watchers, because the node is stopping or has failed. */
   stop(): void {
     const errors = new StopErrors(this.door);
     for (const call of this.#takeAll())
@@ -157,7 +158,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     if (this.#decided !== undefined) return settle.resolve(this.#decided);
     if (this.#waiting.size >= this.options.callers) throw new OverloadedError(`${this.options.callers} callers wait on this node`);
     this.door.send({ kind, call });
-    // Unsubscribing gives up the answer, but does not stop the value: so the call stays until its deadline.
+    // Unsubscribing discards the result but does not withdraw the value, so the call stays pending until its deadline.
     this.#waiting.add(call);
   }
 
@@ -184,7 +185,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
     return unknownOutcome('no decision became known in time', proposal, this.door);
   }
 
-  /** Each caller gets a value of its own, so that changing it does not affect the others. */
+  /** Resolves a caller with its own copy of the value, so that mutating it does not affect other callers. */
   #hand(bytes: Uint8Array, caller: Settle<Value>): void {
     resolveWith(caller, this.codec, bytes.slice());
   }

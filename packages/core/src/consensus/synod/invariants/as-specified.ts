@@ -18,7 +18,7 @@ import { tellValue } from '../phrases.js';
 import { acceptorOf, type Proposal } from '../specification.js';
 import { evidence } from './evidence.js';
 
-/** AsSpecified: every step that the roles take is one that the specification of the Synod allows in that state (`../specification.ts`). */
+/** AsSpecified: every step that the roles take is allowed in that state by the Synod's specification (`../specification.ts`). */
 export const asSpecified = (members: QuorumSystem | BesideLog): Invariant => ({
   name: 'AsSpecified',
   overhears: evidence.hearers,
@@ -34,9 +34,9 @@ class AsSpecified implements TermObserver {
   readonly hears = evidence.kinds;
   readonly #specification: Specification<State, Steps>;
   readonly #follower: Follower<State, Steps>;
-  /** What acceptors have said as far as others have received it: no crash takes that back. */
+  /** The acceptors' promises and votes that some other role has received. No crash can roll these back. */
   readonly #heard: State;
-  /** Who has promised the ballot at which something is proposed next. */
+  /** The acceptors that promised the ballot of the next proposal. */
   #promisers: readonly string[] = [];
 
   constructor(
@@ -54,7 +54,7 @@ class AsSpecified implements TermObserver {
     const isPromise = said.kind === 'promise';
     const voted = isPromise ? said.voted : said.ballot;
     const at = isPromise ? this.owners.author(node, { ballot: said.ballot, by: said.by ?? FORMED }) : this.owners.listed(node, said.ballot);
-    // The acceptor may have lost its data while this was under way.
+    // The acceptor may have lost its data while this message was in flight.
     for (const state of [this.#heard, this.#follower.state]) this.#says(state, at, said.ballot, voted, said.value);
   }
 
@@ -89,7 +89,7 @@ class AsSpecified implements TermObserver {
     }
   }
 
-  /** The acceptor has promised a ballot, and `voted` last for this value. */
+  /** Records in `state` that acceptor `at` promised `ballot`, and last voted at `voted` for `value`. */
   #says(state: State, at: string, ballot: Ballot, voted: Ballot, value: Uint8Array): void {
     const { promise, accepted } = this.#specification.actions;
     promise.does(state, { at, ballot });

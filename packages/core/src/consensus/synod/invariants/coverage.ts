@@ -7,10 +7,10 @@ import type { ChooseEvent, LeadEvent } from '../../trace-events.js';
 /** One proposer preempts another. */
 const duel = eventCoverage('duel', 'preempted');
 
-/** A proposer proposes what it found instead of what it wants. */
+/** A proposer proposes the value that it found in phase 1 instead of its own. */
 const voteAdopted = eventCoverage<LeadEvent>('vote adopted', 'lead', ({ adopted }) => adopted > 0);
 
-/** What was chosen at one ballot is chosen again at another. */
+/** A value chosen at one ballot is chosen again at another. */
 const chosenAgain: Coverage = {
   name: 'chosen at another ballot',
   watch: (seen) => {
@@ -26,5 +26,5 @@ const chosenAgain: Coverage = {
   },
 };
 
-/** What histories of the Synod should contain. */
+/** Coverage goals: situations that simulated histories of the Synod should contain. */
 export const synodCoverage: readonly Coverage[] = [duel, voteAdopted, chosenAgain];

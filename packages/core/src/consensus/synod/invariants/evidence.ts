@@ -6,7 +6,7 @@ import { recoverAcceptor } from '../acceptor/acceptor-log.js';
 import type { SynodMessage } from '../messages.js';
 import { entryOf, SLOT } from '../value-entry.js';
 
-/** Reads the messages and data of the Synod's acceptors. */
+/** Extracts promises and votes from the messages and stored data of the Synod's acceptors, for the invariant checkers. */
 export const evidence: AcceptorEvidence = {
   acceptor: 'acceptor',
   hearers: ['proposer', 'learner'],

@@ -11,16 +11,16 @@ import { validity } from './validity.js';
 
 export { synodCoverage } from './coverage.js';
 
-/** What the invariants of a single decree need to know. */
+/** Options of `synodInvariants`. */
 export interface SynodInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'>;
-  /** As the group was given; `majority` unless said. */
+  /** The quorum rule that the group was configured with. Defaults to `majority`. */
   readonly quorums?: Quorums;
 }
 
 /**
- * What must hold of every history of one group, beside a log or without one, whose operations tell what they propose as `arg`. Throws
- * `ConfigurationError` (`BAD_QUORUMS`).
+ * Returns the invariants for every history of one single-decree group, whether or not it follows a log's membership. Operations must record
+ * the value that they propose as `arg`. Throws `ConfigurationError` (`BAD_QUORUMS`).
  */
 export const synodInvariants = (options: SynodInvariantsOptions | BesideLog): readonly Invariant[] => {
   if ('log' in options) return [asSpecified(options), ofGroup(options.group, oneDecision), ofGroup(options.group, validity)];

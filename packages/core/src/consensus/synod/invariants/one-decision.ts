@@ -2,7 +2,7 @@ import type { Invariant, Observer, Operation, Report } from '../../invariants/ob
 
 /**
  * OneDecision (Lamport, Paxos Made Simple, §2.1: only a single value is chosen, and a process never learns that a value has been chosen
- * unless it actually has been): all clients that are told a value are told the same, whenever and wherever they ask.
+ * unless it actually has been): all clients that receive a value receive the same one, at any time and on any node.
  */
 export const oneDecision: Invariant = { name: 'OneDecision', watch: (report) => new OneDecision(report) };
 

@@ -5,16 +5,16 @@ import type { Invariant, Observer, Operation, Report } from '../../invariants/ob
 import type { ConsensusEvent } from '../../trace-events.js';
 
 /**
- * Validity (Lamport, Paxos Made Simple, §2.1: only a value that has been proposed may be chosen): every value that a
- * proposer proposes, a learner learns or a client is told is, byte for byte, one that some client proposed.
+ * Validity (Lamport, Paxos Made Simple, §2.1: only a value that has been proposed may be chosen): every value that a proposer proposes, a
+ * learner learns or a client receives is, byte for byte, one that some client proposed.
  */
 export const validity: Invariant = { name: 'Validity', watch: (report) => new Validity(report) };
 
 class Validity implements Observer {
   readonly traces = ['request', 'propose', 'apply'];
-  /** Digests of what clients' nodes were asked for. */
+  /** Digests of the values that clients submitted to their nodes. */
   readonly #wanted = new Set<number>();
-  /** What clients wanted, as their operations tell it. */
+  /** The values that clients proposed, as recorded in their operations (JSON). */
   readonly #asked = new Set<string>();
 
   constructor(private readonly report: Report) {}

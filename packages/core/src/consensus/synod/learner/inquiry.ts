@@ -10,51 +10,51 @@ import type { Placement } from '../placement.js';
 import { entryOf, SLOT } from '../value-entry.js';
 import { Votes } from './votes.js';
 
-/** The longest pause between two questions, ms, while a decision may never come. */
+/** Max interval in ms between queries to the acceptors, for a decision that may never come. */
 const SLOWEST_QUESTION = 10_000;
 
 /**
- * Finds out what is decided: from votes, from a node that knows, or by asking acceptors. (Paxos Made Simple §2.3; `RULES.md` §2,
- * rules 7 and 8) It persists nothing: after a restart it asks.
+ * Learns the decided value: by counting votes, from a node that knows it, or by querying the acceptors. (Paxos Made Simple §2.3; `RULES.md`
+ * §2, rules 7 and 8) Nothing is persisted; after a restart the learner queries again.
  */
 export class Inquiry {
   readonly #votes: Votes;
   readonly #questions: BackOff;
   #value: Uint8Array | undefined;
   #asking = false;
-  /** Until the next question, ms. */
+  /** The current delay in ms between queries. */
   #pause = 0;
 
-  /** `retry`: ms before a question that was not answered is asked again, the first time. `learned` is called once. */
+  /** `retry` is the initial delay in ms before an unanswered query is repeated. `learned` is called once, with the decided value. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<Ask | AskTimer>,
     private readonly placement: Pick<Placement, 'acceptors' | 'quorum'>,
     retry: number,
     private readonly learned: (value: Uint8Array) => void,
-    /** Where they can change. */
+    /** The group's membership, if it can change. */
     private readonly members?: TermMembers,
   ) {
     this.#votes = new Votes((at) => (members === undefined ? placement.quorum : members.in(members.termOf(at))?.quorum));
     this.#questions = new BackOff(retry, SLOWEST_QUESTION, context.random);
   }
 
-  /** What is decided, once it is known. */
+  /** The decided value; undefined until it is known. */
   get value(): Uint8Array | undefined {
     return this.#value;
   }
 
-  /** Whether there are votes that prove nothing, and have for long: then only another ballot can tell what is decided. */
+  /** True if there are votes, but they have been inconclusive for a long time. Only a new ballot can then determine the decision. */
   get isStalled(): boolean {
     return this.#value === undefined && !this.#votes.areNone && this.#pause >= SLOWEST_QUESTION / 2;
   }
 
-  /** Starts asking, unless it does already. */
+  /** Starts querying the acceptors, unless already started. */
   begin(): void {
     if (!this.#asking) this.askTimer();
   }
 
-  /** Asks at once. */
+  /** Resets the backoff and queries the acceptors immediately. */
   hasten(): void {
     this.#questions.reset();
     this.askTimer();
@@ -65,8 +65,8 @@ export class Inquiry {
     const isNew = !this.#votes.has(node, ballot);
     const chosen = this.#votes.add(node, ballot, value);
     if (chosen !== undefined) return this.#learn(chosen, ballot);
-    // Something is going on, or was: if the rest of it is lost, it is asked for before long; not at once, what is on its way comes first.
-    // An answer that repeats what is known shows nothing of that: otherwise votes that decide nothing would be asked for all the time.
+    // A new vote shows that a ballot is or was active. Query soon in case its other votes are lost, but not immediately, so that votes in
+    // flight arrive first. A duplicate vote must not reset the backoff, or inconclusive votes would be polled constantly.
     if (!this.#asking || !isNew) return;
     this.#questions.reset();
     this.#askLater();
@@ -76,7 +76,7 @@ export class Inquiry {
     this.#learn(value);
   }
 
-  /** Asks all acceptors what they voted for, and again by timer, at growing intervals. */
+  /** Queries all acceptors for their last votes, and schedules the next query with backoff. */
   askTimer(): void {
     if (this.#value !== undefined) return;
     this.#asking = true;
@@ -85,7 +85,7 @@ export class Inquiry {
     this.#askLater();
   }
 
-  /** For the node's status. */
+  /** Updates the gauges for the node's status. */
   show(): void {
     const { gauges } = this.context;
     const slots = this.#value === undefined ? 0 : 1;
@@ -98,10 +98,10 @@ export class Inquiry {
     this.effects.startTimer('ask', this.#pause, { kind: 'askTimer' });
   }
 
-  /** `at`: the step of the votes, if it has received a quorum of them itself. */
+  /** Records the decided value. `at` is the step of the votes, if this learner counted the quorum itself. */
   #learn(value: Uint8Array, at?: Step): void {
     if (this.#value !== undefined) return;
-    // A copy: what it was sent is a view of a frame.
+    // Copy the value, because the received bytes are a view into a frame.
     this.#value = value.slice();
     this.effects.stopTimer('ask');
     if (this.context.tracing) {

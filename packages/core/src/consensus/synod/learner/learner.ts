@@ -13,21 +13,21 @@ import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
 import { Inquiry } from './inquiry.js';
 
-/** The longest pause between two requests to proposers, as a multiple of the first. */
+/** Max backoff between requests to proposers, as a multiple of the `retry` option. */
 const SLOWEST_REQUEST = 16;
 
 /**
- * The learner: finds out what is decided (`Inquiry`), and is the role that clients talk to. Those who propose a value also want to learn
- * the decision, so the learner sends their values to a proposer (`Callers`). It owns no ballots.
+ * The learner role of single-decree Paxos. It learns the decision (`Inquiry`), and is the entry point for clients. A caller that proposes a
+ * value also wants the decision, so the learner forwards values to a proposer (`Callers`). It owns no ballots.
  */
 export class Learner implements Role<LearnerMessage> {
   readonly #inquiry: Inquiry;
   readonly #callers: Callers;
   readonly #members: TermMembers;
   #belief: ProposerBelief;
-  /** The learners that only this one tells. */
+  /** The learners that receive no votes, to which this distinguished learner forwards the decision. */
   readonly #rest: readonly string[];
-  /** Somebody waits for the decision, however long that takes. */
+  /** True if a subscriber is waiting for the decision without a deadline. */
   #isWatched = false;
 
   constructor(
@@ -50,7 +50,7 @@ export class Learner implements Role<LearnerMessage> {
   }
 
   start(): void {
-    // A learner outside the topology is not told. It asks once somebody on its node wants to know.
+    // A learner outside the topology is sent no votes. It starts querying only when a local caller needs the decision.
     if (this.placement.learners.includes(this.context.self.node)) this.#inquiry.begin();
     this.#inquiry.show();
     this.#callers.show();
@@ -88,7 +88,7 @@ export class Learner implements Role<LearnerMessage> {
     else this.#inquiry.begin();
   }
 
-  // ── what is decided ────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── learning the decision ──────────────────────────────────────────────────────────────────────────────────────────
 
   accepted(vote: Accepted, acceptor: Address): void {
     this.#inquiry.accepted(vote, acceptor);
@@ -104,7 +104,7 @@ export class Learner implements Role<LearnerMessage> {
       this.effects.send(this.context.address('proposer', this.#belief.next()), finishing(this.context.self.node));
   }
 
-  // ── whom to turn to ────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── requests to proposers ──────────────────────────────────────────────────────────────────────────────────────────
 
   leaderIs(message: LeaderIs): void {
     this.#callers.leaderIs(message);

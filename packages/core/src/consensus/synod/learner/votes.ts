@@ -2,7 +2,7 @@ import { sameBytes } from '../../../encoding/bytes.js';
 import { compareSteps, type Step, sameStep } from '../../ballot.js';
 import type { QuorumSystem } from '../../quorum.js';
 
-/** Votes are counted for at most this many steps. Without a bound, a long duel would fill the memory. */
+/** Max number of steps for which votes are counted. Without a bound, dueling proposers could exhaust memory. */
 const MAX_STEPS = 64;
 
 interface Support {
@@ -12,27 +12,27 @@ interface Support {
 
 interface Count {
   readonly at: Step;
-  /** One for each value: several only where acceptors vote before the ballot's owner proposes. */
+  /** The voters for each value. There are several values only if acceptors may vote before the ballot's owner proposes. */
   readonly supports: Support[];
 }
 
 /**
- * The votes that a learner has received, by step. A value is chosen once a phase-2 quorum has voted for it at one step, at any time.
- * Votes at different steps must not be added up. (Paxos Made Simple §2.3; `RULES.md` §2, rules 7 and 8, S2.3; §6, rule 4)
+ * Tallies the votes that a learner has received, by step. A value is chosen once a phase-2 quorum has voted for it at a single step, at any
+ * time. Votes at different steps must not be combined. (Paxos Made Simple §2.3; `RULES.md` §2, rules 7 and 8, S2.3; §6, rule 4)
  */
 export class Votes {
-  /** Highest step first. */
+  /** One tally per step, highest step first. */
   #counts: Count[] = [];
 
-  /** `quorumAt`: whose votes count at a step; undefined if that is not known. */
+  /** `quorumAt` returns the quorum system of a step, or undefined if it is unknown. */
   constructor(private readonly quorumAt: (at: Step) => QuorumSystem | undefined) {}
 
-  /** Whether none is known. */
+  /** True if no vote has been received. */
   get areNone(): boolean {
     return this.#counts.length === 0;
   }
 
-  /** Whether this acceptor is known to have voted at that step. */
+  /** True if the acceptor `node` is known to have voted at step `at`. */
   has(node: string, at: Step): boolean {
     return this.#countAt(at)?.supports.some(({ voters }) => voters.has(node)) === true;
   }
@@ -41,7 +41,7 @@ export class Votes {
     return this.#counts.find((one) => sameStep(one.at, at));
   }
 
-  /** The value, if it is chosen with this vote. */
+  /** Counts a vote. Returns the value if it now has a phase-2 quorum. */
   add(node: string, at: Step, value: Uint8Array): Uint8Array | undefined {
     let count = this.#countAt(at);
     if (count === undefined) {
@@ -49,7 +49,7 @@ export class Votes {
       this.#counts = [...this.#counts, count].sort((a, b) => compareSteps(b.at, a.at)).slice(0, MAX_STEPS);
     }
     let support = count.supports.find((one) => sameBytes(one.value, value));
-    // A copy: what it was sent is a view of a frame.
+    // Copy the value, because the received bytes are a view into a frame.
     if (support === undefined) count.supports.push((support = { value: value.slice(), voters: new Set() }));
     support.voters.add(node);
     return this.quorumAt(at)?.isPhase2(support.voters, at.step) ? support.value : undefined;

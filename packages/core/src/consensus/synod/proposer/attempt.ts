@@ -5,8 +5,8 @@ import type { QuorumSystem } from '../../quorum.js';
 import type { Promise1b } from '../messages.js';
 
 /**
- * One ballot of a proposer, both phases. (Paxos Made Simple §2.2; `RULES.md` §2, rules 3 to 5) Answers are kept by acceptor, so
- * one that comes twice counts once.
+ * A proposer's state for one ballot, through both phases. (Paxos Made Simple §2.2; `RULES.md` §2, rules 3 to 5) Replies are tracked per
+ * acceptor, so duplicates count once.
  */
 export class Attempt {
   readonly #promised = new Set<string>();
@@ -15,44 +15,44 @@ export class Attempt {
   #found: Uint8Array | undefined;
   #complete = false;
   #value: Uint8Array | undefined;
-  /** An acceptor has promised a higher ballot. The value may still be chosen at this one, if a quorum had voted before. */
+  /** True if an acceptor has promised a higher ballot. The value may still be chosen at this ballot, if a quorum voted before that. */
   preempted = false;
 
   constructor(
     readonly ballot: Ballot,
     readonly nonce: number,
     private readonly quorum: QuorumSystem,
-    /** Where members can change: then phase 1 may need others, too. */
+    /** The ballot's term, if the membership can change. Phase 1 may then also need the previous acceptors. */
     readonly term?: Pick<Term, 'number' | 'electorate'>,
   ) {}
 
-  /** The acceptors that count in the present phase. */
+  /** The acceptors that count in the current phase. */
   get nodes(): readonly string[] {
     return this.#value === undefined && this.term !== undefined ? this.term.electorate.nodes : this.quorum.members;
   }
 
-  /** By `voterKey`. */
+  /** The acceptors that have promised, each identified by its `voterKey`. */
   get promisers(): readonly string[] {
     return [...this.#promised];
   }
 
-  /** The value of the highest vote that a phase-1 quorum reported: if a value was chosen, or may be, it is this one. */
+  /** The value of the highest vote that a phase-1 quorum reported. If a value was or may be chosen, it is this one. */
   get found(): Uint8Array | undefined {
     return this.#found;
   }
 
-  /** What it proposes; undefined in phase 1. */
+  /** The proposed value; undefined in phase 1. */
   get value(): Uint8Array | undefined {
     return this.#value;
   }
 
-  /** Whether this acceptor has answered in the present phase. */
+  /** True if the acceptor `node` has replied in the current phase. */
   has(node: string): boolean {
     if (this.#value !== undefined) return this.#voted.has(node);
     return this.term?.electorate.hasAnswered(node, this.#promised) ?? this.#promised.has(node);
   }
 
-  /** An answer to this phase 1. True when it makes the quorum complete; later ones change nothing. */
+  /** Counts a promise. Returns true if it completes the phase-1 quorum; later promises are ignored. */
   promise(node: string, { voted, value, by }: Promise1b): boolean {
     if (this.#complete) return false;
     this.#promised.add(voterKey(node, by));
@@ -64,12 +64,12 @@ export class Attempt {
     return this.#complete;
   }
 
-  /** Fixes the one value of this ballot. */
+  /** Sets the single value of this ballot, which starts phase 2. */
   propose(value: Uint8Array): void {
     this.#value = value;
   }
 
-  /** A vote at this ballot. True once a phase-2 quorum has voted. */
+  /** Counts a vote at this ballot. Returns true once a phase-2 quorum has voted. */
   accepted(node: string): boolean {
     this.#voted.add(node);
     return this.quorum.isPhase2(this.#voted);

@@ -5,8 +5,8 @@ import type { QuorumSystem } from '../../quorum.js';
 import type { Probe, ProbeTimer } from '../messages.js';
 
 /**
- * When a proposer may take the first ballot of a life: once its `PromiseSurvey` is done. Where the node has an acceptor too, that must have
- * answered: on an old copy it never may, and no ballot is begun in vain.
+ * Holds back the first ballot of a proposer's incarnation until its `PromiseSurvey` is done. If the node also has an acceptor, that
+ * acceptor must have replied. On a stale data copy it may never be allowed to, so no ballot is started in vain.
  */
 export class FirstBallot {
   readonly #survey: PromiseSurvey<Probe>;
@@ -20,21 +20,21 @@ export class FirstBallot {
     this.#survey = new PromiseSurvey<Probe>(context, effects, quorum, (nonce) => ({ kind: 'probe', nonce }));
   }
 
-  /** Whether a ballot may be taken. */
+  /** True if the proposer may take a ballot. */
   get mayBeTaken(): boolean {
     const { node } = this.context.self;
     if (this.quorum.members.includes(node) && !this.#survey.has(node)) return false;
     return this.#survey.done;
   }
 
-  /** Asks those that have not answered, and again by timer. */
+  /** Probes the acceptors that have not replied, and sets the retry timer. */
   ask(): void {
     if (this.mayBeTaken) return;
     this.#survey.ask();
     this.effects.startTimer('probe', this.retry, { kind: 'probeTimer' });
   }
 
-  /** An acceptor says what it promised. False if it says so to an earlier life. */
+  /** Records an acceptor's reply to the probe. Returns false if the reply was meant for an earlier incarnation. */
   answered(node: string, nonce: number): boolean {
     if (!this.#survey.answered(node, nonce)) return false;
     if (this.mayBeTaken) this.effects.stopTimer('probe');

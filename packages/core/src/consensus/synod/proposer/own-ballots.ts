@@ -17,21 +17,21 @@ import type { Placement } from '../placement.js';
 import { SLOT } from '../value-entry.js';
 import { FirstBallot } from './first-ballot.js';
 
-/** What is said about ballots before one may be taken. */
+/** The messages of `OwnBallots`, which determine when a proposer may take a ballot. */
 export type BallotMessage = Enrolled | EnrolTimer | Probed | ProbeTimer | Checkpointed;
 
 /**
- * The ballots of a proposer: whether it may take one, and which. (`RULES.md` §1, and §2, rule 3) It may once enough acceptors have
- * its node on record, and have told what they promised; each ballot is above all that it has seen, and is used once.
+ * Allocates a proposer's ballots. (`RULES.md` §1, and §2, rule 3) A ballot may be taken once enough acceptors have this node on record and
+ * have reported their promises. Each ballot is higher than all ballots seen, and is used only once.
  */
 export class OwnBallots implements Role<BallotMessage> {
   readonly #rounds: OwnRounds;
   readonly #first: FirstBallot;
   #highest: Ballot = NO_BALLOT;
-  /** Where members can change. */
+  /** Tracks the term in which this proposer may take ballots. Set only if the membership can change. */
   readonly #own: OwnTerm | undefined;
 
-  /** `retry`: ms before a question that was not answered is asked again. `ready` is called whenever an answer leaves it free to take one. */
+  /** `retry` is the time in ms before an unanswered request is resent. `ready` is called whenever a reply allows a ballot to be taken. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<Enrol | EnrolTimer | Probe | ProbeTimer | Checkpointed>,
@@ -54,28 +54,28 @@ export class OwnBallots implements Role<BallotMessage> {
     this.probeTimer();
   }
 
-  /** In which it may take ballots now. */
+  /** The term in which this proposer may currently take ballots. */
   get term(): Term | undefined {
     return this.#own?.current;
   }
 
-  /** Other members count. */
+  /** Applies a membership update. Returns false if the update is not new, or the membership is fixed. */
   learn(membership: Membership): boolean {
     if (this.members?.learn(membership) !== true) return false;
     const { self, generation } = this.context;
-    // That the log lists this node with its data says as much as the records of acceptors.
+    // If the log lists this node with its generation, that is as good as being on the acceptors' record.
     if (membership.newest.members.some(({ node, data }) => node === self.node && data === generation)) this.#rounds.begin();
     this.#look();
     return true;
   }
 
-  /** There are ballots of this round. */
+  /** Records that ballots of this round exist, so that the next ballot is higher. */
   begun(round: number): void {
     this.#heard({ round, node: this.context.self.node });
     this.#look();
   }
 
-  /** The highest that it has seen of others. */
+  /** The highest ballot seen from other nodes. */
   get highest(): Ballot {
     return this.#highest;
   }
@@ -84,14 +84,14 @@ export class OwnBallots implements Role<BallotMessage> {
     return this.#rounds.mayBeTaken && (this.#own === undefined ? this.#first.mayBeTaken : this.#own.current !== undefined);
   }
 
-  /** Takes a ballot above all that it has seen, where `mayTake` holds. */
+  /** Takes a ballot higher than all ballots seen. Requires `mayTake`. */
   take(): Ballot {
     const ballot = { round: this.#rounds.take(this.#highest.round), node: this.context.self.node };
     if (this.context.tracing) this.effects.trace({ event: 'stand', ballot, from: SLOT } satisfies ConsensusEvent);
     return ballot;
   }
 
-  /** An acceptor has promised this one. */
+  /** Records a ballot that an acceptor has promised, unless it is implausibly high. */
   seen(ballot: Ballot): void {
     if (!isPlausible(ballot, this.#highest.round, this.members?.termOf(ballot) ?? 0)) return;
     this.#heard(ballot);
@@ -135,9 +135,9 @@ export class OwnBallots implements Role<BallotMessage> {
   }
 }
 
-/** The rules of a role that owns ballots, without those of when it may take one. `In`: all that both take. */
+/** A role that owns ballots, without the handlers that `OwnBallots` provides. `In` is the union of the messages that both handle. */
 export type OwningBallots<In extends Message> = Role<Exclude<In, BallotMessage>> & { readonly ballots: OwnBallots };
 
-/** The whole role: its ballots start before it, and take the messages of their own. */
+/** Combines a role with its `OwnBallots`, which starts first and handles its own messages. */
 export const owningBallots = <In extends Message>(owner: OwningBallots<In>): Role<In> =>
   extended<BallotMessage, Exclude<In, BallotMessage>>(owner.ballots, owner) as Role<In>;

@@ -16,13 +16,13 @@ import { Attempt } from './attempt.js';
 import type { BallotMessage, OwnBallots } from './own-ballots.js';
 import { Requests } from './requests.js';
 
-/** Whether a proposer may take a ballot, and which. */
+/** A proposer's source of ballots: whether it may take one, and which. */
 export type Ballots = Pick<OwnBallots, 'learn' | 'begun' | 'term' | 'mayTake' | 'take' | 'seen' | 'highest'>;
 
 /**
- * The proposer: tries one ballot after another, until a value is decided. (Paxos Made Simple §2.2 and §2.4; `RULES.md` §2, rules
- * 3 to 6) When preempted, it tells those who asked about the other proposer, and waits longer each time, so that one of two rivals gets
- * its turn alone (S2.1).
+ * The proposer role of single-decree Paxos: tries successive ballots until a value is decided. (Paxos Made Simple §2.2 and §2.4; `RULES.md`
+ * §2, rules 3 to 6) When preempted, it redirects its requesters to the other proposer and backs off for longer each time, so that one of
+ * two dueling proposers can finish undisturbed (S2.1).
  */
 export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<ProposerMessage, BallotMessage>> {
   readonly ballots: Own;
@@ -30,11 +30,14 @@ export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<
   readonly #backOff: BackOff;
   #attempt: Attempt | undefined;
   readonly #members: TermMembers;
-  /** What was decided, or may have been, is taken over from the acceptors before this term, or is to be. */
+  /**
+   * The term into which a possible decision has been migrated from the previous acceptors. `#toTake` is the term for which that was
+   * requested.
+   */
   #taken = 0;
   #toTake = 0;
 
-  /** `ballotsOf` is given what to call whenever a ballot may be taken that could not be before. */
+  /** `ballotsOf` creates the ballot source. It must call `ready` whenever it becomes possible to take a ballot. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<SynodMessage>,
@@ -53,22 +56,23 @@ export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<
     this.#show();
   }
 
-  /** Somebody wants a decision. */
+  /** Handles a request for a decision, and starts a ballot if none is in progress. */
   request(request: Request): void {
     if (this.#requests.add(request) && this.#attempt === undefined) this.#begin();
   }
 
   // ── members ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** The group that decides on the members says who they are, or an acceptor that knows. */
+  /** Handles a membership update, from the group that decides the membership or from an acceptor. */
   members(told: MembersTold, { node }: Address): void {
     if (!this.ballots.learn(told.membership)) return;
     if (node !== this.context.self.node) this.effects.send(this.context.address('learner'), told);
   }
 
   /**
-   * The leader of the log wants to turn off the acceptors before the last change. A ballot that they and the new ones promised finds whatever
-   * they decided, and has the new ones vote for it; and they decide nothing after it.
+   * Migrates the decision so that the log's leader can retire the previous acceptors. A ballot promised by both the old and the new
+   * acceptors finds any value that the old ones decided, and has the new ones vote for it. The old ones can decide nothing after that
+   * ballot.
    */
   takeStates({ membership }: TakeStates, leader: Address): void {
     this.members({ kind: 'members', membership }, leader);
@@ -84,10 +88,10 @@ export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<
     this.effects.send(leader, { kind: 'statesTaken', group: this.context.self.group, era: newest.era, waitsFor });
   }
 
-  /** Ballots of another term, or the first of its life, may be taken. */
+  /** Called when ballots become available, either in a new term or for the first time in this incarnation. */
   #mayBegin(): void {
     const term = this.ballots.term?.number;
-    // What was begun in an earlier term may find no quorum any more.
+    // An attempt from an earlier term may no longer find a quorum.
     if (this.#attempt?.term !== undefined && this.#attempt.term.number !== term) this.#attempt = undefined;
     this.#beginIfAsked();
   }
@@ -121,7 +125,9 @@ export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<
 
   // ── both ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** After one Nack the ballot may still succeed: its votes are counted until this proposer takes a higher one. (rule 6) */
+  /**
+   * Handles a rejection. The ballot may still succeed after one Nack, so its votes count until this proposer takes a higher one. (rule 6)
+   */
   nack({ ballot, promised }: Nack): void {
     this.ballots.seen(promised);
     const attempt = this.#attempt;
@@ -146,7 +152,7 @@ export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<
     if ((this.#requests.size > 0 || this.#takesOver) && this.#attempt === undefined) this.#begin();
   }
 
-  /** Takes a ballot above all that it has seen. */
+  /** Starts phase 1 with a ballot higher than all ballots seen, if one is needed and may be taken. */
   #begin(): void {
     if (!this.ballots.mayTake || (this.#requests.decided !== undefined && !this.#takesOver)) return;
     const { term } = this.ballots;
@@ -154,7 +160,7 @@ export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<
     this.#send(this.#attempt);
   }
 
-  /** To all that have not answered in this phase, and again by timer: also to those beyond the first quorum. */
+  /** Sends the current phase's request to every acceptor that has not replied, not only to a quorum, and sets the retry timer. */
   #send(attempt: Attempt): void {
     const { ballot, nonce, value } = attempt;
     const message = value === undefined ? ({ kind: 'prepare', ballot, nonce } as const) : ({ kind: 'accept', ballot, value } as const);
@@ -163,7 +169,7 @@ export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<
     this.#show();
   }
 
-  /** Phase 1 found no vote, and nobody has asked for a value to be proposed: there is nothing to decide. (rule 8) */
+  /** Ends the attempt when there is nothing to decide: phase 1 found no vote, and no request carried a value. (rule 8) */
   #stop(): void {
     this.#end();
     this.#taken = this.#attempt?.term?.number ?? 0;

@@ -7,7 +7,10 @@ import type { Placement } from '../placement.js';
 import { OwnBallots, owningBallots } from './own-ballots.js';
 import { Proposer } from './proposer.js';
 
-/** The proposer of a deployment: acceptors have its data on record before it takes a ballot, and it uses none twice in all its lives. */
+/**
+ * Creates the proposer role for a deployment. It takes a ballot only after the acceptors have its data directory on record, and never
+ * reuses a ballot across incarnations.
+ */
 export const recordedProposer = (
   context: ActorContext,
   effects: Effects<SynodMessage>,

@@ -5,28 +5,28 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import type { Chosen, LeaderIs, Request } from '../messages.js';
 import { entryOf, SLOT } from '../value-entry.js';
 
-/** The most nodes that are told the outcome. Others ask again, or ask the acceptors. */
+/** Max number of requesting nodes that are notified of the outcome. Any others retry, or query the acceptors. */
 const MAX_ASKING = 4096;
 
-/** The nodes that want a decision from a proposer, the value to propose for them, and the answers. */
+/** A proposer's pending requests: tracks the nodes that want a decision and the value to propose, and sends the replies. */
 export class Requests {
   readonly #asking = new Set<string>();
   #own: Uint8Array | undefined;
   #decided: Uint8Array | undefined;
 
-  /** `asker`: the role that sends requests, and that is told which proposer to ask. */
+  /** `asker` is the name of the role that sends requests and receives redirects to another proposer. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<Chosen | LeaderIs>,
     private readonly asker: string,
   ) {}
 
-  /** How many nodes wait. */
+  /** Number of nodes waiting for the decision. */
   get size(): number {
     return this.#asking.size;
   }
 
-  /** The value to propose if phase 1 finds no vote: the first that it was asked to propose. */
+  /** The value to propose if phase 1 finds no vote: the first value that was requested. */
   get own(): Uint8Array | undefined {
     return this.#own;
   }
@@ -35,7 +35,7 @@ export class Requests {
     return this.#decided;
   }
 
-  /** Somebody wants a decision. False if there is one already, which is sent then. */
+  /** Registers a request. If a value is already decided, replies with it and returns false. */
   add({ origin, proposes, value }: Request): boolean {
     if (this.#decided !== undefined) {
       this.#tell(origin, this.#decided);
@@ -46,13 +46,13 @@ export class Requests {
     return true;
   }
 
-  /** Tells those who wait that the owner of this higher ballot may be faster. */
+  /** Redirects the waiting nodes to the owner of this higher ballot, which may finish sooner. */
   preempted({ node }: Ballot): void {
     if (node === this.context.self.node) return;
     for (const origin of this.#asking) this.effects.send(this.context.address(this.asker, origin), { kind: 'leaderIs', node });
   }
 
-  /** A phase-2 quorum has voted for this value. */
+  /** Records the value that a phase-2 quorum voted for, and sends it to the waiting nodes. */
   decide(at: Step, value: Uint8Array): void {
     if (this.context.tracing)
       this.effects.trace({ event: 'choose', ballot: at, first: SLOT, entries: [entryOf(value)] } satisfies ConsensusEvent);
@@ -61,7 +61,7 @@ export class Requests {
     this.#asking.clear();
   }
 
-  /** There will be no decision to send. */
+  /** Drops all pending requests, because there will be no decision to send. */
   drop(): void {
     this.#asking.clear();
   }
