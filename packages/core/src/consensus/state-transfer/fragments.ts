@@ -1,13 +1,13 @@
 import { joined } from '../../encoding/joined.js';
 
-/** So much of a piece of a snapshot as a message carries. */
+/** A slice of a snapshot chunk that fits into one message. */
 export interface Fragment {
   readonly bytes: Uint8Array;
-  /** It is the end of the piece. */
+  /** True if this is the last fragment of its chunk. */
   readonly ends: boolean;
 }
 
-/** Cuts pieces into fragments of at most `most` bytes. A piece is taken only when it is reached. */
+/** Splits snapshot chunks into fragments of at most `most` bytes. Chunks are consumed lazily. */
 export function* fragmentsOf(pieces: Iterable<Uint8Array>, most: number): Generator<Fragment, undefined> {
   for (const piece of pieces) {
     let at = 0;
@@ -20,11 +20,11 @@ export function* fragmentsOf(pieces: Iterable<Uint8Array>, most: number): Genera
   return undefined;
 }
 
-/** Puts the pieces together again: the receiver restores the same ones as the sender's state machine gave. */
+/** Reassembles fragments into chunks, so that the receiver restores exactly the chunks that the sender's state machine produced. */
 export class Pieces {
   #fragments: Uint8Array[] = [];
 
-  /** The piece, if that is whole now. */
+  /** Adds a fragment. Returns the chunk if this fragment completes it. */
   add({ bytes, ends }: Fragment): Uint8Array | undefined {
     this.#fragments.push(bytes);
     if (!ends) return undefined;

@@ -1,24 +1,24 @@
 import * as fields from '../../encoding/fields.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
 
-/** A part of a state, counted from 0. `snapshot`: names it. */
+/** One part of a snapshot in transfer. Parts are numbered from 0, and `snapshot` is the snapshot's id. */
 export interface StatePart {
   readonly kind: 'part';
   readonly snapshot: number;
   readonly part: number;
   readonly bytes: Uint8Array;
-  /** What ends with it, if anything. */
+  /** Whether this part ends a chunk (`piece`), the whole snapshot, or neither. */
   readonly ends: 'nothing' | 'piece' | 'snapshot';
 }
 
-/** 0 if the snapshot is unknown: it must be sent anew. */
+/** Requests the next part of a snapshot. `part` is 0 if the receiver does not know the snapshot, so the transfer must start over. */
 export interface NextStatePart {
   readonly kind: 'nextPart';
   readonly snapshot: number;
   readonly part: number;
 }
 
-/** Of a role that hands its state to others, and takes over theirs. */
+/** Message codecs for a role that sends its state to other replicas and receives theirs. */
 export const stateTransferWire: WireMessages<StatePart | NextStatePart> = {
   part: fields.message<StatePart>('part', {
     snapshot: fields.u32,

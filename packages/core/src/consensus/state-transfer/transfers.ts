@@ -5,19 +5,19 @@ import { show } from '../../actor/gauges.js';
 import { fragmentsOf, Pieces } from './fragments.js';
 import type { NextStatePart, StatePart } from './messages.js';
 
-/** Bytes of a part, at most. */
+/** Max bytes of snapshot data in one part. */
 const PART_BYTES = 48 * 1024;
 
-/** Snapshots that are sent at a time. */
+/** Max number of snapshots being sent concurrently. */
 const SENT = 2;
 
 interface Sending {
   readonly to: Address;
   readonly parts: Iterator<StatePart>;
   last: StatePart;
-  /** It was asked for the next part since somebody last said that help is needed. */
+  /** True if the receiver has requested a part since the last call of `help`. */
   goesOn: boolean;
-  /** It was begun, or asked for the next part, since another last found no room. */
+  /** True if this transfer started, or a part was requested, since the sender last rejected another transfer for lack of capacity. */
   isWanted: boolean;
 }
 
@@ -29,13 +29,13 @@ function* partsOf(snapshot: number, pieces: Iterable<Uint8Array>): Generator<Sta
   return undefined;
 }
 
-/** Sends snapshots to replicas that are too far behind, part by part: each when it is asked for. */
+/** Sends snapshots to replicas that lag too far behind. The receiver pulls one part at a time. */
 export class StateSender {
   readonly #sending = new Map<string, Sending>();
 
   constructor(private readonly effects: Effects<StatePart | NextStatePart>) {}
 
-  /** Begins to send a snapshot, or sends the last part again. `snapshot`: makes one, and a random number for it. */
+  /** Starts sending a snapshot, or resends the last part of a stalled transfer. `snapshot` creates the snapshot and a random id for it. */
   help(to: Address, snapshot: () => { readonly name: number; readonly pieces: Iterable<Uint8Array> }): void {
     let sending = this.#sending.get(to.node);
     if (sending === undefined) {
@@ -52,7 +52,7 @@ export class StateSender {
   next({ snapshot, part }: NextStatePart, { node }: Address): void {
     const sending = this.#sending.get(node);
     if (sending?.last.snapshot !== snapshot) return;
-    // Unknown there, or whole.
+    // The receiver does not know this snapshot, or has all of it.
     if (part === 0 || sending.last.ends === 'snapshot') {
       this.#sending.delete(node);
       return;
@@ -63,7 +63,10 @@ export class StateSender {
     if (part === sending.last.part) this.effects.send(sending.to, sending.last);
   }
 
-  /** One that nobody asks for any more must not keep its state for ever. The others go on: whoever finds no room asks for help again. */
+  /**
+   * Evicts one idle transfer, so that an abandoned one does not retain its snapshot forever. Returns false if all are active: they
+   * continue, and the rejected replica will ask again.
+   */
   #makesRoom(): boolean {
     for (const [node, { isWanted }] of this.#sending) if (!isWanted) return this.#sending.delete(node);
     for (const sending of this.#sending.values()) sending.isWanted = false;
@@ -71,29 +74,29 @@ export class StateSender {
   }
 }
 
-/** Puts together the parts of a snapshot of another replica. */
+/** Reassembles another replica's snapshot from its parts. */
 export class StateReceiver {
   #snapshot: number | undefined;
   #next = 0;
-  /** When the last part came, ms. */
+  /** Time in ms at which the last part arrived. */
   #at = 0;
   #pieces: Uint8Array[] = [];
   #fragments = new Pieces();
   #bytes = 0;
 
-  /** `patience`: ms after which a snapshot that does not go on is given up for another. */
+  /** `patience` is the time in ms after which a stalled transfer may be abandoned for another snapshot. */
   constructor(
     private readonly effects: Effects<StatePart | NextStatePart>,
     private readonly context: Pick<ActorContext, 'now'>,
     private readonly patience: number,
   ) {}
 
-  /** Bytes that it has of a snapshot which is on its way; undefined if none is, or its sender has been silent for too long. */
+  /** Bytes received of the snapshot in transfer; undefined if there is none, or its sender has timed out. */
   get bytes(): number | undefined {
     return this.#snapshot === undefined || this.context.now() - this.#at > this.patience ? undefined : this.#bytes;
   }
 
-  /** The pieces of the snapshot, once it is whole. */
+  /** Handles a part and requests the next one. Returns the snapshot's chunks once it is complete. */
   part({ snapshot, part, bytes, ends }: StatePart, from: Address): readonly Uint8Array[] | undefined {
     const now = this.context.now();
     if (part === 0 && this.#snapshot !== snapshot && (this.#snapshot === undefined || now - this.#at > this.patience)) {
@@ -120,12 +123,12 @@ export class StateReceiver {
   }
 }
 
-/** How many times longer than for an answer a receiver waits for the next part, before it takes a snapshot from another node. */
+/** Max time to wait for the next part before accepting a snapshot from another node, as a multiple of the reply timeout. */
 const PATIENCE = 5;
 
 /**
- * Both, for a role that hands its state to others, and takes over theirs. `retry`: ms for an answer. While a state is on its way, the gauge
- * `catchingUp` says so.
+ * State transfer: combines a snapshot sender and receiver, for a role that does both. `retry` is the reply timeout in ms. The gauge
+ * `catchingUp` reports the progress of an incoming snapshot.
  */
 export class StateTransfers {
   readonly #sender: StateSender;
@@ -146,7 +149,7 @@ export class StateTransfers {
     return bytes === undefined ? undefined : `it fetches the state of another node, and has ${Math.floor(bytes / 1e6)} MB of it`;
   }
 
-  /** Begins to send a snapshot, or sends the last part again. */
+  /** Starts sending a snapshot, or resends the last part of a stalled transfer. */
   help(to: Address, snapshot: () => Iterable<Uint8Array>): void {
     this.#sender.help(to, () => ({ name: this.context.random.uint32(), pieces: snapshot() }));
   }
@@ -155,7 +158,7 @@ export class StateTransfers {
     this.#sender.next(message, from);
   }
 
-  /** The pieces of a snapshot, once it is whole. */
+  /** Handles a received part. Returns the snapshot's chunks once it is complete. */
   part(message: StatePart, from: Address): readonly Uint8Array[] | undefined {
     return this.#receiver.part(message, from);
   }
