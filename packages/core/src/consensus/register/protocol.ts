@@ -16,16 +16,16 @@ import { placementOf } from './placement.js';
 import { type Lookup, Proposer } from './proposer/proposer.js';
 import { acceptorWire, callerWire, laterWire, proposerWire } from './wire.js';
 
-/** The options and functions of a deployment of registers. */
+/** Options of a register group, and the named functions that it offers. */
 export interface RegisterParts<State> extends RegisterSettings {
-  /** Encodes states; by default msgpack. It must be the same on every node. */
+  /** Codec for register values. Defaults to MessagePack. Must be the same on every node. */
   readonly codec?: Codec<State>;
-  /** Changes and queries that callers without a proposer on their node can use by name. They must be pure, and the same on every node. */
+  /** Named changes and queries, for callers whose node has no proposer. They must be pure, and the same on every node. */
   readonly changes?: Readonly<Record<string, NamedChange<State>>>;
   readonly queries?: Readonly<Record<string, NamedQuery<State>>>;
   /**
-   * The name of a group with a log on the same nodes: when its members change, so do those of this group. By default the only one that the
-   * deployment has. With none, or with several and no name, the members are always those that the cluster began with.
+   * Name of a log group on the same nodes whose membership this group follows. Defaults to the deployment's only log group. If there is no
+   * log group, or there are several and none is named, this group keeps the cluster's initial members.
    */
   readonly membersOf?: string;
 }
@@ -79,7 +79,7 @@ export const register = <State>(parts: RegisterParts<State> = {}): ProtocolPart<
   });
 };
 
-/** Rejects a change whose result is too large for a message. */
+/** Wraps a codec so that a change is rejected if its result is too large for a message. */
 const limited = ({ encode, decode }: Codec<unknown>, { valueBytes }: RegisterOptions): Codec<unknown> => ({
   decode,
   encode(value) {
@@ -101,7 +101,7 @@ const lookUpIn = ({ changes, queries }: { readonly changes: Registered; readonly
     const change = of(BUILT_IN_CHANGES, changeName) ?? of(changes, changeName);
     const query = queryName === '' ? answerVersionedValue : of(queries, queryName);
     if (change === undefined || query === undefined) return undefined;
-    // A copy each time, since a change may alter its argument and run again.
+    // Decode a fresh copy each time, because a change may mutate its argument and then run again.
     const argument = (): never => argumentCodec.decode(bytes.slice());
     return {
       change: (value, version) => change(value, argument(), version),

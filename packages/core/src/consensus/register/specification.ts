@@ -2,13 +2,13 @@ import type { Specification } from '../../specification/specification.js';
 import { type Ballot, ballotName, ballotNamed, compareBallots, NO_BALLOT, sameBallot } from '../ballot.js';
 import { eraOfTerm, firstThatCounts, isTakingOver, termOf } from '../membership/term.js';
 
-/** What a register holds. Each change makes another value, whatever is in it. */
+/** The value of a register. Every change produces a distinct value, regardless of its content. */
 export interface Value {
-  /** The name of the ballot at which the change was proposed that made it. */
+  /** Name of the ballot at which the change that produced this value was proposed. */
   readonly id: string;
-  /** What it was made of. */
+  /** The value that the change was applied to. */
   readonly of?: Value;
-  /** There is nothing in it: it was never written, or is a tombstone. */
+  /** True if the register was never written, or this value is a tombstone. */
   readonly isEmpty: boolean;
 }
 
@@ -17,64 +17,66 @@ interface Vote {
   readonly value: Value;
 }
 
+/** The state of one acceptor in the specification. */
 export interface Acceptor {
   readonly promised: Ballot;
-  /** Its last vote. */
+  /** The acceptor's last vote. */
   readonly voted: Vote;
-  /** By proposer that had to forget the key: it answers only at higher ballots of it. */
+  /** For each proposer that had to forget the key, a ballot floor: the acceptor answers only that proposer's higher ballots. */
   readonly forgotten: Readonly<Record<string, Ballot>>;
-  /** It answers at no ballot of an earlier term. */
+  /** The acceptor does not answer ballots of terms before this one. */
   readonly term: number;
-  /** Its last vote when it ended the terms before. */
+  /** The acceptor's last vote at the time when it ended the earlier terms. */
   readonly had: Vote;
 }
 
-/** What there is of one ballot. */
+/** The promises, proposal and votes of one ballot. */
 export interface Round {
   readonly ballot: Ballot;
-  /** Who has promised it, each with its last vote at that time. */
+  /** The acceptors that have promised this ballot, each with its last vote at that time. */
   readonly promises: Readonly<Record<string, Vote>>;
-  /** What is proposed. */
+  /** The value proposed at this ballot. */
   readonly value?: Value;
-  /** Whoever votes promises this ballot, too. */
+  /** The proposer's next ballot, which an acceptor also promises when it votes. */
   readonly next?: Ballot | undefined;
   readonly votes: readonly string[];
 }
 
-/** Of one register. All objects in it are frozen, but for the records by name. */
+/** The specification's state for one register. All nested objects are frozen, except the records keyed by name. */
 export interface State {
   readonly acceptors: Record<string, Acceptor>;
   readonly rounds: Record<string, Round>;
-  /** Ascending by ballot. */
+  /** The chosen values, in ascending ballot order. */
   chosen: readonly Vote[];
-  /** By proposer that had to forget the key, the ballot up to which it uses none any more: not below the round of the tombstone. */
+  /** For each proposer that had to forget the key, the ballot at or below which it no longer proposes. At least the tombstone's round. */
   readonly forgotten: Record<string, Ballot>;
-  /** The last term that has begun. */
+  /** The latest term that has started. */
   term: number;
 }
 
 type At = { readonly at: string; readonly ballot: Ballot };
 
+/** The steps that the register specification allows, with their parameters. */
 export interface Steps {
   /** Phase 1b. */
   readonly promise: At;
-  /** Phase 2a: with the promises of the acceptors `by`. */
+  /** Phase 2a: a proposer proposes a value, relying on the promises of the acceptors in `by`. */
   readonly propose: { readonly ballot: Ballot; readonly by: readonly string[]; readonly value: Value; readonly next?: Ballot | undefined };
-  /** Phase 2b. The vote promises the next ballot, too, so that the next change of this proposer needs no phase 1. */
+  /** Phase 2b. The vote also promises the next ballot, so that the proposer's next change can skip phase 1. */
   readonly vote: At & { readonly value: Value };
-  /** A proposer takes what it has proposed for chosen, and tells its caller. */
+  /** A proposer concludes that its proposal is chosen, and replies to its caller. */
   readonly choose: { readonly ballot: Ballot; readonly value: Value };
-  /** Deletion: a proposer forgets what it knows of the key, and uses only ballots above `upTo` for it. */
+  /** Deletion: a proposer drops its state for the key, and from then on uses only ballots above `upTo` for that key. */
   readonly forget: { readonly at: string; readonly upTo: Ballot };
-  /** Deletion: an acceptor forgets the key, which is the tombstone of this ballot. It is told what proposers had to forget. */
+  /** Deletion: an acceptor erases a key whose value is the tombstone of this ballot. `forgotten` is the ballot floor of each proposer. */
   readonly erase: At & { readonly forgotten: Readonly<Record<string, Ballot>> };
-  /** An acceptor answers at no ballot before this term any more. */
+  /** An acceptor stops answering ballots of terms before `term`. */
   readonly end: { readonly at: string; readonly term: number };
-  /** The log that decides on members begins a term. */
+  /** The log that decides the membership starts a new term. */
   readonly begin: { readonly term: number };
 }
 
-/** The members of an era: who votes, and which of them are a quorum. */
+/** The members of an era, and the quorum rules of its acceptors. */
 export interface Electorate {
   readonly members: readonly string[];
   readonly proposers: readonly string[];
@@ -95,7 +97,7 @@ export const roundOf = ({ rounds }: State, ballot: Ballot): Round =>
 const inOrder = (one: Vote, other: Vote): number => compareBallots(one.ballot, other.ballot);
 const isAbove = (ballot: Ballot, other = NO_BALLOT): boolean => compareBallots(ballot, other) > 0;
 
-/** Of the last votes that these acceptors told of, the highest that counts in this term. */
+/** Returns the highest vote that the acceptors in `by` reported in their promises, among the votes that count in the ballot's term. */
 const lastVote = (state: State, ballot: Ballot, by: readonly string[]): Vote => {
   const { promises } = roundOf(state, ballot);
   const first = firstThatCounts(termOf(ballot.round));
@@ -103,12 +105,12 @@ const lastVote = (state: State, ballot: Ballot, by: readonly string[]): Vote => 
   return votes.reduce((highest, vote) => (isAbove(vote.ballot, highest.ballot) ? vote : highest), NO_VOTE);
 };
 
-/** What a change begins with. */
+/** Returns the value that phase 1 found, which is the input of the change. */
 export const found = (state: State, ballot: Ballot, by: readonly string[]): Value => lastVote(state, ballot, by).value;
 
 /**
- * A register that is changed in place (Rystsov, CASPaxos), with keys that are deleted, and members that change with those of a log
- * (`RULES.md` §3).
+ * Specification of a register that is changed in place (Rystsov, CASPaxos), extended with key deletion and with a membership that follows a
+ * log's (`RULES.md` §3).
  */
 export const registerSpecification = (electorate: (era: number) => Electorate): Specification<State, Steps> => {
   const votersAt = ({ round }: Ballot): Electorate => electorate(eraOfTerm(termOf(round)));
@@ -185,7 +187,7 @@ export const registerSpecification = (electorate: (era: number) => Electorate): 
       forget: {
         when: {},
         does: (state, { at, upTo }) => {
-          // It may be asked late for an older tombstone.
+          // A delayed request for an older tombstone must not lower the floor.
           const before = state.forgotten[at];
           if (before === undefined || isAbove(upTo, before)) state.forgotten[at] = upTo;
         },
@@ -250,7 +252,7 @@ export const registerSpecification = (electorate: (era: number) => Electorate): 
   };
 };
 
-/** Whether changes since that vote, and no others, led from its value to this one. A tombstone that is erased is nothing. */
+/** True if `value` derives from the vote's value only through changes at later ballots. An erased tombstone equals the empty value. */
 const isMadeOf = (value: Value, { ballot, value: before }: Vote): boolean => {
   for (let at: Value | undefined = value; at !== undefined; at = at.of) {
     if (at.id === before.id || (at.isEmpty && before.isEmpty)) return true;

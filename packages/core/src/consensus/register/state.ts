@@ -4,18 +4,18 @@ import { beginOf } from '../membership/term.js';
 import type { Term, TermMembers } from '../membership/term-members.js';
 
 /**
- * What acceptors vote for: a value, with the versions of the changes that led to it. The proposer encodes it, and acceptors never decode
- * it. (Rystsov, CASPaxos §2.2; for the versions see `RULES.md` §3, "What a client may conclude")
+ * The state that acceptors vote for: a value, with the versions of the changes that led to it. The proposer encodes it, and acceptors never
+ * decode it. (Rystsov, CASPaxos §2.2; for the versions see `RULES.md` §3, "What a client may conclude")
  */
 export interface RegisterState {
   /**
-   * Names the change that made it: the ballot at which that was proposed, as a number. It grows with every change, and is never used
-   * twice for a key, even if the key was deleted meanwhile. 0: never written.
+   * Identifies the change that produced this state: the ballot at which the change was proposed, as a number. It increases with every
+   * change, and is never reused for a key, even after a deletion. 0 means never written.
    */
   readonly version: number;
-  /** Encoded; undefined if the register is empty, as in a tombstone. */
+  /** The encoded value; undefined if the register is empty, as in a tombstone. */
   readonly value: Uint8Array | undefined;
-  /** Versions of the changes that led to it, ascending: the last `REMEMBERED` of each proposer. */
+  /** Versions of the changes that led to this state, in ascending order: the last `REMEMBERED` of each proposer. */
   readonly applied: readonly number[];
 }
 
@@ -23,29 +23,29 @@ export interface RegisterState {
 export const NO_STATE: RegisterState = Object.freeze({ version: 0, value: undefined, applied: Object.freeze([]) });
 
 /**
- * How many changes of each proposer a state remembers. A proposer makes one at a time, so one would be enough for itself; more are for
- * callers whose outcome was unknown, and who ask again.
+ * Number of changes per proposer that a state remembers. A proposer makes one change at a time, so it needs only one itself. The others
+ * serve callers that retry after an unknown outcome.
  */
 export const REMEMBERED = 4;
 
-/** The terms as far as versions depend on them. */
+/** The information about terms that is needed to compute versions. */
 export type Terms = Pick<TermMembers, 'termOf'> & { in(term: number): Pick<Term, 'proposers'> | undefined };
 
-/** A state remembers the changes of this many terms before its own: of all that one change of members took. */
+/** Number of terms before its own for which a state remembers changes. This covers all terms of one reconfiguration. */
 const REMEMBERED_TERMS = 2;
 
-/** Gives changes their versions, in the same way on every node. */
+/** Assigns version numbers to changes, identically on every node. */
 export class Versions {
   constructor(private readonly terms: Terms) {}
 
-  /** The version of a change that is proposed at this ballot: higher than those of all lower ballots. */
+  /** Returns the version of a change proposed at `ballot`. It is higher than the version of any lower ballot. */
   at(ballot: Ballot): number {
     const term = this.terms.termOf(ballot);
     const { proposers } = this.terms.in(term) as Pick<Term, 'proposers'>;
     return beginOf(term) + (ballot.round - beginOf(term)) * proposers.length + proposers.indexOf(ballot.node);
   }
 
-  /** `state` after one more change, whose `version` must be higher than all before. */
+  /** Returns the state after one more change. `version` must be higher than all earlier versions. */
   changed({ applied }: RegisterState, value: Uint8Array | undefined, version: number): RegisterState {
     const own = this.#sameProposer(applied, version) ?? [];
     const oldest = own.length < REMEMBERED ? undefined : own[0];
@@ -54,8 +54,9 @@ export class Versions {
   }
 
   /**
-   * Which of these versions led to the state. They are attempts of one proposer to make the same change, ascending, so at most one did.
-   * 'unknown' if so many changes were made since, by that proposer or of the members, that the state may have forgotten it.
+   * Returns the version in `attempts` that led to the state, if any. `attempts` are one proposer's tries at the same change, in ascending
+   * order, so at most one succeeded. Returns 'unknown' if the state may have forgotten it, because of too many later changes by that
+   * proposer or too many reconfigurations.
    */
   find({ version, applied }: RegisterState, attempts: readonly number[]): number | 'unknown' | undefined {
     const found = attempts.find((attempt) => applied.includes(attempt));
@@ -71,7 +72,10 @@ export class Versions {
     return this.terms.termOf({ round: old }) + REMEMBERED_TERMS < this.terms.termOf({ round: version });
   }
 
-  /** Those of the same term that the same proposer made; undefined if it is not known any more who the proposers were. */
+  /**
+   * Returns the versions in `applied` that have the same term and proposer as `version`, or undefined if the proposers of that term are no
+   * longer known.
+   */
   #sameProposer(applied: readonly number[], version: number): readonly number[] | undefined {
     const term = this.terms.termOf({ round: version });
     const count = this.terms.in(term)?.proposers.length;
@@ -91,7 +95,7 @@ export const encodeState = ({ version, value, applied }: RegisterState): Uint8Ar
   return writer.bytes;
 };
 
-/** Throws `MalformedError` on what `encodeState` did not make; nothing at all is `NO_STATE`. */
+/** Decodes the output of `encodeState`. Empty input yields `NO_STATE`; any other invalid input throws `MalformedError`. */
 export const decodeState = (bytes: Uint8Array): RegisterState => {
   if (bytes.length === 0) return NO_STATE;
   const reader = new ByteReader(bytes);

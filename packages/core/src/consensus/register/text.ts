@@ -1,13 +1,16 @@
 const utf8 = new TextEncoder();
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** The largest size of a key, in bytes of UTF-8. */
+/** Max size of a key, in UTF-8 bytes. */
 export const MAX_KEY_BYTES = 1024;
 
 export const encodeText = (text: string): Uint8Array => utf8.encode(text);
 export const decodeText = (bytes: Uint8Array): string => strict.decode(bytes);
 
-/** Whether UTF-8 can encode it. Half a surrogate pair would be changed, and two keys would become one. */
+/**
+ * True if `key` is a string within the size limit that survives a UTF-8 round trip. A lone surrogate would be replaced, so two keys could
+ * collide.
+ */
 export const isKey = (key: unknown): key is string => {
   if (typeof key !== 'string') return false;
   const bytes = encodeText(key);

@@ -4,16 +4,16 @@ import { type Ballot, ballotName, compareBallots } from '../ballot.js';
 import { termOf } from '../membership/term.js';
 import { acceptorOf, found, NOTHING, type Round, roundOf, type State, type Steps, type Value } from './specification.js';
 
-/** What there is in a small world of one register. */
+/** Bounds of a finite model of one register, for model checking. */
 export interface RegisterWorld {
   readonly acceptors: readonly string[];
-  /** In ascending order. */
+  /** The ballots that may be used, in ascending order. */
   readonly ballots: readonly Ballot[];
-  /** What may happen besides promises, votes and changes. */
+  /** Optional behaviors to explore in addition to promises, votes and changes. */
   readonly with?: readonly ('next ballots' | 'reads' | 'deletion')[];
 }
 
-/** A small world of a register, of so many acceptors and ballots. */
+/** Builds a bounded model of a register with the given acceptors and ballots, for model checking. */
 export const registerWorld = ({ acceptors, ballots, with: also = [] }: RegisterWorld): World<State, Steps> => {
   const proposers = [...new Set(ballots.map(({ node }) => node))];
   const last = Math.max(...ballots.map(({ round }) => termOf(round)));
@@ -32,7 +32,7 @@ export const registerWorld = ({ acceptors, ballots, with: also = [] }: RegisterW
           ({ at, ballot }) => roundOf(state, ballot).promises[at] === undefined,
         ),
 
-      // With all that have promised: if fewer are enough, it proposes before the others do.
+      // Use all promises so far. Smaller quorums are covered by the runs in which the proposal precedes the other promises.
       propose: (state) =>
         ballots.flatMap((ballot) => {
           const by = Object.keys(roundOf(state, ballot).promises);
@@ -70,7 +70,7 @@ export const registerWorld = ({ acceptors, ballots, with: also = [] }: RegisterW
   };
 };
 
-/** The same state with acceptors in an order of what they have done: they may change places. */
+/** Symmetry reduction: returns the state with its acceptors renamed into a canonical order by history, since they are interchangeable. */
 const renamed = (state: State, acceptors: readonly string[]): State => {
   const rounds = Object.values(state.rounds).sort((one, other) => compareBallots(one.ballot, other.ballot));
   const print = (at: string): number =>
