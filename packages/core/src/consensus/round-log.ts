@@ -4,17 +4,19 @@ import { ByteReader, ByteWriter } from '../encoding/bytes.js';
 import { type Checkpointed, SmallState } from './small-state.js';
 
 /**
- * The highest round that this node ever used, persisted before its use: so it uses no round twice, however often it restarts.
- * (`RULES.md` §1) A leader must remember nothing else, and its actor persists nothing else. If the data are an old copy, this
- * number is too low; so the owner of this log must ask acceptors what they promised before its first ballot in each life (in Multi-Paxos,
- * `PreVoting.answered`).
+ * Durable record of the highest round that this node has used. Each round is persisted before use, so none is reused, however often the
+ * node restarts. (`RULES.md` §1)
+ *
+ * This is the only state that a leader must remember, and its actor persists nothing else. If the data directory is a stale copy, the
+ * number is too low. The owner must therefore ask the acceptors for their promises before its first ballot in each incarnation (in
+ * Multi-Paxos, `PreVoting.answered`).
  */
 export class RoundLog {
   #used = 0;
   #begun = false;
   readonly #kept: SmallState;
 
-  /** Takes `context.recovered` of its actor. Throws `MalformedError` if that holds anything else. */
+  /** Recovers from the actor's `context.recovered`. Throws `MalformedError` if that contains anything but round records. */
   constructor(
     private readonly effects: Effects<Checkpointed>,
     { checkpoint = [], records }: RecoveredRole,
@@ -26,30 +28,30 @@ export class RoundLog {
     }
   }
 
-  /** Whether it has persisted anything, in this life or an earlier one. */
+  /** True if a record was persisted, in this incarnation or an earlier one. */
   get begun(): boolean {
     return this.#begun;
   }
 
-  /** The highest round that this node ever used; 0 before. */
+  /** The highest round that this node has ever used; 0 if none. */
   get used(): number {
     return this.#used;
   }
 
-  /** Persists that no round was used yet. */
+  /** Persists an initial record, which states that no round has been used yet. */
   begin(): void {
     this.#begun = true;
     this.#persist();
   }
 
-  /** Takes a round above `seen` that was never used. It is durable before whatever is sent from now on. */
+  /** Reserves and returns an unused round above `seen`. The round is durable before any later message leaves the node. */
   take(seen: number): number {
     this.#used = Math.max(this.#used, seen) + 1;
     this.#persist();
     return this.#used;
   }
 
-  /** Call it for the message `checkpointed`. */
+  /** Handles the `checkpointed` message, which the owning role must forward. */
   checkpointed(): void {
     this.#kept.checkpointed();
   }

@@ -1,10 +1,13 @@
 import { ConfigurationError } from '../errors.js';
 
-/** Checks the options of a protocol against their defaults, which are numbers, words and groups of these. */
+/** Validates a protocol's options against their defaults, which are numbers, strings, or nested objects of these. */
 export class SettingsCheck {
   /**
-   * `protocol`: its name in code. `times`: the paths of options that may have fractions; the others are whole numbers. `besides`: options
-   * that are not checked here. `orNone`: options that may be 0. `words`: what each option may be that is a word.
+   * - `protocol`: the protocol's name as written in code.
+   * - `times`: paths of the options that may be fractional; all others must be integers.
+   * - `besides`: options that are not validated here.
+   * - `orNone`: options that may be 0.
+   * - `words`: the allowed values of each string option.
    */
   constructor(
     private readonly protocol: string,
@@ -14,14 +17,14 @@ export class SettingsCheck {
     private readonly words: Readonly<Record<string, readonly string[]>> = {},
   ) {}
 
-  /** Throws `ConfigurationError` (`BAD_OPTION`). */
+  /** Throws a `ConfigurationError` (`BAD_OPTION`) whose message is prefixed with the protocol's name. */
   refuse(what: string): never {
     throw new ConfigurationError('BAD_OPTION', `${this.protocol}: ${what}`);
   }
 
   /**
-   * The given options, with defaults for the others. `path`: the place of `defaults` in the options; '' for the options themselves.
-   * Throws `ConfigurationError` (`BAD_OPTION`), naming the option.
+   * Validates the given options and fills in defaults for the rest. `path` is the location of `defaults` within the options; '' at the top
+   * level. Throws `ConfigurationError` (`BAD_OPTION`), naming the option.
    */
   merged<Options extends object>(given: unknown, defaults: Options, path = ''): Options {
     const names = [...Object.keys(defaults), ...(path === '' ? this.besides : [])];
@@ -40,7 +43,7 @@ export class SettingsCheck {
     ) as Options;
   }
 
-  /** Throws `ConfigurationError` (`BAD_OPTION`) if the longest of a range of times, ms, is below the shortest. */
+  /** Checks a range of durations in ms. Throws `ConfigurationError` (`BAD_OPTION`) if its max is below its min. */
   ordered({ least, most }: { readonly least: number; readonly most: number }, path: string): void {
     if (most < least) this.refuse(`${path}.most is ${most} ms, below ${path}.least, ${least} ms`);
   }
@@ -62,7 +65,7 @@ export class SettingsCheck {
   }
 }
 
-/** A value in a message for people. */
+/** Formats a value for a human-readable message. */
 export const shown = (value: unknown): string => {
   if (typeof value === 'string') return JSON.stringify(value);
   return typeof value === 'object' && value !== null ? 'an object' : String(value);

@@ -1,32 +1,32 @@
 import type { Effects } from '../actor/effect.js';
 
-/** Local, to the role that began the checkpoint: it is durable. */
+/** Local message to the role that started a checkpoint: the checkpoint is durable. */
 export interface Checkpointed {
   readonly kind: 'checkpointed';
 }
 
 /**
- * Checkpoints for a role with a small state: each record is followed by one, so that the role keeps no part of the node's log from being
- * deleted. Only one is written at a time; records persisted meanwhile share the next.
+ * Eager checkpointing for a role with a small state. A checkpoint follows every record, so the role never prevents truncation of the node's
+ * log. Only one checkpoint is in flight at a time; records persisted meanwhile share the next one.
  */
 export class SmallState {
   #checkpointing = false;
-  /** Something was persisted since the last checkpoint was begun. */
+  /** True if a record was persisted since the last checkpoint started. */
   #changed = false;
 
-  /** `state`: encodes everything that the role must know after a restart, as it is now. */
+  /** `state` encodes the role's current state: everything that it needs after a restart. */
   constructor(
     private readonly effects: Effects<Checkpointed>,
     private readonly state: () => Uint8Array,
   ) {}
 
-  /** Call it whenever the role has persisted something, after its state was updated. */
+  /** Requests a checkpoint. Call this after each record that the role persists, once the role's state is updated. */
   persisted(): void {
     this.#changed = true;
     if (!this.#checkpointing) this.#checkpoint();
   }
 
-  /** Call it for the message `checkpointed`. */
+  /** Handles the `checkpointed` message, which the owning role must forward. */
   checkpointed(): void {
     this.#checkpointing = false;
     if (this.#changed) this.#checkpoint();

@@ -3,7 +3,7 @@ import { StoppedError } from '../errors.js';
 import { UnknownOutcomeError } from '../replication/client.js';
 import type { ClientPort } from '../wiring/protocol.js';
 
-/** The errors for callers that still wait when their node stops or fails. If it fails, they give the reason. */
+/** Builds the errors for calls that are still pending when their node stops or fails. After a failure, the errors include its cause. */
 export class StopErrors {
   readonly #how: string;
   readonly #why: string;
@@ -16,24 +16,27 @@ export class StopErrors {
     this.#options = cause === undefined ? {} : { cause };
   }
 
-  /** Nothing happened. `rest`: the end of a sentence that begins with "the node stopped". */
+  /** Returns the error for a call that had no effect. `rest` completes a sentence that starts with "the node stopped". */
   stopped(rest: string): StoppedError {
     return new StoppedError('STOPPED', `the node ${this.#how} ${rest}${this.#why}`, this.#options);
   }
 
-  /** It may have happened; nobody can be asked on this node. */
+  /** Returns the error for a call that may have taken effect. The stopped node cannot resolve the outcome. */
   unknown(rest: string): UnknownOutcomeError<never> {
     return new UnknownOutcomeError(`the node ${this.#how} ${rest}${this.#why}`, () => throwError(() => this.gone()), this.#options);
   }
 
-  /** For who asks again for an unknown outcome, which stays unknown. It is no `UnknownOutcomeError`, or who asks until it is known would never end. */
+  /**
+   * Returns the error for a retry of a call whose outcome remains unknown. It is not an `UnknownOutcomeError`, because a caller that
+   * retries until the outcome is known would then loop forever.
+   */
   gone(): StoppedError {
     const text = `the node has ${this.#how}, and no other can tell what came of this: read through another whether it happened${this.#why}`;
     return new StoppedError('STOPPED', text, this.#options);
   }
 }
 
-/** The reason why a call ended at its deadline, with what the node knows to be in the way. */
+/** Extends the reason for a missed deadline with the reason why the group is unavailable, if the node knows one. */
 export const withObstacle = (reason: string, { obstacle }: Pick<ClientPort, 'obstacle'>): string => {
   const known = obstacle?.();
   return known === undefined ? reason : `${reason} (${known}; calls with a longer { deadline } wait for that)`;

@@ -5,9 +5,9 @@ import type { Remembered } from '../replication/replica.js';
 import type { Ballot, Step } from './ballot.js';
 
 /**
- * What roles trace, for people and for checkers: the steps in the proofs of Paxos. Each is traced when the role takes it, before its
- * records are durable. All protocols with ballots and slots use these events, and add some of their own. Events are built only if
- * `context.tracing` is true.
+ * Trace events of the consensus roles, for human readers and for checkers. They correspond to the steps in the proofs of Paxos. A role
+ * traces a step when it takes it, before its records are durable. All protocols with ballots and slots use these events, and add some of
+ * their own. Events are built only if `context.tracing` is true.
  */
 export type ConsensusEvent =
   | StandEvent
@@ -35,16 +35,16 @@ export type ConsensusEvent =
   | EvictedEvent
   | IgnoreEvent;
 
-// ── of a leader ──────────────────────────────────────────────────────────────────────────────────────────────────────
+// ── leader events ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** It begins phase 1 of a ballot of its own, for all slots from `from` on. (Paxos Made Moderately Complex §2.2, "scout") */
+/** A leader starts phase 1 of its own ballot, for all slots from `from` on. (Paxos Made Moderately Complex §2.2, "scout") */
 export interface StandEvent extends TraceEvent {
   readonly event: 'stand';
   readonly ballot: Ballot;
   readonly from: number;
 }
 
-/** Its phase 1 of `ballot` failed: an acceptor has promised `by`. (Paxos Made Moderately Complex §2.2, "preempted") */
+/** A leader's phase 1 of `ballot` failed, because an acceptor has promised `by`. (Paxos Made Moderately Complex §2.2, "preempted") */
 export interface PreemptedEvent extends TraceEvent {
   readonly event: 'preempted';
   readonly ballot: Ballot;
@@ -52,8 +52,8 @@ export interface PreemptedEvent extends TraceEvent {
 }
 
 /**
- * A phase-1 quorum has promised `ballot`. The leader proposes for the slots from `from` to below `end`: in `adopted` of them an entry
- * that an acceptor had voted for, in the `gaps` between no-ops. (Paxos Made Moderately Complex §2.2, "adopted"; Paxos Made Simple §3)
+ * A phase-1 quorum has promised `ballot`. The leader proposes for the slots in [`from`, `end`): `adopted` of them get an entry that an
+ * acceptor had voted for, and the `gaps` between them get no-ops. (Paxos Made Moderately Complex §2.2, "adopted"; Paxos Made Simple §3)
  */
 export interface LeadEvent extends TraceEvent {
   readonly event: 'lead';
@@ -62,15 +62,15 @@ export interface LeadEvent extends TraceEvent {
   readonly end: number;
   readonly adopted: number;
   readonly gaps: number;
-  /** The acceptors of that quorum: by name, and by their data if they came later. */
+  /** The acceptors of the phase-1 quorum, by name, and also by generation if they joined later. */
   readonly by?: readonly string[];
-  /** Whose votes it counts. */
+  /** The acceptors whose votes the leader counts. */
   readonly acceptors?: readonly string[];
-  /** The last era that it knows to be settled. */
+  /** The latest era that the leader knows to be settled. */
   readonly settled?: number;
 }
 
-/** Phase 2a for consecutive slots, the first time or again. It knows that all below `commit` is chosen. (Paxos Made Simple §2.2) */
+/** A leader sends or resends phase 2a for consecutive slots. It knows that all slots below `commit` are chosen. (Paxos Made Simple §2.2) */
 export interface ProposeEvent extends TraceEvent {
   readonly event: 'propose';
   readonly ballot: Step;
@@ -79,7 +79,7 @@ export interface ProposeEvent extends TraceEvent {
   readonly commit: number;
 }
 
-/** It has received the votes of a phase-2 quorum at `ballot` for each of these entries. (Paxos Made Moderately Complex §2.2, "decision") */
+/** A role has received a phase-2 quorum of votes at `ballot` for each of these entries. (Paxos Made Moderately Complex §2.2, "decision") */
 export interface ChooseEvent extends TraceEvent {
   readonly event: 'choose';
   readonly ballot: Step;
@@ -87,14 +87,20 @@ export interface ChooseEvent extends TraceEvent {
   readonly entries: readonly Entry[];
 }
 
-/** Reads have arrived: a leader asks the acceptors whether it still leads, or a proposer how far they have voted. `round` numbers these questions. */
+/**
+ * A confirmation round starts for pending reads: a leader asks the acceptors whether it still leads, or a proposer asks how far they have
+ * voted. `round` numbers these rounds.
+ */
 export interface AskEvent extends TraceEvent {
   readonly event: 'ask' | 'ask quorum';
   readonly ballot?: Ballot;
   readonly round: number;
 }
 
-/** The acceptors `by` have confirmed that: it has the reads of that round answered from everything below `index`. (Ongaro, §6.4) */
+/**
+ * The acceptors in `by` confirmed the leader's ballot, so the reads of this round are served from a state with all slots below `index`.
+ * (Ongaro, §6.4)
+ */
 export interface ReadEvent extends TraceEvent {
   readonly event: 'read';
   readonly ballot: Ballot;
@@ -103,7 +109,7 @@ export interface ReadEvent extends TraceEvent {
   readonly index: number;
 }
 
-/** While it leads at `ballot`, and has a lease, it has reads answered from everything below `index`. (Gray and Cheriton, Leases) */
+/** A leader with a lease at `ballot` has reads served from a state with all slots below `index`. (Gray and Cheriton, Leases) */
 export interface ReadByLeaseEvent extends TraceEvent {
   readonly event: 'read by lease';
   readonly ballot: Ballot;
@@ -111,8 +117,9 @@ export interface ReadByLeaseEvent extends TraceEvent {
 }
 
 /**
- * The acceptors `by` have told the proposer of its node how far they had voted: a learner that has executed everything below `next` answers the
- * reads of that round. `era` is the last one there, and `leader` has the highest barrier. (Charapko, Linearizable Quorum Reads in Paxos)
+ * A quorum read: the acceptors in `by` reported to the local proposer how far they had voted, and a learner that has executed all slots
+ * below `next` serves the reads of this round. `era` is the learner's latest era, and `leader` is the ballot of the highest barrier.
+ * (Charapko, Linearizable Quorum Reads in Paxos)
  */
 export interface ReadByQuorumEvent extends TraceEvent {
   readonly event: 'read by quorum';
@@ -123,21 +130,21 @@ export interface ReadByQuorumEvent extends TraceEvent {
   readonly leader: Ballot | undefined;
 }
 
-/** It leads, has nothing to do, and sends no heartbeats from now on; or, `wake`, it sends them again. */
+/** An idle leader quiesces and stops sending heartbeats (`rest`), or resumes them (`wake`). */
 export interface RestEvent extends TraceEvent {
   readonly event: 'rest' | 'wake';
   readonly ballot: Ballot;
 }
 
-// ── of an acceptor ───────────────────────────────────────────────────────────────────────────────────────────────────
+// ── acceptor events ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** It will vote for no lower ballot. (Paxos Made Simple §2.2, phase 1b) */
+/** An acceptor promises not to vote at any ballot below `ballot`. (Paxos Made Simple §2.2, phase 1b) */
 export interface PromiseEvent extends TraceEvent {
   readonly event: 'promise';
   readonly ballot: Ballot;
 }
 
-/** It votes at `ballot` for consecutive slots, which is a promise too. (Paxos Made Simple §2.2, phase 2b) */
+/** An acceptor votes at `ballot` for consecutive slots, which also promises the ballot. (Paxos Made Simple §2.2, phase 2b) */
 export interface VoteEvent extends TraceEvent {
   readonly event: 'vote';
   readonly ballot: Step;
@@ -145,32 +152,39 @@ export interface VoteEvent extends TraceEvent {
   readonly entries: readonly Entry[];
 }
 
-/** It has forgotten what it voted for below `below`. (Paxos Made Moderately Complex §4.2) */
+/** An acceptor has discarded its votes for the slots below `below`. (Paxos Made Moderately Complex §4.2) */
 export interface TruncateEvent extends TraceEvent {
   readonly event: 'truncate';
   readonly below: number;
-  /** That of the leader who said so, and which it has promised; undefined where a new acceptor begins above what others have forgotten. */
+  /**
+   * The ballot of the leader that ordered the truncation, which the acceptor has promised. Undefined if a new acceptor starts above the
+   * slots that others have truncated.
+   */
   readonly ballot?: Ballot | undefined;
 }
 
-/** For some time it promises no ballot of another node than the leader of this one. (Gray and Cheriton, Leases) */
+/**
+ * An acceptor grants a lease to the leader of `ballot`: for some time, it promises no ballot of any other node. (Gray and Cheriton, Leases)
+ */
 export interface GrantLeaseEvent extends TraceEvent {
   readonly event: 'grantLease';
   readonly ballot: Ballot;
 }
 
-/** It has these data of another node on record from now on: no others may vote under that name. */
+/** An acceptor records the generation of another node. From now on, no other generation may vote under that node's name. */
 export interface RecordEvent extends TraceEvent {
   readonly event: 'record';
   readonly of: string;
   readonly generation: string;
 }
 
-// ── of a learner ─────────────────────────────────────────────────────────────────────────────────────────────────────
+// ── learner events ───────────────────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * It executes a slot. The batch has no effect if it is `repeated`, executed in an earlier slot already; `late`: after its deadline, or after a
- * later leader had begun; or `refused`, as when its session is gone. (Paxos Made Moderately Complex §2.1, "perform")
+ * A learner executes a slot. (Paxos Made Moderately Complex §2.1, "perform") The batch has no effect if it is:
+ * - `repeated`: already executed in an earlier slot;
+ * - `late`: past its deadline, or ordered after a later leader took over;
+ * - `refused`: for example, because its session no longer exists.
  */
 export interface ApplyEvent extends TraceEvent {
   readonly event: 'apply';
@@ -181,29 +195,32 @@ export interface ApplyEvent extends TraceEvent {
   readonly refused?: boolean;
 }
 
-/** It begins to write a snapshot of everything below `next`. (Ongaro, Consensus: Bridging Theory and Practice, §5.1) */
+/** A learner starts writing a snapshot of all slots below `next`. (Ongaro, Consensus: Bridging Theory and Practice, §5.1) */
 export interface SnapshotEvent extends TraceEvent {
   readonly event: 'snapshot';
   readonly next: number;
 }
 
-/** The snapshot of everything below `next` is durable: it was written, or found when this life began, which then begins with this `state`. */
+/**
+ * A snapshot of all slots below `next` is durable. It was either just written, or recovered at startup, in which case `state` is the
+ * initial state of this incarnation.
+ */
 export interface SnapshottedEvent extends TraceEvent {
   readonly event: 'snapshotted';
   readonly next: number;
   readonly state?: Remembered;
 }
 
-/** It replaces its state by another learner's snapshot of everything below `next`. (Ongaro, §5.3) */
+/** A learner replaces its state with another learner's snapshot of all slots below `next`. (Ongaro, §5.3) */
 export interface InstallEvent extends TraceEvent {
   readonly event: 'install';
   readonly next: number;
   readonly state?: Remembered;
 }
 
-// ── of a proposer ────────────────────────────────────────────────────────────────────────────────────────────────────
+// ── proposer events ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** It makes a batch of its clients' commands, and sends it until the outcome is known; `seq` 0 opens a session. (Ongaro, §6.3) */
+/** A proposer batches its clients' commands, and resends the batch until the outcome is known. `seq` 0 opens a session. (Ongaro, §6.3) */
 export interface RequestEvent extends TraceEvent {
   readonly event: 'request';
   readonly session: number;
@@ -212,8 +229,9 @@ export interface RequestEvent extends TraceEvent {
 }
 
 /**
- * It sends the commands of a batch or, once their `deadline` on its clock has passed, the question what has become of them. They may be proposed under
- * `ballot` alone, until its leader has led for `until` ms; without these, log time decides. Samples leave it out. (`RULES.md` §4.6)
+ * A proposer sends a batch or, once `deadline` has passed on its clock, asks for the batch's outcome. The commands may be proposed only
+ * under `ballot`, and only until its leader has led for `until` ms; without these fields, log time decides. Sampled traces omit this event.
+ * (`RULES.md` §4.6)
  */
 export interface SendEvent extends TraceEvent {
   readonly event: 'send batch' | 'ask outcome';
@@ -224,32 +242,37 @@ export interface SendEvent extends TraceEvent {
   readonly until?: number | undefined;
 }
 
-/** It tells the callers of a batch that their commands never happened, and never will: a copy came too late. */
+/**
+ * A proposer reports to a batch's callers that their commands were not executed and never will be, because a copy of the batch arrived too
+ * late.
+ */
 export interface NeverEvent extends TraceEvent {
   readonly event: 'never happened';
   readonly session: number;
   readonly seq: number;
 }
 
-/** It learns that its session was evicted. (Ongaro, §6.3) */
+/** A proposer learns that its session was evicted. (Ongaro, §6.3) */
 export interface EvictedEvent extends TraceEvent {
   readonly event: 'evicted';
   readonly session: number;
 }
 
-// ── of any ───────────────────────────────────────────────────────────────────────────────────────────────────────────
+// ── events of any role ───────────────────────────────────────────────────────────────────────────────────────────────
 
-/** It ignores a message of this kind. */
+/** A role ignores a message of the kind `message`. */
 export interface IgnoreEvent extends TraceEvent {
   readonly event: 'ignore';
   readonly message: string;
   readonly reason: string;
 }
 
-/** Whether to trace what commands do at this number: a slot, say. */
+/** True if tracing is on and the sampler selects `number`, such as a slot. Used for per-command events. */
 export const tracesAt = ({ tracing, samples }: Pick<ActorContext, 'tracing' | 'samples'>, number: number): boolean =>
   tracing && (samples === undefined || samples(number));
 
-/** The same of entries from slot `first` on. What is no batch of commands is rare, and always traced. */
+/**
+ * True if the entries that start at slot `first` should be traced. Entries other than command batches are rare, so they bypass sampling.
+ */
 export const tracesEntries = (context: Pick<ActorContext, 'tracing' | 'samples'>, first: number, entries: readonly Entry[]): boolean =>
   tracesAt(context, first) || (context.tracing && entries.some(({ type }) => type !== EntryType.Batch));
