@@ -1,11 +1,11 @@
-/** By class, what `instanceof` goes by in all copies of this package; a class has it for itself, not for those that extend it. */
+/** Key of a class's brand, which `instanceof` compares across all installed copies of this package. Subclasses do not inherit the brand. */
 const KIND = Symbol.for('@synod/core/kind');
 
 type Class = abstract new (...given: never[]) => unknown;
 
 const kindOf = (made: unknown): unknown => (typeof made === 'function' && Object.hasOwn(made, KIND) ? Reflect.get(made, KIND) : undefined);
 
-/** Whether a class of this kind made the value, perhaps in another copy of this package. */
+/** True if `value` is an instance of a class with the brand `kind`, possibly from another copy of this package. */
 const isMadeBy = (kind: unknown, value: unknown): boolean => {
   for (let at: unknown = value; typeof at === 'object' && at !== null; at = Object.getPrototypeOf(at))
     if (Object.hasOwn(at, 'constructor') && kindOf(at.constructor) === kind) return true;
@@ -13,8 +13,8 @@ const isMadeBy = (kind: unknown, value: unknown): boolean => {
 };
 
 /**
- * A program may have this package twice: its own, and that of a library. Call it in the class: from then on `instanceof` knows also what the same class of
- * another copy has made. `kind`: a name that stays the same when programs are minified.
+ * Brands a class so that `instanceof` also recognizes instances from another copy of this package. A program may load two copies: its own,
+ * and a library's. Call this inside the class. `kind` is a name that survives minification.
  */
 export const knowCopies = (made: Class, kind: string): void => {
   Object.defineProperty(made, KIND, { value: kind });
@@ -28,7 +28,7 @@ export const knowCopies = (made: Class, kind: string): void => {
   });
 };
 
-/** What all copies of this package know of an object. */
+/** Returns a per-object metadata map that all loaded copies of this package share. */
 export const sharedByCopies = <Known>(name: string): WeakMap<object, Known> => {
   const key = Symbol.for(`@synod/core/${name}`);
   const all = globalThis as { [key: symbol]: WeakMap<object, Known> | undefined };

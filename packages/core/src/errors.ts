@@ -1,6 +1,6 @@
 import { knowCopies } from './copies.js';
 
-/** Every error that Synod throws on purpose. `code` is stable across versions; the message is for people. */
+/** Base class of every error that Synod throws deliberately. `code` is stable across versions; the message is human-readable. */
 export class SynodError extends Error {
   static {
     knowCopies(SynodError, 'SynodError');
@@ -17,7 +17,7 @@ export class SynodError extends Error {
   }
 }
 
-/** The parts do not make a deployment: one is missing, two overlap, or an option is out of bounds. Nothing was started. */
+/** The deployment is invalid: a part is missing, two parts conflict, or an option is out of range. Nothing was started. */
 export class ConfigurationError extends SynodError {
   static {
     knowCopies(ConfigurationError, 'ConfigurationError');
@@ -26,7 +26,7 @@ export class ConfigurationError extends SynodError {
   override readonly name = 'ConfigurationError';
 }
 
-/** Nothing happened and nothing will: the command was never handed to anyone who may still execute it. */
+/** The call had no effect and never will: the command was not passed to any node that could still execute it. */
 export class RefusedError extends SynodError {
   static {
     knowCopies(RefusedError, 'RefusedError');
@@ -35,7 +35,7 @@ export class RefusedError extends SynodError {
   override readonly name = 'RefusedError';
 }
 
-/** A bounded queue is full; try again later. Nothing happened. Code `OVERLOADED`. */
+/** Backpressure: a bounded queue is full, so the call had no effect. Try again later. The code is `OVERLOADED`. */
 export class OverloadedError extends RefusedError {
   static {
     knowCopies(OverloadedError, 'OverloadedError');
@@ -46,7 +46,7 @@ export class OverloadedError extends RefusedError {
   }
 }
 
-/** The node is stopping or has failed, and takes no further calls. */
+/** The node is stopping or has failed, and accepts no further calls. */
 export class StoppedError extends SynodError {
   static {
     knowCopies(StoppedError, 'StoppedError');
@@ -55,7 +55,7 @@ export class StoppedError extends SynodError {
   override readonly name = 'StoppedError';
 }
 
-/** The storage holds something that this node must not use, or could not make something durable. The node does not run. */
+/** The storage contains data that this node must not use, or failed to make a write durable. The node does not run. */
 export class StorageError extends SynodError {
   static {
     knowCopies(StorageError, 'StorageError');
@@ -64,5 +64,5 @@ export class StorageError extends SynodError {
   override readonly name = 'StorageError';
 }
 
-/** What was thrown, as an `Error`: anything can be thrown. */
+/** Converts any thrown value to an `Error`. */
 export const errorFrom = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)));

@@ -1,9 +1,10 @@
 /**
- * `@synod/core`: for programs that run a replicated deployment. Authors of transports, storages, protocols and tools find theirs in entries of
- * their own: `@synod/core/transport`, `/storage`, `/consensus`, `/tracing`, `/simulation`, `/testing` and more (see the package's README).
+ * `@synod/core`: the API for programs that run a replicated deployment. The APIs for authors of transports, storages, protocols and tools
+ * have their own entry points: `@synod/core/transport`, `/storage`, `/consensus`, `/tracing`, `/simulation`, `/testing` and more (see the
+ * package's README).
  */
 
-// ── Run a node: the parts of a deployment, and what a node tells.
+// ── Run a node: the parts of a deployment, and a node's status and events.
 
 export { consoleLogger, type Logger, silentLogger } from './actor/logger.js';
 export type { Meter } from './actor/meter.js';
@@ -56,7 +57,7 @@ export {
 } from './wiring/tokens.js';
 export { colocated, type Topology, topology } from './wiring/topology.js';
 
-// ── Describe what is replicated, and by which protocol.
+// ── Define the replicated state and its protocol.
 
 export type { MultiPaxosOptions, MultiPaxosSettings } from './consensus/multi-paxos/options.js';
 export { multiPaxos } from './consensus/multi-paxos/protocol.js';
@@ -99,7 +100,7 @@ export {
 export { Partitioned, type PartitionedClient, partitioned } from './wiring/partitioned.js';
 export type { NextReadableValue, ReadableValue } from './wiring/readable-value.js';
 
-// ── Add actors of your own.
+// ── Add your own actors.
 
 export type { Actor, ActorContext, NodeActorContext } from './actor/actor.js';
 export { ActorError } from './actor/actor-error.js';
@@ -110,7 +111,7 @@ export { react } from './actor/react.js';
 export { type ActorClient, AskError, type AskOptions, type SendOptions } from './node/user-actors/actor-client.js';
 export { type ActorEffect, type ActorOptions, ActorPart, actor } from './node/user-actors/actor-part.js';
 
-// ── Choose its quorums.
+// ── Choose a group's quorums.
 
 export type { QuorumSystem, Quorums } from './consensus/quorum.js';
 export { type Counts, counts } from './consensus/quorums/counts.js';
@@ -120,7 +121,7 @@ export { quorums } from './consensus/quorums/part.js';
 export { type Sets, sets } from './consensus/quorums/sets.js';
 export { type Weights, weighted } from './consensus/quorums/weighted.js';
 
-// ── Talk to it.
+// ── Call a group through its client.
 
 export type { Versioned } from './consensus/register/client/calls.js';
 export type { CallOptions, ChangeOptions, RegisterClient } from './consensus/register/client/client.js';

@@ -1,247 +1,247 @@
 /**
- * Names that `@synod/core` had before they had entries of their own. Programs written then still find them here; the next major version
- * deletes this file.
+ * Deprecated re-exports of names that have moved from `@synod/core` to their own entry points. They keep existing programs working; the
+ * next major version deletes this file.
  */
 
 export type {
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   ActorDecorator,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   Pulse,
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   RecoveredRole,
 } from './actor/actor.js';
 export {
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   AddressBook,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   formatAddress,
 } from './actor/address.js';
 export {
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   type AgentOptions,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   agent,
 } from './actor/agent.js';
 export {
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   Effects,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   type Notice,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   type TraceEvent,
 } from './actor/effect.js';
 export {
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   extended,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   type Role,
 } from './actor/react.js';
 export type {
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   TracedEvent,
 } from './actor/tracer.js';
 export {
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   fields,
 } from './consensus/index.js';
 export {
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   multiPaxosPhrases,
 } from './consensus/multi-paxos/messages/phrases.js';
 export {
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   registerPhrases,
 } from './consensus/register/phrases.js';
 export {
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   synodPhrases,
 } from './consensus/synod/phrases.js';
 export {
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   ByteReader,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   ByteWriter,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   MalformedError,
 } from './encoding/bytes.js';
 export {
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   crc32,
 } from './encoding/crc32.js';
 export type {
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   MessageCodec,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   WireMessages,
 } from './encoding/message-codec.js';
 export type {
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   DataCopy,
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   LeftData,
 } from './storage/data-copy.js';
 export type {
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   Disk,
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   DiskFile,
 } from './storage/disk.js';
 export type {
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   LogRecord,
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   Recovered,
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   Storage,
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   StorageCapabilities,
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   StorageIdentity,
 } from './storage/storage.js';
 export {
-  /** @deprecated It is in `@synod/core/text`. */
+  /** @deprecated Import it from `@synod/core/text` instead. */
   oneLine,
-  /** @deprecated It is in `@synod/core/text`. */
+  /** @deprecated Import it from `@synod/core/text` instead. */
   pemOfFile,
-  /** @deprecated It is in `@synod/core/text`. */
+  /** @deprecated Import it from `@synod/core/text` instead. */
   textOfFile,
 } from './text/index.js';
 export {
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   type Fields,
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   type Phrase,
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   type Phrasebook,
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   phrase,
 } from './tracing/phrases.js';
 export {
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   traceLine,
 } from './tracing/trace-line.js';
 export {
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   story,
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   Transcript,
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   type TranscriptOptions,
-  /** @deprecated It is in `@synod/core/tracing`. */
+  /** @deprecated Import it from `@synod/core/tracing` instead. */
   transcriptOf,
 } from './tracing/transcript.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   badAddress,
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   nobodyAnswers,
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   runsAlready,
 } from './transport/address-errors.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   certificatesOf,
 } from './transport/certificates.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   senderOf,
 } from './transport/frame.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   HostNames,
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   whyNoAddress,
 } from './transport/host-names.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   Lifetime,
 } from './transport/lifetime.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   checkLimits,
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   type LimitBounds,
 } from './transport/limits.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   underOwnName,
 } from './transport/option-names.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   Outlets,
 } from './transport/outlets.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   type Signal,
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   Signals,
 } from './transport/signals.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   Tally,
 } from './transport/tally.js';
 export type {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   Certificate,
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   Certificates,
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   Transport,
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   TransportCapabilities,
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   TransportStatus,
 } from './transport/transport.js';
 export type {
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   GivesState,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   StateFragment,
 } from './wiring/gives-state.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   isPlainName,
 } from './wiring/names.js';
 export {
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   type ClientPort,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   type Gauges,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   PROTOCOL,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   type Protocol,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   type RoleDefinition,
 } from './wiring/protocol.js';
 export type {
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   Extract,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   Purpose,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   Remains,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   Salvage,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   Salvaged,
 } from './wiring/salvage.js';
 export {
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   LIMITS,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   ONE_OF_MANY,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   QUORUMS_AT_FIRST,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   STATE_MACHINE,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   STATE_MACHINES,
-  /** @deprecated It is in `@synod/core/storage`. */
+  /** @deprecated Import it from `@synod/core/storage` instead. */
   STORAGE,
-  /** @deprecated It is in `@synod/core/consensus`. */
+  /** @deprecated Import it from `@synod/core/consensus` instead. */
   type StateMachines,
-  /** @deprecated It is in `@synod/core/transport`. */
+  /** @deprecated Import it from `@synod/core/transport` instead. */
   TRANSPORT,
 } from './wiring/tokens.js';
