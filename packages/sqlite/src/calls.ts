@@ -1,7 +1,7 @@
 import { type Codec, type CommandContext, msgpack, SynodError } from '@synod/core';
 import type { Statement } from './driver.js';
 
-/** What a function of `write` or `read` gets. Statements are prepared once, so prepare them where they are used. */
+/** The database handle that `write` and `read` functions receive. Prepared statements are cached, so prepare them where they are used. */
 export interface Db {
   prepare<Parameters extends unknown[] = unknown[], Row = unknown>(sql: string): Statement<Parameters, Row>;
 }
@@ -9,10 +9,10 @@ export interface Db {
 export type Write = (db: Db, argument: never, context: CommandContext) => unknown;
 export type Read = (db: Db, argument: never) => unknown;
 
-/** One version of a database: its tables, and what calls do. */
+/** One version of a database: its schema, and its named write and read functions. */
 export interface Rules {
   readonly version: number;
-  /** SQL that makes the tables, or changes those of the version before. */
+  /** SQL that creates the tables, or migrates the tables of the previous version. */
   readonly migrate: string;
   readonly write: Readonly<Record<string, Write>>;
   readonly read: Readonly<Record<string, Read>>;
@@ -23,10 +23,10 @@ export const NO_FUNCTIONS: readonly [Rules] = [{ version: 1, migrate: '', write:
 
 export type NamedCall = readonly [name: string, argument?: unknown];
 
-/** What a call came to: the same at every node. */
+/** The outcome of a call, which is the same on every node. */
 export type Reply = { readonly value: unknown } | { readonly refused: string; readonly code: string };
 
-/** A reply that is encoded already, since the database keeps it, too. */
+/** A reply that is already encoded, because the database also stores it. */
 export class EncodedReply {
   constructor(readonly bytes: Uint8Array) {}
 }
@@ -41,8 +41,8 @@ export const replyCodec: Codec<EncodedReply | Reply> = {
 };
 
 /**
- * A statement or a transaction failed, and has no effect. `code` is SQLite's, such as `SQLITE_CONSTRAINT_UNIQUE`. If the function of a named
- * write threw, it is the code of that error, or `THREW` if it has none.
+ * The error for a statement or transaction that failed and had no effect. `code` is SQLite's error code, such as
+ * `SQLITE_CONSTRAINT_UNIQUE`. If the function of a named write threw, it is the code of that error, or `THREW` if it has none.
  */
 export class TransactionError extends SynodError {
   override readonly name = 'TransactionError';

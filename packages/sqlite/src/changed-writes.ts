@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { digestText } from '@synod/core/consensus';
 import type { Rules } from './calls.js';
 
-/** How far, in log time, another node may have been ahead of this one at a crash. */
+/** Max log time in ms by which another node may have been ahead of this one at a crash. */
 const MAX_LAG_MS = 1000;
 
 type Digests = Readonly<Record<string, number>>;
@@ -12,25 +12,25 @@ const readDigests = (path: string): Digests | undefined => {
   try {
     return JSON.parse(readFileSync(path, 'utf8')) as Digests;
   } catch {
-    // The previous process stopped in order, or crashed before its first call.
+    // The previous process shut down cleanly, or crashed before its first call.
     return undefined;
   }
 };
 
 /**
- * After a crash, the log holds calls that another node has acknowledged and this one has not executed. If a changed function refuses them on
- * most nodes, the comparison of replicas stops the one node that has the rows. So a file keeps digests of the functions while a process runs,
- * and the next process stops instead of refusing such a call.
+ * Detects write functions that were changed across a crash. After a crash, the log holds calls that another node has acknowledged and this
+ * one has not executed. If a changed function refuses them on most nodes, divergence detection stops the one node that has the rows. A file
+ * therefore keeps digests of the functions while a process runs, and the next process stops instead of refusing such a call.
  */
 export class ChangedWrites {
   readonly #own: Digests;
   readonly #startedAt = Date.now();
   #previous: Digests | undefined;
-  /** The log time from which calls cannot be from before the crash. */
+  /** The log time from which calls cannot predate the crash. */
   #end: number | undefined;
   #isRecorded = false;
 
-  /** `acceptsChanges`: no call is in doubt, and the digests of the crashed process are replaced. */
+  /** With `acceptsChanges`, no call is in doubt, and the digests of the crashed process are replaced. */
   constructor(
     private readonly path: string,
     rules: readonly Rules[],
@@ -42,7 +42,10 @@ export class ChangedWrites {
     this.#own = Object.fromEntries(entries) as Digests;
   }
 
-  /** Call it before each call that the database does not have yet. True if its function has changed since a crash that the call may precede. */
+  /**
+   * Returns true if the call may predate a crash and its function has changed since. Must be called before each call that is not yet in the
+   * database.
+   */
   isInDoubt(version: number, name: string, time: number): boolean {
     if (this.#isRecorded) return false;
     if (this.#end === undefined && !this.acceptsChanges) this.#previous = readDigests(this.path);
@@ -55,7 +58,7 @@ export class ChangedWrites {
     return false;
   }
 
-  /** The database is closed, and has every call that was executed. */
+  /** Deletes the digest file after a clean close, when the database contains every executed call. */
   closed(): void {
     if ((this.#end !== undefined || this.acceptsChanges) && existsSync(this.path)) rmSync(this.path);
   }

@@ -2,18 +2,18 @@ import { type Codec, RefusedError } from '@synod/core';
 import { plainData } from '@synod/core/consensus';
 
 /*
- * Log format 8 changes how commands are executed: replicas checksum rows instead of statements, and limit recursion. All replicas must switch
- * at the same slot, and a state machine does not see the format. So clients prefix commands with a byte that begins no MessagePack value.
- * Under an older format every replica refuses such a command, and the client sends a named call again without the prefix.
+ * Log format 8 changes how commands are executed: replicas checksum rows instead of statements, and limit recursion. All replicas must
+ * switch at the same slot, but a state machine does not see the format. Clients therefore prefix commands with a byte that no MessagePack
+ * value starts with. Under an older format every replica refuses such a command, and the client resends a named call without the prefix.
  */
 
 const FORMAT_8_MARK = 0xc1;
-/** After a refusal, commands are sent without the prefix for this long. */
+/** Time in ms after a refusal during which named calls are sent without the prefix. */
 const UNMARKED_MS = 600_000;
 
 const firstOfMarkedBatch = new WeakSet<object>();
 
-/** True for the first command of a batch that only a log of format 8 can hold. */
+/** Returns true for the first command of a batch that only a log of format 8 can hold. */
 export const provesFormat8 = (command: object): boolean => firstOfMarkedBatch.has(command);
 
 const isMarked = (bytes: Uint8Array): boolean => bytes[0] === FORMAT_8_MARK;

@@ -28,19 +28,19 @@ const ownStatements = (db: Connection) => {
   };
 };
 
-/** A database that executes the calls of the log. Many of them share one transaction, each with a savepoint. */
+/** The SQLite database that executes the calls of the log. Many calls share one transaction, each with its own savepoint. */
 export class Database {
   readonly #db: Connection;
   readonly #own: ReturnType<typeof ownStatements>;
   readonly #pageBytes: number;
   #version: number;
-  /** Whether calls were answered that are not committed yet. */
+  /** True if a transaction is open, with calls that were answered but are not committed yet. */
   #hasBegun = false;
   #storedTurn: TurnState;
   #hasKeysOff = false;
   readonly #metadata: Metadata;
 
-  /** `schema`: makes the tables of a new one. Throws what SQLite throws. */
+  /** `schema` is the SQL that creates the tables of a new database. Rethrows SQLite's errors. */
   constructor(at: string | Uint8Array, schema: string, moment: () => Moment) {
     const db = connect(at);
     this.#db = db;
@@ -73,44 +73,49 @@ export class Database {
     }
   }
 
-  /** The SQL that was to make the tables is not that by which they were made. */
+  /** True if the database was created with different SQL from the given `schema`. */
   readonly isOfAnotherSchema: boolean;
 
   readonly progress: Progress;
 
   readonly runner: StatementRunner;
 
-  /** Undefined if it is in memory. */
+  /** The path of the database file, or undefined if the database is in memory. */
   readonly path: string | undefined;
 
-  /** Stored with the next commit. */
+  /** The current state of the write turn. It is stored with the next commit. */
   turn: TurnState;
 
-  /** 1 while a thread has the database to itself. That sets it to 0 again, and notifies. */
+  /**
+   * A lock flag that is 1 while the WAL checkpoint thread has exclusive use of the database. That thread resets it to 0 and notifies
+   * waiters.
+   */
   readonly lent = new Int32Array(new SharedArrayBuffer(4));
 
-  /** Why what was executed could not be written. Only the log has it now, so nothing more must be executed here. */
+  /**
+   * The error that prevented executed calls from being written. Only the log has these calls, so this database must execute nothing more.
+   */
   trouble: unknown;
 
   /** Called after each commit. */
   committed: () => void = () => {};
 
-  /** Called before it is closed. */
+  /** Called before the database is closed. */
   closing: () => void = () => {};
 
-  /** Called once it is closed. */
+  /** Called after the database is closed. */
   closed: () => void = () => {};
 
   get version(): number {
     return this.#version;
   }
 
-  /** The newest version that the log has switched to while its migration failed; 0 if there is none. */
+  /** The newest version that the log has switched to but whose migration failed, or 0 if there is none. */
   get failedVersion(): number {
     return this.#metadata.get<number>('failedVersion') ?? 0;
   }
 
-  /** Grows with every write and migration, once there is an entry of statements. */
+  /** A counter that increases with every write and migration, once the log has had an entry of SQL statements. */
   get base(): number {
     return this.turn.writes + this.#version;
   }
@@ -131,14 +136,17 @@ export class Database {
     this.runner.drafts.open(owner, areKeysOff);
   }
 
-  /** SQLite changes that setting only between transactions. So this commits: call it before the first command of a slot. */
+  /**
+   * Disables foreign key checks until the next commit. SQLite changes that setting only between transactions, so this commits first. Call
+   * it before the first command of a slot.
+   */
   turnKeysOff(): void {
     this.commit();
     this.#db.pragma('foreign_keys = OFF');
     this.#hasKeysOff = true;
   }
 
-  /** Commits, so call it before the first command of a slot. After a crash it may run again, which changes nothing. */
+  /** Runs VACUUM. This commits first, so call it before the first command of a slot. It may run again after a crash, which is harmless. */
   vacuum(): void {
     this.commit();
     this.#takeBack();
@@ -159,7 +167,7 @@ export class Database {
     }
   }
 
-  /** Runs a read of the user. */
+  /** Runs one of the application's read functions. */
   read<T>(run: (db: Db) => T): T {
     this.#check();
     try {
@@ -170,8 +178,8 @@ export class Database {
   }
 
   /**
-   * Throws the trouble, if there is any. With a full disk SQLite may take back the open transaction, even for a read that only needed room in the cache. Callers
-   * were told that it stands, and what comes next would be committed without it.
+   * Throws `trouble`, if it is set. On a full disk SQLite may roll back the open transaction, even during a read that only needed cache
+   * space. Its calls were already acknowledged, and later calls would be committed without them.
    */
   #check(): void {
     try {
@@ -184,12 +192,18 @@ export class Database {
     if (this.trouble !== undefined) throw this.trouble;
   }
 
-  /** The same where the same was written; empty while calls come again, and the database is ahead of them. */
+  /**
+   * A digest that is equal on replicas that made the same writes. Empty during log replay, while the database is ahead of the replayed
+   * calls.
+   */
   get digest(): string {
     return this.progress.isAhead ? '' : this.runner.digest.toString(16);
   }
 
-  /** Executes one call of a slot. If `run` throws, nothing of it stays, and `thrown` gives the result. Throws `trouble`, even if `run` has caught that. */
+  /**
+   * Executes one call of a slot. If `run` throws, its changes are rolled back and `thrown` provides the result. Throws `trouble`, even if
+   * `run` caught it.
+   */
   call(slot: number, run: (db: Db) => Uint8Array, thrown: (error: unknown) => Uint8Array): Uint8Array {
     this.#check();
     try {
@@ -246,13 +260,13 @@ export class Database {
     }
   }
 
-  /** Goes to the version that begins at this slot. If `sql` throws, all stays as it was. */
+  /** Migrates to the version that starts at this slot. If `sql` fails, the database is unchanged. */
   migrate(sql: string, version: number, slot: number): void {
     let digest = 0;
     this.#changeTables([sql], () => {
       digest = extendDigest(this.runner.digest, shapeOf(this.#db));
       this.#db.prepare('UPDATE _synod SET version = ?').run(version);
-      // So it is known to be ahead, if the log before that slot comes again.
+      // Record the progress, so that the database is known to be ahead if the log before this slot is replayed.
       this.progress.write(slot + 1, digest);
       return 'COMMIT';
     });
@@ -274,7 +288,9 @@ export class Database {
     this.commit();
   }
 
-  /** Throws what these migrations throw, and leaves all as it was. Either all of them turn foreign keys off, or none. */
+  /**
+   * Dry-runs migrations: throws their errors, and leaves the database unchanged. Either all of them must turn foreign keys off, or none.
+   */
   tryOut(sql: readonly string[]): void {
     this.#changeTables(sql, () => 'ROLLBACK');
   }
@@ -286,7 +302,7 @@ export class Database {
     this.runner.changingTables(sql.join(), () => changeTables(this.#db, sql, 'migrate', end));
   }
 
-  /** Commits, and writes no more until a thread has given it back. */
+  /** Commits and lends the database to the WAL checkpoint thread. Writes block until that thread returns it. */
   lend(): void {
     this.commit();
     Atomics.store(this.lent, 0, 1);
@@ -296,24 +312,27 @@ export class Database {
     return Atomics.load(this.lent, 0) === 1;
   }
 
-  /** Blocks. */
+  /** Blocks until the WAL checkpoint thread has returned the database. */
   #takeBack(): void {
     Atomics.wait(this.lent, 0, 1);
   }
 
-  /** Whether SQLite itself moves pages from the WAL to the file, at some commits. */
+  /** Enables or disables SQLite's automatic WAL checkpoints, which run at some commits. */
   set movesWal(does: boolean) {
     this.#db.pragma(`wal_autocheckpoint = ${does ? 1000 : 0}`);
   }
 
-  /** For a node that gets it as it is: commits, and says which calls are still to come again. Nobody writes until the next call. */
+  /**
+   * Prepares the database to be copied to another node: commits, and records which calls are still to be replayed. Nothing is written until
+   * the next call.
+   */
   settle(): void {
     this.commit();
     this.#takeBack();
     this.progress.writeReached();
   }
 
-  /** Of one in memory. */
+  /** Returns the bytes of an in-memory database. */
   serialized(): Uint8Array {
     this.settle();
     return this.#db.serialize();
@@ -326,7 +345,7 @@ export class Database {
     this.closed();
   }
 
-  /** Rolls back the calls that are not committed yet, and refuses further ones. */
+  /** Rolls back the uncommitted calls, and refuses further ones. */
   discard(): void {
     this.#giveUp(new Error('the last writes were discarded, because the node stops'));
   }

@@ -2,7 +2,7 @@ import { digestBytes, digestText, extendDigest } from '@synod/core/consensus';
 
 const PLACE = new DataView(new ArrayBuffer(8));
 
-/** Of values that are bound, or of rows. */
+/** Returns the digest of bound parameter values, or of result rows. */
 export const digestOf = (value: unknown): number => {
   if (typeof value === 'string') return digestText(value);
   if (typeof value === 'number') {
@@ -14,7 +14,7 @@ export const digestOf = (value: unknown): number => {
   return Object.values(value).reduce((digest: number, part) => extendDigest(digest, digestOf(part)), 0);
 };
 
-/** The digest of a write before log format 8: of the statement's text, its values and its result. */
+/** Returns the digest of a write before log format 8, which covers the statement's text, its parameter values and its result. */
 export const statementDigest = (text: number, values: readonly unknown[], how: 'run' | 'rows', result: unknown): number => {
   const run = result as { readonly changes: number; readonly lastInsertRowid: number | bigint };
   const outcome = how === 'run' ? extendDigest(run.changes, Number(run.lastInsertRowid)) : digestOf(result);

@@ -11,27 +11,30 @@ import { isOlderThanWal, WalBase } from './wal-base.js';
 import { WalMover } from './wal-mover.js';
 
 const NAME = /^(\d+)\.sqlite/;
-/** Codes of SQLite that tell of the file. Others, such as of a full disk, are no reason to give it up. */
+/** SQLite error codes that indicate a corrupt file. Other errors, such as a full disk, are no reason to abandon the file. */
 const DAMAGED = /^SQLITE_(CORRUPT|NOTADB)/;
 
 /**
- * Databases in files of one directory, of which one is in use. A state that comes from another node gets a new file, and the old one stays until a checkpoint names
- * the new one: until then a crash leads back to it.
+ * Manages the numbered database files in one directory, of which one is in use. A snapshot from another node goes into a new file. The old
+ * file stays until a checkpoint refers to the new one, because until then crash recovery returns to it.
  */
 export class Directory implements Place {
-  /** The file in use, or that the log names; 0 if there is none yet. */
+  /** The number of the file that is in use or that the log refers to, or 0 if there is none yet. */
   #number = 0;
   readonly #files = new WeakMap<Database, OpenFile>();
-  /** What comes from another node. */
+  /** The file that is being received from another node. */
   #coming: NewFile | undefined;
-  /** What the last checkpoint names. */
+  /** The file number and the log position in the last checkpoint. */
   #named = { number: 0, next: 0 };
-  /** Of all checkpoints. It begins at once, since the file may be closed soon, for one of another node. */
+  /**
+   * Resolves when the files of all checkpoints are synced. Each sync starts immediately, since the file may soon be closed and replaced by
+   * another node's snapshot.
+   */
   #synced = Promise.resolve();
-  /** Those that somebody reads. */
+  /** The page streams that are currently being read. */
   readonly #pages = new Set<Pages>();
 
-  /** `tell`: an operator. */
+  /** `tell` logs a warning for the operator. */
   constructor(
     private readonly path: string,
     private readonly tell: (message: string) => void = () => {},
@@ -40,7 +43,7 @@ export class Directory implements Place {
   readonly onDisk = {
     checkpoint: (db: Database): Uint8Array => {
       db.commit();
-      // The log is truncated up to this checkpoint.
+      // Check that the file is still in place, because the log will be truncated up to this checkpoint.
       (this.#files.get(db) as OpenFile).checkLinked();
       this.#named = { number: this.#number, next: db.progress.reached };
       this.#synced = Promise.all([this.#synced, (this.#files.get(db) as OpenFile).sync()]).then(() => {});
@@ -54,7 +57,7 @@ export class Directory implements Place {
       try {
         this.#remove((other) => other < number);
       } catch {
-        // On Windows, a thread may not have closed it yet. It goes after a later checkpoint.
+        // On Windows, a thread may not have closed the file yet. It is then deleted after a later checkpoint.
       }
     },
     close: (): void => {
@@ -62,7 +65,10 @@ export class Directory implements Place {
     },
   };
 
-  /** A database that lies there may be all that is left. One that the log names stays until a checkpoint names another; others are set aside. */
+  /**
+   * Creates a new database. An existing file may be the last copy of the data: one that the log refers to stays until a checkpoint refers
+   * to another, and others are moved aside.
+   */
   begin(...how: Opening): Database {
     mkdirSync(this.path, { recursive: true });
     this.#remove((_, name) => name.endsWith(UNFINISHED));
@@ -100,7 +106,7 @@ export class Directory implements Place {
             checkpoint = text.slice(CHECKPOINT.length);
             return;
           }
-          // What came before it was given up.
+          // Any earlier transfer was abandoned.
           this.#coming?.remove();
           file = this.#coming = new NewFile(this.#nameOf(number));
         }
@@ -118,7 +124,8 @@ export class Directory implements Place {
 
   #find(checkpoint: string, how: Opening): Database {
     const [number = 0, least = 0, version = 1] = checkpoint.split(' ').map(Number);
-    // No other file gets its name: if it were put back, SQLite would apply the WAL of the other one to it.
+    // Reserve the number even if the file is missing. If the name were reused and the file put back, SQLite would apply the other file's
+    // WAL to it.
     this.#number = number;
     const path = this.#nameOf(number);
     if (!existsSync(path)) throw lost(path, 'is missing');
@@ -139,7 +146,7 @@ export class Directory implements Place {
     const { next, knows } = db.progress;
     db.progress.come = least;
     if (next >= least && knows <= least && db.version >= version) {
-      // What another node had sent when this one ended is of no use any more.
+      // Delete newer files, which come from a transfer that was interrupted when this node stopped.
       this.#remove((other) => other > number);
       return db;
     }
@@ -151,7 +158,7 @@ export class Directory implements Place {
     );
   }
 
-  /** `written`: the file, if it came from another node. */
+  /** Opens the database file with this number. `written` is set if the file was received from another node. */
   #open(number: number, how: Opening, written?: NewFile): Database {
     const path = this.#nameOf(number);
     const db = new Database(path, ...how);
@@ -191,7 +198,7 @@ export class Directory implements Place {
   }
 }
 
-/** Whether no call has been executed in it, for certain. Throws if there is no driver. */
+/** Returns true only if it is certain that the database has executed no call. Throws if there is no driver. */
 const isUnused = (path: string): boolean => {
   const db = connect(path, { readonly: true });
   try {
@@ -203,13 +210,16 @@ const isUnused = (path: string): boolean => {
   }
 };
 
-/** To free the room of a large file takes long. That happens when its last descriptor is closed, so a thread does it. */
+/**
+ * Deletes a file without blocking. Freeing a large file's space is slow and happens when its last descriptor is closed, so that descriptor
+ * is closed on another thread.
+ */
 const removeFile = (path: string): void => {
   let file: number | undefined;
   try {
     file = openSync(path, 'r');
   } catch {
-    // SQLite may just have removed it.
+    // SQLite may just have removed the file.
   }
   try {
     rmSync(path, { force: true });

@@ -1,14 +1,14 @@
 import type { Connection, Statement } from './driver.js';
 
-/** What the savepoints need of their database. */
+/** The part of the database's interface that `DraftSavepoints` needs. */
 interface Host {
   readonly schemaEpoch: number;
   deferKeys(isOn: boolean): void;
-  /** Schema changes were rolled back. */
+  /** Called after schema changes were rolled back. */
   schemaRolledBack(): void;
 }
 
-/** The savepoints around changes that are only tried: one for the draft, and one for its open transaction. */
+/** The savepoints around tentative changes: one for the draft, and one for the draft's open transaction. */
 export class DraftSavepoints {
   readonly #statements: Readonly<Record<'open' | 'undoAll' | 'releaseAll' | 'rollback' | 'mark' | 'undo' | 'release', Statement>>;
   #open: { readonly owner: object; readonly isNested: boolean; readonly areKeysOff: boolean; readonly schemaEpoch: number } | undefined;
@@ -37,14 +37,14 @@ export class DraftSavepoints {
     return this.#open?.owner === owner && this.db.inTransaction;
   }
 
-  /** With `areKeysOff`, no transaction may be open. */
+  /** Opens a draft. With `areKeysOff`, no transaction may be open. */
   open(owner: object, areKeysOff: boolean): void {
     if (areKeysOff) this.db.pragma('foreign_keys = OFF');
     this.#open = { owner, isNested: this.db.inTransaction, areKeysOff, schemaEpoch: this.host.schemaEpoch };
     this.#statements.open.run();
   }
 
-  /** A transaction of the draft begins. */
+  /** Sets the savepoint at which a transaction of the draft starts. */
   mark(): void {
     this.#statements.mark.run();
     this.#markedEpoch = this.host.schemaEpoch;
@@ -54,7 +54,7 @@ export class DraftSavepoints {
     this.#statements.release.run();
   }
 
-  /** Rolls back to the mark. False if that draft is not open. */
+  /** Rolls back to the savepoint set by `mark`. Returns false if the draft of `owner` is not open. */
   undo(owner: object): boolean {
     if (!this.isOpenFor(owner)) return false;
     this.#statements.undo.run();

@@ -4,7 +4,7 @@ import type { SqlResult } from '../statements/values.js';
 /** The statement with which Drizzle's migrator ends each migration. Its second argument identifies the migration. */
 const RECORD_MIGRATION = /^INSERT INTO (".+") \("hash", "created_at"\) VALUES\(\?, \?\)$/;
 
-/** Rows of libSQL are objects that can also be read as arrays. */
+/** Converts a result into a libSQL result set, whose rows are objects that can also be read as arrays. */
 const resultSet = ({ columns, rows, values, rowsAffected, lastInsertRowid }: SqlResult) => ({
   columns,
   rows: rows.map((row, r) => {
@@ -21,7 +21,10 @@ const executeOn =
   async ({ sql, args }: SqlStatement) =>
     resultSet(await target.execute(sql, args));
 
-/** Drizzle selects the pending migrations before its transaction, so another node may have applied some of them since. */
+/**
+ * Runs migrations, skipping any that are already applied. Drizzle selects the pending migrations before its transaction, so another node
+ * may have applied some of them since.
+ */
 const migrateOnce = async (tx: SqlTransaction, statements: readonly SqlStatement[]) => {
   const results: ReturnType<typeof resultSet>[] = [];
   let first = 0;
@@ -37,8 +40,8 @@ const migrateOnce = async (tx: SqlTransaction, statements: readonly SqlStatement
 };
 
 /**
- * The database as the client that `drizzle-orm/libsql` takes: `drizzle(drizzleClient(node.of(shop)))`. It has only the methods that Drizzle
- * calls. `timeout`: the ms that all pending migrations may take together, 60,000 by default.
+ * Adapts the database to the client interface that `drizzle-orm/libsql` takes: `drizzle(drizzleClient(node.of(shop)))`. It has only the
+ * methods that Drizzle calls. `timeout` is the max total time in ms for all pending migrations, 60,000 by default.
  */
 export const drizzleClient = <Client = never>(db: SqlClient, migrations: { readonly timeout?: number } = {}): Client =>
   ({

@@ -25,7 +25,7 @@ export interface KyselyModule<Adapter, Compiler, Tables> {
   readonly SqliteIntrospector: new (db: never) => Tables;
 }
 
-/** Connections are free: each is only the place of one transaction. */
+/** A Kysely connection. It costs nothing, because it only holds the current transaction. */
 class Connection {
   tx: ManualSqlTransaction | undefined;
 
@@ -36,14 +36,14 @@ class Connection {
     return { rows, numAffectedRows: BigInt(rowsAffected), ...(lastInsertRowid !== undefined && { insertId: BigInt(lastInsertRowid) }) };
   }
 
-  /** All rows are read at once. */
+  /** Yields a single result, because all rows are read at once. */
   async *streamQuery<Row>(query: CompiledQuery): AsyncIterableIterator<QueryResult<Row>> {
     yield await this.executeQuery<Row>(query);
   }
 
   async end(how: 'commit' | 'rollback'): Promise<void> {
     const { tx } = this;
-    // Kysely rolls back after a commit has failed.
+    // Clear the transaction first, because Kysely calls rollback after a failed commit.
     this.tx = undefined;
     await tx?.[how]();
   }
@@ -71,8 +71,8 @@ const driverOf = (db: SqlClient, options: SqlTransactionOptions) => ({
 });
 
 /**
- * The database as a dialect: `new Kysely({ dialect: kyselyDialect(kysely, node.of(shop)) })`. `options` apply to each of its transactions:
- * give the dialect of a `Migrator` `{ foreignKeys: false }`.
+ * Adapts the database to a Kysely dialect: `new Kysely({ dialect: kyselyDialect(kysely, node.of(shop)) })`. `options` apply to each of its
+ * transactions. Pass `{ foreignKeys: false }` for the dialect of a `Migrator`.
  */
 export const kyselyDialect = <Adapter extends object, Compiler, Tables extends Introspector>(
   { SqliteAdapter, SqliteQueryCompiler, SqliteIntrospector }: KyselyModule<Adapter, Compiler, Tables>,
