@@ -1,22 +1,22 @@
 import { ConfigurationError, type Topology } from '@synod/core';
 import { type ActorContext, type Address, type QuorumSystem, type Quorums, quorumsOf } from '@synod/core/consensus';
 
-/** The acceptors of the group, in an order that is the same on all of them. */
+/** The acceptors of the group, in the same order on every node, and the quorum sizes. */
 export interface Placement {
   readonly members: readonly string[];
   readonly majority: number;
-  /** So many must answer alike, where the network orders the commands. */
+  /** Fast quorum size: the number of matching replies required while the network orders the commands. */
   readonly fast: number;
   readonly quorum: QuorumSystem;
 }
 
-/** How many of so many acceptors must answer alike. */
+/** Returns the majority and fast quorum sizes for the given number of acceptors. */
 export const needed = (acceptors: number): Pick<Placement, 'majority' | 'fast'> => ({
   majority: Math.floor(acceptors / 2) + 1,
   fast: Math.ceil((3 * acceptors) / 4),
 });
 
-/** Throws `ConfigurationError` (`BAD_QUORUMS`). */
+/** Derives the placement from a topology. Throws `ConfigurationError` (`BAD_QUORUMS`) if a custom quorum rule is given. */
 export const placementOf = (topology: Pick<Topology, 'playing'>, rule?: Quorums): Placement => {
   if (rule !== undefined)
     throw new ConfigurationError(
@@ -27,21 +27,21 @@ export const placementOf = (topology: Pick<Topology, 'playing'>, rule?: Quorums)
   return { members, ...needed(members.length), quorum: quorumsOf(members) };
 };
 
-/** Throws `ConfigurationError` (`MISSING_ROLE`). */
+/** Checks that there is a proposer and an acceptor. Throws `ConfigurationError` (`MISSING_ROLE`). */
 export const checkRoles = (topology: Pick<Topology, 'playing'>): void => {
   for (const role of ['proposer', 'acceptor'])
     if (topology.playing(role).length === 0) throw new ConfigurationError('MISSING_ROLE', `no node of the topology plays the role ${role}`);
 };
 
-/** Views are led in turn. */
+/** Returns the leader of a view. Leadership rotates round-robin. */
 export const leaderOf = ({ members }: Placement, view: number): string => members[view % members.length] as string;
 
-/** The next view above `seen` that this node leads. */
+/** Returns the lowest view above `seen` that `node` leads. */
 export const nextViewOf = ({ members }: Placement, node: string, seen: number): number => {
   const above = seen + 1;
   return above + ((members.indexOf(node) - (above % members.length) + members.length) % members.length);
 };
 
-/** All acceptors but that of this node. */
+/** Returns the addresses of all acceptors except this node's. */
 export const othersOf = ({ members }: Placement, context: Pick<ActorContext, 'self' | 'address'>): readonly Address[] =>
   members.filter((node) => node !== context.self.node).map((node) => context.address('acceptor', node));

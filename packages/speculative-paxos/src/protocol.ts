@@ -18,8 +18,10 @@ import { acceptorWire, laterWire, proposerWire } from './wire.js';
 
 /**
  * Speculative Paxos (Ports, Li, Liu, Sharma and Krishnamurthy, Designing Distributed Systems Using Approximate Synchrony in Data Center
- * Networks): a state machine on several nodes, which execute each command as soon as it comes, and take it back if it came to them in another
- * order than to most. Its state must be able to go back: by `snapshot` and `restore`. Throws `ConfigurationError` (`BAD_OPTION`).
+ * Networks): state machine replication in which each node executes a command as soon as it arrives, and rolls it back if most nodes
+ * received the commands in a different order.
+ *
+ * The state machine must support rollback through `snapshot` and `restore`. Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export const speculativePaxos = <Command, Result, Query, Answer>(
   machine: StateMachinePart<Command, Result, Query, Answer>,
@@ -64,7 +66,7 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
         validate: checkRoles,
         fingerprint: () => `speculative ${quorum.fingerprint}`,
         client(port: ClientPort) {
-          // What a replica has now may be taken back: every query waits until its place in the log is chosen.
+          // A replica's current state may be rolled back, so every query waits until its position in the log is chosen.
           const client = new CallClient(port, codecsOf(replicated), {
             validate: checkOf(port, replicated),
             commandBytes,
@@ -78,7 +80,7 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
           return client;
         },
         status: ({ proposer, acceptor: { silence, saving: _, saveProgress: __, ...acceptor } = {} }) => {
-          // Each view has its leader, also one that can choose nothing.
+          // Every view has a leader, even one that cannot choose anything, so hide the leader while the group is unavailable.
           const obstacle = acceptor.obstacle ?? silence;
           return { ...proposer, ...acceptor, ...(obstacle !== undefined && { obstacle, leader: undefined }) };
         },

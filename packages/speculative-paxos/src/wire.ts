@@ -38,7 +38,10 @@ import {
 const log = { first: fields.index, before: fields.index, commands: commandsField };
 const order = fields.oneOf(...ORDERS);
 
-/** What each role takes from other nodes; the order is the wire format. Other messages never leave a node. */
+/**
+ * Codecs for the messages that each role accepts from other nodes. Their order is part of the wire format. Other messages never leave a
+ * node.
+ */
 export const acceptorWire: WireMessages<
   | Request
   | Deliver
@@ -96,7 +99,9 @@ export const proposerWire: WireMessages<Greeted | Executed> = {
   }),
 };
 
-/** Kinds that nodes of older versions do not know. Only ever append, with a number that no release has: `fields.since(7, …)`. */
+/**
+ * Message kinds that older versions do not know. Only ever append, with a version number that no release has used: `fields.since(7, …)`.
+ */
 export const laterWire = {
   acceptor: { probe: fields.message<Probe>('probe', { number: fields.index }), ...supportedFormatWire } satisfies WireMessages<
     Probe | SupportedFormat

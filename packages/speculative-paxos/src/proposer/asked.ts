@@ -2,18 +2,18 @@ import type { Command } from '../command.js';
 import type { Executed } from '../messages.js';
 import type { Placement } from '../placement.js';
 
-/** A command without an outcome, and who has answered. */
+/** A command in flight, and the replies received for it. */
 export class Asked {
-  /** Who answered, by what they said: the same view, slot and log. */
+  /** The acceptors that have replied, grouped by the view, slot and log hash that they reported. */
   readonly #answers = new Map<string, Set<string>>();
-  /** How often it was sent. */
+  /** Number of times that the command has been sent. */
   sent = 0;
-  /** ms. */
+  /** Time of the last send, in ms. */
   sentAt = 0;
 
   constructor(readonly command: Command) {}
 
-  /** Who has said the same by now, if they are enough. */
+  /** Records a reply. Returns the acceptors with matching replies if they form the required quorum. */
   answered({ view, slot, hash, needs }: Executed, node: string, { majority, fast }: Placement): readonly string[] | undefined {
     if (needs === 'nobody else') return [node];
     const key = `${view} ${slot} ${hash}`;

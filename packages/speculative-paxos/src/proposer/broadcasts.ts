@@ -1,49 +1,51 @@
 import type { ActorContext, Address, Effects } from '@synod/core/consensus';
 import type { Heard, SpeculativeMessage } from '../messages.js';
 
-/** How many times longer than for an answer it waits until it asks again. */
+/** The probe interval, as a multiple of the reply timeout. */
 const EVERY = 5;
 
 /**
- * Knows whether all acceptors hear what this proposer sends to all at once: a broker then orders the commands. It asks them again and again,
- * since any of them may lose its way to the broker, or be of an older version when it comes back.
+ * Probes whether all acceptors receive this proposer's broadcasts, in which case a broker can order the commands. It probes periodically,
+ * since an acceptor may lose its connection to the broker, or restart with an older version.
  */
 export class Broadcasts {
   readonly #everywhere: Address | undefined;
-  /** Of the last probe. */
+  /** Sequence number of the last probe. */
   #number = 0;
   #askedAt = Number.NEGATIVE_INFINITY;
   readonly #heardBy = new Set<string>();
   #areHeard = false;
 
-  /** `patience`: ms for an answer. */
+  /** `patience` is the reply timeout in ms. */
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'everywhere'>,
     private readonly effects: Effects<SpeculativeMessage>,
     private readonly members: readonly string[],
     private readonly patience: number,
   ) {
-    // Alone it needs nobody to order its commands.
+    // A single member needs no broker to order its commands.
     if (members.length > 1) this.#everywhere = context.everywhere?.('acceptor');
   }
 
-  /** Of all acceptors at once; undefined unless each of them hears what is sent there. */
+  /** The broadcast address of the acceptors, or undefined unless every acceptor receives broadcasts. */
   get address(): Address | undefined {
     if (!this.#isAnswered && this.#age >= this.patience) this.#areHeard = false;
     return this.#areHeard ? this.#everywhere : undefined;
   }
 
-  /** Whether the first answers are still under way. Commands wait for them: two ways at once would be two orders. */
+  /**
+   * True while replies to the first probe are pending. Commands wait for them, because using two routes at once would produce two orders.
+   */
   get isUnclear(): boolean {
     return this.#number === 1 && !this.#isAnswered && this.#age < this.patience;
   }
 
-  /** Call it while there are commands. */
+  /** Sends a probe if one is due. Call this while there are commands to send. */
   probe(): void {
     if (this.#age >= EVERY * this.patience) this.#ask();
   }
 
-  /** A command had no outcome in time. */
+  /** Probes again because a command timed out, unless the last probe is still unanswered. */
   doubt(): void {
     if (this.#isAnswered) this.#ask();
   }
@@ -56,7 +58,7 @@ export class Broadcasts {
 
   #ask(): void {
     if (this.#everywhere === undefined) return;
-    // Who sent commands there goes on until it is too late for an answer.
+    // If broadcasts are in use, keep using them until this probe times out.
     this.#areHeard = this.address !== undefined;
     this.#heardBy.clear();
     this.#askedAt = this.context.now();
@@ -67,7 +69,7 @@ export class Broadcasts {
     return this.#heardBy.size === this.members.length;
   }
 
-  /** ms since the last probe. */
+  /** Time in ms since the last probe. */
   get #age(): number {
     return this.context.now() - this.#askedAt;
   }

@@ -1,27 +1,27 @@
 import { type ActorContext, lowerMedian } from '@synod/core/consensus';
 
 interface Told {
-  /** ms since 1970. */
+  /** The member's wall clock reading, in ms since 1970. */
   readonly time: number;
-  /** When that came, by the monotonic clock of this node. */
+  /** The time at which the reading arrived, on this node's monotonic clock. */
   readonly at: number;
 }
 
 /**
- * The time that commands get: the lower median of the members' clocks. The time of a state machine never goes back, so one clock that is ahead would
- * otherwise move it for all, and for good.
+ * Provides the timestamps of commands: the lower median of the members' clocks, which tolerates clock skew. A state machine's time never
+ * goes back, so a single fast clock would otherwise advance it permanently for all nodes.
  */
 export class MembersTime {
   readonly #told = new Map<string, Told>();
   readonly #answered = new Set<string>();
 
-  /** `majority`: of the members. */
+  /** `majority` is the size of a majority of the members. */
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'wallClock'>,
     private readonly majority: number,
   ) {}
 
-  /** This one has answered, though it may not have told its clock. */
+  /** Records that a member has replied, even if it did not report its clock. */
   answered(node: string): void {
     this.#answered.add(node);
   }
@@ -30,12 +30,18 @@ export class MembersTime {
     this.#told.set(node, { time, at: this.context.now() });
   }
 
-  /** Whether most have answered. Commands and queries wait for that, however long: without most members none would get a result anyway. */
+  /**
+   * True once a majority has replied. Commands and queries wait for that indefinitely, since they could not get a result without a majority
+   * anyway.
+   */
   get isKnown(): boolean {
     return this.#answered.size >= this.majority;
   }
 
-  /** Members of older versions do not tell their clocks. If fewer than most have, that of this node counts, too. */
+  /**
+   * Returns the timestamp for a new command. Members of older versions do not report their clocks, so this node's clock is included if
+   * fewer than a majority have.
+   */
   now(): number {
     const now = this.context.now();
     const clocks = Array.from(this.#told.values(), ({ time, at }) => time + now - at);

@@ -18,19 +18,19 @@ import { Asked } from './asked.js';
 import { Broadcasts } from './broadcasts.js';
 import { MembersTime } from './members-time.js';
 
-/** ms after which the members are asked again for their clocks: these may be set. */
+/** Interval in ms for polling the members' clocks again, since they may be adjusted. */
 const CLOCKS_EVERY = 10_000;
 
 /**
- * Sends the calls of its node to all acceptors, through a broker or one of them, and tells each caller its result once enough have executed the same log.
- * It sends a command again, under the same number, until it has an outcome.
+ * The Speculative Paxos proposer. It sends its node's calls to all acceptors, through a broker or through one acceptor, and returns each
+ * result once a quorum has executed the same log. It resends a command under the same number until it has an outcome.
  */
 export class Proposer implements Role<ProposerMessage> {
   #life: number;
-  /** How long the log was when this life began; undefined until an acceptor has said so. */
+  /** The length of the chosen log when this incarnation started. Undefined until an acceptor has reported it. */
   #since: number | undefined;
   #view = 0;
-  /** By number. */
+  /** The commands in flight, by number. */
   readonly #asked = new Map<number, Asked>();
   readonly #calls: BatchedCalls;
   #helloAt = Number.NEGATIVE_INFINITY;
@@ -93,7 +93,7 @@ export class Proposer implements Role<ProposerMessage> {
     if (tracesAt(this.context, slot)) this.effects.trace({ event: 'told', view, slot, hash, needs, by });
     if (isLost) return this.#beginAgain();
     this.#asked.delete(number);
-    // Copies: what came in a frame are views of it.
+    // Copy the values, because they are views into the frame.
     this.#calls.ended(
       number,
       outcomes.map(({ outcome, value }) => ({ outcome, value: value.slice() })),
@@ -107,7 +107,7 @@ export class Proposer implements Role<ProposerMessage> {
 
   flush(): void {
     this.#broadcasts.probe();
-    // A query gets a time as well, and moves that of the log.
+    // Queries wait for the clocks too, because they also get a timestamp and advance log time.
     const mayBegin = this.#since !== undefined && !this.#broadcasts.isUnclear && this.#time.isKnown;
     this.#calls.flush(() => mayBegin);
     this.#hello(this.#since === undefined || !this.#time.isKnown ? this.options.retry : CLOCKS_EVERY);
@@ -140,7 +140,10 @@ export class Proposer implements Role<ProposerMessage> {
     this.#send(asked);
   }
 
-  /** To all at once, if all hear that, or through the leader; if that does not help, through the others in turn. */
+  /**
+   * Sends a command by broadcast if all acceptors receive broadcasts, and otherwise through the leader. Retries go through the other
+   * acceptors in rotation.
+   */
   #send(asked: Asked): void {
     const { members } = this.placement;
     if (asked.sent > 0) this.#broadcasts.doubt();
@@ -153,7 +156,7 @@ export class Proposer implements Role<ProposerMessage> {
     else this.effects.send(this.context.address('acceptor', through), { kind: 'request', command });
   }
 
-  /** The replicas have forgotten this life, and what came of its commands. */
+  /** Starts a new incarnation, because the replicas have evicted the current one and the outcomes of its commands. */
   #beginAgain(): void {
     for (const { command } of this.#asked.values()) this.#calls.lost(batchOf(command));
     this.#asked.clear();
@@ -166,7 +169,7 @@ export class Proposer implements Role<ProposerMessage> {
     return this.context.random.uint32() * 2 ** 20 + (this.context.random.uint32() >>> 12);
   }
 
-  /** `every`: ms. */
+  /** Sends `hello` to all acceptors, at most once per `every` ms. */
   #hello(every: number): void {
     if (this.context.now() - this.#helloAt < every) return;
     this.#helloAt = this.context.now();

@@ -3,8 +3,8 @@ import { STATE_MACHINE } from '@synod/core/consensus';
 import { ContainerModule } from 'inversify';
 
 /**
- * A part for simulations and tests of a state machine with `undo`: beside the protocol in `group`, it compares the state after each command
- * that is taken back with what it was before the command, byte by byte. If they differ the node fails, with an error that names the command.
+ * A part that checks a state machine's `undo` in simulations and tests. Add it to `group` next to the protocol. After each rollback, it
+ * compares the state byte by byte with the state before the command. If they differ, the node fails with an error that names the command.
  */
 export const checkedUndo = (): ContainerModule =>
   new ContainerModule(({ onActivation }) => {

@@ -10,7 +10,10 @@ import { speculativePaxos } from '../protocol.js';
 
 const textOf = ({ type, payloads }: Command): string => (type === 'command' ? payloads.map(tellCommand).join(', ') : type);
 
-/** The texts in their order. It is not a `state`, whose upgrade would take the first slot of every lesson. */
+/**
+ * The playground's state machine: an ordered list of strings. It does not use `state`, whose upgrade would occupy the first slot of every
+ * lesson.
+ */
 const texts = () =>
   stateMachine(() => {
     const codec = msgpack<string[]>();
@@ -32,7 +35,7 @@ interface WithCommands {
   readonly commands?: readonly Command[];
 }
 
-/** Leaders ask all the time how far the others are. */
+/** Messages to hide as routine, because leaders continually poll the progress of the other replicas. */
 const ROUTINE = ['sync', 'synced'];
 
 const phrases = phrasesWith(textOf);
@@ -54,7 +57,7 @@ const among = (nodes: readonly string[]): Reading => {
       if (event.event !== 'execute' && event.event !== 'enter') return [traced];
       const leader = leaderOf(placement, event.view);
       const ballot = { round: event.view, node: leader, step: event.order === 'network' ? -1 : 0 };
-      // To execute is to vote.
+      // Executing a command counts as voting for it.
       const steps = [as('vote alone', { ballot }), as('speculate')];
       return event.event === 'execute'
         ? steps
@@ -63,7 +66,7 @@ const among = (nodes: readonly string[]): Reading => {
   };
 };
 
-/** Speculative Paxos, for a playground. */
+/** The playground adapter for Speculative Paxos. */
 export const speculativePaxosStage: Stage = {
   name: 'speculative-paxos',
   title: 'Speculative Paxos',

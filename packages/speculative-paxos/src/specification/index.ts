@@ -1,3 +1,3 @@
-/** `@synod/speculative-paxos/specification`: Speculative Paxos as a specification that runs, and small worlds to explore it in. */
+/** `@synod/speculative-paxos/specification`: an executable specification of Speculative Paxos, and bounded models for exploring it. */
 export { type State, type Steps, speculativePaxosSpecification } from './specification.js';
 export { type SpeculativePaxosWorld, speculativePaxosWorld } from './world.js';

@@ -1,14 +1,17 @@
-/** A log: the one before it, and a command more. Logs of one history that have the same commands in the same order are the same object. */
+/**
+ * An immutable log, as a linked list: the previous log plus one command. Logs are interned, so within one history, logs with the same
+ * commands in the same order are the same object.
+ */
 export interface Log {
   readonly length: number;
   readonly last?: string;
   readonly before?: Log;
 }
 
-/** By log, those that are longer by one command. */
+/** The intern table: for each log, its extensions by one command. */
 const longer = new WeakMap<Log, Map<string, Log>>();
 
-/** Where the logs of a history begin. */
+/** Creates the empty log from which all logs of a history grow. */
 export const emptyLog = (): Log => Object.freeze({ length: 0 });
 
 export const append = (before: Log, last: string): Log => {
@@ -19,13 +22,14 @@ export const append = (before: Log, last: string): Log => {
   return log;
 };
 
-/** Its first commands; all of them, if there are no more. */
+/** Returns the log's prefix of `length` commands, or the whole log if it is no longer than that. */
 export const first = (log: Log, length: number): Log => {
   let at = log;
   while (at.length > length && at.before !== undefined) at = at.before;
   return at;
 };
 
+/** Returns true if `beginning` is a prefix of `log`. */
 export const begins = (log: Log, beginning: Log): boolean => first(log, beginning.length) === beginning;
 
 export const commandsOf = (log: Log): readonly string[] => {
@@ -34,6 +38,6 @@ export const commandsOf = (log: Log): readonly string[] => {
   return commands.reverse();
 };
 
-/** Of these logs, those that are not the beginning of another. */
+/** Returns the logs that are not a prefix of another log in the list. */
 export const longestOf = (logs: readonly Log[]): readonly Log[] =>
   logs.filter((log, i) => !logs.some((other, j) => (other === log ? j < i : begins(other, log))));

@@ -4,66 +4,66 @@ import { needed } from '../placement.js';
 import { append, begins, commandsOf, emptyLog, first, type Log, longestOf } from './log.js';
 
 export interface Replica {
-  /** It executes nothing in a view below it. */
+  /** The promised view. The replica executes nothing in a lower view. */
   readonly promised: number;
-  /** In which it is. */
+  /** The replica's current view. */
   readonly view: number;
   readonly log: Log;
-  /** As much of it as it knows to be chosen. */
+  /** The prefix of the log that the replica knows to be chosen. */
   readonly known: Log;
 }
 
-/** A ballot for the whole log. */
+/** A view, which is a ballot for the whole log. */
 export interface View {
   readonly order: Order;
   readonly beginning: Log;
-  /** What its leader has ordered, if that is how it goes on. */
+  /** The log that the view's leader has ordered, if the view uses leader ordering. */
   readonly ordered: Log;
 }
 
-/** What a replica told when it promised a view. */
+/** The view and log that a replica reported when it promised a new view. */
 export type Reported = Pick<Replica, 'view' | 'log'>;
 
-/** All objects in it are frozen, but for the records by replica or view. */
+/** The model state. All objects in it are frozen, except the records keyed by replica or view. */
 export interface State {
   readonly replicas: Record<string, Replica>;
   readonly views: Record<number, View>;
-  /** By view and replica. */
+  /** The reports that came with promises, by view and replica. */
   readonly reports: Record<number, Readonly<Record<string, Reported>>>;
-  /** By view and replica, the logs that it has ever executed there: the longest, of which others are the beginnings. */
+  /** The logs that each replica has ever executed, by view and replica. Only maximal logs are stored; their prefixes are implied. */
   readonly answers: Record<number, Readonly<Record<string, readonly Log[]>>>;
-  /** The longest logs that were chosen: one, if nothing is wrong. */
+  /** The maximal chosen logs. There is exactly one if the protocol is correct. */
   chosen: readonly Log[];
-  /** By command that nobody sends any more, those that had begun until then. */
+  /** For each command that is no longer being sent, the commands that had started by then. */
   ended: Readonly<Record<string, readonly string[]>>;
 }
 
 export interface Steps {
-  /** The network delivers a command, or the leader of the view says what comes next. */
+  /** A replica executes a command that the network delivered, or that the view's leader ordered next. */
   readonly execute: { readonly at: string; readonly command: string };
   /** The leader of a view orders a command. */
   readonly order: { readonly view: number; readonly command: string };
-  /** Somebody compares answers: `by` replica, in which view it gave it, and for which log. */
+  /** A node compares replies. `by` holds the view and log of each replica's reply. */
   readonly choose: { readonly view: number; readonly log: Log; readonly by: Readonly<Record<string, Reported>> };
-  /** A replica hears what is chosen, and takes back what it has executed otherwise. */
+  /** A replica learns a chosen log, and rolls back any commands that diverge from it. */
   readonly learn: { readonly at: string; readonly log: Log };
   readonly promise: { readonly at: string; readonly view: number };
-  /** The leader of a view has the reports of these, and begins it with this log. */
+  /** The leader of a view has the reports of the replicas in `by`, and starts the view with this log. */
   readonly begin: { readonly view: number; readonly order: Order; readonly by: readonly string[]; readonly log: Log };
-  /** With the log that others have there by now. */
+  /** A replica enters a view, with the view's initial log or one that another replica has reached in it. */
   readonly enter: { readonly at: string; readonly view: number; readonly log: Log };
-  /** A replica begins again, and does not know any more what is chosen. */
+  /** A replica restarts, and loses its knowledge of which prefix is chosen. */
   readonly restart: { readonly at: string; readonly log: Log };
-  /** The node that a command came from has stopped, and no message of it is under way. */
+  /** The node that a command came from has stopped, and no message with the command is in flight. */
   readonly end: { readonly command: string };
 }
 
 const { freeze } = Object;
 
 /**
- * Speculative Paxos: replicas execute what the network delivers, and a log is chosen once enough of them have executed the same. (Ports, Li,
- * Liu, Sharma and Krishnamurthy, Designing Distributed Systems Using Approximate Synchrony in Data Center Networks; for what is different
- * here `RULES.md`)
+ * Executable specification of Speculative Paxos: replicas execute commands as the network delivers them, and a log is chosen once a quorum
+ * has executed it. (Ports, Li, Liu, Sharma and Krishnamurthy, Designing Distributed Systems Using Approximate Synchrony in Data Center
+ * Networks; `RULES.md` describes the differences)
  */
 export const speculativePaxosSpecification = (members: readonly string[]): Specification<State, Steps> => {
   const { majority, fast } = needed(members.length);
@@ -72,7 +72,7 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
   const change = (state: State, at: string, changed: Partial<Replica>): Replica =>
     (state.replicas[at] = freeze({ ...replicaOf(state, at), ...changed }));
 
-  /** It has executed its log in its view: from now on it may say so. */
+  /** Records that a replica has executed its log in its view, and so may reply with that log. */
   const answer = ({ answers }: State, at: string, { view, log }: Replica): void => {
     const said = answers[view] ?? {};
     answers[view] = freeze({ ...said, [at]: freeze(longestOf([...(said[at] ?? []), log])) });
@@ -81,14 +81,14 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
   const hasPromised = ({ reports }: State, view: number, by: readonly string[]): boolean =>
     by.every((at) => reports[view]?.[at] !== undefined);
 
-  /** The newest view from which any of them reports, and the logs of those who were in it. */
+  /** Returns the newest view among the reports, and the logs of the replicas that were in that view. */
   const newestOf = ({ reports, views }: State, { view, by }: Steps['begin']): View & { readonly logs: readonly Log[] } => {
     const all = by.flatMap((at) => reports[view]?.[at] ?? []);
     const newest = Math.max(...all.map((one) => one.view));
     return { ...(views[newest] as View), logs: all.filter((one) => one.view === newest).map(({ log }) => log) };
   };
 
-  /** The longest beginning of a log that may be chosen, if the network ordered: so many of these logs have it. */
+  /** Returns the longest prefix of `log` that may be chosen under network ordering, because enough of the reported `logs` contain it. */
   const longestChosen = (log: Log, logs: readonly Log[], by: readonly string[]): Log =>
     log.before === undefined || logs.filter((one) => begins(one, log)).length >= fast + by.length - members.length
       ? log
@@ -173,7 +173,7 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
             const length = Math.max(...logs.map((log) => log.length));
             return order === 'network' || logs.some((log) => log.length === length && begins(step.log, log));
           },
-          // Who still wants the others sends them again.
+          // Proposers that still need the other commands resend them.
           'with nothing else': (state, step) => {
             const { order, beginning, logs } = newestOf(state, step);
             const known = order === 'leader' ? logs : logs.map((log) => longestChosen(log, logs, step.by));

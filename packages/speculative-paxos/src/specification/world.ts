@@ -4,21 +4,21 @@ import { needed } from '../placement.js';
 import { append, begins, commandsOf, first, type Log } from './log.js';
 import type { Replica, Reported, State, Steps, View } from './specification.js';
 
-/** What there is in a small world of Speculative Paxos. */
+/** The parameters of a bounded model of Speculative Paxos. */
 export interface SpeculativePaxosWorld {
   readonly members: readonly string[];
   readonly commands: readonly string[];
-  /** Of each view after the first, how it goes on. */
+  /** The ordering mode of each view after the first. */
   readonly views: readonly Order[];
-  /** By view, who may promise it; by default all. */
+  /** The replicas that may promise each view. Default: all. */
   readonly promising?: Readonly<Record<number, readonly string[]>>;
-  /** Whether replicas begin again. */
+  /** True if replicas may restart. */
   readonly restarts?: boolean;
-  /** Commands whose nodes may stop. */
+  /** Commands whose originating nodes may stop. */
   readonly ending?: readonly string[];
 }
 
-/** A small world of Speculative Paxos. */
+/** Creates a bounded model of Speculative Paxos. */
 export const speculativePaxosWorld = ({
   members,
   commands,
@@ -41,7 +41,7 @@ export const speculativePaxosWorld = ({
       execute: ({ replicas, answers, ended }) =>
         members.flatMap((at) => {
           const { view, log } = replicas[at] as Replica;
-          // What its node does not send any more comes only from those who have it next.
+          // A command that its node no longer sends can arrive only from a replica that has it next in its log.
           const comes = (command: string): boolean =>
             ended[command] === undefined ||
             Object.values(answers[view] ?? {}).some((said) => said.some((one) => begins(one, append(log, command))));
@@ -129,7 +129,7 @@ export const speculativePaxosWorld = ({
   };
 };
 
-/** The same state with replicas renamed, so that they come in an order of what they have done. */
+/** Symmetry reduction: returns the state with the replicas renamed into a canonical order, based on their histories. */
 const sorted = (state: State, members: readonly string[]): State => {
   const done = members.map((at) => {
     const said = [state.reports, state.answers].flatMap((of) => Object.entries(of).map(([view, by]) => `${view} ${fingerprint(by[at])}`));
