@@ -9,10 +9,10 @@ import { BrokenOff, calledWrongly, EXIT, Problem } from './problem.js';
 
 const ENDING = '.backup';
 
-/** Under Plug'n'Play of yarn, `handle.sync()` is not implemented. */
+/** Syncs a file by its descriptor, because Yarn Plug'n'Play does not implement `handle.sync()`. */
 const sync = (handle: FileHandle): Promise<void> => promisify(fs.fsync)(handle.fd);
 
-/** Where the backup goes: the file itself, or one with the name of the cluster and the time in a folder. */
+/** Returns the path of the backup file: `path` itself or, if that is a directory, a file in it named after the cluster and the time. */
 export const fileFor = async (path: string, cluster: string, keeps: boolean): Promise<string> => {
   const found = await stat(path).catch((): Stats | undefined => undefined);
   if (found?.isDirectory()) return join(path, `${cluster}-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z${ENDING}`);
@@ -21,8 +21,9 @@ export const fileFor = async (path: string, cluster: string, keeps: boolean): Pr
 };
 
 /**
- * Writes what comes beside `file`, under a name of its own, since others may do the same now. It gets that of `file` once it is whole, on the disk, and
- * checked. So a failure leaves the last backup as it was. Readable by its owner alone: it holds all data.
+ * Writes a backup atomically. The data goes to a temporary file next to `file`, with a unique name because backups may run concurrently.
+ * That file is renamed once it is complete, synced and verified, so a failure leaves the previous backup intact. Only its owner can read
+ * it, since it holds all data.
  */
 export const writeChecked = async (file: string, bytes: AsyncIterable<Uint8Array>, told: (bytes: number) => void): Promise<number> => {
   const part = `${file}.${randomBytes(4).toString('hex')}.part`;
@@ -51,10 +52,13 @@ export const writeChecked = async (file: string, bytes: AsyncIterable<Uint8Array
   }
 };
 
-/** What some file systems answer, and Windows, that do not sync a directory: there is nothing more to be done there. */
+/** Error codes returned by Windows and by file systems that cannot sync a directory. They are ignored, since nothing more can be done. */
 const CANNOT_SYNC = ['EINVAL', 'ENOTSUP', 'EISDIR', 'EPERM', 'EACCES'];
 
-/** Makes the name of the file durable: after a power cut it might have none, and those that were deleted for it be gone all the same. */
+/**
+ * Syncs the parent directory to make the file's name durable. Otherwise a power cut could lose the new backup while the deletion of older
+ * ones persists.
+ */
 const keepNames = async (file: string): Promise<void> => {
   try {
     const handle = await open(dirname(file), 'r');
@@ -66,7 +70,7 @@ const keepNames = async (file: string): Promise<void> => {
   }
 };
 
-/** Its end is missing, whoever noticed that. */
+/** Returns true if the backup was cut short, whether the connection or the verification detected it. */
 const isBrokenOff = ({ code }: NodeJS.ErrnoException): boolean => code === 'ECONNRESET' || code === 'BACKUP_TRUNCATED';
 
 const wordingOf = (error: NodeJS.ErrnoException, file: string): string => {
@@ -78,8 +82,8 @@ const wordingOf = (error: NodeJS.ErrnoException, file: string): string => {
 };
 
 /**
- * Deletes the oldest backups of the cluster in the folder, but for so many. Resolves with their names. `newest` stays whatever the others are called: a
- * clock may have been wrong when they were made.
+ * Deletes the cluster's oldest backups in the directory so that `keep` remain, and resolves with the deleted names. `newest` is always
+ * kept, even if other names sort after it, because they may have been made with a wrong clock.
  */
 export const deleteOld = async (newest: string, cluster: string, keep: number): Promise<readonly string[]> => {
   const folder = dirname(newest);
@@ -87,12 +91,14 @@ export const deleteOld = async (newest: string, cluster: string, keep: number): 
     .filter((name) => name !== basename(newest) && TIMED.test(name) && name.replace(TIMED, '') === cluster)
     .sort();
   const old = others.slice(0, Math.max(0, others.length + 1 - keep));
-  // Another backup into the same folder may delete them, too.
+  // A concurrent backup into the same directory may delete these files too.
   for (const name of old) await rm(join(folder, name), { force: true });
   return old;
 };
 
-/** Deletes what was written for this file, or for another of the same cluster, by a process that was killed; as far as this user may. */
+/**
+ * Deletes temporary files that a killed process left for this file or for another backup of the same cluster, as far as permissions allow.
+ */
 const deleteLeft = async (file: string): Promise<void> => {
   const nameOf = (path: string): string => basename(path).replace(PART, '').replace(TIMED, '');
   for (const name of await readdir(dirname(file)).catch((): string[] => [])) {
@@ -103,7 +109,9 @@ const deleteLeft = async (file: string): Promise<void> => {
   }
 };
 
-/** ms for which nothing was written to what nobody writes any more: a large backup takes a while to be checked. */
+/**
+ * Time in ms without a write after which a temporary file counts as abandoned. It is long because verifying a large backup takes a while.
+ */
 const ABANDONED = 86_400_000;
 const PART = /\.[0-9a-f]{8}\.part$/;
 const TIMED = /-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ\.backup$/;

@@ -7,13 +7,14 @@ import { calledWrongly, EXIT, isPassing, Problem } from './problem.js';
 import { ask, jsonFrom } from './request.js';
 import { bytesText } from './words.js';
 
-/** ms until the first byte: the node asks the others first, for up to 10 s. */
+/** Timeout in ms for the first byte. The node first consults its peers, which takes up to 10 s. */
 const WITHIN = 15_000;
-/** ms without a byte after which the node counts as gone. */
+/** Idle timeout in ms, after which the node counts as gone. */
 const SILENCE = 30_000;
-/** ms between two words on how far it is. */
+/** Min interval in ms between progress updates. */
 const TELL_EVERY = 500;
 
+/** The `synod backup` command, which writes an online backup of a cluster to a file. */
 export const backup: Command = {
   usage: 'backup FILE|FOLDER [--keep N]',
   summary: 'writes all that the groups hold into a file, while all serve',
@@ -32,7 +33,7 @@ Groups without a log (registers, a single decree) have no such backup: then name
     if (path === undefined) throw calledWrongly('backup: name the file or the folder, such as "synod backup shop.backup"');
     const keep = values.keep === undefined ? undefined : Number(values.keep);
     if (keep !== undefined && !(Number.isInteger(keep) && keep > 0)) throw calledWrongly('--keep needs a whole number above 0');
-    // Only this command needs the library itself, which takes a while to load.
+    // Import lazily: only this command needs the library itself, which is slow to load.
     const { deleteOld, fileFor, writeChecked } = await import('./backup-file.js');
     const groups = new URLSearchParams((values.group ?? []).map((name) => ['group', name] as [string, string]));
     const writeFrom = async ({ place, node, cluster }: Giver) => {
@@ -63,7 +64,7 @@ interface Giver {
   readonly cluster: string;
 }
 
-/** Asks one node after the other, as long as those that were asked are gone before they have given all. */
+/** Runs `write` against one node, and fails over to the next whenever a node goes away before it has sent the whole backup. */
 const fromAnother = async <Written>(places: readonly Place[], write: (giver: Giver) => Promise<Written>): Promise<Written> => {
   const gone: string[] = [];
   for (let last: Problem | undefined; ; ) {
@@ -80,7 +81,7 @@ const fromAnother = async <Written>(places: readonly Place[], write: (giver: Giv
   }
 };
 
-/** A node that runs; if there is a choice, one that leads nothing, and so has less to do. */
+/** Picks a running node to take the backup from, preferring one that leads no group and so has less load. */
 const giverAmong = async (places: readonly Place[], gone: readonly string[]): Promise<Giver> => {
   const running = (await look(places)).flatMap((answer) =>
     'status' in answer && answer.status.state === 'running' && !gone.includes(answer.status.node) ? [answer] : [],
@@ -92,7 +93,7 @@ const giverAmong = async (places: readonly Place[], gone: readonly string[]): Pr
   return { place: found.place, node, cluster };
 };
 
-/** Says on a terminal how much has come. */
+/** Returns a callback that shows the number of bytes received, if stderr is a terminal. */
 const progress = (): ((bytes: number) => void) => {
   let told = Date.now();
   return (bytes) => {

@@ -9,15 +9,18 @@ import { EXIT, type Exit, isPassing, Problem } from './problem.js';
 import { ask, jsonFrom } from './request.js';
 import { groupsText, listed, spanText } from './words.js';
 
-/** ms until a majority has answered the node, or that gives up: it waits for 5 s itself. */
+/** Timeout in ms for the node to reach a majority or report failure. The node's own timeout is 5 s. */
 const WITHIN = 10_000;
-/** ms between two looks who leads. */
+/** Interval in ms for polling which node leads. */
 const AGAIN = 500;
 
-/** By group, the ms by which log time went forward. */
+/** The step forward of log time in ms, by group. */
 type Forward = Readonly<Record<string, number>>;
 
-/** Has log time catch up with the clocks at once, where it is behind, after saying what that ends. */
+/**
+ * Implements `synod clocks believe`: steps lagging log time forward to the wall clocks, after warning the operator of the expirations that
+ * this causes.
+ */
 export const believe = async (call: Call): Promise<Exit> => {
   const { places, values, say, confirm } = call;
   const view = viewOf(await look(places));
@@ -47,7 +50,7 @@ const questionOf = (view: View, behind: readonly SeenLogTime[]): string => {
   ].join(' ');
 };
 
-/** ms by which the clocks of the cluster are ahead of the one here. */
+/** Returns the time in ms by which the cluster's clocks are ahead of the local clock. */
 const clockHere = (view: View): number => {
   const ahead = clocksOf(view);
   const right = view.nodes.find(({ name, clock }) => clock !== undefined && ahead.get(name) === 0);
@@ -63,7 +66,7 @@ const nothingToDo = (times: readonly SeenLogTime[]): string => {
 };
 
 /**
- * Tells the nodes that lead. One that is gone, or leads no longer when it is asked, leaves a new leader to be found, which is asked in turn.
+ * Asks the leaders of the groups to step their log time. If a leader is gone or has been deposed, finds the new leader and retries there.
  */
 const setForward = async (call: Call, first: View, groups: readonly string[]): Promise<Forward> => {
   const forward: Record<string, number> = {};
@@ -98,7 +101,7 @@ const tell = async ({ token }: Call, node: string, place: Place, groups: readonl
   throw older([node], groups);
 };
 
-/** Throws `Problem` unless each of the groups has a leader that can be told. */
+/** Throws `Problem` unless every group has a leader that is reachable and supports this command. */
 const refuseUnknown = (times: readonly SeenLogTime[]): void => {
   const because = (reason: SeenLogTime['unknown']): readonly SeenLogTime[] => times.filter(({ unknown }) => unknown === reason);
   const leaders = (groups: readonly SeenLogTime[]): readonly string[] => [...new Set(groups.flatMap(({ leader }) => leader ?? []))];

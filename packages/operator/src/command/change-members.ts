@@ -11,29 +11,31 @@ import { EXIT, type Exit, isPassing, Problem } from './problem.js';
 import { ask, linesOf, refuseError } from './request.js';
 import { listed, withCommands } from './words.js';
 
-/** ms between two looks whether the node that was asked still answers: while a change waits, it says nothing. */
+/** Interval in ms for liveness probes of the contacted node, which sends nothing while a reconfiguration is waiting. */
 const LOOK_EVERY = 2_000;
-/** ms for which another node is looked for. */
+/** Max time in ms to search for another node to fail over to. */
 const PATIENCE = 15_000;
-/** ms between two looks for one. */
+/** Interval in ms between attempts to find another node. */
 const AGAIN = 500;
 
+/** A requested membership change. */
 export interface Wish {
   readonly change: MemberChange;
   readonly nodes: readonly string[];
 }
 
-/** A change as the operator sees it before it is made. */
+/** A planned reconfiguration, as it is presented to the operator beforehand. */
 interface Plan {
   readonly through: Known;
-  /** Who will vote. */
+  /** The voters after the change, sorted and comma-separated. */
   readonly voters: string;
-  /** To be agreed to. */
+  /** The prompt that the operator must confirm, if confirmation is needed. */
   readonly question?: string;
-  /** Otherwise. */
+  /** A warning to print if no confirmation is needed. */
   readonly remark?: string;
 }
 
+/** Runs a reconfiguration from the command line: asks for confirmation, submits the change, and reports progress until it completes. */
 export const changeMembers = async (call: Call, wish: Wish): Promise<Exit> => {
   const { change, nodes } = wish;
   const { values, say } = call;
@@ -55,13 +57,16 @@ export const changeMembers = async (call: Call, wish: Wish): Promise<Exit> => {
   const body = {
     ...(change !== 'change' && { [change]: nodes }),
     ...(roles && { roles: Object.fromEntries(nodes.map((node) => [node, roles])) }),
-    // A single node can only grow so.
+    // A single-node cluster can grow only with `force`.
     force: values.force === true || (change === 'add' && names.length === 1),
   };
   return interruptible((interrupted) => follow(call, wish, plan, body, interrupted));
 };
 
-/** The node to ask: one that goes could not tell how it ended, and one that starts changes nothing. */
+/**
+ * Picks the node to contact: preferably a running one that the change does not affect. A node that is leaving could not report the outcome,
+ * and one that is starting makes no changes.
+ */
 const asked = (known: readonly [Known, ...Known[]], nodes: readonly string[]): Known =>
   known.find(({ node, runs }) => runs && !nodes.includes(node)) ?? known[0];
 
@@ -76,7 +81,10 @@ const planOf = (known: readonly [Known, ...Known[]], { values }: Call, { change,
   return { through, voters, ...(loses !== undefined && after.length < 3 && !values.json && { remark: loses }) };
 };
 
-/** Members may change while somebody thinks: then what was agreed to is not what would be done, and is asked again. */
+/**
+ * Asks for confirmation. If the members change while the prompt is open, the confirmed plan is outdated, so the new plan must be confirmed
+ * too.
+ */
 const agreed = async (call: Call, wish: Wish, first: Plan): Promise<Plan> => {
   let plan = first;
   let shown: string | undefined;
@@ -92,7 +100,7 @@ const agreed = async (call: Call, wish: Wish, first: Plan): Promise<Plan> => {
 const NO_MAJORITY =
   'nothing can be decided now, so the change waits until a majority of the voting nodes answers: start them. If their disks are lost for good, "synod recover" says what to do';
 
-/** Asks for the change, and tells what it waits for until it is done: through another node if the one that was asked is gone. */
+/** Submits the change and reports its progress until it completes. Fails over to another node if the contacted one goes away. */
 const follow = async (call: Call, wish: Wish, agreedTo: Plan, body: object, interrupted: AbortSignal): Promise<Exit> => {
   const { values, say } = call;
   const told = new Set<string>();
@@ -108,7 +116,7 @@ const follow = async (call: Call, wish: Wish, agreedTo: Plan, body: object, inte
     const known = await others(call, place, wish, interrupted);
     if (interrupted.aborted) throw new Problem(EXIT.wrong, GOES_ON, 'INTERRUPTED');
     const next = planOf(known, call, wish);
-    // Whoever asks for the same is told how far it is; if others vote by now, it is not the same.
+    // Resubmitting the same change reports its progress. If the resulting voters differ, it is a different change and needs confirmation.
     plan = next.voters === plan.voters ? next : await agreed(call, wish, next);
     const { node } = plan.through;
     if (values.json) say(JSON.stringify({ gone: place.text, through: node }));
@@ -116,7 +124,10 @@ const follow = async (call: Call, wish: Wish, agreedTo: Plan, body: object, inte
   }
 };
 
-/** Whether it was done; false if the node is gone. Throws `Problem` if it refuses. */
+/**
+ * Follows the change through one node. Returns true if it completed, or false if the node went away. Throws `Problem` if the node refuses
+ * the change.
+ */
 const followAt = async (
   { token, values, say }: Call,
   place: Place,
@@ -151,7 +162,7 @@ const followAt = async (
   return false;
 };
 
-/** Those that answer, once one runs. Throws `Problem` if none does in time. */
+/** Polls until a running node responds, and returns all responding nodes. Throws `Problem` on timeout. */
 const others = async ({ places }: Call, { text }: Place, { nodes }: Wish, signal: AbortSignal): Promise<readonly [Known, ...Known[]]> => {
   const end = performance.now() + PATIENCE;
   for (;;) {
@@ -169,7 +180,10 @@ const others = async ({ places }: Call, { text }: Place, { nodes }: Wish, signal
   }
 };
 
-/** Each group tries for 10 minutes, as `changeMembers` of the node does; what is in its log by then is finished. Other groups are asked only after it. */
+/**
+ * The message shown after an interrupt. Each group tries for 10 minutes, like the node's `changeMembers`, and completes a change that is in
+ * its log by then. The remaining groups are asked only after that group is done.
+ */
 const GOES_ON =
   'interrupted, and the change goes on without this command, in the group that was told last; if it cannot begin within 10 minutes, it is given up. "synod members" shows what has become of it. Give the same command again to wait for its end, and to change the groups that come after it';
 

@@ -7,6 +7,7 @@ import { groupsIn } from './known-groups.js';
 import { calledWrongly, EXIT, type Exit } from './problem.js';
 import { spanText, table } from './words.js';
 
+/** The `synod clocks` command, which shows the skew between log time and the wall clocks, and can correct it. */
 export const clocks: Command = {
   usage: 'clocks [believe]',
   summary: 'how log time stands to the clocks, by which keys expire; sets it right at once',

@@ -2,27 +2,28 @@ import type { Given, OptionName } from './options.js';
 import type { Place } from './place.js';
 import type { Exit } from './problem.js';
 
-/** A command as it was called. */
+/** One invocation of a CLI command, with its parsed arguments and its I/O. */
 export interface Call extends Given {
   readonly places: readonly Place[];
   readonly token: string | undefined;
-  /** Writes a line of the answer. */
+  /** Prints a line of output. */
   say(line: string): void;
-  /** Asks whoever sits at the terminal. Throws `Problem` unless the answer is yes. */
+  /** Prompts the user at the terminal. Throws `Problem` unless the answer is yes. */
   confirm(question: string): Promise<void>;
 }
 
+/** A subcommand of the `synod` CLI. */
 export interface Command {
-  /** What follows `synod`. */
+  /** The usage line, without the leading `synod`. */
   readonly usage: string;
-  /** Half a sentence, for the list of all commands. */
+  /** A sentence fragment for the list of all commands. */
   readonly summary: string;
-  /** What else is to know, and examples. */
+  /** The detailed help text, with examples. */
   readonly help: string;
   readonly options: readonly OptionName[];
-  /** Options that others would expect: taken, and not told of. */
+  /** Options that users may expect, which are accepted but not shown in the help. */
   readonly allows?: readonly OptionName[];
-  /** The most words that it takes. */
+  /** Max number of positional arguments. */
   readonly words: number;
   run(call: Call): Promise<Exit>;
 }

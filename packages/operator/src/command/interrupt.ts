@@ -1,6 +1,9 @@
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
-/** Does work that Ctrl-C interrupts: the signal tells it, so that it can say what becomes of what it has begun. */
+/**
+ * Runs work that Ctrl-C can interrupt. The work is notified through an abort signal, so that it can report the state in which it leaves
+ * things.
+ */
 export const interruptible = async <T>(work: (interrupted: AbortSignal) => Promise<T>): Promise<T> => {
   const interrupted = new AbortController();
   const stop = (): void => interrupted.abort();

@@ -2,7 +2,7 @@ import type { View } from './cluster/view.js';
 import { calledWrongly } from './problem.js';
 import { listed } from './words.js';
 
-/** The groups that --group names, by default all. Throws `Problem` at one that there is not. */
+/** Returns the groups that --group names, or all groups by default. Throws `Problem` for an unknown group. */
 export const groupsIn = ({ groups }: View, names: readonly string[] | undefined): View['groups'] => {
   const unknown = names?.find((name) => !groups.some((group) => group.name === name));
   if (unknown === undefined) return groups.filter(({ name }) => names?.includes(name) ?? true);

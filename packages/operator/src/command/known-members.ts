@@ -4,7 +4,7 @@ import type { Answer } from './cluster/look.js';
 import type { Place } from './place.js';
 import { EXIT, Problem } from './problem.js';
 
-/** What a node knows of the members. */
+/** One node's view of the membership. */
 export interface Known {
   readonly place: Place;
   readonly node: string;
@@ -14,7 +14,7 @@ export interface Known {
   readonly runs: boolean;
 }
 
-/** What nodes that can be asked know of the members; those that lead come first, and those that only start last. */
+/** Returns the membership as each responding node knows it. Leaders come first, and nodes that are still starting come last. */
 export const knownBy = (answers: readonly Answer[]): readonly [Known, ...Known[]] => {
   const known = answers.flatMap((answer) => ('status' in answer ? knownOf(answer.place, answer.status) : []));
   const [first, ...others] = known.sort((a, b) => Number(b.leads) - Number(a.leads) || Number(b.runs) - Number(a.runs));

@@ -1,9 +1,10 @@
 import type { Command } from './command.js';
 import { calledWrongly, EXIT } from './problem.js';
 
-/** Records that are told unless said. */
+/** Default number of records to print. */
 const LAST = 20;
 
+/** The `synod log` command, which inspects the data directory of a stopped node. */
 export const log: Command = {
   usage: 'log FOLDER [--last N]',
   summary: 'what a node that does not run has on its disk, and whether that is damaged',
@@ -18,7 +19,7 @@ file and offset. Of a node that runs it says so: take a copy of nothing else tha
     if (directory === undefined) throw calledWrongly('log: name the data directory of a node, such as "synod log ./data/a"');
     const last = values.last === undefined ? LAST : Number(values.last);
     if (!(Number.isInteger(last) && last >= 0)) throw calledWrongly('--last needs a whole number');
-    // Only this command needs the storages, which take a while to load.
+    // Import lazily: only this command needs the storages, which are slow to load.
     const [{ traceLine }, { readNode }, { nodeText }] = await Promise.all([
       import('@synod/core'),
       import('./data/read.js'),

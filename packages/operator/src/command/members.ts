@@ -9,6 +9,7 @@ import { listed, table } from './words.js';
 const CHANGES = ['add', 'remove', 'replace', 'change'] as const satisfies readonly MemberChange[];
 type Change = (typeof CHANGES)[number];
 
+/** The `synod members` command, which lists the members or reconfigures the cluster. */
 export const members: Command = {
   usage: 'members [add|remove|replace|change NODE…]',
   summary: 'who the members are; takes nodes in, lets them go, or gives them new data, while all serve',

@@ -1,4 +1,4 @@
-/** The name that somebody may have meant who wrote `word`; undefined if none is like it. */
+/** Returns the name that `word` is most likely a typo of, or undefined if no name is similar. */
 export const nearest = (word: string, names: readonly string[]): string | undefined => {
   const [first] = names
     .map((name) => ({ name, steps: stepsBetween(word, name) }))
@@ -7,7 +7,7 @@ export const nearest = (word: string, names: readonly string[]): string | undefi
   return first?.name;
 };
 
-/** How many letters are to be put in, left out, exchanged, or swapped with their neighbour (optimal string alignment). */
+/** Returns the edit distance in insertions, deletions, substitutions and adjacent transpositions (optimal string alignment). */
 const stepsBetween = (a: string, b: string): number => {
   const rows: number[][] = [Array.from({ length: b.length + 1 }, (_, j) => j)];
   const at = (i: number, j: number): number => rows[i]?.[j] ?? Number.POSITIVE_INFINITY;

@@ -3,7 +3,7 @@ import type { Answer } from './look.js';
 
 type Told = Extract<Answer, { readonly status: unknown }>;
 
-/** Throws `Problem` if these are nodes of several clusters: put together, what they say would be true of none. */
+/** Throws `Problem` if the responding nodes belong to several clusters, since their merged status would describe none of them. */
 export const refuseStrangers = (answers: readonly Answer[]): void => {
   const clusters: Told[][] = [];
   for (const answer of answers) {
@@ -30,8 +30,8 @@ export const refuseStrangers = (answers: readonly Answer[]): void => {
 };
 
 /**
- * Clusters may have the same name: then they have other identities. Where nodes do not know those yet, clusters have no member in common, or none
- * that is at the same place.
+ * Returns true if two nodes appear to be in the same cluster. Clusters with the same name have different cluster ids. If a node does not
+ * know its cluster id yet, the two must share a member at the same address.
  */
 const areTogether = ({ status: a }: Told, { status: b }: Told): boolean => {
   if (a.cluster !== undefined && b.cluster !== undefined && a.cluster !== b.cluster) return false;

@@ -1,19 +1,19 @@
 import type { SeenGroup, SeenNode, View } from './view.js';
 
-/** ms by which a clock, or log time, may seem to differ because answers took their time. */
+/** Clock skew in ms below which a difference in a clock or in log time is ignored, because request latency could explain it. */
 const NOTABLE = 1_000;
 
-/** How the log time of a group stands to the clocks. */
+/** The skew between a group's log time and the wall clocks. */
 export interface SeenLogTime {
   readonly group: string;
   readonly leader?: string;
-  /** ms by which it is behind the clocks; below 0 if it is ahead, and 0 if it is right. */
+  /** Time in ms by which log time lags the clocks. Negative if it is ahead, and 0 if it is in sync. */
   readonly behind?: number;
-  /** Why that is not known. */
+  /** The reason why the skew is unknown. */
   readonly unknown?: 'no leader' | 'leader not asked' | 'older version';
 }
 
-/** By node, the ms by which its clock is ahead of the median of those that are known. */
+/** Returns each node's clock skew: the time in ms by which its clock is ahead of the median of the known clocks. */
 export const clocksOf = ({ nodes }: View): ReadonlyMap<string, number> => {
   const known = nodes.flatMap(({ name, clock }) => (clock === undefined ? [] : [[name, middleOf(clock)] as const]));
   const sorted = known.map(([, clock]) => clock).sort((a, b) => a - b);
@@ -25,7 +25,7 @@ const middleOf = ({ least, most }: Required<SeenNode>['clock']): number => (leas
 
 const notable = (ms: number): number => (Math.abs(ms) < NOTABLE ? 0 : Math.round(ms));
 
-/** Of those of the groups that have one: not all protocols do. */
+/** Returns the log time skew of each group that has a log time. Not all protocols have one. */
 export const logTimesOf = (view: View, groups: readonly SeenGroup[]): readonly SeenLogTime[] => {
   const clocks = clocksOf(view);
   return groups

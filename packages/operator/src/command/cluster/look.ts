@@ -6,17 +6,17 @@ import { HANGS, IF_IT_STAYS_BUSY } from '../words.js';
 import { refuseStrangers } from './apart.js';
 import { silentText } from './silent.js';
 
-/** What came back from one address. */
+/** The result of a status request to one address. */
 export type Answer =
   | {
       readonly place: Place;
       readonly status: OperatorStatus;
-      /** ms by which the clock of the node is ahead of the one here, at least and at most: the answer took its time. */
+      /** Lower and upper bound in ms on how far the node's clock is ahead of the local clock. The range is due to request latency. */
       readonly clock: { readonly least: number; readonly most: number };
     }
   | { readonly place: Place; readonly problem: Problem };
 
-/** Asks every address. Throws `Problem` if none answers, or nodes of different clusters do. */
+/** Requests the status from every address. Throws `Problem` if none responds, or if nodes of different clusters do. */
 export const look = async (places: readonly Place[], signal?: AbortSignal): Promise<readonly Answer[]> => {
   const answers = await Promise.all(places.map((place) => lookAt(place, signal)));
   const silent = answers.flatMap((answer) => ('problem' in answer ? [answer] : []));

@@ -1,14 +1,14 @@
 import type { QuarantinedBatch } from '@synod/core';
 import type { SeenGroup } from './view.js';
 
-/** A batch that some nodes do not execute. */
+/** A quarantined batch, which some nodes do not execute. */
 export interface SeenQuarantine extends QuarantinedBatch {
   readonly group: string;
-  /** The nodes that have quarantined it. */
+  /** The nodes that have quarantined the batch. */
   readonly nodes: readonly string[];
 }
 
-/** By group, and within a group by slot. */
+/** Merges the quarantines that the nodes report, ordered by group and then by slot. */
 export const quarantinesOf = (groups: readonly SeenGroup[]): readonly SeenQuarantine[] =>
   groups.flatMap(({ name, told }) => {
     const bySlot = new Map<number, SeenQuarantine>();

@@ -5,39 +5,39 @@ import type { Problem } from '../problem.js';
 import { HANGS } from '../words.js';
 import type { Answer } from './look.js';
 
-/** A node, as far as the answers tell. */
+/** The state of one node, as inferred from the status responses. */
 export interface SeenNode {
   readonly name: string;
-  /** Absent if it was not asked itself, or did not answer. */
+  /** The node's own status. Absent if the node was not queried or did not respond. */
   readonly status?: OperatorStatus;
   readonly place?: Place;
   readonly clock?: { readonly least: number; readonly most: number };
-  /** It takes connections of operators, and does not answer: its process is suspended, or has too much to do. */
+  /** True if the node's operator port accepts connections but does not respond, because its process is suspended or overloaded. */
   readonly hangs?: true;
-  /** Nodes that hear it. */
+  /** The nodes that are in contact with this node. */
   readonly heardBy: readonly string[];
-  /** Nodes that have no connection to it, and why, if they know. */
+  /** The nodes that have no connection to this node, each with the reason if it is known. */
   readonly missedBy: readonly { readonly node: string; readonly why?: string }[];
 }
 
-/** A group, as far as the answers tell. */
+/** The state of one group, as inferred from the status responses. */
 export interface SeenGroup {
   readonly name: string;
   readonly leader?: string;
   readonly members: readonly string[];
-  /** Every entry of the log below it is chosen. */
+  /** All log entries below this slot are chosen. */
   readonly chosen?: number;
-  /** How many chosen entries each node has not executed. */
+  /** Number of chosen entries that each node has not executed yet. */
   readonly behind: ReadonlyMap<string, number>;
-  /** What each node that answered says of it. */
+  /** The group's status as reported by each responding node. */
   readonly told: ReadonlyMap<string, GroupStatus>;
 }
 
-/** A cluster, put together from what its nodes tell. */
+/** A view of the whole cluster, merged from the status responses of its nodes. */
 export interface View {
   readonly nodes: readonly SeenNode[];
   readonly groups: readonly SeenGroup[];
-  /** Addresses at which no node answered. */
+  /** Addresses at which no node responded. */
   readonly silent: readonly { readonly place: Place; readonly problem: Problem }[];
 }
 
@@ -51,7 +51,7 @@ export const viewOf = (answers: readonly Answer[]): View => {
   const silent = answers.flatMap((answer) => ('problem' in answer ? [answer] : []));
   const isPresumed = (name: string): boolean => silent.length === 0 || statuses.some(({ node }) => node === name);
   const untold = [...names].filter((name) => !statuses.some(({ node }) => node === name));
-  // An address does not say whose it is: only if all that are left hang, each of the nodes that are left does.
+  // An address does not identify its node, so the remaining nodes are known to hang only if all remaining addresses do.
   const hang = silent.length > 0 && silent.length === untold.length && silent.every(isHanging) ? untold : [];
   return {
     nodes: [...names].sort().map((name) => {
@@ -65,7 +65,10 @@ export const viewOf = (answers: readonly Answer[]): View => {
 
 export const isHanging = ({ problem }: View['silent'][number]): boolean => problem.message.endsWith(HANGS);
 
-/** `isPresumed`: whether a node is there of which a transport tells nothing, and which has been silent for less than half a minute. */
+/**
+ * Determines which nodes are in contact with the node `name`. `isPresumed` decides whether a node counts as up if a transport reports
+ * nothing about it and it has been silent for less than half a minute.
+ */
 const heard = (
   name: string,
   statuses: readonly OperatorStatus[],
@@ -90,7 +93,7 @@ const heard = (
 
 const groupOf = (name: string, statuses: readonly OperatorStatus[]): SeenGroup => {
   const told = new Map(statuses.flatMap(({ node, groups }) => (groups[name] === undefined ? [] : [[node, groups[name]] as const])));
-  // A node that leads knows it best. One that was replaced and has not heard of it has chosen less since.
+  // Prefer the report of a node that considers itself the leader. A deposed leader that is unaware of its successor has chosen fewer slots.
   const known = [...told].filter(([, { leader }]) => leader !== undefined).sort(([, a], [, b]) => (b.chosen ?? 0) - (a.chosen ?? 0));
   const [, best] = known.find(([node, { leader }]) => node === leader) ?? known[0] ?? [];
   const chosen = [...told.values()].reduce<number | undefined>((most, each) => highest(most, each.chosen), undefined);
@@ -113,22 +116,25 @@ const groupOf = (name: string, statuses: readonly OperatorStatus[]): SeenGroup =
 const highest = (a: number | undefined, b: number | undefined): number | undefined =>
   a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
 
-/** Whether nothing can be decided in it. Some protocols have no leader, and serve. */
+/** Returns true if the group cannot decide anything. A missing leader is not enough, since some protocols are leaderless. */
 export const isBlocked = ({ leader, told }: SeenGroup): boolean =>
   leader === undefined && [...told.values()].some(({ obstacle }) => obstacle !== undefined);
 
-/** Whether the node is there, as far as anybody tells: it answered, or another hears it. */
+/** Returns true if the node appears to be up: it responded, or another node is in contact with it. */
 export const isThere = ({ status, heardBy }: SeenNode): boolean => status !== undefined || heardBy.length > 0;
 
-/** Nodes that run, and were not asked themselves: fewer addresses were given than there are nodes. */
+/** Returns the running nodes that were not queried, because fewer addresses were given than there are nodes. */
 export const notAsked = ({ nodes, silent }: View): readonly string[] => {
   const untold = nodes.filter(({ status }) => status === undefined);
   return untold.length <= silent.length ? [] : untold.filter((node) => isThere(node)).map(({ name }) => name);
 };
 
-/** Whether the node is about to take part: that it and others miss each other is no fault yet, of neither it nor the network. */
+/**
+ * Returns true if the node is starting, or has just started or resumed. Missing connections to it then do not indicate a fault of the node
+ * or the network.
+ */
 export const isBeginning = (node: SeenNode): boolean =>
   node.status?.state === 'starting' || node.status?.lately?.justStarted === true || hasJustGoneOn(node);
 
-/** Whether its process stood still until a moment ago: then others may have taken it for dead. */
+/** Returns true if the node's process has just resumed from a stall, during which peers may have considered it dead. */
 export const hasJustGoneOn = ({ status }: SeenNode): boolean => status?.lately?.stoodStill !== undefined;

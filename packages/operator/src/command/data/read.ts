@@ -9,31 +9,35 @@ import { levelCopy } from '@synod/storage-level';
 import { from, lastValueFrom } from 'rxjs';
 import { EXIT, Problem } from '../problem.js';
 
-/** What one role of a group has left. */
+/** A summary of the persisted data of one role in a group. */
 export interface LeftRole {
   readonly group: string;
   readonly role: string;
-  /** Undefined if there is none. */
+  /** Size of the checkpoint in bytes, or undefined if there is none. */
   readonly checkpointBytes?: number;
   readonly records: number;
   readonly recordBytes: number;
-  /** Undefined if it is not the acceptor of a log. */
+  /** A summary of the acceptor's log. Undefined unless the role is the acceptor of a log. */
   readonly log?: Omit<LeftLog, 'events'>;
 }
 
+/** A summary of a stopped node's data directory. */
 export interface LeftNode {
   readonly directory: string;
   readonly cluster: string;
   readonly node: string;
   readonly generation: string;
-  /** Records that were ever written there. */
+  /** Total number of records ever written to the directory. */
   readonly position: number;
   readonly roles: readonly LeftRole[];
-  /** What the records of logs say, oldest first within each group. */
+  /** The records of the logs, decoded as events, oldest first within each group. */
   readonly events: readonly TracedEvent[];
 }
 
-/** Reads the data of a node that does not run, of either storage, and changes nothing. Throws `Problem`, with file and offset of damage. */
+/**
+ * Reads a stopped node's data directory, in file or LevelDB storage, without modifying it. Throws `Problem`, which gives the file and
+ * offset of any corruption.
+ */
 export const readNode = async (directory: string): Promise<LeftNode> => {
   const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
     throw new Problem(
@@ -81,7 +85,7 @@ const roleOf = (
   };
 };
 
-/** Undefined if another protocol wrote it. */
+/** Decodes an acceptor's log. Returns undefined if another protocol wrote the data. */
 const logOf = (recovered: RecoveredRole): LeftLog | undefined => {
   try {
     return readLeftLog(recovered);

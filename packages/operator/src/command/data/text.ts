@@ -3,7 +3,7 @@ import { multiPaxosPhrases, type Phrasebook, transcriptOf } from '@synod/core/tr
 import { bytesText, countText } from '../words.js';
 import type { LeftNode, LeftRole } from './read.js';
 
-/** What acceptors persist, and never trace. */
+/** The Multi-Paxos phrases, plus phrases for records that acceptors persist but never trace. */
 const PHRASES: Phrasebook = {
   events: {
     ...multiPaxosPhrases.events,
@@ -17,13 +17,13 @@ const PHRASES: Phrasebook = {
   },
 };
 
-/** Columns of a transcript that hold its time, which records do not have. */
+/** Width of a transcript's time column, which is stripped because records have no time. */
 const TIME = 12;
 
-/** `last`: so many records are told. */
+/** Formats a node's data for the terminal, including its `last` most recent records. */
 export const nodeText = (left: LeftNode, last: number): readonly string[] => {
   const { cluster, node, generation, directory, position, roles, events } = left;
-  // All are of one node, so the column of nodes has the groups.
+  // All records come from one node, so the node column shows the group instead.
   const told = (last === 0 ? [] : events.slice(-last)).map((event) => ({ ...event, node: String(event.group) }));
   const lines = transcriptOf(told, { phrasebook: PHRASES, shows: () => true }).map((line) => line.slice(TIME));
   return [
@@ -35,7 +35,7 @@ export const nodeText = (left: LeftNode, last: number): readonly string[] => {
   ].map(oneLine);
 };
 
-/** What nodes know of each other has a group of its own. */
+/** Returns true for the application's groups. Internal groups, which hold the nodes' information about each other, start with `@`. */
 const isOfProgram = (group: string): boolean => !group.startsWith('@');
 
 const roleText = ({ role, checkpointBytes, records, recordBytes, log }: LeftRole): readonly string[] => {
