@@ -1,21 +1,21 @@
 import { compareSteps, type Step } from '@synod/core/consensus';
 import type { FastQuorumSystem } from './quorums.js';
 
-/** The last vote of an acceptor, which is its highest. */
+/** An acceptor's last vote, which is also its highest. */
 export interface LastVote<Value> {
   readonly at: Step;
   readonly value: Value;
 }
 
-/** The result of phase 1: what may be proposed. */
+/** The result of phase 1: the constraint on the value to propose. */
 export interface Picked<Value> {
-  /** Only `value` may be proposed, since it may be chosen. If false, any value may be proposed. */
+  /** True if only `value` may be proposed, because it may have been chosen. If false, any value may be proposed. */
   readonly forced: boolean;
-  /** If not forced: the value with the most votes, which is best proposed next; undefined if there were no votes. */
+  /** The forced value, or else the value with the most votes, which is the best one to propose. Undefined if there were no votes. */
   readonly value: Value | undefined;
 }
 
-/** Whether two values are the same. They need not be the same object. */
+/** An equality test for values, which need not be the same object. */
 export type Same<Value> = (one: Value, other: Value) => boolean;
 
 /** The votes for one value. */
@@ -27,8 +27,8 @@ export interface VotesFor<Value> {
 const FREE: Picked<never> = { forced: false, value: undefined };
 
 /**
- * Picks the value after phase 1. `told` has the answer of every acceptor of a phase-1 quorum, undefined if it had not voted. Only votes
- * at the highest step among them count. (Lamport, Fast Paxos §2.2, "O4", and §3.2, Figure 2)
+ * Picks the value after phase 1. `told` holds the reply of every acceptor in a phase-1 quorum, which is undefined if that acceptor had not
+ * voted. Only votes at the highest reported step count. (Lamport, Fast Paxos §2.2, "O4", and §3.2, Figure 2)
  */
 export const pick = <Value>(
   told: ReadonlyMap<string, LastVote<Value> | undefined>,
@@ -45,8 +45,8 @@ export const pick = <Value>(
 };
 
 /**
- * As `pick`, where `votes` were cast at the highest step, `at`, of all that those who answered, `told`, voted at. At a fast step any
- * value was safe before anybody voted there: that is what it takes to open one, or to go on to it from another.
+ * Like `pick`, given the `votes` at the highest step `at` that the acceptors in `told` reported. At a fast step, any value was safe before
+ * the first vote there: that is the precondition for opening such a step, or for moving to it from another.
  */
 export const pickAt = <Value>(
   at: Pick<Step, 'step'>,
@@ -58,7 +58,7 @@ export const pickAt = <Value>(
   const values = votesByValue(votes, same);
   const [most] = values;
   if (most === undefined) return FREE;
-  // A classic step has only one value, and it may be chosen even if only one acceptor reported it.
+  // A classic step has only one value, which may have been chosen even if only one acceptor reported it.
   if ((at.step ?? 0) === 0) return { forced: true, value: most.value };
   const untold = quorum.members.filter((node) => !told.has(node));
   const may = values.find(({ voters }) => quorum.isFast(new Set([...voters, ...untold])));
@@ -66,8 +66,8 @@ export const pickAt = <Value>(
 };
 
 /**
- * The values by their number of votes, most first; among equals, the one of the acceptor with the lowest name. All who know the same
- * votes get the same order, so acceptors that pick by themselves agree.
+ * Groups votes by value, sorted by descending number of votes. Ties go to the value of the acceptor with the lowest name. The same votes
+ * always give the same order, so acceptors agree in uncoordinated recovery.
  */
 export const votesByValue = <Value>(votes: ReadonlyMap<string, Value>, same: Same<Value>): readonly VotesFor<Value>[] => {
   const values: { readonly value: Value; readonly voters: Set<string> }[] = [];

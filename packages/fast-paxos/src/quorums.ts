@@ -3,17 +3,17 @@ import { atLeast, onlyMembers, quorumsOf, refuse, wholeNumber } from '@synod/cor
 import { describeTriple, leastOf, tripleOf } from './triple.js';
 
 /**
- * Quorums of Fast Paxos. Any two fast quorums and any phase-1 quorum have an acceptor in common: so phase 1 can find the one value that a
+ * A Fast Paxos quorum system. Any two fast quorums and any phase-1 quorum share an acceptor, so phase 1 can find the single value that a
  * fast quorum may have chosen. (Lamport, Fast Paxos §2.2, "Quorum Requirement")
  *
- * At steps before 0, `isPhase2` requires a fast quorum.
+ * At steps below 0, `isPhase2` requires a fast quorum.
  */
 export interface FastQuorumSystem extends QuorumSystem {
-  /** Enough votes at one fast step to choose a value. */
+  /** Returns true if the votes of `nodes` at one fast step suffice to choose a value. */
   isFast(nodes: ReadonlySet<string>): boolean;
 }
 
-/** Makes the quorums of a deployment from its acceptors. Throws `ConfigurationError` (`BAD_QUORUMS`). */
+/** Builds the quorum system of a deployment from its acceptors. Throws `ConfigurationError` (`BAD_QUORUMS`). */
 export type FastQuorums = (members: readonly string[]) => FastQuorumSystem;
 
 type Asks = Pick<FastQuorumSystem, 'isPhase1' | 'isPhase2' | 'isFast'>;
@@ -33,8 +33,8 @@ const moreThanHalf = (length: number): number => Math.floor(length / 2) + 1;
 const threeQuarters = (length: number): number => Math.ceil((3 * length) / 4);
 
 /**
- * More than half for both phases of a classic step, and three quarters of all for a fast one. This tolerates the most crashes in all, but
- * the fewest without losing the fast steps. (Lamport, Fast Paxos §2.2, the first of two choices)
+ * Quorums of more than half for both phases of a classic step, and of three quarters for a fast step. This tolerates the most crashes
+ * overall, but the fewest while staying fast. (Lamport, Fast Paxos §2.2, the first of two choices)
  */
 export const fastMajority: FastQuorums = (members) => {
   const classic = atLeast(members, moreThanHalf(members.length));
@@ -42,24 +42,27 @@ export const fastMajority: FastQuorums = (members) => {
   return system(members, { isPhase1: classic, isPhase2: classic, isFast }, `fastMajority(${sorted(members)})`);
 };
 
-/** More than two thirds for everything: as long as it works at all, it works fast. (Lamport, Fast Paxos §2.2, the second of two choices) */
+/**
+ * Quorums of more than two thirds for every phase and step, so the fast path works whenever the group is available. (Lamport, Fast Paxos
+ * §2.2, the second of two choices)
+ */
 export const twoThirds: FastQuorums = (members) => {
   const enough = atLeast(members, Math.floor((2 * members.length) / 3) + 1);
   return system(members, { isPhase1: enough, isPhase2: enough, isFast: enough }, `twoThirds(${sorted(members)})`);
 };
 
-/** How many acceptors are a quorum. */
+/** Quorum sizes, as numbers of acceptors. */
 export interface FastCounts {
-  /** By default more than half. */
+  /** Size of a phase-1 quorum. Default: a majority. */
   readonly phase1?: number;
-  /** By default more than half. */
+  /** Size of a classic phase-2 quorum. Default: a majority. */
   readonly phase2?: number;
   readonly fast: number;
 }
 
 /**
- * Any set with this many acceptors is a quorum. With N acceptors, `phase1` + `phase2` must be more than N, and `phase1` + 2 × `fast` more
- * than 2 × N. (`RULES.md`)
+ * Defines quorums by their sizes. With N acceptors, `phase1` + `phase2` must exceed N, and `phase1` + 2 × `fast` must exceed 2 × N.
+ * (`RULES.md`)
  */
 export const fastCounts =
   (given: FastCounts): FastQuorums =>
@@ -74,7 +77,7 @@ export const fastCounts =
       );
     if (phase1 + 2 * fast <= 2 * length) {
       const missed = length - fast;
-      // Two fast quorums miss as many as they can of the phase-1 quorum, each its own.
+      // Build a counterexample: two fast quorums that each omit a different part of the phase-1 quorum, as large as possible.
       const one = members.slice(missed);
       const other = [...members.slice(0, missed), ...members.slice(2 * missed)].slice(0, fast);
       const triple = { phase1: members.slice(0, phase1), fast: [one, other] } as const;
@@ -89,7 +92,7 @@ export const fastCounts =
     );
   };
 
-/** The smallest quorums, one by one. Every set that contains one of them is a quorum too. */
+/** Explicit lists of the minimal quorums. Every superset of a quorum is also a quorum. */
 export interface FastSets {
   readonly phase1: readonly (readonly string[])[];
   readonly phase2: readonly (readonly string[])[];
@@ -97,8 +100,7 @@ export interface FastSets {
 }
 
 /**
- * The quorums are those that are listed: each of phase 1 must have an acceptor in common with each of phase 2, and with any two of `fast`
- * at once.
+ * Defines quorums by listing them. Each phase-1 quorum must intersect each phase-2 quorum, and the intersection of any two `fast` quorums.
  */
 export const fastSets =
   ({ phase1, phase2, fast }: FastSets): FastQuorums =>
@@ -132,7 +134,7 @@ export const fastSets =
     );
   };
 
-/** The same for the same sets in any order. */
+/** Returns a canonical string for a list of quorums, independent of their order. */
 const textOf = (quorums: FastSets['fast']): string =>
   quorums
     .map((quorum) => sorted([...new Set(quorum)]))
@@ -142,8 +144,9 @@ const textOf = (quorums: FastSets['fast']): string =>
 const isFastSystem = (made: QuorumSystem): made is FastQuorumSystem => typeof (made as Partial<FastQuorumSystem>).isFast === 'function';
 
 /**
- * The quorums of these acceptors. Throws `ConfigurationError` (`BAD_QUORUMS`), also if a rule of somebody's own makes some that do not
- * meet, or none that are fast. Where its `isPhase2` does not look at the step, a fast step takes a fast quorum nevertheless.
+ * Builds and validates the quorum system for these acceptors. Throws `ConfigurationError` (`BAD_QUORUMS`), including when a custom rule
+ * yields quorums that do not intersect, or no fast quorums. A fast step requires a fast quorum even if the rule's `isPhase2` ignores the
+ * step.
  */
 export const fastQuorumsOf = (acceptors: readonly string[], rule: Quorums = fastMajority): FastQuorumSystem => {
   const made = quorumsOf(acceptors, rule);
@@ -151,7 +154,7 @@ export const fastQuorumsOf = (acceptors: readonly string[], rule: Quorums = fast
     return refuse(
       `${made.fingerprint} has no fast quorums, and Fast Paxos needs them; give quorums(...) fastMajority, twoThirds, fastCounts(...) or fastSets(...)`,
     );
-  // That there are no acceptors is reported elsewhere.
+  // An empty set of acceptors is reported elsewhere.
   if (acceptors.length === 0) return made;
   const all = new Set(acceptors);
   for (const [what, enough] of [
@@ -167,23 +170,24 @@ export const fastQuorumsOf = (acceptors: readonly string[], rule: Quorums = fast
 };
 
 /**
- * Acceptors store the fingerprint with their votes, and refuse to start with another. Here it also names the protocol: a protocol without
- * fast steps might be given the same quorums, and would draw wrong conclusions from votes at such steps.
+ * Prefixes the quorum fingerprint with the protocol name. Acceptors store the fingerprint with their votes, and refuse to start with a
+ * different one. Without the name, a protocol that has no fast steps could be given the same quorums, and would misinterpret fast-step
+ * votes.
  */
 export const namedAfter = (protocol: string, quorum: FastQuorumSystem): FastQuorumSystem => ({
   ...quorum,
   fingerprint: `${protocol} ${quorum.fingerprint}`,
 });
 
-/** How many acceptors may crash, in the worst case. */
+/** Number of acceptor crashes that a quorum system tolerates in the worst case. */
 export interface CrashesTolerated {
-  /** While values can still be chosen. */
+  /** Max number of crashes with which values can still be chosen. */
   readonly classic: number;
-  /** While values can still be chosen at a fast step, without a coordinator. */
+  /** Max number of crashes with which values can still be chosen at a fast step, without the coordinator. */
   readonly fast: number;
 }
 
-/** Undefined if there are too many acceptors to try all sets of them. */
+/** Computes the crash tolerance of a quorum system. Returns undefined if there are too many acceptors to try every subset. */
 export const crashesTolerated = ({ members, isPhase1, isPhase2, isFast }: FastQuorumSystem): CrashesTolerated | undefined => {
   const classic = leastOf(members, (alive) => isPhase1(alive) && isPhase2(alive));
   const fast = leastOf(members, (alive) => isPhase1(alive) && isPhase2(alive) && isFast(alive));

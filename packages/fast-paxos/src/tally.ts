@@ -2,10 +2,10 @@ import type { Step } from '@synod/core/consensus';
 import { type Picked, pickAt, type Same, type VotesFor, votesByValue } from './pick.js';
 import type { FastQuorumSystem } from './quorums.js';
 
-/** The last fast step of a ballot, after which the coordinator goes on. */
+/** The last fast step of a ballot, after which the coordinator takes over. */
 const LAST = { step: -1 };
 
-/** The votes of one slot at one fast step, as one node heard of them. (Lamport, Fast Paxos §2.2; `RULES.md`, rule 4) */
+/** Counts the votes that one node has received for one slot at one fast step. (Lamport, Fast Paxos §2.2; `RULES.md`, rule 4) */
 export class FastTally<Value> {
   readonly #votes = new Map<string, Value>();
   #chosen: { readonly value: Value } | undefined;
@@ -16,12 +16,12 @@ export class FastTally<Value> {
     private readonly same: Same<Value>,
   ) {}
 
-  /** By voter. */
+  /** The value that each acceptor voted for. */
   get votes(): ReadonlyMap<string, Value> {
     return this.#votes;
   }
 
-  /** As `votesByValue`. */
+  /** The votes grouped by value, in the order of `votesByValue`. */
   get byValue(): readonly VotesFor<Value>[] {
     return votesByValue(this.#votes, this.same);
   }
@@ -30,26 +30,29 @@ export class FastTally<Value> {
     return this.#votes.size === this.quorum.members.length;
   }
 
-  /** What a fast quorum has voted for. */
+  /** The value that a fast quorum has voted for, if any. */
   get chosen(): { readonly value: Value } | undefined {
     return this.#chosen;
   }
 
-  /** No value can come to be chosen here any more, however those vote who were not heard. */
+  /** True if no value can be chosen at this step any more, regardless of the outstanding votes. */
   get collided(): boolean {
     return this.#collided;
   }
 
   /**
-   * What may be proposed after this step, if a phase-1 quorum has voted at it: steps follow each other directly, so a vote says as much as a
-   * promise for the next one. Acceptors that have not voted do not count.
+   * The pick for the next step, once a phase-1 quorum has voted at this one. Steps are consecutive, so a vote is equivalent to a promise
+   * for the next step. Acceptors that have not voted do not count.
    */
   get picked(): Picked<Value> | undefined {
     const voters = new Set(this.#votes.keys());
     return this.quorum.isPhase1(voters) ? pickAt(LAST, this.#votes, voters, this.quorum, this.same) : undefined;
   }
 
-  /** False if this acceptor was heard to vote for another value before, which no correct one does: the first stands. */
+  /**
+   * Records a vote. Returns false if the acceptor has already voted for a different value, which a correct acceptor never does. The first
+   * vote is kept.
+   */
   add(node: string, value: Value): boolean {
     const before = this.#votes.get(node);
     if (this.#votes.has(node)) return this.same(before as Value, value);
@@ -68,7 +71,7 @@ export class FastTally<Value> {
   }
 }
 
-/** The same of all fast steps of one ballot: votes at different steps must not be added up. */
+/** One `FastTally` for each fast step of a ballot, because votes from different steps must not be combined. */
 export class FastTallies<Value> {
   readonly #steps = new Map<number, FastTally<Value>>();
 

@@ -1,13 +1,13 @@
-/** Up to this many acceptors, all sets of them are checked. */
+/** Max number of acceptors for which all subsets are enumerated. */
 const MAX_ENUMERATED = 16;
 
-/** A phase-1 quorum and two fast ones without an acceptor that is in all of them. */
+/** A violation of the quorum requirement: a phase-1 quorum and two fast quorums with no acceptor common to all three. */
 export interface Triple {
   readonly phase1: readonly string[];
   readonly fast: readonly [readonly string[], readonly string[]];
 }
 
-/** The part of a quorum system that is checked. */
+/** The subset of a quorum system's interface that the check uses. */
 interface Asked {
   readonly members: readonly string[];
   isPhase1(nodes: ReadonlySet<string>): boolean;
@@ -20,9 +20,11 @@ export const describeTriple = ({ phase1, fast: [one, other] }: Triple): string =
 const named = (nodes: readonly string[]): string => nodes.join(', ') || 'of nobody';
 
 /**
- * Three quorums that make the system unsafe, if there are any. Also undefined if there are more than `MAX_ENUMERATED` acceptors. If three
- * quorums have no common member, each node of the phase-1 quorum is missing in one of the two fast ones. So all ways are tried to split a
- * smallest phase-1 quorum into the nodes that the one lacks and those that the other lacks.
+ * Finds three quorums that make the system unsafe. Returns undefined if there are none, or if there are more than `MAX_ENUMERATED`
+ * acceptors.
+ *
+ * If three quorums have no common member, each node of the phase-1 quorum is missing from one of the two fast quorums. The search therefore
+ * tries every split of a minimal phase-1 quorum into the nodes that one fast quorum lacks and the nodes that the other lacks.
  */
 export const tripleOf = ({ members, isPhase1, isFast }: Asked): Triple | undefined => {
   if (members.length > MAX_ENUMERATED) return undefined;
@@ -44,14 +46,16 @@ export const tripleOf = ({ members, isPhase1, isFast }: Asked): Triple | undefin
   return undefined;
 };
 
-/** Removes nodes from the set, as long as it stays a quorum. */
+/** Shrinks a set to a minimal quorum by removing nodes. */
 const least = (set: number, isQuorum: readonly boolean[], bits: number): number => {
   let kept = set;
   for (let i = 0; i < bits; i++) if (isQuorum[kept & ~(1 << i)]) kept &= ~(1 << i);
   return kept;
 };
 
-/** The smallest number of `members` whose loss leaves too few; undefined if there are too many members to try all sets. */
+/**
+ * Returns the smallest number of `members` whose loss makes `enough` false, or undefined if there are too many members to try every subset.
+ */
 export const leastOf = (members: readonly string[], enough: (rest: ReadonlySet<string>) => boolean): number | undefined => {
   if (members.length > MAX_ENUMERATED) return undefined;
   let least = members.length;

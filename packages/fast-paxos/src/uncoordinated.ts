@@ -3,18 +3,18 @@ import type { Same, VotesFor } from './pick.js';
 import type { FastQuorumSystem } from './quorums.js';
 import { FastTally } from './tally.js';
 
-/** A step at which an acceptor may vote by itself, for any of these values, which collided at the one before. */
+/** A step at which an acceptor may vote without the coordinator, for any of the values that collided at the previous step. */
 export interface NextStep<Value> {
   readonly at: Step;
-  /** The one with the most votes. */
+  /** The value with the most votes. */
   readonly value: Value;
   readonly votes: readonly VotesFor<Value>[];
 }
 
 /**
- * Lets an acceptor recover from collisions without a coordinator. It holds the votes at the highest fast step that it has heard of. Other
- * acceptors may have received other votes and pick another value. That is safe: after a collision, every value is safe at the next step, and
- * the rule for picking relies on that. (Lamport, Fast Paxos §3.2, "uncoordinated recovery")
+ * Uncoordinated recovery: lets an acceptor recover from collisions without a coordinator. It holds the votes at the highest fast step seen
+ * so far. Other acceptors may have received different votes and pick a different value. That is safe: after a collision, every value is
+ * safe at the next step, and the rule for picking relies on that. (Lamport, Fast Paxos §3.2, "uncoordinated recovery")
  */
 export class Uncoordinated<Value> {
   #at: Step = NO_BALLOT;
@@ -22,7 +22,7 @@ export class Uncoordinated<Value> {
 
   constructor(private readonly same: Same<Value>) {}
 
-  /** A vote at a step that another fast one follows. `quorum`: of its ballot. */
+  /** Records a vote at a step that is followed by another fast step. `quorum` is the quorum system of the vote's ballot. */
   add(node: string, at: Step, value: Value, quorum: FastQuorumSystem): void {
     const order = compareSteps(at, this.#at);
     if (order > 0) {
@@ -32,12 +32,15 @@ export class Uncoordinated<Value> {
     if (order >= 0) this.#tally?.add(node, value);
   }
 
-  /** Whether all acceptors have voted at the last step that was seen. */
+  /** True if all acceptors have voted at the highest step seen. */
   get heardAll(): boolean {
     return this.#tally?.heardAll === true;
   }
 
-  /** Undefined while a value may still be chosen at the last step that was seen, or too few votes have come. */
+  /**
+   * The step and value to vote for next. Undefined while a value may still be chosen at the highest step seen, or too few votes have
+   * arrived.
+   */
   get next(): NextStep<Value> | undefined {
     const tally = this.#tally;
     const value = tally?.collided ? tally.picked?.value : undefined;

@@ -3,9 +3,8 @@ import type { FastQuorumSystem } from '../quorums.js';
 import { describeTriple, tripleOf } from '../triple.js';
 
 /**
- * FastQuorumValid (Lamport, Fast Paxos, §2.2, "Quorum Requirement"): any phase-1 quorum and any two
- * fast quorums have an acceptor in common. Systems of very many acceptors are taken on trust. `changes`: where the log may change who the
- * acceptors are.
+ * FastQuorumValid (Lamport, Fast Paxos, §2.2, "Quorum Requirement"): any phase-1 quorum and any two fast quorums share an acceptor. Quorum
+ * systems with very many acceptors are not checked. Pass `changes` if the log can reconfigure the acceptors.
  */
 export const fastQuorumValid = (quorum: FastQuorumSystem, changes?: ChangingMembers): Invariant => ({
   name: 'FastQuorumValid',

@@ -1,7 +1,7 @@
 import type { Specified } from '@synod/core/simulation';
 import { fastPaxosSpecification } from '../specification/specification.js';
 
-/** What AsSpecified holds the roles to, where a ballot has so many fast steps. */
+/** Returns the specification against which AsSpecified checks the roles, for the given number of fast steps per ballot. */
 export const specifiedWith = (steps: number): Specified => ({
   specification: (electorate) => fastPaxosSpecification(electorate, steps),
   steps: ['open'],

@@ -2,10 +2,12 @@ import type { ActorContext, Effects } from '@synod/core/consensus';
 import type { Roster } from '@synod/core/multi-paxos';
 import type { FastPaxosMessage, Opened } from './messages.js';
 
-/** ms after its last message for which a proposer outside the topology is told of open ballots. */
+/** Time in ms after its last message for which a proposer outside the topology keeps getting announcements of open ballots. */
 const GUEST = 10_000;
 const MAX_GUESTS = 1024;
-/** ms after which such a proposer is told again who the members are. Those of the topology hear of that from their own nodes. */
+/**
+ * Interval in ms for resending the membership to a proposer outside the topology. Proposers in the topology learn it from their own nodes.
+ */
 const MEMBERS_EVERY = 1000;
 
 interface Guest {
@@ -13,12 +15,12 @@ interface Guest {
   readonly toldAt: number;
 }
 
-/** Tells proposers that a coordinator's ballot is open: those of the topology, and those outside that have sent something lately. */
+/** Announces a coordinator's open ballot to all proposers in the topology, and to recently active proposers outside it. */
 export class BallotAnnouncer {
-  /** Proposers outside the topology; the one whose last message is the oldest first. */
+  /** Proposers outside the topology, least recently active first. */
   readonly #guests = new Map<string, Guest>();
 
-  /** `opened`: the message for them, if the ballot is open. */
+  /** `opened` returns the announcement, or undefined if the ballot is not open. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<FastPaxosMessage>,
@@ -51,7 +53,7 @@ export class BallotAnnouncer {
     if (opened !== undefined) this.effects.send(this.context.address('proposer', node), opened);
   }
 
-  /** Who does not know the acceptors of a ballot could not propose to them. */
+  /** Sends the membership to a proposer, which must know a ballot's acceptors to propose to them. */
   #tellMembers(node: string): void {
     const { membership } = this.roster;
     if (membership.newest.version > 0) this.effects.send(this.context.address('proposer', node), { kind: 'members', membership });

@@ -1,13 +1,13 @@
 import type { FastOptions } from './options.js';
 import type { FastMode } from './ways.js';
 
-/** The number of decided slots from which the rate of collisions is computed. */
+/** Number of decided slots over which the collision rate is computed. */
 const SAMPLE = 32;
 const LONGEST = 16;
 
-/** Closes a ballot if too many slots collide, and waits longer each time before the next one is opened. */
+/** The default `FastMode`. It closes a ballot if too many slots collide, and backs off exponentially before the next one is opened. */
 export class CollisionRate implements FastMode {
-  /** Until then the coordinator proposes alone. */
+  /** The time until which only the coordinator proposes. */
   #closedUntil = Number.NEGATIVE_INFINITY;
   #times = 1;
   #decided = 0;

@@ -3,25 +3,25 @@ import type { FastQuorumSystem } from '../quorums.js';
 import { Contested } from './contested.js';
 import { isWanted, keyOf, sameValue } from './value.js';
 
-/** How many decided batches are remembered, so that a late proposal of one is not proposed again. */
+/** Max number of decided batches to remember, so that a late proposal of one of them is not proposed again. */
 const MAX_DECIDED = 4096;
 
-/** The undecided slots of an open ballot, and the batches in them. The caller must bound their number. */
+/** The undecided slots of an open ballot, and the batches proposed in them. The caller must bound the number of slots. */
 export class ContestedSlots {
   readonly #slots = new Map<number, Contested>();
-  /** The batches that were proposed and are not decided. */
+  /** Keys of the batches that are proposed but not decided. */
   readonly #open = new Set<string>();
   readonly #decided = new Set<string>();
   #bytes = 0;
 
   constructor(private readonly quorum: FastQuorumSystem) {}
 
-  /** The size of all entries that were proposed in them. */
+  /** Total size in bytes of the entries proposed in the undecided slots. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Entries that somebody waits for and that have no slot yet. */
+  /** Entries that a proposer is waiting for and that have not won a slot yet. */
   get undecided(): readonly Entry[] {
     return [...this.#slots.values()].flatMap(({ values }) => values.filter(isWanted));
   }
@@ -34,25 +34,25 @@ export class ContestedSlots {
     return this.#decided.has(keyOf(entry));
   }
 
-  /** The slot, contested from `now` on if it was not before. */
+  /** Returns the state of a slot, creating it with the start time `now` if necessary. */
   at(slot: number, now: number): Contested {
     let contested = this.#slots.get(slot);
     if (contested === undefined) this.#slots.set(slot, (contested = new Contested(this.quorum, now)));
     return contested;
   }
 
-  /** Somebody proposes an entry in a slot. */
+  /** Records a proposal of an entry in a slot, and marks the entry as open. */
   proposed(contested: Contested, entry: Entry): void {
     this.heard(contested, entry);
     this.#open.add(keyOf(entry));
   }
 
-  /** It is known that somebody proposed it. */
+  /** Adds an entry to a slot's known values, without marking it as open. */
   heard(contested: Contested, entry: Entry): void {
     this.#bytes += contested.proposed(entry);
   }
 
-  /** The slot is decided, for `value`. Returns the other entries that were proposed there. */
+  /** Records that the slot is decided for `value`. Returns the other entries that were proposed in it. */
   settle(slot: number, value: Entry): readonly Entry[] {
     const { values, bytes } = this.#slots.get(slot) ?? { values: [], bytes: 0 };
     this.#slots.delete(slot);

@@ -3,16 +3,16 @@ import type { FastQuorumSystem } from '../quorums.js';
 import { FastTallies } from '../tally.js';
 import { sameValue } from './value.js';
 
-/** An undecided slot that is open to proposers, as far as its coordinator knows. */
+/** The coordinator's view of one undecided slot that is open to proposers. */
 export class Contested {
   readonly votes: FastTallies<Entry>;
-  /** All entries that were proposed in it, or voted for. */
+  /** All entries that were proposed or voted for in the slot. */
   readonly #values: Entry[] = [];
   #bytes = 0;
-  /** How often all acceptors were asked to vote in it. */
+  /** Number of times that the coordinator has asked all acceptors to vote in the slot. */
   nudges = 0;
 
-  /** `since`: when its first proposal or vote came, or when its coordinator last acted on it. */
+  /** `since` is the time of the slot's first proposal or vote, or of the coordinator's last action on it. */
   constructor(
     quorum: FastQuorumSystem,
     public since: number,
@@ -24,12 +24,12 @@ export class Contested {
     return this.#values;
   }
 
-  /** The size of the values. */
+  /** Total size of the values in bytes. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Adds a value, and returns by how many bytes the values grow. */
+  /** Adds a value if it is new, and returns the number of bytes added. */
   proposed(value: Entry): number {
     if (this.#values.some((known) => sameValue(known, value))) return 0;
     const bytes = sizeOfEntry(value);

@@ -1,18 +1,18 @@
 import type { Ballot, Entry, Step, TraceEvent } from '@synod/core/consensus';
 
-/** What coordinators and acceptors trace in addition to those of Multi-Paxos. */
+/** The events that coordinators and acceptors trace in addition to the Multi-Paxos events. */
 export type FastEvent = OpenEvent | FastChooseEvent | CollidedEvent | LostEvent | FallBackEvent | RecoverEvent;
 
 // ── of a coordinator ─────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** It opens its ballot to proposers, in all slots from `from` on. (Fast Paxos §2.2, "any") */
+/** The coordinator opens its ballot to proposers, in all slots from `from` on. (Fast Paxos §2.2, "any") */
 export interface OpenEvent extends TraceEvent {
   readonly event: 'open';
   readonly ballot: Ballot;
   readonly from: number;
 }
 
-/** It has received the votes of a fast quorum for the entry. */
+/** The coordinator has received a fast quorum of votes for the entry. */
 export interface FastChooseEvent extends TraceEvent {
   readonly event: 'fastChoose';
   readonly ballot: Ballot;
@@ -20,7 +20,10 @@ export interface FastChooseEvent extends TraceEvent {
   readonly entry: Entry;
 }
 
-/** No fast quorum is possible in the slot, or none came in time: the entry is proposed at the classic step. `forced`: no other might be. */
+/**
+ * A fast quorum is impossible in the slot or did not form in time, so the coordinator proposes the entry at the classic step. `forced` is
+ * true if no other entry was safe to propose.
+ */
 export interface CollidedEvent extends TraceEvent {
   readonly event: 'collided';
   readonly ballot: Ballot;
@@ -29,13 +32,13 @@ export interface CollidedEvent extends TraceEvent {
   readonly forced: boolean;
 }
 
-/** The entry lost its slot to another, and is proposed again. */
+/** An entry lost its slot to another entry, and is proposed again. */
 export interface LostEvent extends TraceEvent {
   readonly event: 'lost';
   readonly entry: Entry;
 }
 
-/** It gives up its ballot, and takes another that is not open to proposers. (Fast Paxos §3.3) */
+/** The coordinator abandons its ballot, and starts a new one that is closed to proposers. (Fast Paxos §3.3) */
 export interface FallBackEvent extends TraceEvent {
   readonly event: 'fallBack';
   readonly ballot: Ballot;
@@ -44,7 +47,10 @@ export interface FallBackEvent extends TraceEvent {
 
 // ── of an acceptor ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** It goes on to this step by itself, since the votes at the one before collided. (Fast Paxos §3.2, uncoordinated recovery) */
+/**
+ * An acceptor moves to this step without the coordinator, because the votes at the previous step collided. (Fast Paxos §3.2, uncoordinated
+ * recovery)
+ */
 export interface RecoverEvent extends TraceEvent {
   readonly event: 'recover';
   readonly ballot: Step;

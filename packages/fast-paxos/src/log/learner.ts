@@ -19,24 +19,24 @@ import { sameValue } from './value.js';
 import { type VotingAt, votingAt } from './voting-at.js';
 
 /**
- * What a learner of Fast Paxos does in addition to one of Multi-Paxos: it counts votes at fast steps itself, so it knows a chosen value
- * two message delays after the proposal. A fast quorum must vote for one value at one step: votes at different steps must not be added
- * up. (Lamport, Fast Paxos §2.2)
+ * The Fast Paxos extension of the Multi-Paxos learner. It counts fast-step votes itself, so it learns a chosen value two message delays
+ * after the proposal. A fast quorum must vote for one value at one step: votes from different steps must not be combined. (Lamport, Fast
+ * Paxos §2.2)
  */
 export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Chosen> {
-  /** The highest ballot of any vote received. Votes of lower ones are no longer counted. */
+  /** The highest ballot of any vote received. Votes at lower ballots are not counted. */
   #ballot: Ballot = NO_BALLOT;
-  /** Whose votes count at that ballot. */
+  /** The acceptors and quorum system of `#ballot`. */
   #voting: VotingAt | undefined;
-  /** By slot. */
+  /** Vote tallies, by slot. */
   readonly #tallies = new Map<number, FastTallies<Entry>>();
-  /** Tallies of slots below it were dropped. */
+  /** The tallies of all slots below this one have been dropped. */
   #forgotten = 0;
-  /** The slot after the last one with a vote at that ballot. */
+  /** The slot after the last one with a vote at `#ballot`. */
   #next = 0;
-  /** The next slot to execute when it last found itself behind. */
+  /** The next slot to execute as of the previous catch-up timer, for detecting a stall. */
   #stuckAt = -1;
-  /** The acceptor of this node hands over decided entries from here on. */
+  /** The slot from which this node's acceptor feeds decided entries to the learner. */
   #handed = 0;
 
   constructor(
@@ -67,14 +67,17 @@ export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Cho
     this.#proceeded();
   }
 
-  /** From the acceptor of this node. */
+  /** Handles chosen entries from this node's acceptor. */
   chosen(message: Chosen): void {
     this.#handed = Math.max(this.#handed, message.first + message.entries.length);
     this.learner.chosen(message);
     this.#proceeded();
   }
 
-  /** If no other learner has the entries, it asks all acceptors, also that of this node, since it needs the votes of a quorum. */
+  /**
+   * Retries catching up. If no other learner has the entries, asks all acceptors, including this node's, because it needs the votes of a
+   * quorum.
+   */
   catchUpTimer(): void {
     const { next } = this.replica;
     this.learner.catchUpTimer();
@@ -97,7 +100,7 @@ export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Cho
     return steps;
   }
 
-  /** Tells the proposer of this node the first slot without votes, where it is to propose. */
+  /** Notifies this node's proposer of the first slot without votes, where it should propose next. */
   #tellProposer(next: number): void {
     if (next <= this.#next) return;
     this.#next = next;
@@ -105,19 +108,20 @@ export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Cho
       this.effects.send(this.context.address('proposer'), { kind: 'taken', ballot: this.#ballot, next });
   }
 
-  /** Drops the votes of executed slots, however their entries came. */
+  /** Drops the votes of executed slots, regardless of how their entries arrived. */
   #proceeded(): void {
     const { next } = this.replica;
     this.#forgetBelow(next);
     this.context.gauges.counting = this.#tallies.size;
-    // The acceptor of this node cannot know from its own vote at a fast step what is chosen. It must go on after these slots.
+    // This node's acceptor cannot infer the chosen value from its own fast-step vote, so it must resume feeding the learner after these
+    // slots.
     if (next <= this.#handed || !this.roster.runs(this.context.self.node, 'acceptor')) return;
     this.#handed = next;
     this.effects.send(this.context.address('acceptor'), { kind: 'resume', next });
   }
 
   #forgetBelow(slot: number): void {
-    // After a snapshot there may be fewer tallies than slots. Go through whichever are fewer.
+    // After a snapshot there may be fewer tallies than slots, so iterate over the smaller set.
     if (slot - this.#forgotten > this.#tallies.size) {
       for (const old of this.#tallies.keys()) if (old < slot) this.#tallies.delete(old);
     } else for (let old = this.#forgotten; old < slot; old++) this.#tallies.delete(old);

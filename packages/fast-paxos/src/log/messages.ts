@@ -1,12 +1,13 @@
 import type { Ballot, Entry, Step } from '@synod/core/consensus';
 import type { MultiPaxosMessage } from '@synod/core/multi-paxos';
 
-/** The messages that Fast Paxos adds to those of Multi-Paxos; `RULES.md`. Messages marked local never leave a node. */
+/** The messages that Fast Paxos adds to Multi-Paxos; see `RULES.md`. Messages marked local never leave a node. */
 
 // ── to the acceptor ──────────────────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * From the coordinator: at the first step of `ballot`, vote for what proposers propose in slots from `from` on. (Fast Paxos §2.2, "any")
+ * The coordinator's permission to vote, at the first step of `ballot`, for any proposer's entry in slots from `from` on. (Fast Paxos §2.2,
+ * "any")
  */
 export interface Any {
   readonly kind: 'any';
@@ -15,7 +16,7 @@ export interface Any {
 }
 
 /**
- * Phase 2a of a proposer, for consecutive slots that are open at `ballot`. It goes to the acceptors, and to the coordinator, which finds
+ * Phase 2a from a proposer, for consecutive slots that are open at `ballot`. It goes to the acceptors, and to the coordinator, which finds
  * another slot for an entry that loses its own.
  */
 export interface FastPropose {
@@ -27,7 +28,7 @@ export interface FastPropose {
 
 // ── to the coordinator, the learners and, where they recover by themselves, the acceptors ─────────────────────────────
 
-/** Phase 2b at a fast step, for consecutive slots, with the entries. */
+/** Phase 2b at a fast step: votes for consecutive slots, including their entries. */
 export interface FastAccepted {
   readonly kind: 'fastAccepted';
   readonly at: Step;
@@ -35,7 +36,7 @@ export interface FastAccepted {
   readonly entries: readonly Entry[];
 }
 
-/** Local, from the coordinator to itself: no fast quorum answers, or there are too many collisions. */
+/** Local, from the coordinator to itself: fall back to classic Paxos, because no fast quorum responds or there are too many collisions. */
 export interface FallBack {
   readonly kind: 'fallBack';
   readonly ballot: Ballot;
@@ -45,8 +46,8 @@ export interface FallBack {
 // ── to the proposer ──────────────────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * From the coordinator to proposers, with each heartbeat: `ballot` is open, slots from `next` on seem free, and all below `commit` is
- * chosen. `time`: the log time.
+ * Sent by the coordinator to proposers with each heartbeat: `ballot` is open, slots from `next` on appear free, and all slots below
+ * `commit` are chosen. `time` is the log time.
  */
 export interface Opened {
   readonly kind: 'opened';
@@ -69,5 +70,5 @@ export type FastLearnerMessage = FastAccepted;
 export type FastProposerMessage = Opened | Taken;
 export type FastMessage = FastAcceptorMessage | FastLeaderMessage | FastLearnerMessage | FastProposerMessage;
 
-/** All that a role of this protocol may say. */
+/** Any message that a Fast Paxos role may send. */
 export type FastPaxosMessage = MultiPaxosMessage | FastMessage;

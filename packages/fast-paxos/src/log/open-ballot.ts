@@ -6,14 +6,14 @@ import type { Opened } from './messages.js';
 import type { CoordinatorContext } from './ways.js';
 
 /**
- * Opens the slots of a ballot to proposers. A ballot begins closed. Once everything that earlier ballots may have chosen is decided, and a
- * fast quorum answers, all slots from the next one on are open. They are closed with the ballot alone: the leader stands again, and the
- * next ballot begins closed.
+ * Controls when a ballot's slots are open to proposers. A ballot starts closed. Once everything that earlier ballots may have chosen is
+ * decided, and a fast quorum responds, all slots from the next one on are opened. They close only when the ballot ends: the leader
+ * campaigns again, and its next ballot starts closed.
  */
 export class OpenBallot {
   readonly announcer: BallotAnnouncer;
   #from: number | undefined;
-  /** The leader was told to stand again. */
+  /** True once the leader has been asked to campaign again. */
   #closing = false;
 
   constructor(
@@ -26,12 +26,12 @@ export class OpenBallot {
     context.gauges.fast = false;
   }
 
-  /** Slots from here on are open to proposers; undefined while the ballot is closed. */
+  /** The first slot that is open to proposers, or undefined while the ballot is closed. */
   get from(): number | undefined {
     return this.#from;
   }
 
-  /** The message that opens the ballot to proposers; undefined before. */
+  /** The announcement of the open ballot for proposers, or undefined while the ballot is closed. */
   get #opened(): Opened | undefined {
     if (this.#from === undefined) return undefined;
     const { next, commit } = this.phase2;
@@ -39,8 +39,8 @@ export class OpenBallot {
   }
 
   /**
-   * With each heartbeat: opens the ballot, repeats that it is open, or has it closed. True if it stays open. `alive` and `knowsAll` as in
-   * `Phase2.beat`.
+   * Runs on each heartbeat: opens the ballot, re-announces it, or triggers a fallback. Returns true if the ballot stays open. For `alive`
+   * and `knowsAll`, see `Phase2.beat`.
    */
   beat(now: number, alive: ReadonlySet<string>, knowsAll: boolean): boolean {
     const { context, effects, placement, ballot } = this.leader;
@@ -66,7 +66,7 @@ export class OpenBallot {
     return this.leader.fastMode.reasonToClose(now);
   }
 
-  /** A slot was decided. */
+  /** Reports a decided slot to the `FastMode`, and falls back if that asks to close the ballot. */
   decided(how: 'fast' | 'after a collision'): void {
     if (this.#closing) return;
     const { context, fastMode } = this.leader;
@@ -75,7 +75,7 @@ export class OpenBallot {
     if (reason !== undefined) this.fallBack(reason);
   }
 
-  /** Has the leader stand again, which closes the ballot. */
+  /** Makes the leader campaign again, which closes the ballot. */
   fallBack(reason: string): void {
     if (this.#closing) return;
     this.#closing = true;
@@ -85,7 +85,7 @@ export class OpenBallot {
     effects.send(context.self, { kind: 'fallBack', ballot, reason });
   }
 
-  /** The leader has stepped down. */
+  /** Called when the leader steps down. */
   end(): void {
     this.leader.context.gauges.fast = false;
   }

@@ -1,17 +1,23 @@
 import { SettingsCheck } from '@synod/core/consensus';
 
-/** What Fast Paxos adds to the settings of a log. Times in ms. */
+/** The settings that Fast Paxos adds to a log. Times are in ms. */
 export interface FastOptions {
-  /** How long a slot with a vote, or below one with a vote, may stay undecided before its coordinator acts; each time twice as long. */
+  /**
+   * Time in ms that a slot may stay undecided before the coordinator intervenes, if it or a later slot has a vote. Doubles after each
+   * intervention.
+   */
   readonly patience: number;
-  /** The highest rate of collisions in the last slots, above 0 and up to 1. Beyond it the coordinator proposes alone for a while. */
+  /** Max collision rate over recent slots, above 0 and up to 1. Above this rate, only the coordinator proposes for a while. */
   readonly collisions: number;
-  /** How long it proposes alone before it opens its ballot again. Doubled each time that did not help, up to sixteen times as long. */
+  /**
+   * Time in ms for which only the coordinator proposes before it opens a ballot again. Doubles each time that the pause did not help, up to
+   * a factor of sixteen.
+   */
   readonly holdOff: number;
   /**
-   * The number of fast steps of a ballot, 1 to 8; the same on all nodes. The first is open to proposers. After a collision, acceptors try
-   * to settle it themselves, once at each of the other steps, before the coordinator does (uncoordinated recovery, Fast Paxos §3.2). That
-   * saves a message delay if all acceptors receive the same votes, and costs a message for each pair of acceptors.
+   * Number of fast steps per ballot, from 1 to 8. Must be the same on all nodes. The first step is open to proposers. After a collision,
+   * acceptors try to resolve it themselves at each further step, before the coordinator does (uncoordinated recovery, Fast Paxos §3.2).
+   * That saves a message delay if all acceptors receive the same votes, and costs a message for each pair of acceptors.
    */
   readonly steps: number;
 }
@@ -22,7 +28,7 @@ const MAX_STEPS = 8;
 
 const check = new SettingsCheck('fastPaxos.fast', ['patience', 'collisions', 'holdOff']);
 
-/** Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
+/** Validates the options and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the invalid option. */
 export const withFastDefaults = (given: Partial<FastOptions>): FastOptions => {
   const whole = check.merged(given, FAST_DEFAULTS) as FastOptions;
   if (whole.collisions > 1) check.refuse(`collisions is ${whole.collisions}; it must be a part of all, above 0 and up to 1`);

@@ -11,33 +11,36 @@ import { isWanted, requestOf } from './value.js';
 import { type Coordinator, type CoordinatorContext, recovered } from './ways.js';
 
 /**
- * How often all acceptors are asked to vote in a slot that stays undecided, with pauses that double. After that the leader needs another
+ * Max number of times that all acceptors are asked to vote in a stalled slot, with exponential backoff. After that the leader starts a new
  * ballot.
  */
 const MAX_NUDGES = 3;
 
 /**
- * Phase 2 of a coordinator. It begins as in Multi-Paxos. Once its slots are open to proposers, it counts votes, recovers from collisions
- * at the classic step of its ballot, proposes the losing entries again, and fills slots without votes. (Lamport, Fast Paxos §2.2, §3.2 and
- * §3.3)
+ * Phase 2 of the Fast Paxos coordinator. It starts as in Multi-Paxos. Once its slots are open to proposers, it counts votes, recovers from
+ * collisions at the classic step of its ballot, proposes the losing entries again, and fills slots without votes. (Lamport, Fast Paxos
+ * §2.2, §3.2 and §3.3)
  */
 export class FastPhase2 implements Coordinator {
-  /** Of the acceptors of the ballot's era. */
+  /** The quorum system of the acceptors in the ballot's era. */
   readonly #quorum: FastQuorumSystem;
   readonly #classic: Proposals;
   readonly #opening: OpenBallot;
   /** The slot after the last one with a known proposal or vote. */
   #heardBelow = 0;
   readonly #slots: ContestedSlots;
-  /** Slots above `commit` that a fast quorum has chosen. Learners know them too, and the one that the entry names answers its proposer. */
+  /**
+   * Slots above `commit` that a fast quorum has chosen. Learners know these decisions too, and the learner that an entry names replies to
+   * its proposer.
+   */
   readonly #chosenFast = new Set<number>();
-  /** Entries of the leader's own that have no slot, or lost it: nobody else would propose them again. */
+  /** The leader's own entries that have no slot or have lost it. No proposer would resend them. */
   #own: readonly Entry[] = [];
-  /** The latest log time in the log, or in what this leader has proposed for it. */
+  /** The latest log time in the log, or in an entry that this leader has proposed. */
   #time = 0;
 
   constructor(private readonly leader: CoordinatorContext) {
-    // The cast is safe: the protocol's `quorumsOf` has made them.
+    // The cast is safe, because the protocol's `quorumsOf` created this quorum system.
     const quorum = leader.placement.quorum as FastQuorumSystem;
     this.#quorum = quorum;
     this.#classic = new Proposals({ ...leader, chosen: (first, entries) => this.#chosen(first, entries) });
@@ -60,7 +63,7 @@ export class FastPhase2 implements Coordinator {
   get next(): number {
     return Math.max(this.#classic.next, this.#heardBelow);
   }
-  /** Includes slots without a known proposal, since the window is counted from `commit`. */
+  /** Number of slots in flight. Includes slots without a known proposal, since the window is counted from `commit`. */
   get openSlots(): number {
     return this.next - this.commit;
   }
@@ -80,14 +83,15 @@ export class FastPhase2 implements Coordinator {
 
   propose(entries: readonly Entry[]): void {
     if (this.#opening.from === undefined) return this.#classic.propose(entries);
-    // Acceptors would not vote for the others. The ballot may have opened beyond the window.
+    // Propose only the entries that fit the window, since acceptors would not vote for the rest. The ballot may have opened beyond the
+    // window.
     const fitting = Math.max(0, Math.min(entries.length, this.#windowEnd - this.next));
     for (let at = 0; at < fitting; ) {
       const first = this.next;
       const part: Entry[] = [];
       for (let bytes = 0; at < fitting && bytes < PIECE_BYTES; at++) {
         const entry = entries[at] as Entry;
-        // Learners may know the decision before this coordinator does, so the entry must name the one that answers.
+        // Learners may know the decision before this coordinator does, so the entry must name the learner that replies.
         part.push(entry.learner === '' ? { ...entry, learner: this.#learner } : entry);
         bytes += sizeOfEntry(entry);
       }
@@ -104,14 +108,17 @@ export class FastPhase2 implements Coordinator {
   isReadQuorum(nodes: ReadonlySet<string>): boolean {
     if (!this.#quorum.isPhase2(nodes)) return false;
     if (this.#opening.from === undefined) return true;
-    // Every fast quorum has one of these nodes.
+    // While the ballot is open, the nodes must also intersect every fast quorum.
     return !this.#quorum.isFast(new Set(this.#quorum.members.filter((member) => !nodes.has(member))));
   }
 
-  /** Others may know of decisions that this coordinator does not know yet, so a read must wait for all slots with votes. */
+  /**
+   * Returns the index that a read must wait for. Other nodes may learn decisions before this coordinator does, so a read must wait for all
+   * slots with votes.
+   */
   readIndex(commit: number, end: number): number {
     if (this.#opening.from === undefined) return commit;
-    // If it never learns of a decision there, it settles these slots itself.
+    // Track these slots, so that the coordinator decides them itself if it never learns of a decision.
     this.#heardBelow = Math.max(this.#heardBelow, Math.min(end, this.#windowEnd));
     return Math.max(commit, end);
   }
@@ -120,14 +127,16 @@ export class FastPhase2 implements Coordinator {
     this.#opening.end();
   }
 
-  /** The next phase 1 only finds entries with votes. The others are kept, so that their proposers need not send them again. */
+  /**
+   * The undecided requests. The next phase 1 finds only entries with votes, so these are kept to save their proposers from resending them.
+   */
   get undecided(): readonly Request[] {
     return this.#slots.undecided.map(requestOf);
   }
 
-  // ── what it hears of ───────────────────────────────────────────────────────────────────────────────────────────────
+  // ── incoming traffic ───────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** A proposer has proposed these entries in consecutive slots. */
+  /** Records that a proposer has proposed these entries in consecutive slots. */
   proposed(first: number, entries: readonly Entry[]): void {
     for (const [i, entry] of entries.entries()) if (!this.#slots.wasDecided(entry)) this.#propose(first + i, entry);
   }
@@ -145,7 +154,7 @@ export class FastPhase2 implements Coordinator {
     }
   }
 
-  /** Something came from the proposer of `node`, which may be outside the topology. */
+  /** Records a message from the proposer of `node`, which may be outside the topology. */
   guest(node: string): void {
     this.#opening.announcer.heard(node);
   }
@@ -163,13 +172,13 @@ export class FastPhase2 implements Coordinator {
   #proposeOwn(): void {
     const own = this.#own;
     this.#own = [];
-    // What finds no room comes back.
+    // Entries that do not fit the window are put back into `#own`.
     this.propose(own);
   }
 
   /**
-   * Acceptors may have votes, or get proposals, of which this coordinator never hears. They have an effect if they come into the log while
-   * that is at a time before their last moment, so its time must not stand still. (`RULES.md`)
+   * Proposes a tick if log time has not advanced recently. Acceptors may hold votes or receive proposals that this coordinator never sees.
+   * Such an entry takes effect if it enters the log while log time is before its deadline, so log time must not stall. (`RULES.md`)
    */
   #keepTime(): void {
     const time = this.leader.stamp();
@@ -178,7 +187,7 @@ export class FastPhase2 implements Coordinator {
     this.propose([emptyEntry(EntryType.Tick, time)]);
   }
 
-  /** Slots that are not decided in time: asks all acceptors to vote in them, and then settles them by their votes. */
+  /** Handles slots that were not decided in time: asks all acceptors to vote in them, and later decides them from these votes. */
   #seeToStalled(now: number): void {
     let first = 0;
     let fillers: Entry[] = [];
@@ -199,7 +208,9 @@ export class FastPhase2 implements Coordinator {
     send();
   }
 
-  /** The entry for which all acceptors must be asked to vote in the slot, if that is what it needs. */
+  /**
+   * Handles one slot that may have stalled. Returns the entry that all acceptors must be asked to vote for, if the slot needs more votes.
+   */
   #seeTo(slot: number, now: number): Entry | undefined {
     if (this.#isDecided(slot)) return undefined;
     const contested = this.#contestedAt(slot);
@@ -234,7 +245,7 @@ export class FastPhase2 implements Coordinator {
     return this.#slots.at(slot, this.leader.context.now());
   }
 
-  /** A fast quorum has chosen it. */
+  /** Records that a fast quorum has chosen the entry. */
   #learn(slot: number, entry: Entry): void {
     const before = this.commit;
     const prefix = this.#classic.commander.learn(slot, entry);
@@ -246,8 +257,8 @@ export class FastPhase2 implements Coordinator {
   }
 
   /**
-   * Coordinated recovery: proposes at the classic step what may be chosen at the last fast one, whose votes serve as phase 1. False if these are
-   * too few, or the rule leaves the slot.
+   * Coordinated recovery: treats the votes of the last fast step as phase 1, and proposes at the classic step the value that may have been
+   * chosen. Returns false if there are too few votes, or the recovery rule picks no value.
    */
   #recover(slot: number, contested: Contested): boolean {
     const { context, placement, ballot, recovery } = this.leader;
@@ -264,7 +275,7 @@ export class FastPhase2 implements Coordinator {
     return true;
   }
 
-  /** The slot is decided, for `value`. Other entries that were proposed there are proposed again elsewhere. */
+  /** Records that the slot is decided for `value`. Other entries that were proposed in it are proposed again in other slots. */
   #settle(slot: number, value: Entry): void {
     for (const loser of this.#slots.settle(slot, value)) this.#lost(loser);
   }
@@ -274,7 +285,7 @@ export class FastPhase2 implements Coordinator {
       if (entry.type !== EntryType.Noop) this.#own = [...this.#own, entry];
       return;
     }
-    // The same batch may be proposed in more slots than one.
+    // One batch may have been proposed in several slots.
     if (this.#slots.wasDecided(entry)) return;
     this.#trace({ event: 'lost', entry });
     this.leader.request(requestOf(entry));

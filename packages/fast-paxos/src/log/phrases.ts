@@ -1,6 +1,6 @@
 import { multiPaxosPhrases, type Phrasebook } from '@synod/core/tracing';
 
-/** Fast Paxos in the words of the paper, for transcripts: those of Multi-Paxos, and its own. */
+/** The phrasebook for Fast Paxos transcripts: the Multi-Paxos phrases plus its own, in the paper's terms. */
 export const fastPaxosPhrases: Phrasebook = {
   messages: {
     ...multiPaxosPhrases.messages,

@@ -4,28 +4,32 @@ import { type LastVote, pickAt, votesByValue } from '../pick.js';
 import type { FastQuorumSystem } from '../quorums.js';
 import { sameValue } from './value.js';
 
-/** The acceptors of one era. */
+/** The acceptors of one era, and their quorum system. */
 interface Asked {
   readonly quorum: FastQuorumSystem;
-  /** The names of those that are among `counted`, and as whom one of them is counted. */
+  /**
+   * Returns the names of the era's acceptors that are in `counted`. `keyOf` maps a name to the key under which that acceptor is counted.
+   */
   among(counted: ReadonlySet<string>): ReadonlySet<string>;
   keyOf(node: string): string;
 }
 
 /**
- * Decides what to propose after phase 1, if acceptors may have voted for different entries at one step. (Fast Paxos §2.2, "O4") What may be
- * chosen there is judged by the quorums of the era of that step, and by the answers of its acceptors alone. (`RULES.md` of core, §4.5, P3)
+ * Picks the values to propose after phase 1, when acceptors may have voted for different entries at one step. (Fast Paxos §2.2, "O4")
+ *
+ * Whether a value may have been chosen at a step is determined by the quorums of that step's era, and only from the replies of that era's
+ * acceptors. (`RULES.md` of core, §4.5, P3)
  */
 export class FastPicks implements Picks {
-  /** By slot, the last vote of each acceptor. */
+  /** The last vote of each acceptor, by slot. */
   readonly #slots = new Map<number, Map<string, LastVote<Entry>>>();
 
-  /** `askedIn`: undefined for an era of which nothing can be chosen any more in the slots that phase 1 is about. */
+  /** `askedIn` returns undefined for an era in which nothing more can be chosen in the slots that phase 1 covers. */
   constructor(private readonly askedIn: (era: number) => Asked | undefined) {}
 
-  /** After the phase 1 of a ballot that these acceptors promise. */
+  /** Creates the picks for the phase 1 of a ballot that the acceptors in `electorate` promise. */
   static after(electorate: Pick<Electorate, 'of'>): FastPicks {
-    // The cast is safe: the protocol's `quorumsOf` has made them.
+    // The cast is safe, because the protocol's `quorumsOf` created these quorum systems.
     return new FastPicks((era) => electorate.of(era) as Asked | undefined);
   }
 
@@ -39,7 +43,7 @@ export class FastPicks implements Picks {
   made(told: ReadonlySet<string>): ReadonlyMap<number, Entry> {
     const picks = new Map<number, Entry>();
     for (const [slot, votes] of this.#slots) {
-      // Only acceptors whose whole answer is here: of the others it is not known whether they voted.
+      // Count only acceptors whose reply is complete. For the others it is unknown whether they voted.
       const answers = new Map([...votes].filter(([node]) => told.has(node)));
       const value = this.#pick(answers, told);
       if (value !== undefined) picks.set(slot, value);

@@ -20,23 +20,24 @@ import { FastProposer } from './proposer.js';
 import { type FastWays, mostVotes } from './ways.js';
 import { wire } from './wire.js';
 
-/** The settings of a log under Multi-Paxos, and in `fast` those of Fast Paxos. */
+/** The settings of a Multi-Paxos log, plus the Fast Paxos settings in `fast`. */
 export interface FastPaxosSettings extends MultiPaxosSettings {
   readonly fast?: Partial<FastOptions>;
 }
 
 /**
  * Fast Paxos: a replicated log whose proposers send entries directly to the acceptors. A command is decided two message delays after its
- * proposal, if nobody else proposes at the same moment. The rest is as in `multiPaxos`. Roles: `proposer`, `leader`, `acceptor`,
- * `learner`. Quorums: `fastMajority` unless the group has others, by `quorums(...)`. Throws `ConfigurationError` (`BAD_OPTION`), and when
- * the node starts `BAD_QUORUMS`. (Lamport, Fast Paxos, 2006)
+ * proposal, unless it collides with a concurrent one. Everything else is as in `multiPaxos`. (Lamport, Fast Paxos, 2006)
+ *
+ * The roles are `proposer`, `leader`, `acceptor` and `learner`. The quorums are `fastMajority`, unless the group sets others with
+ * `quorums(...)`. Throws `ConfigurationError`: `BAD_OPTION` immediately, and `BAD_QUORUMS` when the node starts.
  */
 export const fastPaxos = ({ fast, ...log }: FastPaxosSettings = {}): ProtocolPart<ReplicatesStateMachine> =>
   replicatedLog(fastPaxosLog(fast), log);
 
 const NAME = 'fast-paxos/1';
 
-/** The parts of `fastPaxos`. Throws `ConfigurationError` (`BAD_OPTION`). */
+/** Returns the components that `fastPaxos` is built from. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const fastPaxosLog = (given: Partial<FastOptions> = {}): LogProtocol => {
   const fast = withFastDefaults(given);
   return {

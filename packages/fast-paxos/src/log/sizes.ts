@@ -1,5 +1,5 @@
-/** The size of the entries in one message, bytes. */
+/** Size in bytes of the entries in one message, at which a new message is started. */
 export const PIECE_BYTES = 64 * 1024;
 
-/** A learner counts votes for this many slots above what it has executed. It asks for what it misses. */
+/** Max number of slots beyond the executed ones for which a learner counts votes. It requests any that it misses. */
 export const MAX_COUNTED = 8192;

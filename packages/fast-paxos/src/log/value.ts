@@ -1,14 +1,17 @@
 import { type Entry, EntryType, sameBytes, sameEntry } from '@synod/core/consensus';
 import type { Request } from '@synod/core/multi-paxos';
 
-/** Whether two entries are the same value. Batches of a session are compared by their numbers, other entries by their bytes. */
+/** Returns true if two entries are the same value. Batches of a session are compared by their numbers, other entries by their bytes. */
 export const sameValue = (a: Entry, b: Entry): boolean =>
   sameEntry(a, b) && (a.type === EntryType.Batch || sameBytes(a.payload, b.payload));
 
-/** Whether somebody waits for its outcome: if it loses its slot, it must get another. */
+/** Returns true if a proposer waits for the entry's outcome, so that it needs another slot if it loses its own. */
 export const isWanted = ({ type }: Entry): boolean => type === EntryType.Batch || type === EntryType.Open;
 
-/** The request for which an entry was proposed. What log time does not end, ends with the ballot at which it was proposed. */
+/**
+ * Reconstructs the request for which an entry was proposed. A batch without a deadline in log time expires with the ballot at which it was
+ * proposed.
+ */
 export const requestOf = ({ origin, session, seq, floor, learner, payload, until, firstBallot }: Entry): Request => ({
   kind: 'request',
   origin,
@@ -22,7 +25,9 @@ export const requestOf = ({ origin, session, seq, floor, learner, payload, until
   ballot: until === undefined && seq > 0 ? firstBallot : undefined,
 });
 
-/** `firstBallot`: the ballot at which it is proposed, as text, if the format of the log has it. */
+/**
+ * Builds the log entry for a request. `firstBallot` is the name of the ballot at which it is proposed, if the log's format has that field.
+ */
 export const entryOf = (
   { origin, session, seq, floor, payload, until }: Request,
   learner: string,
@@ -41,5 +46,5 @@ export const entryOf = (
   until: firstBallot === undefined ? undefined : until,
 });
 
-/** The numbers of a batch, as a key. */
+/** Returns a map key made of a batch's session and sequence number. */
 export const keyOf = ({ session, seq }: Pick<Entry, 'session' | 'seq'>): string => `${session}:${seq}`;

@@ -2,16 +2,16 @@ import { type Ballot, eraOf } from '@synod/core/consensus';
 import type { Roster } from '@synod/core/multi-paxos';
 import type { FastQuorumSystem } from '../quorums.js';
 
-/** Who votes at a ballot, and whose votes choose. */
+/** The acceptors that vote at a ballot, and their quorum system. */
 export interface VotingAt {
   readonly acceptors: readonly string[];
   readonly quorum: FastQuorumSystem;
 }
 
 /**
- * Those of the era that the ballot belongs to: votes are never counted by the quorums of another. Undefined if that era is not known here, or
- * matters no more. (`RULES.md` of core, §4.5)
+ * Returns the acceptors and quorums of the ballot's era. Votes are never counted with the quorums of another era. Returns undefined if the
+ * era is unknown to this node, or obsolete. (`RULES.md` of core, §4.5)
  */
 export const votingAt = (roster: Pick<Roster, 'voting'>, ballot: Ballot): VotingAt | undefined =>
-  // The cast is safe: the protocol's `quorumsOf` has made them all.
+  // The cast is safe, because the protocol's `quorumsOf` created every era's quorum system.
   roster.voting(eraOf(ballot)) as VotingAt | undefined;

@@ -4,50 +4,57 @@ import type { VotesFor } from '../pick.js';
 import type { FastAccepted, FastPaxosMessage } from './messages.js';
 import type { FastOptions } from './options.js';
 
-/** A slot in which no entry can be chosen at a fast step any more, since acceptors have voted for different ones. */
+/** A slot in which no entry can be chosen at a fast step any more, because acceptors have voted for different entries. */
 export interface Collision {
   readonly slot: number;
-  /** Where it goes on: at a step below 0 acceptors vote by themselves, each for what its own rule says. Then the coordinator proposes. */
+  /**
+   * The step at which voting continues. At a negative step, each acceptor votes for the result of its own rule. After that the coordinator
+   * proposes.
+   */
   readonly at: Step;
-  /** What was voted for, as far as this node knows; that with the most votes first, and among equals that of the acceptor with the lowest name. */
+  /**
+   * The values voted for, as far as this node knows, sorted by descending number of votes. Ties go to the value of the acceptor with the
+   * lowest name.
+   */
   readonly votes: readonly VotesFor<Entry>[];
 }
 
 /**
- * Returns the element of `votes` (or a shallow copy of it) that wins the slot. The other entries get later slots. `undefined` leaves the slot to
- * the next ballot, which is slower. So does any other result, with a warning in the log.
+ * Resolves a collision. Returns the element of `votes`, or a shallow copy of it, that wins the slot. The other entries get later slots.
+ * Returning `undefined` leaves the slot to the next ballot, which is slower. So does any other result, with a logged warning.
  *
- * Safety does not depend on it: it is asked only if any of them may be chosen. But acceptors that come to different answers collide again. It is
- * called often and must be synchronous. If it throws, the node fails.
+ * Safety does not depend on the rule: it is called only when any of the values is safe to pick. However, acceptors that pick different
+ * values collide again. The rule is called often and must be synchronous. If it throws, the node fails.
  */
 export type RecoveryRule = (collision: Collision) => VotesFor<Entry> | undefined;
 
 /**
- * Decides when proposers may go to the acceptors directly. A node has one for all ballots of its coordinator. Safety does not depend on it.
+ * The policy that decides when proposers may send directly to the acceptors. A node has one instance for all ballots of its coordinator.
+ * Safety does not depend on it.
  */
 export interface FastMode {
   /**
-   * Why the coordinator should propose alone now, in words for traces; undefined if it need not. It is asked with each heartbeat and after each
-   * decision. If there is a reason while a ballot is open, the coordinator takes another ballot.
+   * Returns the reason, for traces, why only the coordinator should propose at present, or undefined if there is none. Called on each
+   * heartbeat and after each decision. If it returns a reason while a ballot is open, the coordinator starts a new ballot.
    */
   reasonToClose(now: number): string | undefined;
-  /** A slot of an open ballot was decided. */
+  /** Called when a slot of an open ballot is decided. */
   decided(how: 'fast' | 'after a collision'): void;
-  /** An open ballot was closed, for this reason or another, such as that no fast quorum answers. */
+  /** Called when an open ballot is closed, whether because of `reasonToClose` or for another reason, such as the lack of a fast quorum. */
   closed(now: number): void;
 }
 
-/** Phase 2 of a leader that proposes beside others. */
+/** Phase 2 of a leader whose slots are also open to proposers. */
 export interface Coordinator extends Phase2 {
-  /** A proposer has proposed these entries in consecutive slots. */
+  /** Called when a proposer has proposed these entries in consecutive slots. */
   proposed(first: number, entries: readonly Entry[]): void;
-  /** An acceptor has voted at a fast step. */
+  /** Called when an acceptor has voted at a fast step. */
   voted(node: string, vote: FastAccepted): void;
-  /** Something came from the proposer of `node`, which may be outside the topology. */
+  /** Called for a message from the proposer of `node`, which may be outside the topology. */
   guest(node: string): void;
 }
 
-/** What a coordinator needs. */
+/** The dependencies of a `Coordinator`. */
 export interface CoordinatorContext extends Phase2Context {
   readonly effects: Effects<FastPaxosMessage>;
   readonly roster: Pick<Roster, 'membership'>;
@@ -56,36 +63,44 @@ export interface CoordinatorContext extends Phase2Context {
   readonly recovery: RecoveryRule;
 }
 
-/** The parts of Fast Paxos that a group can replace, besides those of the election. */
+/** The Fast Paxos strategies that a group can replace, in addition to the election strategies. */
 export interface FastWays extends LeaderWays {
-  /** By default `FastPhase2`. */
+  /** Creates the coordinator of a ballot. Default: `FastPhase2`. */
   readonly coordinator?: (term: CoordinatorContext) => Coordinator;
-  /** By default `mostVotes`. */
+  /** The rule that resolves collisions. Default: `mostVotes`. */
   readonly recovery?: RecoveryRule;
-  /** By default `CollisionRate`. */
+  /** Creates the policy for opening and closing ballots. Default: `CollisionRate`. */
   readonly fastMode?: (options: FastOptions) => FastMode;
 }
 
 /**
- * The coordinators of a group, as a part of it. To ensure correctness, one proposes one entry in a slot at the classic step of its ballot. If the
- * slot is open to proposers, it waits for the votes of a phase-1 quorum at the last fast step, and proposes what a fast quorum may have chosen
- * there, if anything. It reports as chosen, in order, what a quorum has voted for at one step.
+ * A group part that replaces the coordinator. For correctness, a coordinator must:
+ * - propose only one entry per slot at the classic step of its ballot;
+ * - in a slot that is open to proposers, wait for the votes of a phase-1 quorum at the last fast step, and propose the entry that a fast
+ *   quorum may have chosen there, if any;
+ * - report as chosen, in order, the entries for which a quorum has voted at one step.
  */
 export const coordinator = way<NonNullable<FastWays['coordinator']>>('coordinator');
 
-/** How a group goes on after collisions, as a part of it. How many steps acceptors have for it is the option `fast.steps`. */
+/**
+ * A group part that replaces the rule for recovering from collisions. The option `fast.steps` sets how many steps acceptors have for
+ * recovery.
+ */
 export const recovery = way<RecoveryRule>('recovery');
 
-/** When a group is fast, as a part of it. */
+/** A group part that replaces the policy for when proposers may use the fast path. */
 export const fastMode = way<NonNullable<FastWays['fastMode']>>('fastMode');
 
-/** The value with the most votes. */
+/** The default recovery rule, which picks the value with the most votes. */
 export const mostVotes: RecoveryRule = ({ votes: [most] }) => most;
 
 /** The actors that have already warned about an invalid result of their rule. */
 const warned = new WeakSet<ActorContext>();
 
-/** The entry that wins the slot. It is always one of the candidates, whatever the rule returns. */
+/**
+ * Applies the recovery rule, and returns the entry that wins the slot, if any. The winner is always one of the candidates, even if the rule
+ * returns something else.
+ */
 export const recovered = (rule: RecoveryRule, collision: Collision, context: ActorContext): Entry | undefined => {
   const chosen = rule(collision);
   const winner = collision.votes.find(({ value }) => value === chosen?.value);

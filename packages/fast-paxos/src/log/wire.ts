@@ -21,7 +21,7 @@ const fast = {
   proposer: { opened: message<Opened>('opened', { ballot, next: index, commit: index, time: index }) } satisfies WireMessages<Opened>,
 };
 
-/** The messages that each role takes from other nodes: those of Multi-Paxos, and those of Fast Paxos. */
+/** Codecs for the messages that each role accepts from other nodes: the Multi-Paxos messages, followed by the Fast Paxos ones. */
 export const wire = {
   proposer: { ...classicProposerWire, ...fast.proposer },
   leader: { ...classicLeaderWire, ...fast.leader },

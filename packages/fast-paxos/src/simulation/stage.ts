@@ -4,7 +4,7 @@ import { fastPaxosPhrases } from '../log/phrases.js';
 import { fastPaxos } from '../log/protocol.js';
 import type { FastQuorums } from '../quorums.js';
 
-/** Fast Paxos, for a playground. */
+/** The playground adapter for Fast Paxos. */
 export const fastPaxosStage: Stage = logStage(
   { name: 'fast-paxos', title: 'Fast Paxos', place: 3, phrasebook: fastPaxosPhrases, changesMembers: true },
   () => fastPaxos(),

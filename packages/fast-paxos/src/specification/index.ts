@@ -1,4 +1,7 @@
-/** Fast Paxos as the paper writes it down: to be read, to be explored, and to hold real roles to. (`@synod/core/specification`) */
+/**
+ * An executable specification of Fast Paxos that follows the paper: for reading, model checking, and validating the real roles.
+ * (`@synod/core/specification`)
+ */
 
 export { fastPaxosSpecification, type Steps as FastPaxosSteps } from './specification.js';
 export { type FastDecreeWorld, fastDecreeWorld, fastLogWorld } from './worlds.js';

@@ -15,9 +15,12 @@ import {
 } from '@synod/core/specification';
 
 export interface Steps extends MultiPaxosSteps {
-  /** Phase 2a without a value, "any": in slots from `from` on, acceptors vote for what proposers propose, at the fast steps. */
+  /** Phase 2a without a value ("any"): at the fast steps, acceptors may vote for any proposer's value in slots from `from` on. */
   readonly open: { readonly ballot: Ballot; readonly from: number };
-  /** The acceptors `by` have confirmed it, and told in which slots they had voted. The leader waits until it knows what is chosen below `index`. */
+  /**
+   * The acceptors in `by` have confirmed the ballot, and reported the slots in which they had voted. The leader waits until it knows the
+   * chosen values below `index`.
+   */
   readonly read: { readonly ballot: Ballot; readonly by?: readonly string[] | undefined; readonly index?: number };
 }
 
@@ -29,17 +32,17 @@ type Vote = Steps['vote'];
 
 const isFast = ({ ballot: { step = 0 } }: Pick<Vote, 'ballot'>): boolean => step < 0;
 
-/** The last step that acceptors take without their coordinator. */
+/** Returns the ballot's last fast step, which is the last step that acceptors take without the coordinator. */
 const lastFast = ({ round, node }: Ballot): Step => ({ round, node, step: -1 });
 
 const isOpen = (state: MultiPaxosState, { ballot, slot }: Pick<Vote, 'ballot' | 'slot'>): boolean =>
   slot >= ((leaderOf(state, ballot) as Coordinator | undefined)?.open ?? Number.POSITIVE_INFINITY);
 
-/** Whether the ballot proposes anything, at its classic step, in a slot from `from` on. */
+/** Returns true if the ballot has a classic-step proposal in any slot from `from` on. */
 const isProposedFrom = (state: MultiPaxosState, ballot: Ballot, from: number): boolean =>
   Object.keys(state.slots).some((slot) => Number(slot) >= from && proposalsOf(state, ballot, Number(slot)).length > 0);
 
-/** What was voted for at the fast steps of a ballot. */
+/** Returns the proposals that received votes at the fast steps of a ballot. */
 const votedFast = ({ slots }: MultiPaxosState, of: Ballot): readonly { readonly slot: number; readonly proposal: Proposal }[] =>
   Object.entries(slots).flatMap(([slot, proposals]) =>
     proposals.flatMap((proposal) => (isFast(proposal) && sameBallot(proposal.ballot, of) ? [{ slot: Number(slot), proposal }] : [])),
@@ -49,16 +52,21 @@ const votersAt = (state: MultiPaxosState, at: Step, slot: number): readonly stri
   proposalsOf(state, at, slot).flatMap(({ by }) => by);
 
 /**
- * Fast Paxos: Multi-Paxos with steps at which acceptors vote for what proposers say, so for more than one value; with another rule for what
- * may have been chosen, therefore; and with two ways out of a collision. (Lamport, Fast Paxos, §2 and §3; `RULES.md`) The single
- * decree is a log of one slot. Nobody has leases, since others than the leader decide. `steps`: how many fast steps a ballot has. At these,
- * `isPhase2` asks for a fast quorum.
+ * Executable specification of Fast Paxos. It extends Multi-Paxos with fast steps, at which acceptors vote for proposers' values, so that
+ * one step can have several values. It therefore has a different rule for which value may have been chosen, and two ways to recover from a
+ * collision. (Lamport, Fast Paxos, §2 and §3; `RULES.md`)
+ *
+ * A single decree is a log with one slot. There are no leases, since nodes other than the leader can decide. `steps` is the number of fast
+ * steps per ballot. At these steps, `isPhase2` requires a fast quorum.
  */
 export const fastPaxosSpecification = (electorate: (era: number) => Electorate, steps = 1): Specification<MultiPaxosState, Steps> => {
   const classic = multiPaxosSpecification(electorate);
   const { lead, propose, vote, read } = classic.actions;
 
-  /** What may be chosen at a step where these acceptors vote no more: its voters, and those who did not tell, are a quorum. */
+  /**
+   * Returns the value that may be chosen at a step at which the acceptors in `told` cast no more votes. Its voters, together with the
+   * acceptors that did not reply, form a quorum.
+   */
   const mayBeChosen = (state: MultiPaxosState, at: Step, slot: number, told: readonly string[]): Value | undefined => {
     const { members, isPhase2 } = electorate(eraOf(at));
     const untold = members.filter((one) => !told.includes(one));
@@ -67,12 +75,12 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
   };
 
   /**
-   * O4: the value that may be chosen below `ballot`, by the last votes of these acceptors; undefined if any other is as good. Where the last
-   * votes are at a classic step, that is their one value, chosen or not.
+   * Rule O4: returns the value that may be chosen below `ballot` according to the last votes of the acceptors in `by`, or undefined if any
+   * value is safe. If the last votes are at a classic step, returns that step's single value, whether it was chosen or not.
    */
   const found = (state: MultiPaxosState, ballot: Ballot, slot: number, by: readonly string[]): Value | undefined => {
     const last = state.slots[slot]?.findLast((one) => compareSteps(one.ballot, ballot) < 0 && one.by.some((at) => by.includes(at)));
-    // What was chosen before the settled era is below its floor.
+    // Every value that was chosen before the settled era lies below that era's floor.
     if (last === undefined || eraOf(last.ballot) < state.settled.era) return undefined;
     return (last.ballot.step ?? 0) === 0 ? last.value : mayBeChosen(state, last.ballot, slot, by);
   };
@@ -131,7 +139,7 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
           'for what the ballot proposes': (state, step) => isFast(step) || isProposed(state, step),
           'for one value at a step': (state, { at, ballot, slot, value }) =>
             proposalsOf(state, ballot, slot).every(({ value: { id }, by }) => id === value.id || !by.includes(at)),
-          // What was under way for so long has no effect: the time of the log goes on. (`RULES.md`)
+          // A proposal that was delayed for this long has no effect, because log time keeps advancing. (`RULES.md`)
           'at a fast step, for nothing new that was given up': (state, step) =>
             !isFast(step) || isProposed(state, step) || !state.never.includes(step.value.command ?? ''),
           'at a fast step, in open slots only': (state, step) => !isFast(step) || isOpen(state, step),
@@ -160,7 +168,7 @@ export const fastPaxosSpecification = (electorate: (era: number) => Electorate, 
         does: (state, step) => {
           read.does(state, step);
           const { ballot, index = 0 } = step;
-          // Learners answer callers before the leader hears that anything is chosen.
+          // Learners reply to callers before the leader learns that a value is chosen.
           if (votedFast(state, ballot).some(({ slot, proposal }) => proposal.isChosen && slot >= index)) state.isStale = true;
         },
       },

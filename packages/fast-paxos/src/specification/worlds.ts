@@ -11,20 +11,23 @@ import {
 } from '@synod/core/specification';
 import type { Steps } from './specification.js';
 
-/** What there is in a small world of one decree. */
+/** The parameters of a bounded single-decree model. */
 export interface FastDecreeWorld {
   readonly acceptors: readonly string[];
-  /** In ascending order. They take turns, as in `ballotsInTurn`. */
+  /** The ballots in ascending order. They run one at a time, as in `ballotsInTurn`. */
   readonly ballots: readonly Ballot[];
-  /** What proposers and coordinators propose. */
+  /** The values that proposers and coordinators propose. */
   readonly values: readonly string[];
-  /** How many fast steps a ballot has; 1 unless said. */
+  /** Number of fast steps per ballot. Default: 1. */
   readonly steps?: number;
 }
 
 const SLOT = 0;
 
-/** At the ballot whose turn it is, coordinators try to open the slot and to propose anything, and acceptors to vote for anything at any step. */
+/**
+ * Creates a bounded single-decree model. At the current ballot, coordinators try to open the slot and to propose any value, and acceptors
+ * try to vote for any value at any step.
+ */
 export const fastDecreeWorld = ({ acceptors, ballots, values, steps = 1 }: FastDecreeWorld): World<MultiPaxosState, Steps> => {
   const { tries, ...classic } = ballotsInTurn(multiPaxosWorld({ acceptors, ballots, slots: 1, commands: [] }));
   const { promise, lead } = tries;
@@ -48,7 +51,10 @@ export const fastDecreeWorld = ({ acceptors, ballots, values, steps = 1 }: FastD
   };
 };
 
-/** The world of a log, in which leaders besides open the next slot and all that follow, and acceptors vote there for what clients ask for. */
+/**
+ * Creates a bounded model of a log. In addition to the Multi-Paxos actions, leaders open all slots from the next one on, and acceptors vote
+ * for clients' commands in them.
+ */
 export const fastLogWorld = ({ commands, ...world }: MultiPaxosWorld): World<MultiPaxosState, Steps> => {
   const { tries, ...classic } = multiPaxosWorld({ ...world, commands: [] });
   const leading = (state: MultiPaxosState): readonly Ballot[] => world.ballots.filter((ballot) => leaderOf(state, ballot) !== undefined);
@@ -67,7 +73,7 @@ export const fastLogWorld = ({ commands, ...world }: MultiPaxosWorld): World<Mul
       vote: function* (state) {
         yield* tries.vote?.(state) ?? [];
         for (let slot = 0; slot <= next(state) && slot < world.slots; slot++) {
-          // Where a leader proposes by itself, proposers do not.
+          // Proposers skip slots in which a leader has proposed.
           if (state.slots[slot]?.some(({ ballot }) => ballot.step === undefined)) continue;
           for (const { round, node } of leading(state))
             for (const command of commands) {

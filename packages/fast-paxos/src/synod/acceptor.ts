@@ -18,7 +18,7 @@ import type { Accepted, AcceptorMessage, Any, FastSynodMessage, Proposal } from 
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
 
-/** How long acceptors wait for more votes after a collision, as a part of `retry`. */
+/** Time that acceptors wait for more votes after a collision, as a fraction of `retry`. */
 const GATHERING = 1 / 10;
 
 interface Waiting {
@@ -27,9 +27,11 @@ interface Waiting {
 }
 
 /**
- * The acceptor: as in the Synod, but if a coordinator has opened a ballot, it also votes for values of proposers. (Lamport, Fast Paxos
- * §2.2; `RULES.md`, rules 2 and 3) It does not persist that a ballot is open, so after a restart it waits to be told again.
- * It persists its votes, so it never votes twice.
+ * The single-decree Fast Paxos acceptor. It behaves as in the Synod protocol, but also votes for proposers' values once a coordinator has
+ * opened a ballot. (Lamport, Fast Paxos §2.2; `RULES.md`, rules 2 and 3)
+ *
+ * It does not persist that a ballot is open, so after a restart it waits for the coordinator to announce that again. It persists its votes,
+ * so it never votes twice.
  */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly admission: Admission;
@@ -38,7 +40,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #firstStep: number;
   /** The ballot whose first step is open to proposers. */
   #open = NO_BALLOT;
-  /** A value that came while no ballot was open. */
+  /** A proposal that arrived while no ballot was open. */
   #waiting: Waiting | undefined;
 
   constructor(
@@ -57,18 +59,18 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#voter.show();
   }
 
-  /** Phase 1. */
+  /** Handles phase 1a. */
   prepare(message: Prepare, coordinator: Address): void {
     this.#voter.prepare(message, coordinator);
   }
 
-  /** Phase 2 of a classic step. */
+  /** Handles phase 2a of a classic step. */
   accept(message: Accept, coordinator: Address): void {
-    // If the message is repeated, the vote is sent to all again: somebody may have missed it.
+    // A repeated message triggers the vote to be sent to all again, since a recipient may have missed it.
     if (this.#voter.accept(message, coordinator)) this.#tell();
   }
 
-  /** Phase 2 of a fast step begins. */
+  /** Handles the "any" message, which starts phase 2 of a fast step. */
   any({ ballot }: Any, coordinator: Address): void {
     if (!this.#voter.promise('any', ballot, coordinator)) return;
     this.#open = ballot;
@@ -81,7 +83,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#propose({ value, proposer });
   }
 
-  /** Another acceptor's vote at a step that a fast one follows. If such votes collide, each acceptor picks what to vote for next. */
+  /**
+   * Handles another acceptor's vote at a step that is followed by another fast step. If such votes collide, each acceptor picks the value
+   * to vote for next.
+   */
   accepted({ ballot: at, value }: Accepted, { node }: Address): void {
     if ((at.step ?? 0) >= -1 || !isPlausible(at, this.#voter.state.promised)) return;
     this.#heard(node, at, value);
@@ -103,7 +108,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#voter.checkpointed();
   }
 
-  /** Votes for the first value that comes. The proposers of later ones are told that vote. */
+  /** Votes for the first value that arrives. Proposers of later values are sent that vote. */
   #propose({ value, proposer }: Waiting): void {
     const { promised, voted } = this.#voter.state;
     if (sameBallot(this.#open, NO_BALLOT) || !sameBallot(this.#open, promised)) {
@@ -135,7 +140,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#tell();
   }
 
-  /** Sends its last vote to the owner of the ballot, the learners, the proposer of another value, and acceptors that may have to pick. */
+  /**
+   * Sends the last vote to the ballot's coordinator, the learners, the given proposer, and the other acceptors if they may have to recover
+   * from a collision.
+   */
   #tell(proposer?: string): void {
     const { context, effects, placement } = this;
     const { voted, value } = this.#voter.state;
@@ -145,7 +153,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (proposer !== undefined && !placement.learners.includes(proposer)) effects.send(context.address('learner', proposer), vote);
     if ((voted.step ?? 0) >= -1) return;
     for (const node of placement.acceptors) if (node !== context.self.node) effects.send(context.address('acceptor', node), vote);
-    // Its own counts at once: what comes of that is told once it is durable, and this vote with it.
+    // Count this acceptor's own vote immediately. Any resulting vote is sent only once it is durable, and then this one is durable too.
     this.#heard(context.self.node, voted, value);
   }
 }

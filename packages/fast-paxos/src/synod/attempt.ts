@@ -5,8 +5,8 @@ import { FastTallies } from '../tally.js';
 import type { Promise1b } from './messages.js';
 
 /**
- * One ballot of a coordinator: phase 1, its fast steps, if it is opened to proposers, and its classic step. (Lamport, Fast Paxos §2.2;
- * `RULES.md`) Answers are kept by acceptor, so one that comes twice counts once.
+ * One ballot of a coordinator: phase 1, the fast steps if the ballot is opened to proposers, and the classic step. Replies are stored by
+ * acceptor, so a duplicate counts once. (Lamport, Fast Paxos §2.2; `RULES.md`)
  */
 export class Attempt {
   readonly #told = new Map<string, LastVote<Uint8Array> | undefined>();
@@ -15,7 +15,7 @@ export class Attempt {
   #phase: 'preparing' | 'open' | 'proposing' = 'preparing';
   #complete = false;
   #value: Uint8Array | undefined;
-  /** An acceptor has promised a higher ballot. A value may still be chosen at this one, if a quorum had voted before. */
+  /** True once an acceptor has promised a higher ballot. A value may still be chosen at this ballot, if a quorum voted before that. */
   preempted = false;
 
   constructor(
@@ -30,17 +30,17 @@ export class Attempt {
     return this.#phase;
   }
 
-  /** The value that the coordinator proposes, if it does. */
+  /** The value that the coordinator proposes at the classic step, if any. */
   get value(): Uint8Array | undefined {
     return this.#value;
   }
 
-  /** Whether this acceptor has answered in the present phase. */
+  /** Returns true if the acceptor has replied in the current phase. */
   has(node: string): boolean {
     return this.#phase === 'preparing' ? this.#told.has(node) : this.#phase === 'proposing' && this.#voted.has(node);
   }
 
-  /** An answer to this phase 1. Returns what may be proposed when it completes the quorum; later answers change nothing. */
+  /** Records a promise. Returns the pick if this promise completes the phase-1 quorum. Later promises are ignored. */
   promise(node: string, { voted, value }: Promise1b): Picked<Uint8Array> | undefined {
     if (this.#complete) return undefined;
     this.#told.set(node, sameBallot(voted, NO_BALLOT) ? undefined : { at: voted, value: value.slice() });
@@ -48,7 +48,7 @@ export class Attempt {
     return this.#complete ? pick(this.#told, this.quorum, sameBytes) : undefined;
   }
 
-  /** Who has promised it. */
+  /** The acceptors that have promised this ballot. */
   get promisers(): readonly string[] {
     return [...this.#told.keys()];
   }
@@ -58,13 +58,13 @@ export class Attempt {
     this.#phase = 'open';
   }
 
-  /** Fixes the one value of its classic step. */
+  /** Sets the single value of the ballot's classic step. */
   propose(value: Uint8Array): void {
     this.#phase = 'proposing';
     this.#value = value;
   }
 
-  /** A vote at a step of this ballot. The value, if that is chosen by it. */
+  /** Records a vote at a step of this ballot. Returns the chosen value, if there is one. */
   accepted(node: string, at: Step, value: Uint8Array): Uint8Array | undefined {
     if ((at.step ?? 0) === 0) {
       this.#voted.add(node);
@@ -75,12 +75,15 @@ export class Attempt {
     return tally.chosen?.value;
   }
 
-  /** Nothing can be chosen at its last fast step any more. */
+  /** True if no value can be chosen at the last fast step any more. */
   get collided(): boolean {
     return this.#fast.last.collided;
   }
 
-  /** Coordinated recovery: votes at the last fast step serve as promises for the classic one. Undefined if there are too few. */
+  /**
+   * The pick for coordinated recovery, in which votes at the last fast step serve as promises for the classic step. Undefined if there are
+   * too few votes.
+   */
   get recovered(): Picked<Uint8Array> | undefined {
     return this.#fast.last.picked;
   }

@@ -15,22 +15,22 @@ import type { Accepted, CoordinatorMessage, FastSynodMessage, Promise1b } from '
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
 
-/** The longest pause, ms, before `Any` is sent again: an acceptor that has restarted does not know that the fast step is open. */
+/** Max interval in ms for resending `Any`. It is resent because a restarted acceptor does not know that the fast step is open. */
 const SLOWEST_ANY = 10_000;
 
 /**
- * The coordinator: the role that owns ballots. The first coordinator opens a ballot before there is any value, so that acceptors can vote
- * at once for the value of a proposer. If that does not lead to a decision in time, because votes collide or are too few, the coordinator
- * gets a value decided like a proposer of the Synod. (Lamport, Fast Paxos §2.2, §3.2 and §3.3; `RULES.md`)
+ * The single-decree coordinator, the role that owns ballots. The first coordinator opens a ballot before any value is proposed, so that
+ * acceptors can vote for a proposer's value immediately. If no decision results in time, because votes collide or are too few, the
+ * coordinator drives a decision like a Synod proposer. (Lamport, Fast Paxos §2.2, §3.2 and §3.3; `RULES.md`)
  */
 export class Coordinator implements OwningBallots<CoordinatorMessage> {
   readonly ballots: OwnBallots;
   readonly #requests: Requests;
   readonly #backOff: BackOff;
   readonly #openings: BackOff;
-  /** It is the first coordinator, and has taken no ballot in this life. */
+  /** True if this is the first coordinator, and it has not started a ballot in this incarnation. */
   #opens: boolean;
-  /** Somebody wants a decision: there was a request or a vote. */
+  /** True if a decision is needed, because a request or a vote has arrived. */
   #wanted = false;
   #attempt: Attempt | undefined;
 
@@ -52,7 +52,7 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     this.#show();
   }
 
-  /** A proposer got no decision from the acceptors. */
+  /** Handles the request of a proposer that got no decision from the acceptors. */
   request(request: Request): void {
     if (!this.#requests.add(request)) return;
     this.#wanted = true;
@@ -94,7 +94,7 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
 
   // ── both ───────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** After one Nack the ballot may still succeed: its votes are counted until this coordinator takes a higher one. */
+  /** Handles a Nack. The ballot may still succeed after one, so its votes are counted until this coordinator starts a higher ballot. */
   nack({ ballot, promised }: Nack): void {
     this.ballots.seen(promised);
     const attempt = this.#attempt;
@@ -120,7 +120,7 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     if ((this.#opens || this.#requests.size > 0) && this.#attempt === undefined) this.#begin();
   }
 
-  /** Takes a ballot above all that it has seen. */
+  /** Starts a ballot above every ballot seen so far. */
   #begin(): void {
     if (!this.ballots.mayTake || this.#requests.decided !== undefined) return;
     this.#opens = false;
@@ -128,7 +128,7 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     this.#send(this.#attempt);
   }
 
-  /** Phase 1 found no vote, and there is no value to propose: lets acceptors vote for values of proposers. */
+  /** Lets acceptors vote for proposers' values. Called when phase 1 found no vote and there is no value to propose. */
   #open(attempt: Attempt): void {
     attempt.open();
     this.#wanted = false;
@@ -137,7 +137,7 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     this.#send(attempt);
   }
 
-  /** Coordinated recovery, if it has enough votes for that; otherwise a new ballot, with a phase 1. */
+  /** Performs coordinated recovery if there are enough votes. Otherwise starts a new ballot with a phase 1. */
   #recover(attempt: Attempt): void {
     this.effects.stopTimer('recover');
     const value = attempt.recovered?.value;
@@ -154,7 +154,9 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     this.#send(attempt);
   }
 
-  /** To all that have not answered in this phase, and again by timer: also to those beyond the first quorum. */
+  /**
+   * Sends the current phase's message to every acceptor that has not replied, not only to a first quorum, and schedules a retransmission.
+   */
   #send(attempt: Attempt): void {
     const { ballot, nonce, value, phase } = attempt;
     const message =
@@ -168,7 +170,7 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     this.#show();
   }
 
-  /** Nobody wants a decision. */
+  /** Abandons the attempt, because no node needs a decision. */
   #stop(): void {
     this.#end();
     this.#attempt = undefined;

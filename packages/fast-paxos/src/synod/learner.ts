@@ -5,15 +5,15 @@ import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
 
 /**
- * The learner: finds out what is decided (`Inquiry`), by votes of a quorum at one step, and tells the proposer of its node. (Lamport,
- * Fast Paxos §2.2; `RULES.md`, rule 4)
+ * The single-decree learner. It finds the decided value (`Inquiry`) from the votes of a quorum at one step, and notifies its node's
+ * proposer. (Lamport, Fast Paxos §2.2; `RULES.md`, rule 4)
  */
 export class Learner implements Role<LearnerMessage> {
   readonly #inquiry: Inquiry;
-  /** The proposer of the same node; undefined if there is none. */
+  /** The proposer on the same node, or undefined if there is none. */
   readonly #proposer: Address | undefined;
   readonly #belief: ProposerBelief;
-  /** Somebody waits for the decision, however long that takes. */
+  /** True if a caller is waiting for the decision without a timeout. */
   #isWatched = false;
 
   constructor(
@@ -30,12 +30,12 @@ export class Learner implements Role<LearnerMessage> {
   }
 
   start(): void {
-    // A learner outside the topology is not told. It asks once somebody on its node wants to know.
+    // Acceptors do not notify a learner outside the topology. It starts asking once a caller on its node wants the decision.
     if (this.#isListed) this.#inquiry.begin();
     this.#inquiry.show();
   }
 
-  /** A node outside the topology plays learner too, and is not listed. */
+  /** True if the topology lists this learner. Nodes outside the topology also run a learner. */
   get #isListed(): boolean {
     return this.placement.learners.includes(this.context.self.node);
   }

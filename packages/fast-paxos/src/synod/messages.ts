@@ -20,45 +20,45 @@ import type {
 } from '@synod/core/synod';
 
 /**
- * The messages of single-decree Fast Paxos; `RULES.md`. All others are those of the Synod, where the role that owns ballots
- * is called proposer, and here coordinator. Messages marked local never leave a node.
+ * The messages that are specific to single-decree Fast Paxos; see `RULES.md`. All others come from the Synod protocol, whose ballot-owning
+ * proposer is called the coordinator here. Messages marked local never leave a node.
  */
 
 // ── to the acceptor ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** Phase 2a of a fast step, the first of `ballot`: vote for whatever a proposer proposes. (Lamport, Fast Paxos §2.2, "any") */
+/** Phase 2a of the first fast step of `ballot`: the acceptor may vote for any proposer's value. (Lamport, Fast Paxos §2.2, "any") */
 export interface Any {
   readonly kind: 'any';
   readonly ballot: Ballot;
 }
 
-/** From a proposer: vote for this, if a fast step is open. */
+/** A proposer's value, which the acceptor votes for if a fast step is open. */
 export interface Proposal {
   readonly kind: 'proposal';
   readonly value: Uint8Array;
 }
 
-/** Local: wait no longer for more votes at a step with a collision. */
+/** Local timer: stop waiting for more votes at a step with a collision. */
 export interface GatherTimer {
   readonly kind: 'gatherTimer';
 }
 
 // ── to the coordinator ───────────────────────────────────────────────────────────────────────────────────────────────
 
-/** Phase 1b, with the last vote, if there was one: `voted` is its place, `value` what it was for. */
+/** Phase 1b, with the acceptor's last vote, if any: `voted` is its step and `value` its value. */
 export interface Promise1b {
   readonly kind: 'promise';
   readonly ballot: Ballot;
-  /** Of the Prepare. */
+  /** The nonce of the Prepare that this promise answers. */
   readonly nonce: number;
   readonly voted: Step;
-  /** Empty without a vote. */
+  /** The value of the last vote, or empty if the acceptor has not voted. */
   readonly value: Uint8Array;
 }
 
 /**
- * Phase 2b: to learners, to the owner of the ballot and, if recovery is uncoordinated, to acceptors. Also the answer to `Ask`, with the
- * acceptor's last vote.
+ * Phase 2b, sent to the learners, the ballot's coordinator and, with uncoordinated recovery, the other acceptors. Also the reply to `Ask`,
+ * with the acceptor's last vote.
  */
 export interface Accepted {
   readonly kind: 'accepted';
@@ -66,26 +66,26 @@ export interface Accepted {
   readonly value: Uint8Array;
 }
 
-/** Local: after votes at a fast step there is still no decision. */
+/** Local timer: the votes at a fast step have not led to a decision in time. */
 export interface RecoverTimer {
   readonly kind: 'recoverTimer';
 }
 
 // ── to the learner ───────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** Local, from the proposer: somebody wants to know. */
+/** Local, from the proposer: a caller wants to know the decision. */
 export interface Seek {
   readonly kind: 'seek';
-  /** Somebody new: ask at once. */
+  /** True for a new caller, for which the learner should query the acceptors immediately. */
   readonly soon: boolean;
-  /** Somebody waits for the decision, however long that takes. */
+  /** True if a caller is waiting for the decision without a timeout. */
   readonly watches: boolean;
 }
 
 export type AcceptorMessage = Prepare | Accept | Any | Proposal | Accepted | Ask | Probe | GatherTimer | Checkpointed | AdmissionMessage;
 export type CoordinatorMessage = Promise1b | Accepted | Nack | Request | RetryTimer | RecoverTimer | BackOffTimer | BallotMessage;
 export type LearnerMessage = Accepted | Chosen | Seek | AskTimer;
-/** `ClientMessage`s are those of the learner to the proposer, too. */
+/** The messages that the proposer accepts. The learner reuses the `decided` kind of `ClientMessage` to notify the proposer. */
 export type ProposerMessage = Propose | Learn | Watch | LeaderIs | LookTimer | Extract<ClientMessage, { kind: 'decided' }>;
 
 export type FastSynodMessage = AcceptorMessage | CoordinatorMessage | LearnerMessage | ProposerMessage | ClientMessage;

@@ -3,34 +3,34 @@ import { SettingsCheck } from '@synod/core/consensus';
 import * as decree from '@synod/core/synod';
 
 /**
- * What happens after a collision, when acceptors have voted for different values and none can be chosen any more. `coordinated`: the
- * coordinator proposes one of them. `uncoordinated`: first each acceptor picks one and votes again, up to this many times. That saves a
- * message delay if all pick the same, and always costs more messages. (Lamport, Fast Paxos §3.2)
+ * How to recover from a collision, in which acceptors have voted for different values and none can be chosen any more. With `coordinated`,
+ * the coordinator proposes one of the values. With `uncoordinated`, each acceptor first picks a value and votes again, up to the given
+ * number of times. That saves a message delay if all pick the same value, and always costs more messages. (Lamport, Fast Paxos §3.2)
  */
 export type Recovery = 'coordinated' | { readonly uncoordinated: number };
 
-/** The options that are numbers. Times in ms. */
+/** The numeric options of `fastSynod`. Times are in ms. */
 export interface FastSynodOptions extends SynodOptions {
-  /** How often acceptors try uncoordinated recovery; 0 if it is coordinated. */
+  /** Number of attempts at uncoordinated recovery, or 0 if recovery is coordinated. */
   readonly uncoordinated: number;
 }
 
 /**
- * The options; those left out have the defaults of the Synod. Every node must have the same `recovery`, and a codec that understands the
- * others'.
+ * The settings of `fastSynod`. Omitted ones have the Synod protocol's defaults. All nodes must have the same `recovery`, and compatible
+ * codecs.
  */
 export type FastSynodSettings<Value = unknown> = Omit<SynodSettings<Value>, 'learning' | 'codec'> & {
   readonly recovery?: Recovery;
-  /** Values to bytes and back; MessagePack unless said. */
+  /** Encodes and decodes values. Default: MessagePack. */
   readonly codec?: Codec<Value>;
 };
 
-/** More are useless: acceptors that picked differently this often will go on to do so. */
+/** Max attempts at uncoordinated recovery. More would not help: acceptors that have picked differently this often will keep doing so. */
 const MAX_ATTEMPTS = 16;
 
 export const check = new SettingsCheck('fastSynod', decree.TIMES, ['recovery', 'codec']);
 
-/** Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
+/** Validates the settings and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the invalid option. */
 export const withDefaults = (settings: FastSynodSettings<never>): FastSynodOptions => ({
   ...decree.withDefaults(settings, check),
   uncoordinated: attempts(settings.recovery),

@@ -1,7 +1,10 @@
 import { tellValue } from '@synod/core/synod';
 import { type Phrasebook, synodPhrases } from '@synod/core/tracing';
 
-/** Single-decree Fast Paxos in the words of the papers, for transcripts. `3.a-1` is the fast step before the classic one of ballot `3.a`. */
+/**
+ * The phrasebook for single-decree Fast Paxos transcripts, in the papers' terms. `3.a-1` is the fast step before the classic step of ballot
+ * `3.a`.
+ */
 export const fastSynodPhrases: Phrasebook = {
   messages: {
     ...synodPhrases.messages,

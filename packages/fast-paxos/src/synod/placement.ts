@@ -2,12 +2,12 @@ import { ConfigurationError, type Quorums, type Topology } from '@synod/core';
 import { needRoles } from '@synod/core/consensus';
 import { type FastQuorumSystem, fastQuorumsOf, namedAfter } from '../quorums.js';
 
-/** Of the protocol. */
+/** The protocol's name and version. */
 export const NAME = 'fast-synod/1';
 
-/** The nodes of each role in this group: the same on every node. */
+/** The nodes that have each role in this group. Identical on every node. */
 export interface Placement {
-  /** The first begins by itself, the others only when they are asked. */
+  /** The coordinators. The first opens a ballot on its own; the others start one only on request. */
   readonly coordinators: readonly string[];
   readonly acceptors: readonly string[];
   readonly learners: readonly string[];
@@ -15,7 +15,7 @@ export interface Placement {
   readonly quorum: FastQuorumSystem;
 }
 
-/** Throws `ConfigurationError` (`BAD_QUORUMS`). */
+/** Derives the placement from a topology. Throws `ConfigurationError` (`BAD_QUORUMS`). */
 export const placementOf = (topology: Pick<Topology, 'playing'>, quorums?: Quorums): Placement => {
   const acceptors = topology.playing('acceptor');
   return {
@@ -27,7 +27,10 @@ export const placementOf = (topology: Pick<Topology, 'playing'>, quorums?: Quoru
   };
 };
 
-/** Throws `ConfigurationError` (`MISSING_ROLE`). */
+/**
+ * Checks that there is a coordinator and an acceptor, and that every proposer is also a learner. Throws `ConfigurationError`
+ * (`MISSING_ROLE`).
+ */
 export const checkRoles = (topology: Pick<Topology, 'playing' | 'plays'>): void => {
   needRoles(topology, ['coordinator', 'acceptor'], 'Fast Paxos');
   for (const node of topology.playing('proposer'))

@@ -13,13 +13,14 @@ import type { FastSynodMessage, ProposerMessage, Seek } from './messages.js';
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
 
-/** The longest pause between two requests to coordinators, as a multiple of the first. */
+/** Max backoff between two requests to coordinators, as a multiple of the initial delay. */
 const SLOWEST_REQUEST = 16;
 
 /**
- * The proposer: the role that clients talk to. It sends a client's value to all acceptors at once. If that brings no decision, it asks a
- * coordinator, the same that others ask first. (Lamport, Fast Paxos §2.2; `RULES.md`) It owns no ballots and persists
- * nothing.
+ * The single-decree proposer, the role that serves clients. It sends a client's value directly to all acceptors. If that yields no
+ * decision, it asks a coordinator, starting with the same one as other proposers. (Lamport, Fast Paxos §2.2; `RULES.md`)
+ *
+ * It owns no ballots and persists nothing.
  */
 export class Proposer implements Role<ProposerMessage> {
   readonly #callers: Callers;
@@ -37,7 +38,7 @@ export class Proposer implements Role<ProposerMessage> {
       role: 'coordinator',
       belief: new ProposerBelief(coordinators[0] as string, coordinators, context.random),
       pauses: new BackOff(retry, SLOWEST_REQUEST * retry, context.random),
-      // Acceptors that have missed it, or had no ballot open, may take it yet; a coordinator does not depend on them.
+      // Acceptors that missed the value, or had no open ballot, may still vote for it. A coordinator does not depend on their votes.
       propose: (value) => this.#toAcceptors(value),
     });
     this.#learner = context.address('learner');

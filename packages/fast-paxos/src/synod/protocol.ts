@@ -12,9 +12,11 @@ import { Proposer } from './proposer.js';
 import { acceptorWire, coordinatorWire, learnerWire, proposerWire } from './wire.js';
 
 /**
- * Single-decree Fast Paxos: a group that decides one value, once and for good, in two message delays where nobody else proposes another at
- * the same time. (Lamport, Fast Paxos §2) Roles: `coordinator`, `acceptor`, `learner`, and `proposer`, which takes a `learner` on its node.
- * Throws `ConfigurationError` (`BAD_OPTION`).
+ * Single-decree Fast Paxos: a group that decides one value, once and irrevocably. It takes two message delays unless a different value is
+ * proposed concurrently. (Lamport, Fast Paxos §2)
+ *
+ * The roles are `coordinator`, `acceptor`, `learner` and `proposer`, which requires a `learner` on its node. Throws `ConfigurationError`
+ * (`BAD_OPTION`).
  */
 export const fastSynod = <Value>(settings: FastSynodSettings<Value> = {}): ProtocolPart<SynodClient<Value>> => {
   const options = withDefaults(settings as FastSynodSettings<never>);

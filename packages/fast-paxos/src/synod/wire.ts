@@ -17,7 +17,7 @@ const { chosen, leaderIs } = synod.learnerWire;
 
 const accepted = message<M.Accepted>('accepted', { ballot: step, value: blob });
 
-/** The messages that each role takes from other nodes. Local messages are not listed, so no frame can contain one. */
+/** Codecs for the messages that each role accepts from other nodes. Local messages are not listed, so no frame can contain one. */
 export const acceptorWire: WireMessages<
   synod.Prepare | synod.Accept | M.Any | M.Proposal | M.Accepted | synod.Ask | synod.Probe | Enrol | Enrolled
 > = {

@@ -1,7 +1,7 @@
 import { type Coverage, eventCoverage } from '@synod/core/simulation';
 import type { CollidedEvent } from '../events.js';
 
-/** What histories of Fast Paxos should contain, besides what those of Multi-Paxos should. */
+/** Coverage goals: events that Fast Paxos histories should contain, in addition to the goals of Multi-Paxos. */
 export const fastPaxosCoverage: readonly Coverage[] = [
   eventCoverage('ballot opened', 'open'),
   eventCoverage('chosen at a fast step', 'fastChoose'),

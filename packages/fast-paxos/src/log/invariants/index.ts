@@ -8,18 +8,18 @@ import type { FastMessage } from '../messages.js';
 import { withFastDefaults } from '../options.js';
 import type { FastPaxosSettings } from '../protocol.js';
 
-/** What the invariants of `fastPaxos()` need to know. */
+/** The group configuration that the invariants of `fastPaxos()` need. */
 export interface FastPaxosInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'> & Partial<Pick<Topology, 'nodes' | 'roles'>>;
-  /** As `fastPaxos` was given. */
+  /** The settings that were passed to `fastPaxos`. */
   readonly settings?: FastPaxosSettings;
-  /** As the group was given; `fastMajority` unless said. */
+  /** The group's quorum rule. Default: `fastMajority`. */
   readonly quorums?: FastQuorums;
-  /** The members of the group change: those of the topology are the first. */
+  /** True if the group can be reconfigured. The topology then gives the initial members. */
   readonly changing?: boolean;
 }
 
-/** How the acceptors of Fast Paxos speak and remember. A vote at a step is a promise of its ballot. */
+/** Describes the messages and durable state of Fast Paxos acceptors to the invariants. A vote at a step implies a promise of its ballot. */
 const evidence: AcceptorEvidence = {
   ...multiPaxosEvidence,
   hearers: ['leader', 'learner'],
@@ -31,7 +31,9 @@ const evidence: AcceptorEvidence = {
   },
 };
 
-/** What must hold of every history of one group (`RULES.md`). Throws `ConfigurationError` (`BAD_OPTION`, `BAD_QUORUMS`). */
+/**
+ * Returns the invariants for every history of one Fast Paxos group (`RULES.md`). Throws `ConfigurationError` (`BAD_OPTION`, `BAD_QUORUMS`).
+ */
 export const fastPaxosInvariants = ({
   topology,
   settings = {},

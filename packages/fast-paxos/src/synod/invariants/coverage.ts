@@ -2,10 +2,10 @@ import { type ChooseEvent, formatBallot, type ProposeEvent, type TraceEvent, typ
 import { type Coverage, digestOf, eventCoverage } from '@synod/core/simulation';
 import { SLOT } from '@synod/core/synod';
 
-/** A value is chosen by a fast quorum, at the step of a proposer or at one where acceptors picked. */
+/** Coverage goal: a fast quorum chooses a value, at the proposers' step or at a step of uncoordinated recovery. */
 const chosenFast = eventCoverage<ChooseEvent>('chosen at a fast step', 'choose', ({ ballot: { step = 0 } }) => step < 0);
 
-/** Two values are voted for at one fast step. */
+/** Coverage goal: two different values receive votes at one fast step. */
 const collision: Coverage = {
   name: 'collision',
   watch: (seen) => {
@@ -23,7 +23,7 @@ const collision: Coverage = {
   },
 };
 
-/** A coordinator opens a ballot, and then proposes at it by itself. */
+/** Coverage goal: a coordinator opens a ballot, and then proposes at that ballot itself. */
 const coordinated: Coverage = {
   name: 'coordinated recovery',
   watch: (seen) => {
@@ -39,11 +39,11 @@ const coordinated: Coverage = {
   },
 };
 
-/** An acceptor picks, and votes again. */
+/** Coverage goal: an acceptor picks a value after a collision, and votes again. */
 const uncoordinated = (firstStep: number): Coverage =>
   eventCoverage<VoteEvent>('uncoordinated recovery', 'vote', ({ ballot: { step = 0 } }) => step < 0 && step > firstStep);
 
-/** What histories should contain, with so many attempts of acceptors to recover by themselves. */
+/** Returns the coverage goals for histories in which acceptors make up to `attempts` attempts at uncoordinated recovery. */
 export const fastSynodCoverage = (attempts = 0): readonly Coverage[] => [
   chosenFast,
   collision,

@@ -1,4 +1,7 @@
 import { type AcceptorEvidence, synodEvidence } from '@synod/core/simulation';
 
-/** Reads the messages and data of the acceptors: as in the Synod, but they send to coordinators instead of proposers, and to each other. */
+/**
+ * Describes the acceptors' messages and durable state to the invariants. They are as in the Synod protocol, but acceptors send to
+ * coordinators instead of proposers, and to each other.
+ */
 export const evidence: AcceptorEvidence = { ...synodEvidence, hearers: ['coordinator', 'learner', 'acceptor'] };

@@ -7,18 +7,18 @@ import { evidence } from './evidence.js';
 
 export { fastSynodCoverage } from './coverage.js';
 
-/** What the invariants of `fastSynod()` need to know. */
+/** The group configuration that the invariants of `fastSynod()` need. */
 export interface FastSynodInvariantsOptions {
   readonly topology: Pick<Topology, 'playing'>;
-  /** As the group was given; `fastMajority` unless said. */
+  /** The group's quorum rule. Default: `fastMajority`. */
   readonly quorums?: Quorums;
-  /** How often acceptors may recover from collisions by themselves, as the group was given; 0 unless said. */
+  /** The group's max number of uncoordinated recovery attempts. Default: 0. */
   readonly uncoordinated?: number;
 }
 
 /**
- * What must hold of every history of one group, whose operations tell what they propose as `arg`. Throws
- * `ConfigurationError` (`BAD_QUORUMS`).
+ * Returns the invariants for every history of one group, whose operations record their proposed value as `arg`. Throws `ConfigurationError`
+ * (`BAD_QUORUMS`).
  */
 export const fastSynodInvariants = ({ topology, quorums, uncoordinated = 0 }: FastSynodInvariantsOptions): readonly Invariant[] => {
   const quorum = fastQuorumsOf(topology.playing('acceptor'), quorums);
