@@ -1,12 +1,12 @@
 /*
- * Each instance has ballots of its own, as numbers: 1 is that of its owner, who needs no promise for it; each later one belongs to the member
- * whose turn it is. 0 is below all of them.
+ * Each instance has its own numeric ballots. Ballot 1 belongs to the instance's owner, which needs no promises for it. Higher ballots are
+ * assigned to the members round-robin. 0 is below every ballot.
  */
 
 export const NO_BALLOT = 0;
 export const OWNERS_BALLOT = 1;
 
-/** The lowest ballot above `seen` that belongs to the member at place `self`, and is no owner's. */
+/** Returns the lowest ballot above both `seen` and the owner's ballot that belongs to the member at index `self`. */
 export const ownBallotAbove = (seen: number, self: number, members: number): number => {
   const next = Math.max(seen, OWNERS_BALLOT) + 1;
   return next + ((((self - next) % members) + members) % members);

@@ -1,23 +1,23 @@
 import { fields } from '@synod/core/consensus';
 import { EVERYTHING } from './keys.js';
 
-/** What is decided for an instance: the commands, or the queries, that a node was given together. */
+/** The value decided for an instance: a batch of commands, or of queries, that one node received together. */
 export interface Command {
   readonly type: (typeof TYPES)[number];
-  /** What it touches: the classes of its keys. */
+  /** The key classes that the batch touches. */
   readonly classes: readonly number[];
-  /** The life of the leader that it comes from, and the number of its first call there; the others follow. */
+  /** The incarnation of the originating leader. `call` is the number of the batch's first call there; the others follow consecutively. */
   readonly life: number;
   readonly call: number;
-  /** ms since the epoch, by the clock of that leader. */
+  /** The originating leader's wall clock time, in ms since the epoch. */
   readonly time: number;
-  /** Each command or query, encoded. */
+  /** The encoded commands or queries. */
   readonly payloads: readonly Uint8Array[];
 }
 
 /**
- * Queries change nothing, and are answered by the node that leads them. `read`: queries that touch one key each, and so need no instance;
- * several may touch several. `upgrade`: see `UPGRADE`. The order is the wire format.
+ * The batch types. Their order is part of the wire format. Queries change nothing, and are answered by the node that leads them. A `read`
+ * holds queries that touch one key each, not necessarily the same one, and so needs no instance. For `upgrade`, see `UPGRADE`.
  */
 const TYPES = ['no-op', 'command', 'query', 'read', 'upgrade'] as const;
 
@@ -29,7 +29,7 @@ export const NO_OP: Command = { type: 'no-op', classes: [], life: 0, call: 0, ti
  */
 export const UPGRADE: Command = { ...NO_OP, type: 'upgrade', classes: [EVERYTHING] };
 
-/** The type that decides what a command interferes with. */
+/** Returns the access type that determines which commands a command interferes with. */
 export const accessOf = (type: Command['type']): Exclude<Command['type'], 'upgrade'> => (type === 'upgrade' ? 'command' : type);
 
 export const classesField = fields.list(fields.u32, 4);
@@ -43,10 +43,10 @@ export const commandField = fields.structure<Command>({
   payloads: fields.list(fields.blob, 4),
 });
 
-/** Whether both are the same, from the same calls. */
+/** Returns true if both commands have the same type and come from the same calls. */
 export const sameCommand = (a: Command, b: Command): boolean => a.type === b.type && a.life === b.life && a.call === b.call;
 
-/** With payloads of its own: what came in a frame are views of it, and would keep all of it in memory. */
+/** Returns the command with copied payloads. Decoded payloads are views into their frame, and would keep the whole frame in memory. */
 export const kept = (command: Command): Command => ({ ...command, payloads: command.payloads.map((payload) => payload.slice()) });
 
 export const sizeOfPayloads = ({ payloads }: Command): number => payloads.reduce((size, { length }) => size + length, 0);

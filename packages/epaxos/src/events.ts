@@ -4,27 +4,30 @@ import type { Prefixes } from './instances.js';
 import type { Choice } from './leader/pick.js';
 import type { Accept } from './messages.js';
 
-/** What roles trace, for people and for the invariants. */
+/** The events that EPaxos roles trace, for transcripts and for the invariants. */
 export type EPaxosEvent =
-  /** An acceptor begins, as one of these. */
+  /** An acceptor starts, in a group with these members. */
   | { readonly event: 'start'; readonly members: readonly string[] }
   | { readonly event: 'promise'; readonly instance: number; readonly ballot: number }
   | ({ readonly event: 'vote'; readonly instance: number } & InstanceState)
-  /** It is decided, as far as this node is concerned. */
+  /** This node records the instance as decided. */
   | { readonly event: 'commit'; readonly instance: number; readonly command: Command; readonly dependencies: Prefixes }
-  /** The owner of an instance commits it at once. */
+  /** The owner commits an instance on the fast path. */
   | { readonly event: 'fast path'; readonly instance: number }
-  /** A leader has the dependencies accepted that these members have told, by their places. */
+  /** A leader starts the accept phase with the dependencies reported by the members at the indexes in `by`. */
   | ({ readonly event: 'slow path'; readonly by: readonly number[] } & Omit<Accept, 'kind'>)
-  /** It sees to an instance of another, and has found out what to propose. `voted`: by place of a member, the ballot of its last vote. */
+  /**
+   * A leader that recovers an instance has picked the value to propose. `voted` holds the ballot of each member's last vote, by member
+   * index.
+   */
   | ({
       readonly event: 'pick';
       readonly instance: number;
       readonly ballot: number;
       readonly voted: Readonly<Record<number, number>>;
     } & Choice)
-  /** It leads a command for a node that cannot. */
+  /** A leader leads a command that was forwarded by a node that cannot lead it. */
   | { readonly event: 'carry'; readonly command: Command }
   | { readonly event: 'execute'; readonly instance: number; readonly command: Command; readonly circle: number }
-  /** Its state is that of another node now. */
+  /** A learner has installed another node's snapshot. */
   | { readonly event: 'install'; readonly executed: Prefixes };

@@ -1,41 +1,50 @@
 import { ConfigurationError, RefusedError } from '@synod/core';
 import type { ServiceIdentifier } from 'inversify';
 
-/** For an operation that may touch any key: it interferes with all others, unless both are queries. */
+/** Marks an operation that may touch any key. It interferes with every other operation, unless both are queries. */
 export const EVERY_KEY: unique symbol = Symbol.for('@synod/epaxos/every-key');
 
-/** What an operation touches: one key, several, or any. */
+/** The keys that an operation touches: one, several, or all. */
 export type TouchedKeys = string | readonly string[] | typeof EVERY_KEY;
 
 /**
- * What commands and queries touch. Two operations interfere if they have a key in common, and at least one of them is a command: then all
- * nodes execute them in the same order. All others may be executed in different orders on different nodes, so they must have the same
- * results in either. Every node must be given the same functions.
+ * Functions that return the keys that a command or query touches. Two operations interfere if they share a key and at least one is a
+ * command. All nodes execute interfering operations in the same order. Other operations may run in different orders on different nodes, so
+ * their results must not depend on the order. Every node must be given the same functions.
  */
 export interface Keys<Command = unknown, Query = unknown> {
   readonly command: (command: Command) => TouchedKeys;
   readonly query: (query: Query) => TouchedKeys;
 }
 
-/** What the program says, for parts beside the protocol. */
+/** Token for the application's key functions, for parts other than the protocol. */
 export const KEYS = Symbol.for('@synod/epaxos/keys') as ServiceIdentifier<Keys>;
 
-/** The class that interferes with every other. */
+/** The key class that interferes with every other class. */
 export const EVERYTHING = 0;
 
-/** Keys are told apart by class, so that what is remembered of them is bounded. Of two keys, one in so many interferes without need. */
+/**
+ * Number of classes that keys are hashed into, which bounds the memory for tracking them. Two distinct keys falsely interfere with a
+ * probability of one in this number.
+ */
 const CLASSES = 65_536;
 
-/** What touches more of them counts as touching all: messages have no room for more, and two such would hardly ever miss each other. */
+/**
+ * Max number of key classes per operation, above which it counts as touching all keys. Messages have no space for more, and two such
+ * operations would almost always conflict anyway.
+ */
 const MOST = 512;
 
-/** The classes of what is touched, in order, each once. */
+/** Returns the sorted, distinct classes of the touched keys. */
 export const classesOf = (touched: TouchedKeys): readonly number[] => {
   if (touched === EVERY_KEY) return [EVERYTHING];
   return typeof touched === 'string' ? [classOf(touched)] : union(touched.map(classOf));
 };
 
-/** Throws `ConfigurationError` (`BAD_OPTION`) if it is something else, such as the settings, which come after it. */
+/**
+ * Throws `ConfigurationError` (`BAD_OPTION`) unless `keys` has both functions. This catches passing the settings, which are the next
+ * argument.
+ */
 export const checkKeys = (keys: Partial<Keys>): void => {
   for (const of of ['command', 'query'] as const)
     if (typeof keys[of] !== 'function')
@@ -45,7 +54,10 @@ export const checkKeys = (keys: Partial<Keys>): void => {
       );
 };
 
-/** The classes of what an operation touches, as the program's function says. Throws `RefusedError` (`BAD_KEY`) if that is no answer. */
+/**
+ * Returns the key classes that an operation touches, according to the application's function. Throws `RefusedError` (`BAD_KEY`) if that
+ * function returns an invalid value.
+ */
 export const touchedBy = (of: 'command' | 'query', keys: Keys, operation: unknown): readonly number[] => {
   const touched: unknown = keys[of](operation);
   const isKey = (key: unknown): boolean => typeof key === 'string';
@@ -57,11 +69,11 @@ export const touchedBy = (of: 'command' | 'query', keys: Keys, operation: unknow
   return classesOf(touched as TouchedKeys);
 };
 
-/** Whether two operations touch the same, by their classes. */
+/** Returns true if the key classes of two operations overlap. */
 export const interfere = (a: readonly number[], b: readonly number[]): boolean =>
   a.includes(EVERYTHING) || b.includes(EVERYTHING) || a.some((one) => b.includes(one));
 
-/** What operations touch that are led together. */
+/** Merges the key classes of operations that are batched together. */
 export const union = (classes: readonly number[]): readonly number[] => {
   const each = new Set(classes);
   return each.has(EVERYTHING) || each.size > MOST ? [EVERYTHING] : [...each].sort((a, b) => a - b);

@@ -16,11 +16,11 @@ import type {
 import type { Command } from './command.js';
 import type { Prefixes } from './instances.js';
 
-/** What an acceptor has last said of an instance. */
+/** The possible statuses of an instance at an acceptor. */
 export const STATUSES = ['unknown', 'pre-accepted', 'accepted', 'committed'] as const;
 export type Status = (typeof STATUSES)[number];
 
-/** A command for an instance, at a ballot of it, and what it waits for. */
+/** A command and its dependencies, proposed for an instance at a ballot. */
 interface Proposal {
   readonly instance: number;
   readonly ballot: number;
@@ -30,14 +30,14 @@ interface Proposal {
 
 // ── from leaders to acceptors ──────────────────────────────────────────────────────────────────────────────────────────
 
-/** Which others interfere with it? */
+/** Proposes a command, and asks the acceptor which other instances interfere with it. */
 export interface PreAccept extends Proposal {
   readonly kind: 'preAccept';
 }
 export interface Accept extends Proposal {
   readonly kind: 'accept';
 }
-/** It is decided. */
+/** Announces the decision for an instance. */
 export interface Commit extends Omit<Proposal, 'ballot'> {
   readonly kind: 'commit';
 }
@@ -46,24 +46,24 @@ export interface Prepare {
   readonly instance: number;
   readonly ballot: number;
 }
-/** Which instances have touched these classes? Names the first call of the reads that want to know. */
+/** Asks which instances have touched the given key classes. `call` is the first call in the batch of reads. */
 export interface Survey {
   readonly kind: 'survey';
   readonly life: number;
   readonly call: number;
   readonly classes: readonly number[];
 }
-/** A command of this node: it is to have the next instance. */
+/** Asks this node's acceptor to assign its next instance to a command. */
 export interface Lead {
   readonly kind: 'lead';
   readonly command: Command;
 }
-/** Enough others have added nothing. */
+/** Asks this node's acceptor to commit on the fast path, because a fast quorum added no dependencies. */
 export interface CommitFast {
   readonly kind: 'commitFast';
   readonly instance: number;
 }
-/** Somebody has promised a higher ballot. */
+/** Notifies this node's acceptor that an acceptor has promised a higher ballot. */
 export interface Outbid {
   readonly kind: 'outbid';
   readonly instance: number;
@@ -72,26 +72,29 @@ export interface Outbid {
 
 // ── between acceptors ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** How far the sender knows decisions, and how far they are in a durable snapshot of it. */
+/** Gossip: the sender's decided prefixes, and the prefixes that its durable snapshot covers. */
 export interface Progress {
   readonly kind: 'progress';
   readonly committed: Prefixes;
   readonly saved: Prefixes;
 }
-/** From the learner of this node, which was given this state of another: what is decided beyond it? */
+/** Sent by this node's learner after it has received a peer's snapshot, to ask for the decisions beyond that snapshot. */
 export interface Recall {
   readonly kind: 'recall';
   readonly state: readonly Uint8Array[];
   readonly executed: Prefixes;
 }
-/** There are more decisions than these. */
+/** Indicates that the sender has more decisions than fit into its catch-up response. */
 export interface More {
   readonly kind: 'more';
 }
 
 // ── to leaders ─────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** `unchanged`: at the owner's ballot, the acceptor knows of nothing that interferes and that the owner had left out. */
+/**
+ * The reply to `PreAccept`. `unchanged` is true if, at the owner's ballot, the acceptor knows of no interfering instance that the owner
+ * omitted.
+ */
 export interface PreAccepted {
   readonly kind: 'preAccepted';
   readonly instance: number;
@@ -104,7 +107,10 @@ export interface Accepted {
   readonly instance: number;
   readonly ballot: number;
 }
-/** `voted`: the ballot of the last vote, which a promise leaves as it is; of this vote is the rest. */
+/**
+ * The reply to `Prepare`. `voted` is the ballot of the last vote, which a promise leaves unchanged. The command, dependencies and status
+ * describe that vote.
+ */
 export interface Promised extends Proposal {
   readonly kind: 'promised';
   readonly voted: number;
@@ -116,80 +122,82 @@ export interface Refused {
   readonly instance: number;
   readonly promised: number;
 }
-/** These, and what they depend on. */
+/** The reply to `Survey`: the instances that touched the key classes, and their dependencies. */
 export interface Surveyed {
   readonly kind: 'surveyed';
   readonly life: number;
   readonly call: number;
   readonly dependencies: Prefixes;
 }
-/** The command has this instance, and that is durable. */
+/** The reply to `Lead`: the command has this instance, and the assignment is durable. */
 export interface Led extends Omit<Proposal, 'ballot'> {
   readonly kind: 'led';
 }
-/** This node may not vote, so the command has no instance. */
+/** The reply to `Lead` if this node may not vote. The command has no instance. */
 export interface NotLed {
   readonly kind: 'notLed';
   readonly command: Command;
 }
-/** The instance has waited for long: its leader is to finish it, at this ballot. */
+/** Asks this node's leader to recover a stalled instance at this ballot. */
 export interface Recover {
   readonly kind: 'recover';
   readonly instance: number;
   readonly ballot: number;
 }
-/** Somebody has decided it; as a no-op, if whoever saw to it had not heard of its command. */
+/** Notifies the leader that an instance is decided. It is a no-op if the node that recovered it found no command. */
 export interface Decided {
   readonly kind: 'decided';
   readonly instance: number;
   readonly isNoOp: boolean;
 }
-/** An instance of this node is executed. */
+/** Notifies the leader that one of this node's instances was executed. */
 export interface Executed {
   readonly kind: 'executed';
   readonly instance: number;
   readonly command: Command;
   readonly outcomes: readonly CallOutcome[];
 }
-/** What came of reads. */
+/** The outcomes of a batch of reads. */
 export interface Answered {
   readonly kind: 'answered';
   readonly command: Command;
   readonly outcomes: readonly CallOutcome[];
 }
-/** The learner has taken over the state of another, in which all these are executed: what came of them is not known. */
+/**
+ * Notifies the leader that the learner has installed a peer's snapshot. The instances that it covers were executed, with unknown outcomes.
+ */
 export interface Skipped {
   readonly kind: 'skipped';
   readonly executed: Prefixes;
-  /** Instances that are executed besides. */
+  /** Further instances that the snapshot covers, beyond the `executed` prefixes. */
   readonly beyond: readonly number[];
 }
 
-// ── between leaders: of a node that may not vote, or is no member, and its host, which leads its commands ──────────────
+// ── between leaders: a guest, which may not vote or is not a member, and the host that leads its commands ──────────────
 
 export interface Greet {
   readonly kind: 'greet';
 }
-/** What the clock of the host shows now, in ms. Each life has another clock. */
+/** The host's current clock reading, in ms. Each incarnation has a different clock. */
 export interface ClockIs {
   readonly kind: 'clockIs';
   readonly life: number;
   readonly clock: number;
 }
-/** `guest`: by which this life of the host knows the guest. */
+/** The reply to `Greet`. `guest` is the number by which this incarnation of the host identifies the guest. */
 export interface Greeted {
   readonly kind: 'greeted';
   readonly life: number;
   readonly guest: number;
 }
-/** Lead this for me. `floor`: the guest knows the outcome of all calls below it. */
+/** Asks the host to lead a command for the guest. The guest knows the outcomes of all calls below `floor`. */
 export interface Carry {
   readonly kind: 'carry';
   readonly life: number;
   readonly guest: number;
   readonly floor: number;
   readonly command: Command;
-  /** By the clock of the host, when its callers have given up; undefined if the host has never told its clock. */
+  /** The callers' deadline on the host's clock. Undefined if the host has never reported its clock. */
   readonly until?: number | undefined;
 }
 export interface Carried {
@@ -199,7 +207,10 @@ export interface Carried {
   readonly call: number;
   readonly outcomes: readonly CallOutcome[];
 }
-/** `isLost`: the host does not know whether it led the command in an earlier life. Otherwise it did not, and will not. */
+/**
+ * The host's refusal of a `Carry`. With `isLost`, the host does not know whether an earlier incarnation led the command. Otherwise it has
+ * not led the command, and never will.
+ */
 export interface NotCarried {
   readonly kind: 'notCarried';
   readonly life: number;
@@ -214,23 +225,26 @@ export interface Learn extends Omit<Proposal, 'ballot'> {
   readonly kind: 'learn';
 }
 
-/** To the acceptor, which sees to it that all of these are decided, and from there to the learner, which answers once they are executed. */
+/**
+ * A read with its dependencies. It goes first to the acceptor, which ensures that they get decided, and then to the learner, which answers
+ * once they are executed.
+ */
 export interface Read {
   readonly kind: 'read';
   readonly command: Command;
   readonly dependencies: Prefixes;
 }
 
-// ── between learners: who is so far behind that the others have forgotten what it misses takes over their state ────────
+// ── between learners: snapshot transfer to a node that lacks instances that its peers have discarded ───────────────────
 
-/** What this node knows to be decided beyond the state of another, by instance. */
+/** The reply to `Recall`: the decisions that this node knows beyond a peer's snapshot, by instance. */
 export interface Recalled {
   readonly kind: 'recalled';
   readonly state: readonly Uint8Array[];
   readonly decisions: ReadonlyMap<number, Omit<Learn, 'kind' | 'instance'>>;
 }
 
-/** This node is behind. */
+/** Asks the learner to send a snapshot to the lagging `node`. */
 export interface Help {
   readonly kind: 'help';
   readonly node: string;
@@ -244,7 +258,7 @@ export interface Timer {
 export interface Checkpointed {
   readonly kind: 'checkpointed';
 }
-/** The learner's snapshot of these is durable. */
+/** Notifies the acceptor that the learner's snapshot of the `executed` prefixes is durable. */
 export interface Saved {
   readonly kind: 'saved';
   readonly executed: Prefixes;
@@ -252,7 +266,7 @@ export interface Saved {
 
 type Only<Kind extends Timer['kind']> = { readonly kind: Kind };
 
-/** A call that knows the classes of the keys that it touches. */
+/** A call together with the key classes that it touches. */
 export type KeyedCall = Call<readonly number[]>;
 export type Submit = SubmitCall<readonly number[]>;
 export type Again = AskAgain<readonly number[]>;

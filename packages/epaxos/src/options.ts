@@ -1,22 +1,25 @@
 import { SettingsCheck } from '@synod/core/consensus';
 
-/** Every option of `epaxos()`, as it is in force. */
+/** The effective options of `epaxos()`, with defaults applied. */
 export interface EPaxosOptions {
-  /** ms after which what was not answered is sent again. */
+  /** Time in ms after which an unanswered message is resent. */
   readonly retry: number;
-  /** ms after which a node sees to a command that another leads, and that is not decided. */
+  /** Time in ms after which a node starts to recover another node's undecided command. */
   readonly patience: number;
-  /** Calls of a node that may wait for an outcome. */
+  /** Max number of calls on one node that may wait for an outcome. */
   readonly callers: number;
-  /** Calls of a turn that are led together, at most. */
+  /** Max number of calls from one turn that are batched together. */
   readonly batch: number;
-  /** The largest command or query, encoded, in bytes. At most half of what the transport carries. */
+  /** Max size in bytes of an encoded command or query. Capped at half of the transport's max frame size. */
   readonly commandBytes: number;
-  /** Instances that a node executes between two snapshots, and keeps for others, at most. */
+  /** Max number of instances that a node executes between two snapshots, and that it retains for lagging peers. */
   readonly snapshot: number;
-  /** Bytes of commands after which a node writes a snapshot all the same; and that its acceptor writes between two checkpoints. */
+  /**
+   * Bytes of executed commands after which a node writes a snapshot even if `snapshot` is not reached. Also the bytes that its acceptor
+   * writes between two checkpoints.
+   */
   readonly logBytes: number;
-  /** What a node does if replaying its log gives other results than the first execution. */
+  /** Whether a node refuses or accepts a log replay that gives different results from the first execution. */
   readonly changedReplay: 'refuse' | 'accept';
   /** `never` keeps a replicated value in format 7, which earlier releases can run, unless it has been upgraded already. */
   readonly upgrade: 'automatic' | 'never';
@@ -42,13 +45,13 @@ const check = new SettingsCheck('epaxos', ['retry', 'patience'], [], [], {
   upgrade: ['automatic', 'never'],
 });
 
-/** Throws `ConfigurationError` (`BAD_OPTION`). */
+/** Validates the settings and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const withDefaults = (settings: EPaxosSettings): EPaxosOptions => check.merged(settings, DEFAULTS);
 
-/** What a message holds besides the command, at most: names, keys, and a number for each member. */
+/** Max size in bytes of a message's fields other than the command: names, keys, and one number per member. */
 const ENVELOPE_BYTES = 4096;
 
-/** The options on a transport that carries frames of so many bytes. */
+/** Returns the options with `commandBytes` capped to fit a transport with the given max frame size. */
 export const fitted = (options: EPaxosOptions, maxFrameBytes: number): EPaxosOptions => ({
   ...options,
   commandBytes: Math.min(options.commandBytes, Math.max(1, Math.floor(maxFrameBytes / 2) - ENVELOPE_BYTES)),

@@ -2,19 +2,19 @@ import type { Fields, Phrase, Phrasebook } from '@synod/core/tracing';
 import type { Command } from './command.js';
 import type { Prefixes } from './instances.js';
 
-/** How commands, instances and what a command waits for are told. */
+/** Formatters for commands, instances and dependencies in transcripts. */
 export interface Words {
   readonly command: (command: Command) => string;
   readonly instance: (instance: number) => string;
   readonly after: (dependencies: Prefixes) => string;
 }
 
-/** Egalitarian Paxos in the words of the paper, with these for what depends on the group. */
+/** Builds the phrasebook of Egalitarian Paxos in the paper's terms, using the given formatters for values that depend on the group. */
 export const phrasesWith = ({ command, instance, after }: Words): Phrasebook => {
   const told = (fields: Fields): string => command(fields.command as Command);
   const at = (fields: Fields): string => `instance ${instance(fields.instance as number)}`;
   const waits = ({ dependencies }: Fields): string => `after ${after(dependencies as Prefixes)}`;
-  /** The command and what it waits for. */
+  /** Builds a phrase that ends with the command and its dependencies. */
   const whole =
     (before: (fields: Fields) => string): Phrase =>
     (fields) =>
@@ -58,7 +58,7 @@ export const phrasesWith = ({ command, instance, after }: Words): Phrasebook => 
   };
 };
 
-/** For transcripts. What a command waits for is told as so many instances of each member. */
+/** The default phrasebook for transcripts. It shows dependencies as one instance count per member. */
 export const epaxosPhrases: Phrasebook = phrasesWith({
   command: ({ type, call, payloads }) =>
     type === 'no-op' ? 'a no-op' : `${type} ${call}${payloads.length > 1 ? ` to ${call + payloads.length - 1}` : ''}`,

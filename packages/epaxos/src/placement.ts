@@ -1,7 +1,7 @@
 import { ConfigurationError, type Topology } from '@synod/core';
 import { type QuorumSystem, type Quorums, quorumsOf } from '@synod/core/consensus';
 
-/** The nodes of the group, in an order that is the same on all of them. */
+/** The members of the group, in the same order on every node, and their quorum system. */
 export interface Placement {
   readonly members: readonly string[];
   readonly quorum: QuorumSystem;
@@ -9,7 +9,7 @@ export interface Placement {
 
 const ROLES = ['leader', 'acceptor', 'learner'];
 
-/** Throws `ConfigurationError` (`BAD_QUORUMS`). */
+/** Derives the placement from a topology. Throws `ConfigurationError` (`BAD_QUORUMS`) if a custom quorum rule is given. */
 export const placementOf = (topology: Pick<Topology, 'playing'>, rule?: Quorums): Placement => {
   if (rule !== undefined)
     throw new ConfigurationError(
@@ -20,7 +20,7 @@ export const placementOf = (topology: Pick<Topology, 'playing'>, rule?: Quorums)
   return { members, quorum: quorumsOf(members) };
 };
 
-/** Throws `ConfigurationError` (`MISSING_ROLE`). */
+/** Checks that there is an acceptor and that each member has all roles. Throws `ConfigurationError` (`MISSING_ROLE`). */
 export const checkRoles = (topology: Pick<Topology, 'playing'>): void => {
   const members = topology.playing('acceptor');
   if (members.length === 0) throw new ConfigurationError('MISSING_ROLE', 'no node of the topology plays the role acceptor');
@@ -35,8 +35,8 @@ export const checkRoles = (topology: Pick<Topology, 'playing'>): void => {
   }
 };
 
-/** A majority of so many members. */
+/** Returns the size of a majority in a group of the given size. */
 export const majorityOf = (members: number): number => Math.floor(members / 2) + 1;
 
-/** How many must know a command, and have added nothing, for its owner to commit it at once; the owner counts. */
+/** Returns the fast quorum size: how many members, including the owner, must pre-accept a command unchanged for a fast-path commit. */
 export const fastQuorumOf = (members: number): number => Math.max(members - 1, majorityOf(members));

@@ -20,20 +20,25 @@ import { checkRoles, placementOf } from './placement.js';
 import { StateSalvage } from './salvage.js';
 import { acceptorWire, laterLeaderWire, leaderWire, learnerWire } from './wire.js';
 
-/** All touch the same. */
+/** The default key functions: every operation touches the same key. */
 const ONE_KEY: Keys = { command: () => '', query: () => '' };
 
 /**
- * Egalitarian Paxos (Moraru, Andersen and Kaminsky, There Is More Consensus in Egalitarian Parliaments): a state machine on several nodes,
- * of which each leads the commands of its own callers. Only commands that interfere are put in an order; `keys` says which do, and without
- * it all do. Every node of the group plays all roles: `leader`, `acceptor`, `learner`. Throws `ConfigurationError` (`BAD_OPTION`).
+ * Egalitarian Paxos (Moraru, Andersen and Kaminsky, There Is More Consensus in Egalitarian Parliaments): leaderless state machine
+ * replication, in which each node leads the commands of its own callers. Only interfering commands are ordered. `keys` determines which
+ * commands interfere; without it, all do.
+ *
+ * Every node of the group has all roles: `leader`, `acceptor` and `learner`. Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export function epaxos<Command, Result, Query, Answer>(
   machine: StateMachinePart<Command, Result, Query, Answer>,
   keys?: Keys<Command, Query>,
   settings?: EPaxosSettings,
 ): ProtocolPart<ReplicatedClient<Command, Result, Query, Answer>>;
-/** The same for `replicated({ protocol: epaxos() })`, which brings the state machine. `keys` are told each call as `[name, argument]`. */
+/**
+ * Egalitarian Paxos for `replicated({ protocol: epaxos() })`, which supplies the state machine. The `keys` functions receive each call as
+ * `[name, argument]`.
+ */
 export function epaxos(keys?: Keys<NamedCall, NamedCall>, settings?: EPaxosSettings): ProtocolPart<ReplicatesStateMachine>;
 export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
   const machine = given[0] === undefined && isKeys(given[1]) ? FORGOTTEN : isPart(given[0]) ? given[0] : undefined;
@@ -96,14 +101,17 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
   });
 }
 
-/** What callers without types give who have keys, but no machine: it is refused as any other that is none. */
+/**
+ * Stands in for the machine when an untyped caller passes keys but an undefined machine. It is then rejected like any other invalid
+ * machine.
+ */
 const FORGOTTEN = {} as StateMachinePart<unknown, unknown, unknown, unknown>;
 
 const isKeys = (given: unknown): boolean => typeof given === 'object' && given !== null && 'command' in given;
 
-/** A call of `replicated`. */
+/** A call of a `replicated` value: the name of the command or read, and its argument. */
 type NamedCall = readonly [name: string, argument?: unknown];
 
-/** Also one of another copy of the package. */
+/** Recognizes a part by its shape, so that parts from another copy of the package are accepted too. */
 const isPart = (given: unknown): given is StateMachinePart<unknown, unknown, unknown, unknown> =>
   typeof given === 'object' && given !== null && 'load' in given;

@@ -5,8 +5,8 @@ import { CommandGraph, type Execute } from './learner/command-graph.js';
 import { headOf, restore } from './learner/snapshot.js';
 
 /**
- * Reads what one node had executed, or could have: its snapshot, and the commands that it knew to be decided. There is no beginning a new
- * cluster with it: nodes that begin with nothing would number their commands as the old ones did.
+ * Read-only salvage of one node's EPaxos data: its snapshot, plus the commands that it knew to be decided. The result cannot bootstrap a
+ * new cluster, because nodes that start empty would reuse the old nodes' instance numbers.
  */
 export class StateSalvage implements Salvage {
   #salvaged: Salvaged | undefined;

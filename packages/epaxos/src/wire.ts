@@ -29,7 +29,10 @@ const reads = { life: fields.index, call: fields.index };
 const carry = { life: fields.index, guest: fields.index, floor: fields.index, command: commandField };
 const proposal = { ...place, command: commandField, dependencies: prefixesField };
 
-/** What each role takes from other nodes; the order is the wire format. Other messages never leave a node. */
+/**
+ * Codecs for the messages that each role accepts from other nodes. Their order is part of the wire format. Other messages never leave a
+ * node.
+ */
 export const acceptorWire: WireMessages<PreAccept | Accept | Commit | Prepare | Survey | Progress | More | Enrol | Enrolled> = {
   preAccept: fields.message<PreAccept>('preAccept', proposal),
   accept: fields.message<Accept>('accept', proposal),
@@ -66,7 +69,9 @@ export const leaderWire: WireMessages<
   }),
 };
 
-/** Kinds that nodes of older versions do not know. Only ever append, with a number that no release has: `fields.since(7, …)`. */
+/**
+ * Message kinds that older versions do not know. Only ever append, with a version number that no release has used: `fields.since(7, …)`.
+ */
 export const laterLeaderWire = {
   clockIs: fields.since(7, fields.message<ClockIs>('clockIs', { life: fields.index, clock: fields.index })),
   carry: fields.since(7, fields.newForm(fields.message<Carry>('carry', { ...carry, until: fields.orNone(fields.index) }), 'until')),

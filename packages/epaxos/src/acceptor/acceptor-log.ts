@@ -18,13 +18,13 @@ import { prefixesField } from '../wire.js';
 import { type InstanceState, InstanceTable } from './instance-table.js';
 import type { Touched } from './interference.js';
 
-/** What an acceptor must never forget. */
+/** The durable state of an acceptor. */
 export interface Memory {
   readonly table: InstanceTable;
   readonly admission: AdmissionState;
 }
 
-/** The first byte of a record. Those of its admission have 3, 4, 7 and 8. */
+/** Record types, stored in the first byte of a record. Admission records use 3, 4, 7 and 8. */
 const Kind = { Vote: 1, Head: 2, Promise: 5, Decided: 6, Classes: 9 } as const;
 
 interface Voted extends InstanceState {
@@ -60,15 +60,15 @@ const recordOf = <T>(kind: number, field: fields.Field<T>, value: T): Uint8Array
   return writer.bytes;
 };
 
-/** All that is known of the instance. */
+/** Encodes the full state of an instance as a record. */
 export const voteRecord = (instance: number, state: InstanceState): Uint8Array => recordOf(Kind.Vote, votedField, { instance, ...state });
 
 export const promiseRecord = (instance: number, ballot: number): Uint8Array => recordOf(Kind.Promise, promiseField, { instance, ballot });
 
-/** What was voted for last is decided. */
+/** Encodes a record that marks the instance's last vote as decided. */
 export const decidedRecord = (instance: number): Uint8Array => recordOf(Kind.Decided, fields.index, instance);
 
-/** All of it, as it is now, in pieces that are encoded when they are pulled. */
+/** Captures the acceptor's current state as a checkpoint. The chunks are encoded lazily, as they are pulled. */
 export const checkpointOf = ({ table, admission }: Memory): Iterable<Uint8Array> => {
   const head = new ByteWriter(1 + prefixesField.size(table.forgotten) + sizeOfAdmission(admission));
   head.u8(Kind.Head);
@@ -89,7 +89,7 @@ export const checkpointOf = ({ table, admission }: Memory): Iterable<Uint8Array>
   };
 };
 
-/** Of how many members the group is whose acceptor wrote this; 1 if it wrote nothing that says so. */
+/** Infers the group's size from an acceptor's persisted data. Returns 1 if no record reveals it. */
 export const membersIn = ({ checkpoint = [], records }: RecoveredRole): number => {
   for (const bytes of [...checkpoint, ...records]) {
     const reader = new ByteReader(bytes);
@@ -100,8 +100,10 @@ export const membersIn = ({ checkpoint = [], records }: RecoveredRole): number =
   return 1;
 };
 
-/** Puts together what was persisted. Throws `MalformedError` on what no acceptor wrote, and `StorageError` (`UNKNOWN_FORMAT`)
- * on what a newer one did; both stop the node. */
+/**
+ * Rebuilds an acceptor's state from its checkpoint and records. Throws `MalformedError` for data that no acceptor wrote, and `StorageError`
+ * (`UNKNOWN_FORMAT`) for data from a newer version. Both stop the node.
+ */
 export const recovered = ({ checkpoint = [], records }: RecoveredRole, members: number): Memory => {
   const memory: Memory = { table: new InstanceTable(members), admission: noAdmission() };
   for (const bytes of checkpoint) replay(memory, bytes);

@@ -36,14 +36,15 @@ import type { InstanceState, InstanceTable } from './instance-table.js';
 import { Patience } from './patience.js';
 
 /**
- * Undecided instances of each member that are seen to at a time. The wait for others begins once these are decided: so they are more than
- * a node has under way, and fewer than a node lacks that was away for long.
+ * Max number of undecided instances per member that are watched for recovery at a time. Timers for further instances start only once these
+ * are decided. The limit is thus above the number that a node has in flight, and below the number that it misses in a long absence.
  */
 const SEEN_TO = 256;
 
 /**
- * Votes for the commands of all members, says which others they interfere with, and remembers what is decided. It numbers the commands of
- * its own node, and begins their recovery if nobody decides them. What it says is durable: the gate sees to it. (`RULES.md`)
+ * The EPaxos acceptor. It votes on the commands of all members, reports their dependencies and stores decisions. It assigns instances to
+ * its own node's commands, and starts recovery of instances that stay undecided. The gate ensures that its state is durable before its
+ * messages leave. (`RULES.md`)
  */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly admission: UpgradingAdmission;
@@ -52,17 +53,17 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #gossip: Gossip;
   readonly #patience: Patience;
   readonly #self: number;
-  /** By undecided instance, the highest ballot that others said they had promised. */
+  /** For each undecided instance, the highest ballot that other acceptors reported having promised. */
   readonly #outbid = new Map<number, number>();
-  /** Undecided instances that the leader of this node sees to: it asks on until it is outbid. */
+  /** Undecided instances that this node's leader is driving. The leader retries them until it is outbid. */
   readonly #attended = new Set<number>();
-  /** Bytes persisted since the last checkpoint was begun. */
+  /** Bytes persisted since the last checkpoint started. */
   #written = 0;
   #checkpointing = false;
   /** The instance in which this acceptor proposed `UPGRADE`, or 'done' once its learner has executed one. */
   #upgrade: number | 'done' | undefined;
 
-  /** `isValue`: whether the state machine is a replicated value, which needs an `UPGRADE`. */
+  /** `isValue` is true if the state machine is a replicated value, which needs an `UPGRADE`. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<EPaxosMessage>,
@@ -91,7 +92,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (this.context.tracing) this.effects.trace({ event: 'start', members: this.placement.members });
     for (const [instance, { command, dependencies }] of this.#table.decidedBeyond(this.#table.forgotten))
       this.#tellLearner(instance, command, dependencies);
-    // An earlier life of this node led them, so nobody does now.
+    // A previous incarnation of this node led these instances, so they have no leader. Recover them without delay.
     for (const instance of this.#table.undecided(Number.POSITIVE_INFINITY))
       if (ownerOf(instance, this.placement.members.length) === this.#self) this.#patience.end(instance);
     this.#show();
@@ -99,7 +100,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.tell();
   }
 
-  /** A command of this node gets the next instance. */
+  /** Assigns this node's next instance to one of its commands. */
   lead({ command }: Lead): void {
     if (!this.admission.mayVote) return this.#tellLeader({ kind: 'notLed', command });
     const instance = this.#table.next(this.#self);
@@ -120,7 +121,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       this.#vote(instance, { ...vote, dependencies: union(dependencies, own) });
     }
     const answer = this.#table.get(instance);
-    // Late: the same ballot is further by now.
+    // Ignore a late message: the instance has already advanced past pre-accept at this ballot.
     if (answer.status !== 'pre-accepted') return;
     this.effects.send(leader, { kind: 'preAccepted', instance, ballot, dependencies: answer.dependencies, unchanged: answer.unchanged });
   }
@@ -133,7 +134,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.effects.send(leader, { kind: 'accepted', instance, ballot });
   }
 
-  /** Its owner, this node, commits it on the fast path, unless it has promised it to somebody who sees to it. */
+  /** Commits one of this node's instances on the fast path, unless the acceptor has promised a higher ballot for its recovery. */
   commitFast({ instance }: CommitFast): void {
     const { promised, command, dependencies } = this.#table.get(instance);
     if (promised > OWNERS_BALLOT) return;
@@ -141,9 +142,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#commit(instance, command, dependencies, true);
   }
 
-  /** What it tells is durable; so nobody waits for an instance that only a crashed life has heard of. */
+  /**
+   * Reports the instances that a read must wait for. They are durable before the reply leaves, so no read waits for an instance that is
+   * lost in a crash.
+   */
   survey({ life, call, classes }: Survey, leader: Address): void {
-    // Who has lost his data does not know of what he voted for.
+    // An acceptor that has lost its data does not know all of its earlier votes.
     const knowsAll = this.admission.mayVote;
     if (!knowsAll) return;
     const dependencies = this.#table.interference.before({ type: 'query', classes });
@@ -160,7 +164,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.effects.send(this.context.address('learner'), { kind: 'recalled', state, decisions });
   }
 
-  /** A fact, whatever was promised. */
+  /** Records a decision, which holds regardless of any promise. */
   commit({ instance, command, dependencies }: Commit, from: Address): void {
     this.#commit(instance, kept(command), dependencies, from.node === this.context.self.node);
   }
@@ -178,7 +182,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#patience.news(instance, this.context.now());
   }
 
-  /** Sees to what is not decided for long. */
+  /** Starts recovery of instances that have been undecided for too long. */
   watch(): void {
     const now = this.context.now();
     if (this.admission.mayVote)
@@ -212,7 +216,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.admission.announced(message, from);
   }
 
-  /** From the learner of this node. */
+  /** Handles the report from this node's learner that it has executed an upgrade. */
   upgraded(): void {
     this.#upgrade = 'done';
   }
@@ -220,7 +224,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   #proposeUpgrade(): void {
     const last = this.#upgrade;
     if (last === 'done' || !this.admission.mayUpgrade) return;
-    // Proposed again only if a recovery may have replaced it by a no-op.
+    // Propose the upgrade again only if a recovery may have replaced it with a no-op.
     if (last !== undefined && !isWithin(last, this.#table.skipped) && this.#table.get(last).command.type === 'upgrade') return;
     this.#upgrade = this.#table.next(this.#self);
     this.lead({ kind: 'lead', command: UPGRADE });
@@ -233,7 +237,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#show();
   }
 
-  /** The state of the instance, if the acceptor may go on at this ballot. Otherwise it says why not. */
+  /**
+   * Returns the instance's state if the acceptor may vote or promise at this ballot. Otherwise returns undefined, after replying with the
+   * decision or the higher promise if there is one.
+   */
   #mayVote(instance: number, ballot: number, leader: Address): InstanceState | undefined {
     if (!this.admission.mayVote || isWithin(instance, this.#table.forgotten)) return undefined;
     const state = this.#table.get(instance);
@@ -250,7 +257,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     return state;
   }
 
-  /** Those of the same owner are left out: it knew them when it began, and later ones depend on this one. */
+  /**
+   * Returns the instances that interfere with the command, except the owner's own. The owner knew its earlier instances when it proposed
+   * this one, and its later ones depend on this one.
+   */
   #interfering(instance: number, command: Command): Prefixes {
     const owner = ownerOf(instance, this.placement.members.length);
     return this.#table.interference.before(command).map((count, place) => (place === owner ? 0 : count));
@@ -260,7 +270,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     const before = this.#table.get(instance);
     const seen = Math.max(before.promised, this.#outbid.get(instance) ?? NO_BALLOT);
     const ballot = ownBallotAbove(seen, this.#self, this.placement.members.length);
-    // Its own promise comes first: so no later life of this node uses the ballot again.
+    // Persist this acceptor's own promise first, so that no later incarnation of this node reuses the ballot.
     this.#promise(instance, ballot);
     this.#attended.add(instance);
     this.#tellLeader({ kind: 'recover', instance, ballot });
@@ -295,7 +305,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#patience.decided(instance);
     this.#outbid.delete(instance);
     this.#attended.delete(instance);
-    // From here on it is durable before anybody hears of it: recovery relies on that.
+    // The decision is persisted above, so it is durable before any message reveals it. Recovery relies on that.
     if (tellsOthers)
       for (const node of this.placement.members)
         if (node !== this.context.self.node)

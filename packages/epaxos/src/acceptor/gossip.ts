@@ -6,34 +6,36 @@ import type { EPaxosOptions } from '../options.js';
 import { majorityOf, type Placement } from '../placement.js';
 import type { InstanceTable } from './instance-table.js';
 
-/** Decisions that one answer holds, at most, and their payloads, in bytes. */
+/** Max number of decisions in one catch-up response, and max total size of their payloads in bytes. */
 const ANSWER = { instances: 256, bytes: 256 * 1024 };
 
-/** How many times rarer than `retry` the others are told while there is nothing to decide. */
+/** The gossip interval while nothing is undecided, as a multiple of `retry`. */
 const IDLE = 10;
 
 /**
- * Acceptors tell each other how far they know decisions, one at a time, and who knows more tells that: so nobody stays behind for a lost
- * message. They also tell which instances are in durable snapshots. What is in those of a majority, and in its own, each forgets; who needs
- * it later gets a snapshot.
+ * Anti-entropy gossip and log compaction between acceptors. Each acceptor reports its decided prefixes to one peer at a time, and a peer
+ * that knows more sends the missing decisions. A lost message therefore leaves no node lagging.
  *
- * A node counts only snapshots of which it lacks nothing. Otherwise two nodes could each forget what the other lacks, with the help of a third:
- * if that one died, neither could take over the state of the other. But two majorities have a node in common, and of two snapshots of one node the
- * later has all that the earlier has.
+ * Acceptors also report which instances their durable snapshots cover. An acceptor discards an instance once its own snapshot and the
+ * snapshots of a majority cover it. A node that needs the instance later gets a snapshot.
+ *
+ * A node counts only snapshots that its own snapshot covers. Otherwise two nodes could each discard instances that the other lacks, by
+ * counting a third node. If that node died, neither could install the other's state. The rule prevents this because two majorities share a
+ * node, and a node's later snapshot covers its earlier ones.
  *
  * An acceptor that is not admitted only catches up. It may be running on an old copy of its data, which will be discarded, so it reports no
  * decisions and no snapshot.
  */
 export class Gossip {
   readonly #others: readonly Address[];
-  /** By node, what it holds in a durable snapshot. This node lacks nothing of it. */
+  /** The instances in each node's durable snapshot. Holds only snapshots that this node's own snapshot covers. */
   readonly #saved = new Map<string, Prefixes>();
-  /** The same of others, as soon as this node lacks nothing of it. */
+  /** Peer snapshots that this node's own snapshot does not cover yet. Each moves to `#saved` once it is covered. */
   readonly #ahead = new Map<string, Prefixes>();
-  /** By node, how far this one last told it that it knows decisions. */
+  /** The decided prefixes last reported to each peer. */
   readonly #told = new Map<string, Prefixes>();
   #turn = 0;
-  /** By node, when it spoke last, ms. */
+  /** The time in ms of the last progress message from each peer. */
   readonly #heard = new Map<string, number>();
 
   constructor(
@@ -49,21 +51,24 @@ export class Gossip {
     for (const { node } of this.#others) this.#heard.set(node, context.now());
   }
 
-  /** Tells the next in turn, and goes on. */
+  /** Sends a progress message to the next peer in round-robin order, and restarts the timer. */
   tell(): void {
     const next = this.#others[this.#turn++ % this.#others.length];
     if (next !== undefined) this.#tell(next);
-    // Not `obstacle`: the enrolment resets that gauge whenever it asks again.
+    // Do not use the `obstacle` gauge: enrolment resets it on every retry.
     this.context.gauges.silence = this.#obstacle();
     const waits = !covers(this.table.decided, this.table.known);
     this.effects.startTimer('tell', waits ? this.options.retry : IDLE * this.options.retry, { kind: 'tell' });
   }
 
-  /** Why nothing can be decided, as far as this node hears: each of the others speaks to it in turn. */
+  /**
+   * Returns the reason why the group is unavailable, if any. Every peer gossips to this node in rotation, so a long silence suggests that
+   * it is down.
+   */
   #obstacle(): string | undefined {
     const patience = 2 * IDLE * this.options.retry * this.#others.length;
     const isSilent = ([, heard]: readonly [string, number]): boolean => this.context.now() - heard > patience;
-    // Who lost its data speaks, and does not vote.
+    // A peer that has lost its data still gossips, but does not vote.
     const withoutVote = Object.keys((this.context.gauges.refuses as Readonly<Record<string, string>> | undefined) ?? {});
     const silent = [...this.#heard].filter((each) => isSilent(each) || withoutVote.includes(each[0])).map(([node]) => node);
     const { members } = this.placement;
@@ -78,7 +83,7 @@ export class Gossip {
     this.effects.send(other, { kind: 'progress', committed, saved });
   }
 
-  /** Returns whether something can be forgotten now. */
+  /** Handles a peer's progress message. Returns true if instances were discarded as a result. */
   progress({ committed, saved }: Progress, other: Address): boolean {
     this.#heard.set(other.node, this.context.now());
     if (this.admission.mayVote) this.#sendMissing(committed, other);
@@ -87,7 +92,7 @@ export class Gossip {
   }
 
   #sendMissing(committed: Prefixes, other: Address): void {
-    // What it lacks cannot be told here.
+    // The peer lacks decisions that this acceptor does not have, so it needs a snapshot.
     if (!covers(committed, this.table.skipped)) this.effects.send(this.context.address('learner'), { kind: 'help', node: other.node });
     let left = ANSWER.instances;
     let bytes = ANSWER.bytes;
@@ -103,22 +108,23 @@ export class Gossip {
   #heardOf(node: string, saved: Prefixes): void {
     const before = this.#ahead.get(node);
     const last = before ?? this.#saved.get(node) ?? [];
-    // It has lost its data.
+    // The peer's snapshot has regressed, so it has lost its data.
     if (!covers(saved, last)) this.#saved.delete(node);
-    // While there are always newer ones, this node must catch up with one of them.
+    // Keep the pending snapshot: if newer ones kept replacing it, this node might never catch up with any.
     else if (before !== undefined) return;
     this.#ahead.set(node, saved);
   }
 
   more(_: More, other: Address): void {
-    // Otherwise the first that is missing here is unknown there too, or forgotten: the same answer would come again, without end.
+    // Ask for more only after making progress. Otherwise the peer also lacks the first missing decision, or has discarded it, and would
+    // repeat the same response forever.
     if (!covers(this.#told.get(other.node) ?? [], this.table.decided)) this.#tell(other);
   }
 
-  /** This node's learner has a durable snapshot. */
+  /** Records a durable snapshot of this node's learner. Returns true if instances were skipped or discarded. */
   saved({ executed }: Saved): boolean {
     this.#saved.set(this.context.self.node, executed);
-    // Executed before it was decided here: the snapshot is another's.
+    // If the snapshot covers instances that are not decided here, it was installed from another node.
     const skips = !covers(this.table.decided, executed);
     if (skips) this.table.skip(executed);
     return this.#forget() || skips;
@@ -132,7 +138,7 @@ export class Gossip {
         this.#saved.set(node, saved);
         this.#ahead.delete(node);
       }
-    // The last ones are kept for who was away for a moment, unless they are large.
+    // Keep the most recent instances for peers that were briefly away, unless they take too much space.
     const tail = this.table.bytes > this.options.logBytes ? 0 : this.options.snapshot;
     const forgettable = own.map((saved, owner) => {
       const all = members.map((node) => this.#saved.get(node)?.[owner] ?? 0).sort((a, b) => b - a);

@@ -3,29 +3,35 @@ import { extend, extendTo, instanceOf, noneOf, ownerOf, type Prefixes } from '..
 import type { Status } from '../messages.js';
 import { Interference } from './interference.js';
 
-/** What an acceptor has promised and voted for an instance. Never changed, only replaced: checkpoints are written little by little. */
+/** An acceptor's promise and vote for one instance. Immutable, because checkpoints are written incrementally. */
 export interface InstanceState {
-  /** No vote below it. A promise leaves `voted` as it is: otherwise an old vote would look new. (Sutra, On the correctness of EPaxos) */
+  /**
+   * The promised ballot, below which the acceptor does not vote. A promise leaves `voted` unchanged, or an old vote would look new. (Sutra,
+   * On the correctness of EPaxos)
+   */
   readonly promised: number;
-  /** The ballot of the last vote; the rest is what was voted for. */
+  /** The ballot of the last vote. The remaining fields describe that vote. */
   readonly voted: number;
   readonly status: Status;
   readonly command: Command;
   readonly dependencies: Prefixes;
-  /** Pre-accepted at the owner's ballot, with nothing to add. */
+  /** True if the command was pre-accepted at the owner's ballot without added dependencies. */
   readonly unchanged: boolean;
 }
 
-/** The instances that an acceptor knows of, and which of them interfere. */
+/** The instances that an acceptor knows of, and the interference between them. */
 export class InstanceTable {
   readonly interference: Interference;
-  /** Somebody has spoken of these. */
+  /** Prefixes of the instances that are known to exist. */
   readonly known: number[];
-  /** These are decided, each of them. */
+  /** Prefixes in which every instance is decided. */
   readonly decided: number[];
-  /** Of these some decisions are not known here, though this node has executed them: it took over the state of another, who had forgotten them. */
+  /**
+   * Prefixes that this node has executed, but in which it lacks some decisions, because it installed the snapshot of a peer that had
+   * discarded them.
+   */
   readonly skipped: number[];
-  /** Nothing is kept of these: a majority has executed them, and holds them in durable snapshots. */
+  /** Prefixes of the discarded instances, which a majority has executed and holds in durable snapshots. */
   readonly forgotten: number[];
   readonly #states = new Map<number, InstanceState>();
   #bytes = 0;
@@ -49,7 +55,7 @@ export class InstanceTable {
     return this.#states.get(instance) ?? this.#unknown;
   }
 
-  /** The first instance of this member that nobody has spoken of. */
+  /** Returns the member's first instance that is not known to exist. */
   next(owner: number): number {
     return instanceOf(owner, this.known[owner] as number, this.members);
   }
@@ -69,12 +75,12 @@ export class InstanceTable {
     if (status === 'committed') this.#count(ownerOf(instance, this.members));
   }
 
-  /** Somebody has spoken of these. */
+  /** Records that the instances in `prefixes` exist. */
   hearOf(prefixes: Prefixes): void {
     extend(this.known, prefixes);
   }
 
-  /** What is known of and not decided, some of each member's, in its order. */
+  /** Yields the known but undecided instances: up to `most` per member, in order. */
   *undecided(most: number): Iterable<number> {
     for (let owner = 0; owner < this.members; owner++) {
       let left = most;
@@ -87,7 +93,7 @@ export class InstanceTable {
     }
   }
 
-  /** What is decided beyond `prefixes`, in the order of each owner. */
+  /** Yields the decided instances beyond `prefixes`, in order for each owner. */
   *decidedBeyond(prefixes: Prefixes): Iterable<readonly [instance: number, state: InstanceState]> {
     for (let owner = 0; owner < this.members; owner++) {
       const from = Math.max(prefixes[owner] as number, this.forgotten[owner] as number);
@@ -99,7 +105,7 @@ export class InstanceTable {
     }
   }
 
-  /** This node has executed these. What is known of them here is kept: perhaps nobody else can tell it. */
+  /** Marks `prefixes` as executed through a snapshot. Known decisions are kept, since this may be the last node that has them. */
   skip(prefixes: Prefixes): void {
     for (let owner = 0; owner < this.members; owner++) {
       let end = prefixes[owner] as number;
@@ -131,12 +137,12 @@ export class InstanceTable {
     this.decided[owner] = index;
   }
 
-  /** What the commands of the instances that are kept amount to. */
+  /** Total payload size in bytes of the retained instances. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** How many instances are kept. */
+  /** Number of retained instances. */
   get size(): number {
     return this.#states.size;
   }

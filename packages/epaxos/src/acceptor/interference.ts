@@ -2,27 +2,27 @@ import { accessOf, type Command } from '../command.js';
 import { extend, extendTo, noneOf, type Prefixes } from '../instances.js';
 import { EVERYTHING } from '../keys.js';
 
-/** The instances that have touched a class, and all that these depend on. */
+/** The instances that have touched a key class, and all of their dependencies. */
 export interface Touched {
   readonly commands: number[];
   readonly queries: number[];
 }
 
 /**
- * Which instances a command interferes with, of those that this node knows. What it tells may be more than that: it counts all instances of
- * an owner up to the last that interferes. An instance may always wait for more than it must. (Moraru, Andersen and Kaminsky, There Is More
- * Consensus in Egalitarian Parliaments, §4.2 and §4.8)
+ * Conflict index: finds the known instances that a command interferes with. It over-approximates, by including all of an owner's instances
+ * up to the last one that interferes. Extra dependencies are always safe. (Moraru, Andersen and Kaminsky, There Is More Consensus in
+ * Egalitarian Parliaments, §4.2 and §4.8)
  */
 export class Interference {
   readonly classes = new Map<number, Touched>();
-  /** That of all classes together. */
+  /** The union of the entries of all key classes. */
   readonly #all: Touched;
 
   constructor(private readonly members: number) {
     this.#all = { commands: noneOf(members), queries: noneOf(members) };
   }
 
-  /** What must be executed before it, or together with it. */
+  /** Returns the command's dependencies: the instances that must be executed before it or together with it. */
   before({ type: given, classes }: Pick<Command, 'type' | 'classes'>): Prefixes {
     const type = accessOf(given);
     const found = noneOf(this.members);
@@ -35,17 +35,17 @@ export class Interference {
     return found;
   }
 
-  /** From now on later ones depend on it. */
+  /** Registers an instance, so that later interfering commands depend on it. */
   add(instance: number, { type, classes }: Command, dependencies: Prefixes): void {
     if (type === 'no-op') return;
     for (const touched of [this.#all, ...classes.map((one) => this.of(one))]) {
-      // So that nodes which have heard of different instances come to tell the same of the next.
+      // Include the dependencies, so that nodes that know different instances converge on the same dependencies for the next command.
       extend(touched.commands, dependencies);
       extendTo(accessOf(type) === 'command' ? touched.commands : touched.queries, instance);
     }
   }
 
-  /** What a checkpoint says of a class. */
+  /** Restores the entry of one key class from a checkpoint. */
   restore(one: number, { commands, queries }: Touched): void {
     for (const touched of [this.#all, this.of(one)]) {
       extend(touched.commands, commands);

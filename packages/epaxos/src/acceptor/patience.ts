@@ -2,35 +2,36 @@ import { type Random, randomBelow } from '@synod/core';
 
 interface Waiting {
   until: number;
-  /** How long it waits the next time, at least. */
+  /** Min duration in ms of the next wait. */
   wait: number;
 }
 
-/** By how much the wait for an instance grows, at most: whoever sees to it may die, and then the others wait for so long. */
+/** Max backoff, as a multiple of the base timeout. It is capped because the recovering node may die, and the others then wait this long. */
 const MOST = 4;
 
 /**
- * When to see to an instance that does not come to a decision. Who has heard of it lately leaves it to others; nodes wait for different
- * times, and for longer each time, so that they do not outbid each other for ever.
+ * Recovery timers: decide when to recover an instance that stays undecided. A node that has recently seen progress on the instance leaves
+ * it to others. Timeouts are randomized and back off exponentially, so that nodes do not outbid each other forever.
  */
 export class Patience {
   readonly #waiting = new Map<number, Waiting>();
 
-  /** `patience` in ms. */
+  /** `patience` is the base timeout in ms. */
   constructor(
     private readonly patience: number,
     private readonly random: Random,
   ) {}
 
   /**
-   * It has come further. That somebody asks once more is none: he may hear no answers, and would keep it from a decision for as long as he asks.
+   * Restarts the timer because the instance has made progress. A retransmission is not progress: its sender may be receiving no replies,
+   * and would block the decision for as long as it retries.
    */
   news(instance: number, now: number): void {
     const waiting = this.#waiting.get(instance);
     if (waiting !== undefined) waiting.until = this.#until(now, waiting.wait);
   }
 
-  /** Whether it has waited for too long. Then it begins to wait again. */
+  /** Returns true if the instance's timer has expired, and in that case restarts it with a longer timeout. */
   isOver(instance: number, now: number): boolean {
     let waiting = this.#waiting.get(instance);
     if (waiting === undefined) {
@@ -43,7 +44,7 @@ export class Patience {
     return true;
   }
 
-  /** It need not wait at all, the first time. */
+  /** Expires the instance's timer, so that the first recovery starts without a wait. */
   end(instance: number): void {
     this.#waiting.set(instance, { until: Number.NEGATIVE_INFINITY, wait: this.patience });
   }
@@ -52,7 +53,7 @@ export class Patience {
     this.#waiting.delete(instance);
   }
 
-  /** Only these can come to a decision yet. */
+  /** Drops the timers of all instances except the open ones, which can still be decided. */
   keep(isOpen: (instance: number) => boolean): void {
     for (const instance of this.#waiting.keys()) if (!isOpen(instance)) this.#waiting.delete(instance);
   }

@@ -16,8 +16,8 @@ import {
 } from '../specification/specification.js';
 
 /**
- * AsSpecified: every step that the roles take is one that the specification of Egalitarian Paxos allows in that state. A history fails at the
- * first wrong step, whether anything comes of it or not.
+ * AsSpecified: every step that the roles take is allowed by the specification of Egalitarian Paxos in the current state. A history fails at
+ * the first invalid step, even if that step has no visible effect.
  */
 export const asSpecified: Invariant = {
   name: 'AsSpecified',
@@ -34,7 +34,10 @@ class AsSpecified implements Observer {
 
   constructor(private readonly report: Report) {}
 
-  /** What an acceptor has lost in a crash, nobody has heard of: or somebody will learn what is not decided. */
+  /**
+   * Resets the acceptor's model state to its recovered state. Anything lost in the crash must not have been sent, or some node will later
+   * learn a value that is not decided.
+   */
   recovered({ node }: Address, role: RecoveredRole): void {
     const at = this.#members.indexOf(node);
     if (at < 0) return;
@@ -48,7 +51,7 @@ class AsSpecified implements Observer {
     }
   }
 
-  /** By now it is durable where it comes from. */
+  /** Records a decision when a learner receives it, at which point it is durable at its source. */
   received({ to: { node }, message }: Envelope): void {
     this.#decide(node, message as Learn);
   }
@@ -83,7 +86,7 @@ class AsSpecified implements Observer {
       }
       case 'commit': {
         const { instance, command, dependencies } = event;
-        // Its owner has just written that.
+        // The owner has just recorded this commit in its fast-path step.
         if (instanceOf(this.#state, instance).acceptors[at]?.status === 'committed') return;
         this.#decide(node, event);
         return this.#take(node, 'learn', { at, instance, command, dependencies });

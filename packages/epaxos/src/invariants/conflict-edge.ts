@@ -4,7 +4,9 @@ import { isWithin } from '../instances.js';
 import type { Learn } from '../messages.js';
 import { interferes } from './interferes.js';
 
-/** ConflictEdge: of two commands that interfere, one depends on the other. Otherwise nodes may differ in their order. */
+/**
+ * ConflictEdge: of any two interfering commands, at least one depends on the other. Otherwise nodes could execute them in different orders.
+ */
 export const conflictEdge: Invariant = { name: 'ConflictEdge', overhears: ['learner'], watch: (report) => new ConflictEdge(report) };
 
 class ConflictEdge implements Observer {

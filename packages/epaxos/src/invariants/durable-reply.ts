@@ -8,8 +8,8 @@ import { isWithin } from '../instances.js';
 import { type Accepted, type Commit, type PreAccepted, type Promised, STATUSES } from '../messages.js';
 
 /**
- * DurableReply (`RULES.md`): each later life of an acceptor knows what others have heard of it: its promises, its votes, and what it took
- * for decided. One that does not, such as an old copy of its data, never promises or votes.
+ * DurableReply (`RULES.md`): every later incarnation of an acceptor remembers the promises, votes and decisions that it sent to other
+ * nodes. An incarnation that does not, such as one on an old copy of the data, never promises or votes.
  */
 export const durableReply: Invariant = {
   name: 'DurableReply',
@@ -18,7 +18,7 @@ export const durableReply: Invariant = {
   watch: (report) => new DurableReply(report),
 };
 
-/** How far an acceptor is with an instance. */
+/** An acceptor's progress on one instance. */
 type Step = Pick<InstanceState, 'promised' | 'voted' | 'status'>;
 
 const NOTHING: Step = { promised: NO_BALLOT, voted: NO_BALLOT, status: 'unknown' };
@@ -34,16 +34,16 @@ class DurableReply implements Observer {
   readonly traces = ['start', 'promise', 'vote'];
   readonly hears = ['promised', 'preAccepted', 'accepted', 'commit'];
   #members = 0;
-  /** By acceptor and instance. */
+  /** The progress that each acceptor has reported to other nodes, by acceptor and instance. */
   readonly #told = new Map<string, Map<number, Step>>();
-  /** By acceptor, what its present life lacked when it began, in words. */
+  /** For each acceptor, a description of the state that its current incarnation lacked at startup. */
   readonly #missing = new Map<string, string>();
 
   constructor(private readonly report: Report) {}
 
   received({ from: { node, role }, to, message }: Envelope): void {
     const answer = message as Promised | PreAccepted | Accepted | Commit;
-    // What only its own node has heard is gone with that.
+    // Ignore messages within a node, because a crash erases them along with the node's other volatile state.
     if (role !== 'acceptor' || to.node === node) return;
     const told = this.#toldBy(node);
     const { promised, voted, status } = told.get(answer.instance) ?? NOTHING;

@@ -5,16 +5,16 @@ import type { EPaxosEvent } from '../events.js';
 type Execute = Extract<EPaxosEvent, { readonly event: 'execute' }>;
 
 /**
- * ExecSame: commands that interfere are executed in one order everywhere. It is that of whoever came first; a node
- * that begins again, or takes over the state of another, goes on anywhere in it, but leaves out nothing from there on.
+ * ExecSame: interfering commands are executed in the same order on every node. The first node to execute them defines that order. A node
+ * that restarts or installs a snapshot may resume anywhere in it, but skips nothing from there on.
  */
 export const execSame: Invariant = { name: 'ExecSame', watch: (report) => new ExecSame(report) };
 
 class ExecSame implements Observer {
   readonly traces = ['execute', 'install'];
-  /** By class, the instances in the order in which they were first executed, and the place of each. */
+  /** For each key class, the position of each instance in the order of first execution. */
   readonly #orders = new Map<number, Map<number, number>>();
-  /** By node and class, the place of the last. */
+  /** The position of the last executed instance, by node and key class. */
   readonly #reached = new Map<string, Map<number, number>>();
 
   constructor(private readonly report: Report) {}

@@ -8,12 +8,12 @@ import { execSame } from './exec-same.js';
 import { instanceAgree } from './instance-agree.js';
 import { vbalHonest } from './vbal-honest.js';
 
-/** What must hold of Egalitarian Paxos, whatever it replicates. */
+/** The invariants of Egalitarian Paxos, which hold for any state machine. */
 export const epaxosInvariants: readonly Invariant[] = [asSpecified, instanceAgree, conflictEdge, execSame, vbalHonest, durableReply];
 
 type Event<Name extends EPaxosEvent['event']> = TraceEvent & Extract<EPaxosEvent, { readonly event: Name }>;
 
-/** What histories should contain. */
+/** Coverage goals: events that simulated histories should contain. */
 export const epaxosCoverage: readonly Coverage[] = [
   eventCoverage('fast path', 'fast path'),
   eventCoverage('slow path', 'slow path'),

@@ -5,8 +5,8 @@ import type { Learn } from '../messages.js';
 import { describeCommand } from './interferes.js';
 
 /**
- * InstanceAgree: all commits of an instance, ever, have the same command and the same dependencies. They count once
- * a learner hears of them, since they are durable then.
+ * InstanceAgree: all commits of an instance have the same command and the same dependencies. A commit counts once a learner receives it,
+ * since it is durable by then.
  */
 export const instanceAgree: Invariant = { name: 'InstanceAgree', overhears: ['learner'], watch: (report) => new InstanceAgree(report) };
 

@@ -6,8 +6,8 @@ import type { Promised } from '../messages.js';
 type Vote = TraceEvent & Extract<EPaxosEvent, { readonly event: 'vote' }>;
 
 /**
- * VbalHonest (Sutra, On the correctness of Egalitarian Paxos): what an acceptor reports with a promise is a vote that
- * it cast, at the ballot at which it cast it.
+ * VbalHonest (Sutra, On the correctness of Egalitarian Paxos): the vote that an acceptor reports in a promise is one that it really cast,
+ * at the reported ballot.
  */
 export const vbalHonest: Invariant = { name: 'VbalHonest', overhears: ['leader'], watch: (report) => new VbalHonest(report) };
 

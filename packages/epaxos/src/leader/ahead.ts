@@ -2,28 +2,28 @@ import type { Command } from '../command.js';
 import { EVERYTHING } from '../keys.js';
 
 /**
- * Whether callers of this node may know of more than it has executed: while it may not vote, others answer for it. It then finds out all that there is, and
- * once it has executed that, its callers are no longer ahead.
+ * Tracks whether this node's callers may have seen state that the node has not executed yet. That happens while the node may not vote, and
+ * other nodes answer on its behalf. The node then runs a read of all keys, and is up to date once it has executed that read's dependencies.
  */
 export class Ahead {
   #isAhead = false;
-  /** Under way. It finds whatever callers were told before it began. */
+  /** The catch-up read in flight. It covers every result that callers received before it started. */
   #survey: Command | undefined;
 
-  /** `life`: of this leader. */
+  /** `life` identifies this leader's incarnation. */
   constructor(private readonly life: number) {}
 
   get isAhead(): boolean {
     return this.#isAhead;
   }
 
-  /** Another node has answered a caller. */
+  /** Records that another node has answered one of this node's callers. */
   told(): void {
     this.#isAhead = true;
     this.#survey = undefined;
   }
 
-  /** The read to begin now, if there is one. It has no caller. */
+  /** Returns a catch-up read to start, if one is needed. The read has no caller. */
   survey(): Command | undefined {
     if (!this.#isAhead || this.#survey !== undefined) return undefined;
     this.#survey = { type: 'read', classes: [EVERYTHING], life: this.life, call: 0, time: 0, payloads: [] };
@@ -34,7 +34,7 @@ export class Ahead {
     return read === this.#survey;
   }
 
-  /** All that comes before this read is executed here. */
+  /** Records that all dependencies of `read` have been executed on this node. */
   answered(read: Command): void {
     if (this.isSurvey(read)) this.#isAhead = false;
   }

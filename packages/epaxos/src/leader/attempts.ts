@@ -7,38 +7,38 @@ import type { EPaxosOptions } from '../options.js';
 import { fastQuorumOf, majorityOf, type Placement } from '../placement.js';
 import { pick, type Report } from './pick.js';
 
-/** What an acceptor says to a pre-accept. */
+/** An acceptor's reply to a pre-accept. */
 type Opinion = Pick<PreAccepted, 'dependencies' | 'unchanged'>;
 
 interface Attempt {
   readonly instance: number;
   readonly ballot: number;
-  /** `commit`: this node's acceptor is told, and will say when it is done. */
+  /** The current phase. In `commit`, this node's acceptor has been asked to commit, and will report when it is done. */
   phase: 'prepare' | 'pre-accept' | 'accept' | 'commit';
   command: Command;
   dependencies: Prefixes;
-  /** By place of the member, what it answered in this phase. */
+  /** The replies received in each phase, by member index. */
   readonly reports: Map<number, Report>;
   readonly opinions: Map<number, Opinion>;
   readonly accepted: Set<number>;
-  /** ms. */
+  /** Start time in ms. */
   readonly begunAt: number;
-  /** When the last answer came; at first, when it began. */
+  /** Time of the last reply. Initially the start time. */
   heardAt: number;
 }
 
-/** Brings instances to a decision: those of this node, and those that somebody must see to. It keeps nothing from life to life. */
+/** Runs the prepare, pre-accept and accept phases for this node's instances and for instances that it recovers. Keeps no durable state. */
 export class Attempts {
   readonly #attempts = new Map<number, Attempt>();
   readonly #acceptors: readonly Address[];
   readonly #self: number;
-  /** Places of members that did not answer in time, and have not answered anything since. */
+  /** Indexes of the members that timed out and have not replied to anything since. */
   readonly #silent = new Set<number>();
   #isUnheard = false;
-  /** Executed in states of others that this node has taken over. */
+  /** The instances covered by snapshots that this node has installed from other nodes. */
   #skipped: Prefixes;
 
-  /** `retry`: ms after which what was not answered is sent again. `patience`: after which others see to it. */
+  /** `retry` is the retransmission interval in ms. `patience` is the time in ms after which other nodes recover an instance. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<EPaxosMessage>,
@@ -55,8 +55,8 @@ export class Attempts {
   }
 
   /**
-   * Whether something waits for answers for so long that others see to it. They may hear this node, and it does not hear them: then all that it
-   * begins now would only hold them up.
+   * True if an attempt has had no reply for long enough that other nodes will recover it. The link may be one-way, with peers receiving
+   * this node's messages, in which case new instances would only delay them.
    */
   get isUnheard(): boolean {
     return this.#isUnheard;
@@ -70,7 +70,8 @@ export class Attempts {
   }
 
   recover({ instance, ballot }: Recover): void {
-    // The acceptor of this node knows it only once that state is durable.
+    // This node's acceptor learns of an installed snapshot only once it is durable, so it may ask to recover an instance that the snapshot
+    // covers.
     if (isWithin(instance, this.#skipped)) return;
     this.#send(this.#begin(instance, ballot, 'prepare', NO_OP, noneOf(this.placement.members.length)));
   }
@@ -107,7 +108,7 @@ export class Attempts {
     this.effects.send(this.context.address('acceptor'), { kind: 'commit', instance, command, dependencies });
   }
 
-  /** Somebody else sees to the instance. */
+  /** Abandons the attempt, because another node is recovering the instance at a higher ballot. */
   refused({ instance, promised }: Refused): void {
     const attempt = this.#attempts.get(instance);
     if (attempt === undefined || attempt.ballot >= promised) return;
@@ -119,19 +120,22 @@ export class Attempts {
     this.#attempts.delete(instance);
   }
 
-  /** These are decided, and the others may have forgotten them: then nobody would ever answer. */
+  /**
+   * Abandons the attempts that an installed snapshot covers. These instances are decided, and peers that have discarded them would never
+   * reply.
+   */
   skipped(executed: Prefixes): void {
     this.#skipped = union(this.#skipped, executed);
     for (const instance of this.#attempts.keys()) if (isWithin(instance, executed)) this.#attempts.delete(instance);
   }
 
-  /** Asks again who has not answered. */
+  /** Retransmits to the acceptors that have not replied. */
   resend(): void {
     const now = this.context.now();
     this.#isUnheard = false;
     for (const attempt of this.#attempts.values()) {
       if (attempt.phase !== 'commit' && now - attempt.heardAt >= this.options.patience) this.#isUnheard = true;
-      // What was begun a moment ago may still be answered.
+      // A recently started attempt may still get its replies.
       if (!this.#isSlow(attempt)) continue;
       const done = answeredIn(attempt);
       for (let place = 0; place < this.#acceptors.length; place++) if (!done.has(place)) this.#silent.add(place);
@@ -140,7 +144,7 @@ export class Attempts {
     }
   }
 
-  /** Whether it has waited for an answer for so long that the fast path is no longer hoped for. */
+  /** Returns true if the attempt has waited so long that it should stop holding out for the fast path. */
   #isSlow({ begunAt }: Attempt): boolean {
     return this.context.now() - begunAt >= this.options.retry;
   }
@@ -162,13 +166,13 @@ export class Attempts {
   }
 
   /**
-   * One of two ways is taken, never both: an answer that would have made it fast may come when another set of dependencies is already
-   * proposed.
+   * Chooses the fast path or the slow path from the pre-accept replies. It must never take both: the reply that completes a fast quorum may
+   * arrive after different dependencies have been proposed.
    */
   #judgeOpinions(attempt: Attempt): void {
     const { instance, ballot, opinions } = attempt;
     const members = this.placement.members.length;
-    // Acceptors say so at the owner's ballot alone.
+    // Acceptors report `unchanged` only at the owner's ballot.
     const unchanged = [...opinions.values()].filter((one) => one.unchanged).length;
     if (unchanged >= fastQuorumOf(members)) {
       attempt.phase = 'commit';
@@ -186,7 +190,7 @@ export class Attempts {
     this.#send(attempt);
   }
 
-  /** To those who have not answered in this phase. */
+  /** Sends the current phase's message to the acceptors that have not replied to it. */
   #send(attempt: Attempt): void {
     const { instance, ballot, phase, command, dependencies } = attempt;
     const done = answeredIn(attempt);
@@ -202,6 +206,6 @@ export class Attempts {
   }
 }
 
-/** The places of those of whom nothing more is expected in this phase. */
+/** Returns the indexes of the members from which no further reply is expected in the current phase. */
 const answeredIn = ({ phase, reports, opinions, accepted }: Attempt): { has(place: number): boolean } =>
   ({ prepare: reports, 'pre-accept': opinions, accept: accepted, commit: { has: () => true } })[phase];

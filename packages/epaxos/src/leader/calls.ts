@@ -5,12 +5,12 @@ import type { EPaxosMessage, KeyedCall } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import { Pace } from './pace.js';
 
-/** Brings a command to an instance. */
+/** The route by which a command gets an instance. */
 export interface Way {
   lead(command: Command): void;
-  /** Whether so much is under way that nothing else may get an instance. */
+  /** Returns true if too much is in flight to start another instance (backpressure). */
   isFull(): boolean;
-  /** Returns true if the command with this call has no instance, nor ever will. */
+  /** Tries to withdraw the command with this call number. Returns true if it has no instance and will never get one. */
   giveUp(call: number): boolean;
 }
 
@@ -18,14 +18,15 @@ const NOT_HEARD_OF = because('refused', 'it was decided that it does not happen,
 const NOT_LED = because('refused', 'no answer in time, and the node that was to lead it did not begin');
 
 /**
- * The calls of this node. Those of a turn are led together, commands apart from queries, and these from reads. A command has one instance at a time, and gets
- * another only when the last was decided as a no-op: so it happens once, without sessions in the replicated state.
+ * Batches and tracks this node's calls. The calls of one turn are led together, with commands, queries and reads in separate batches. A
+ * command has one instance at a time, and gets another only if the previous one was decided as a no-op. It is therefore executed at most
+ * once, without sessions in the replicated state.
  */
 export class Calls {
   readonly waiting: BatchedCalls<readonly number[], Together>;
   readonly #paces = { command: new Pace(), query: new Pace(), read: new Pace() };
 
-  /** `life`: of this leader. */
+  /** `life` identifies this leader's incarnation. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<EPaxosMessage>,
@@ -40,7 +41,7 @@ export class Calls {
     });
   }
 
-  /** Begins what was gathered, or what of it need not wait. */
+  /** Starts the gathered batches, except any that must wait for backpressure or the linger time. */
   flush(): void {
     const now = this.context.now();
     this.waiting.flush((type) => {
@@ -51,23 +52,23 @@ export class Calls {
     });
   }
 
-  /** Whether these are queries that nobody waits for any more. */
+  /** Returns true if the batch holds queries that no caller is waiting for any more. */
   isPointless(command: Command): boolean {
     return command.type !== 'command' && !this.waiting.isAwaited(batchOf(command));
   }
 
-  /** When the last one gives up who waits for these; minus infinity if nobody does. */
+  /** Returns the latest deadline among the callers that wait for this batch, or minus infinity if there are none. */
   awaitedUntil(command: Command): number {
     return this.waiting.awaitedUntil(batchOf(command));
   }
 
-  /** It has not happened, nor will it, unless it is led again. */
+  /** Handles a batch that was not executed: leads it again if a caller is still waiting, and otherwise refuses it. */
   lost(command: Command): void {
     if (this.waiting.isAwaited(batchOf(command))) this.way.lead(command);
     else this.never(command, NOT_HEARD_OF);
   }
 
-  /** Nobody waits for it: it had better never happen than late. */
+  /** Refuses a batch that no caller waits for, since not executing it is better than executing it late. */
   never(command: Command, why = NOT_LED): void {
     this.waiting.ended(
       command.call,
@@ -75,7 +76,7 @@ export class Calls {
     );
   }
 
-  /** Nobody can tell any more what became of it. That matters only if it could change anything. */
+  /** Handles a batch whose outcome can no longer be determined. That matters only for commands; queries can be retried. */
   unknown(command: Command): void {
     if (command.type !== 'command') return this.lost(command);
     this.waiting.lost(batchOf(command));
@@ -95,7 +96,7 @@ export class Calls {
   }
 }
 
-/** Calls of one of these are led together. */
+/** The batch types. Only calls of the same type are led together. */
 type Together = 'command' | 'query' | 'read';
 
 const typeOf = ({ type, details }: KeyedCall): Together =>

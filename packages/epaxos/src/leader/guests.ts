@@ -3,48 +3,51 @@ import { type Command, kept } from '../command.js';
 import type { Carry, EPaxosMessage } from '../messages.js';
 
 interface Taken {
-  /** How many calls it has. */
+  /** Number of calls in the batch. */
   readonly calls: number;
-  /** When its callers have given up. */
+  /** The deadline of the batch's callers. */
   until?: number | undefined;
-  /** What became of it. */
+  /** The outcomes of the calls, once known. */
   outcomes?: readonly CallOutcome[];
   /**
-   * Its guest was told that this node does not have it. It is never led here again: it may have been, or the guest may have given it to
-   * another.
+   * Set once the guest was notified that this node does not have the command. It is then never led here again: it may already have been
+   * led, or the guest may have forwarded it to another host.
    */
   refused?: 'declined' | 'lost';
 }
 
 interface Guest {
   readonly address: Address;
-  /** Of the leader whose commands these are, once there are any. The next one may come to know the same number, by a late copy of `greeted`. */
+  /**
+   * The incarnation of the guest's leader, set by its first command. The next incarnation may obtain the same guest number, from a delayed
+   * duplicate of `greeted`.
+   */
   life?: number;
-  /** It is of a version that knows of clocks. */
+  /** True if the guest runs a version that sends deadlines and understands `clockIs`. */
   namesMoments?: boolean;
-  /** It knows the outcome of all calls below. */
+  /** The guest knows the outcomes of all calls numbered below this. */
   floor: number;
-  /** By the number of its first call, each command. */
+  /** The guest's commands, by the number of their first call. */
   readonly commands: Map<number, Taken>;
 }
 
-/** Guests remembered at most, those that spoke last. Who was forgotten is told that the outcome of what was open is unknown. */
+/** Max number of guests to remember. The least recently active are evicted, and their open commands get an unknown outcome. */
 const GUESTS = 1000;
-/** The same for the bytes of the outcomes that are kept for them. */
+/** Max total size in bytes of the outcomes kept for guests. */
 const OUTCOME_BYTES = 64 * 1024 * 1024;
 
 const sizeOf = ({ outcomes = [] }: Taken): number => outcomes.reduce((sum, { value }) => sum + value.length, 0);
 
-/** The commands that this node leads for others. */
+/** Host side of command forwarding: leads commands on behalf of guests, which are nodes that cannot lead their own. */
 export class Guests {
   readonly #guests = new Map<number, Guest>();
-  /** By life of the guest and number of the call, who waits. */
+  /** The number of the guest that waits for each open command, keyed by the guest's incarnation and the call number. */
   readonly #open = new Map<string, number>();
   #count = 0;
-  /** Of the outcomes that are kept. */
+  /** Total size in bytes of the retained outcomes. */
   #bytes = 0;
 
-  /** `life`: of this leader. `resultBytes`: of an answer, at most. */
+  /** `life` identifies this leader's incarnation. `resultBytes` is the max size of a reply. */
   constructor(
     private readonly context: Pick<ActorContext, 'now'>,
     private readonly effects: Effects<EPaxosMessage>,
@@ -66,10 +69,10 @@ export class Guests {
     const guest = life === this.life ? this.#guests.get(number) : undefined;
     if (guest === undefined || (guest.life ??= command.life) !== command.life)
       return this.effects.send(address, { kind: 'notCarried', life, guest: number, call: command.call, isLost: true });
-    // It is forgotten after those that are silent.
+    // Reinsert the guest at the end, so that less recently active guests are evicted first.
     this.#guests.delete(number);
     this.#guests.set(number, guest);
-    // A late copy of the message tells an old one.
+    // A delayed duplicate carries an older floor.
     guest.floor = Math.max(guest.floor, floor);
     guest.namesMoments ||= until !== undefined;
     for (const [call, taken] of guest.commands) if (call + taken.calls <= guest.floor) this.#drop(guest, call, taken);
@@ -79,7 +82,7 @@ export class Guests {
     if (taken?.outcomes !== undefined) return this.#tell(guest, number, call, taken.outcomes);
     if (taken?.refused !== undefined) return this.#refuse(guest, number, call, taken.refused);
     if (taken !== undefined) {
-      // Somebody may wait for it again, and a late copy names an old moment.
+      // Keep the latest deadline: a caller may be waiting again, and a delayed duplicate carries an older deadline.
       if (until !== undefined) taken.until = Math.max(until, taken.until ?? until);
       return;
     }
@@ -88,7 +91,7 @@ export class Guests {
     this.leadAgain(kept(command));
   }
 
-  /** Unless its callers have given up by now. It has no instance, or one that was decided as a no-op. */
+  /** Leads a guest's command unless its deadline has passed. The command has no instance, or one that was decided as a no-op. */
   leadAgain(command: Command): void {
     const until = this.#guests.get(this.#open.get(nameOf(command)) ?? 0)?.commands.get(command.call)?.until;
     // begin: until the moment that it names, by its own clock
@@ -108,7 +111,7 @@ export class Guests {
     this.#forgetSilent();
   }
 
-  /** Those that have been silent for longest, if too much is kept. */
+  /** Evicts the least recently active guests while a limit is exceeded. */
   #forgetSilent(): void {
     for (const [number, guest] of this.#guests) {
       if (this.#guests.size <= GUESTS && this.#bytes <= OUTCOME_BYTES) return;
@@ -122,7 +125,10 @@ export class Guests {
     commands.delete(call);
   }
 
-  /** `isLost`: it may have happened. Otherwise it did not, and will not here. */
+  /**
+   * Notifies the guest that this node will not lead its command. With `isLost`, the command may have been executed. Otherwise it was not,
+   * and never will be through this host.
+   */
   notLed(command: Command, isLost: boolean): void {
     const number = this.#take(command);
     const guest = this.#guests.get(number);
@@ -133,7 +139,7 @@ export class Guests {
     this.#refuse(guest, number, call, refused);
   }
 
-  /** The number of the guest; 0 is nobody's. */
+  /** Removes the command from the open ones, and returns the number of its guest, or 0 if there is none. */
   #take(command: Command): number {
     const number = this.#open.get(nameOf(command)) ?? 0;
     this.#open.delete(nameOf(command));

@@ -3,12 +3,12 @@ import type { Command } from '../command.js';
 import type { Carried, ClockIs, EPaxosMessage, Greeted, NotCarried } from '../messages.js';
 import type { Calls } from './calls.js';
 
-/** A life of a member that leads commands of this node. */
+/** One incarnation of a member that leads commands for this node. */
 interface Host {
   readonly address: Address;
   readonly life: number;
   readonly guest: number;
-  /** Undefined if it is of an older version, which does not tell it. */
+  /** The host's clock, or undefined if the host runs an older version that does not report it. */
   clock: ToldClock | undefined;
 }
 
@@ -17,25 +17,29 @@ interface Given {
   readonly host: Host;
 }
 
-/** After so many times without a word another host is looked for. */
+/** Number of unanswered retransmissions after which another host is chosen. */
 const PATIENCE = 3;
 
 /**
- * The way of commands whose node may not vote, or is no member: another leads them. A command goes to one life of one member alone, which
- * knows whether it has led it; so it happens once, and if that life ends, nobody can tell whether it did.
+ * Guest side of command forwarding: a node that may not vote, or is not a member, sends its commands to a host that leads them. Each
+ * command goes to only one incarnation of one member, which knows whether it has led the command. The command is therefore executed at most
+ * once, and its outcome is unknown if that incarnation ends.
  */
 export class Hosts {
-  /** What nobody has been given. */
+  /** Commands that have not been forwarded to a host yet. */
   readonly #waiting = new Map<number, Command>();
-  /** By the number that the host knows, in the order in which they were given. */
+  /** Forwarded commands in the order of forwarding, by the call number that the host knows. */
   readonly #carried = new Map<number, Given>();
-  /** How many calls were given to hosts. A command that another gets has new numbers, so each host can forget what comes before its oldest. */
+  /**
+   * Number of calls forwarded so far. A command that moves to another host is renumbered, so each host can discard everything below its
+   * oldest open call.
+   */
   #given = 0;
   readonly #members: readonly Address[];
   #host: Host | undefined;
-  /** Of the member that told it last. */
+  /** The most recent clock reading reported by any member. */
   #clock: ToldClock | undefined;
-  /** How often it was asked since it last said anything. */
+  /** Number of retransmissions since the host's last reply. */
   #asked = 0;
   #turn: number;
 
@@ -74,12 +78,12 @@ export class Hosts {
 
   carried({ life, guest, call, outcomes }: Carried): void {
     const carried = this.#carried.get(call);
-    // Of an earlier life of this node, or of a host that it had before.
+    // Ignore a reply meant for an earlier incarnation of this node, or sent by a previous host.
     if (carried?.host.life !== life || carried.host.guest !== guest) return;
     this.#asked = 0;
     this.#carried.delete(call);
     const { command } = carried;
-    // A copy: what came in a frame are views of it.
+    // Copy the values, because they are views into the frame.
     this.calls.ended(
       command,
       outcomes.map(({ outcome, value }) => ({ outcome, value: value.slice() })),
@@ -88,7 +92,7 @@ export class Hosts {
 
   notCarried({ life, guest, call, isLost }: NotCarried): void {
     const carried = this.#carried.get(call);
-    // A late answer says nothing of the host that has the command now.
+    // A late reply from another host does not apply to the host that currently has the command.
     if (carried?.host.life !== life || carried.host.guest !== guest) return;
     this.#carried.delete(call);
     const { command, host } = carried;
@@ -98,7 +102,7 @@ export class Hosts {
     else this.calls.never(command);
   }
 
-  /** Those that nobody has been given: now they are the caller's. */
+  /** Removes and returns the commands that have not been forwarded. The caller becomes responsible for them. */
   takeWaiting(): readonly Command[] {
     this.#drop();
     const commands = [...this.#waiting.values()];
@@ -106,7 +110,7 @@ export class Hosts {
     return commands;
   }
 
-  /** Asks again who has not answered. */
+  /** Retransmits unanswered commands and greetings. */
   resend(): void {
     this.#drop();
     if (this.#carried.size > 0 && this.#asked++ >= PATIENCE) this.#host = undefined;
@@ -114,7 +118,7 @@ export class Hosts {
     if (this.#host === undefined && this.#waiting.size > 0) this.#greet();
   }
 
-  /** Else what was asked while no host answered would be kept until one does. */
+  /** Drops queries that no caller waits for. They would otherwise accumulate for as long as no host replies. */
   #drop(): void {
     for (const [call, command] of this.#waiting) if (this.calls.isPointless(command)) this.#waiting.delete(call);
     for (const [call, { command }] of this.#carried) if (this.calls.isPointless(command)) this.#carried.delete(call);
@@ -126,8 +130,8 @@ export class Hosts {
   }
 
   /**
-   * A late copy of `greeted` may give this life the number of the one before. So hosts are told other numbers of calls by each life: otherwise
-   * an outcome of that one could be taken for one of this.
+   * Forwards a command under a new call number. A delayed duplicate of `greeted` may give this incarnation the guest number of the previous
+   * one. Each incarnation therefore uses different call numbers, so that it cannot mistake an earlier incarnation's outcome for its own.
    */
   #give(command: Command, host: Host): void {
     const call = command.life + this.#given + 1;
@@ -139,17 +143,17 @@ export class Hosts {
 
   #carry(call: number, { command, host }: Given): void {
     const { address, life, guest, clock } = host;
-    // Queries change nothing, however late they are answered.
+    // Queries need no deadline, because they change nothing however late they run.
     const until = clock && command.type === 'command' ? lastMoment(clock, this.calls.awaitedUntil(command)) : undefined;
     this.effects.send(address, { kind: 'carry', life, guest, floor: this.#floorOf(host), command: { ...command, call }, until });
   }
 
-  /** Whether its clock was told so lately that the host can tell when this command is too late. */
+  /** Returns true if the reading of the host's clock is recent enough to express this command's deadline in that clock. */
   #isClockKnown({ clock }: Host, command: Command): boolean {
     return clock === undefined || command.type !== 'command' || isFresh(clock, this.calls.awaitedUntil(command), this.context.now());
   }
 
-  /** The lowest number whose outcome it may still have to tell. */
+  /** Returns the lowest call number whose outcome the host may still have to report. */
   #floorOf({ life, guest }: Host): number {
     for (const [call, { host }] of this.#carried) if (host.life === life && host.guest === guest) return call;
     return 0;

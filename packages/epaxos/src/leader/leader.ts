@@ -36,8 +36,10 @@ import { Hosts } from './hosts.js';
 import { Reads } from './reads.js';
 
 /**
- * Leads the commands of its node, those of guests, and those of others that nobody brings to a decision. (`RULES.md`) It keeps
- * nothing from life to life, and runs on nodes outside the group too: these are guests.
+ * The EPaxos command leader. It leads its own node's commands and commands forwarded by guests, and recovers stalled instances of other
+ * nodes. (`RULES.md`)
+ *
+ * It keeps no durable state. It also runs on nodes outside the group, which act as guests.
  */
 export class Leader implements Role<LeaderMessage> {
   readonly #isMember: boolean;
@@ -48,7 +50,7 @@ export class Leader implements Role<LeaderMessage> {
   readonly #guests: Guests;
   readonly #reads: Reads;
   readonly #ahead: Ahead;
-  /** What this node leads, by instance, until it is executed. */
+  /** The commands that this node leads, by instance, until they are executed. */
   readonly #led = new Map<number, Command>();
 
   constructor(
@@ -98,7 +100,10 @@ export class Leader implements Role<LeaderMessage> {
     this.#calls.waiting.tooLate();
   }
 
-  /** Where nothing is executed, or less than callers were told, it must find out more. */
+  /**
+   * Serves a local read from this node's learner. Falls back to a regular query if this node is not a member, or has executed less than its
+   * callers have seen.
+   */
   look(message: Look): void {
     if (this.#isMember && !this.#ahead.isAhead) this.effects.send(this.context.address('learner'), message);
     else this.#calls.waiting.submit({ kind: 'submit', call: message.call });
@@ -201,7 +206,7 @@ export class Leader implements Role<LeaderMessage> {
     this.#reads.resend((command) => this.#isOwn(command) && !this.#ahead.isSurvey(command) && this.#calls.isPointless(command));
     const survey = this.#isMember ? this.#ahead.survey() : undefined;
     if (survey !== undefined) this.#reads.begin(survey);
-    // By now this node may vote, perhaps.
+    // This node may have gained its vote, so try to lead the waiting commands locally.
     if (this.#isMember) for (const command of this.#hosts.takeWaiting()) this.#lead(command);
     this.#hosts.resend();
     this.#calls.flush();
@@ -210,7 +215,10 @@ export class Leader implements Role<LeaderMessage> {
     this.effects.startTimer('resend', this.options.retry, { kind: 'resend' });
   }
 
-  /** Callers of queries can give up and ask anew, while their instances cannot be decided. */
+  /**
+   * True if no further instance may start. The limit on calls is not enough: callers of queries can time out and retry while their
+   * instances remain undecided.
+   */
   get #isFull(): boolean {
     return this.#led.size >= this.options.callers || this.#attempts.isUnheard;
   }

@@ -1,16 +1,19 @@
-/** ms that calls are gathered while the batch before them is under way: little beside a network, and much beside what a batch costs. */
+/**
+ * Max linger time in ms for calls while the previous batch is in flight. Small compared with network latency, and large compared with the
+ * cost of a batch.
+ */
 export const GATHER = 2;
 
 /**
- * When calls of a type begin. On a quiet node that is at once. On a busy one they wait for the last batch, but not for long, so that there are
- * fewer and larger ones: each is synced and told to all nodes, however many calls it has.
+ * Batch linger for one type of call. On an idle node, calls start immediately. On a busy node they briefly wait for the previous batch,
+ * which yields fewer and larger batches. Each batch costs a sync and a message to every node, however many calls it has.
  */
 export class Pace {
-  /** The number of its first call. */
+  /** The number of the first call in the latest batch. */
   #last = 0;
   #begun = Number.NEGATIVE_INFINITY;
 
-  /** ms until the next batch may begin, unless the last one ends before. */
+  /** Returns the time in ms until the next batch may start, unless the previous batch ends sooner. */
   left(now: number): number {
     return Math.max(0, this.#begun + GATHER - now);
   }

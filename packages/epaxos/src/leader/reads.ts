@@ -6,22 +6,24 @@ import { majorityOf, type Placement } from '../placement.js';
 
 interface Read {
   readonly command: Command;
-  /** The members that have answered. */
+  /** The members that have replied. */
   readonly told: Set<string>;
-  /** What they know to touch the same keys, put together. */
+  /** The union of the instances that these members know to touch the same keys. */
   dependencies: Prefixes;
 }
 
 /**
- * Reads that need no instance, since each touches one key. Whatever was acknowledged before, or has been read, is decided, so of any majority
- * one knows of it: once that is executed here, this node may answer. A query of several keys needs an instance: else two of them could see
- * two commands that do not interfere in two orders. (`RULES.md`)
+ * Quorum reads, which need no instance because each touches one key. Every command that was acknowledged or read earlier is decided, so any
+ * majority includes a member that knows of it. Once these commands are executed here, this node may answer.
+ *
+ * A query of several keys needs an instance, or two such queries could observe two non-interfering commands in different orders.
+ * (`RULES.md`)
  */
 export class Reads {
   readonly #reads = new Map<string, Read>();
   readonly #acceptors: readonly Address[];
 
-  /** `most`: reads under way, of which the oldest are given up: their callers have gone. */
+  /** `most` is the max number of reads in flight. Beyond it the oldest are dropped, since their callers have timed out. */
   constructor(
     context: ActorContext,
     private readonly effects: Effects<EPaxosMessage>,
@@ -39,7 +41,7 @@ export class Reads {
     this.#ask(read);
   }
 
-  /** Returns what is to be executed before the read, once that is known. */
+  /** Records an acceptor's reply. Once a majority has replied, returns the read with the instances that must be executed before it. */
   surveyed({ life, call, dependencies }: Surveyed, { node }: Address): Omit<Read, 'told'> | undefined {
     const name = nameOf({ life, call });
     const read = this.#reads.get(name);
@@ -51,7 +53,7 @@ export class Reads {
     return read;
   }
 
-  /** Asks again who has not answered. `isPointless`: nobody waits for it any more. */
+  /** Retransmits to the acceptors that have not replied. Drops the reads for which `isPointless` reports that no caller is waiting. */
   resend(isPointless: (command: Command) => boolean): void {
     for (const [name, read] of this.#reads)
       if (isPointless(read.command)) this.#reads.delete(name);

@@ -6,62 +6,67 @@ export interface Decision {
   readonly dependencies: Prefixes;
 }
 
-/** What can be reached from an instance, as far as it was looked at: up to there, all of it is decided. */
+/**
+ * The progress of a reachability search from one instance: `all` is reachable so far, and everything in `lookedAt` is visited and decided.
+ */
 interface Reach {
   readonly all: number[];
   readonly lookedAt: number[];
 }
 
-/** Executes a command. `circle`: how many depend on each other, itself included; 1 if it only depends on what was executed before. */
+/**
+ * Executes a command. `circle` is the size of its dependency cycle (strongly connected component), or 1 if it depends only on commands that
+ * were already executed.
+ */
 export type Execute = (instance: number, command: Command, circle: number) => void;
 
-/** An instance on the way, and whose instances that it depends on are looked at next. */
+/** An instance on the depth-first search path. `owner` is the member whose instances among the dependencies are visited next. */
 interface Step {
   readonly instance: number;
   readonly dependencies: Prefixes;
-  /** When it was found. */
+  /** The instance's discovery index. */
   readonly found: number;
-  /** The earliest that can be reached from it, of what is not executed. */
+  /** Tarjan's low-link: the lowest discovery index of an unexecuted instance that is reachable from this one. */
   lowest: number;
   owner: number;
 }
 
 /**
- * The decided commands that are not executed, and what each waits for. A command is executed once everything that can be reached from it is
- * decided: first what it depends on; what depends on each other in a circle goes in the order of the instances, which is the same on every
- * node. (Moraru, Andersen and Kaminsky §4.3.2; the circles are found as in Tarjan, Depth-First Search and Linear Graph Algorithms, without
- * recursion)
+ * The dependency graph of commands that are decided but not executed. A command is executed once every instance reachable from it is
+ * decided. Its dependencies go first. The commands of a cycle are executed in instance order, which is the same on every node. (Moraru,
+ * Andersen and Kaminsky §4.3.2. Cycles are found with an iterative form of the algorithm in Tarjan, Depth-First Search and Linear Graph
+ * Algorithms.)
  */
 export class CommandGraph {
-  /** These are executed, each of them. */
+  /** Prefixes in which every instance is executed. */
   readonly executed: number[];
-  /** Executed beyond these. */
+  /** Instances executed out of order, beyond the `executed` prefixes. */
   readonly #beyond = new Set<number>();
   readonly #waiting = new Map<number, Decision>();
-  /** By instance that is not decided: those that were found to wait for it. */
+  /** For each undecided instance, the instances that were found to be blocked on it. */
   readonly #blocked = new Map<number, number[]>();
-  /** Of each of those, what is known of its way. */
+  /** The saved search progress of each blocked instance. */
   readonly #reaches = new Map<number, Reach>();
-  /** By instance that waits: those of its owner that are looked at once it is executed. */
+  /** For each waiting instance, the later instances of the same owner to examine once it is executed. */
   readonly #behind = new Map<number, number[]>();
-  /** To be looked at, since what they were behind is executed. */
+  /** Instances to examine next, because the instance that they were queued on has been executed. */
   #freed: number[] = [];
 
   constructor(private readonly members: number) {
     this.executed = noneOf(members);
   }
 
-  /** Executed out of order, as a snapshot says. */
+  /** The instances executed out of order, sorted for a snapshot. */
   get beyond(): readonly number[] {
     return [...this.#beyond].sort((a, b) => a - b);
   }
 
-  /** How many are decided and wait for others. */
+  /** Number of decided instances that are waiting for others. */
   get waiting(): number {
     return this.#waiting.size;
   }
 
-  /** Replaces what is executed by that of a snapshot. What is decided besides is kept, and executed as soon as it is asked for. */
+  /** Replaces the set of executed instances with that of a snapshot. Decisions beyond the snapshot are kept, and are executed by `goOn`. */
   restore(executed: Prefixes, beyond: Iterable<number>): void {
     executed.forEach((count, owner) => {
       this.executed[owner] = count;
@@ -74,7 +79,7 @@ export class CommandGraph {
     this.#behind.clear();
   }
 
-  /** What is executed beyond these. */
+  /** Yields the executed instances beyond `prefixes`. */
   *executedBeyond(prefixes: Prefixes): Iterable<number> {
     for (let owner = 0; owner < this.members; owner++)
       for (let index = prefixes[owner] as number; index < (this.executed[owner] as number); index++)
@@ -82,13 +87,13 @@ export class CommandGraph {
     yield* this.#beyond;
   }
 
-  /** Executes what can be, after `restore`; these are decided besides. */
+  /** Resumes execution after `restore`, with `decisions` as additional decided instances. */
   goOn(execute: Execute, decisions: Iterable<readonly [instance: number, decision: Decision]> = []): void {
     for (const [instance, decision] of decisions) if (!this.#isExecuted(instance)) this.#waiting.set(instance, decision);
     for (const instance of [...this.#waiting.keys()]) this.#begin(instance, execute);
   }
 
-  /** Adds a decision, and calls `execute` for each command whose turn has come. */
+  /** Adds a decision, and calls `execute` for each command that becomes executable. */
   decided(instance: number, decision: Decision, execute: Execute): void {
     if (this.#isExecuted(instance) || this.#waiting.has(instance)) return;
     this.#waiting.set(instance, decision);
@@ -119,14 +124,15 @@ export class CommandGraph {
     const reached = this.#reach(root);
     if (typeof reached === 'number') return this.#block(root, reached);
     this.#executeAll(reached, execute);
-    // Whatever it depends on is executed, and nothing of that depends on it.
+    // The root is in no cycle, and all of its dependencies have been executed.
     if (!this.#isExecuted(root)) this.#execute([root], execute);
   }
 
   /**
-   * Whether it depends on one before it, of the same owner, that waits: then it is looked at after that. Who was away is told the decisions
-   * of one owner after the other; if each of them looked for what it lacks, that would take the square of their number. To be asked once,
-   * before anything waits for it: else two could wait for each other.
+   * Returns true if the instance depends on a waiting earlier instance of the same owner, and in that case queues it to be examined after
+   * that one. A node that catches up receives the decisions owner by owner, and a search from each of them would take quadratic time.
+   *
+   * Call this only once per instance, before anything waits for it, or two instances could wait for each other.
    */
   #isBehind(instance: number): boolean {
     const owner = ownerOf(instance, this.members);
@@ -141,8 +147,10 @@ export class CommandGraph {
   }
 
   /**
-   * Executes all of these; they are decided, and depend on nothing else. Each owner's instances are found in their order. So what an instance
-   * depends on, which is a prefix of them, needs no look at each: the first that is not found yet and the first that is not executed will do.
+   * Executes every instance in `all`. They must be decided, with no dependencies outside `all`.
+   *
+   * Each owner's instances are discovered in order, and dependencies are prefixes. The search therefore need not visit each dependency: the
+   * first undiscovered instance and the first unexecuted instance of each owner are enough.
    */
   #executeAll(all: Prefixes, execute: Execute): void {
     const stack: number[] = [];
@@ -180,7 +188,7 @@ export class CommandGraph {
       }
   }
 
-  /** Moves on to the owner's next instance that is not executed. */
+  /** Advances the cursor `at` to the owner's next unexecuted instance, and returns its index. */
   #skip(at: number[], owner: number): number {
     while (this.#isExecuted(instanceOf(owner, at[owner] as number, this.members))) (at[owner] as number)++;
     return at[owner] as number;
@@ -190,7 +198,7 @@ export class CommandGraph {
     let blocked = this.#blocked.get(missing);
     if (blocked === undefined) this.#blocked.set(missing, (blocked = []));
     const last = blocked.at(-1);
-    // In a circle with that one: they will be executed together, and one of them is enough to look from.
+    // If the root is in a cycle with the last blocked instance, they will be executed together, so searching from one of them is enough.
     if (last !== undefined && this.#leads(last, root) && this.#leads(root, last)) this.#reaches.delete(root);
     else blocked.push(root);
   }
@@ -201,15 +209,15 @@ export class CommandGraph {
   }
 
   /**
-   * The first that can be reached from `root` and is not decided; if there is none, all that can be reached. It goes on where it stood the
-   * last time: otherwise many commands that wait for each other would be looked at again with each decision.
+   * Returns the first undecided instance reachable from `root`, or all reachable instances if every one is decided. Resumes the previous
+   * search, or many mutually dependent commands would be traversed again after each decision.
    */
   #reach(root: number): number | Prefixes {
     const { dependencies } = this.#waiting.get(root) as Decision;
     let reach = this.#reaches.get(root);
     if (reach === undefined) {
       reach = { all: [...dependencies], lookedAt: this.executed.slice() };
-      // Others wait for it already.
+      // Shortcut: a dependency that already blocks other instances is known to be undecided.
       for (const missing of this.#blocked.keys()) {
         if (!isWithin(missing, dependencies)) continue;
         this.#reaches.set(root, reach);
@@ -227,7 +235,7 @@ export class CommandGraph {
         (reach.lookedAt[owner] as number)++;
         if (decision === undefined) continue;
         extend(reach.all, decision.dependencies);
-        // It may lead to more of those before.
+        // The new dependencies may add instances of owners that were already scanned.
         if (reach.all.some((count, before) => before < owner && count > (reach.lookedAt[before] as number))) owner = 0;
       }
     }
@@ -256,12 +264,12 @@ export class CommandGraph {
     }
   }
 
-  /** How many are executed. */
+  /** Number of executed instances. */
   get count(): number {
     return this.executed.reduce((all, count) => all + count, this.#beyond.size);
   }
 
-  /** For people: what is not decided, and that others wait for. */
+  /** Human-readable names of the undecided instances that block others. */
   get missing(): readonly string[] {
     return [...this.#blocked.keys()].map((instance) => `${ownerOf(instance, this.members)}.${indexOf(instance, this.members)}`);
   }

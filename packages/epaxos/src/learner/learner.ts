@@ -20,27 +20,29 @@ import type { Placement } from '../placement.js';
 import { CommandGraph, type Execute } from './command-graph.js';
 import { headOf, restore, snapshotOf } from './snapshot.js';
 
-/** Executes what is decided, in an order that is the same on every node for all that interferes, and answers the callers of its node. */
+/**
+ * The EPaxos learner. It executes decided commands, with interfering ones in the same order on every node, and answers its node's callers.
+ */
 export class Learner implements Role<LearnerMessage> {
   readonly #graph: CommandGraph;
   readonly #called: CalledMachine;
   readonly #transfers: StateTransfers;
   readonly #digests: ExecutionDigests;
   readonly #isValue: boolean;
-  /** Those that wait until all that they depend on is executed. */
+  /** Reads that are waiting for their dependencies to be executed. */
   readonly #reads = new Set<Read>();
   readonly #self: number;
-  /** Executed since the last snapshot was begun: instances, and the bytes of their commands. */
+  /** Number of instances executed since the last snapshot started, and the size of their commands in bytes. */
   #since = 0;
   #bytes = 0;
-  /** What the snapshot that is being written has executed. */
+  /** The executed prefixes of the snapshot that is being written. */
   #saving: readonly number[] | undefined;
-  /** Another is to be written as soon as that is done. */
+  /** True if another snapshot must be written as soon as the current one is done. */
   #saveAgain = false;
-  /** The node is stopping: the state stays as its final snapshot has it. */
+  /** True while the node is stopping. The state then stays equal to its final snapshot. */
   #isFrozen = false;
 
-  /** `hasKeys`: whether some commands may be executed in either order. */
+  /** `hasKeys` is true if some commands may be executed in either order. */
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<EPaxosMessage>,
@@ -78,7 +80,7 @@ export class Learner implements Role<LearnerMessage> {
   read(message: Read): void {
     this.#reads.add(message);
     const [oldest] = this.#reads;
-    // Its caller has gone.
+    // Drop the oldest read, whose caller has timed out.
     if (this.#reads.size > this.options.callers && oldest !== undefined) this.#reads.delete(oldest);
     this.#answer();
   }
@@ -87,7 +89,7 @@ export class Learner implements Role<LearnerMessage> {
     this.effects.send(this.context.address('client'), { kind: 'settled', call, answer: this.#called.query(call.payload) });
   }
 
-  /** Another node lacks what this one has forgotten. */
+  /** Starts a snapshot transfer to a node that lacks instances that this node has discarded. */
   help({ node }: Help): void {
     this.#transfers.help(this.context.address('learner', node), () => snapshotOf(this.#graph, this.#called));
   }
@@ -104,16 +106,17 @@ export class Learner implements Role<LearnerMessage> {
   }
 
   /**
-   * Takes over the state of another. What this node has executed besides is executed once more, upon that state: it interferes with nothing that
-   * only the other has executed, since one of two that interfere waits for the other. So a node catches up however busy it is.
+   * Installs another node's snapshot, and re-executes on top of it the instances that only this node had executed. These do not interfere
+   * with any that only the other node executed, since one of two interfering commands waits for the other. A node can therefore catch up
+   * under any load.
    */
   recalled({ state, decisions }: Recalled): void {
     if (this.#isFrozen) return;
     const { executed, beyond } = headOf(state[0] as Uint8Array);
-    // It has caught up meanwhile.
+    // This node has caught up in the meantime.
     if (covers(this.#graph.executed, executed)) return;
     const known = new Set([...beyond, ...decisions.keys()]);
-    // What is forgotten here cannot be executed again, and a node must never go back: a later state will have it.
+    // Discarded instances cannot be re-executed, and a node's state must never regress. Wait for a later snapshot that includes them.
     for (const instance of this.#graph.executedBeyond(executed)) if (!isWithin(instance, executed) && !known.has(instance)) return;
     restore(this.#graph, this.#called, state);
     this.#reportFormat();
@@ -125,7 +128,7 @@ export class Learner implements Role<LearnerMessage> {
     this.#show();
   }
 
-  /** The snapshot is durable. */
+  /** Handles the notification that the snapshot is durable. */
   checkpointed(): void {
     const saved = this.#saving ?? [];
     this.#tellSaved(saved);
@@ -135,7 +138,7 @@ export class Learner implements Role<LearnerMessage> {
     else if (this.#isFrozen) this.context.gauges.saving = false;
   }
 
-  /** An orderly stop ends with a snapshot, so the next start, perhaps of another program, replays nothing. */
+  /** Writes a final snapshot on graceful shutdown, so that the next start, possibly of a different program, replays nothing. */
   saveState(): void {
     this.#isFrozen = true;
     if (this.#since > 0) this.#save();
@@ -181,7 +184,7 @@ export class Learner implements Role<LearnerMessage> {
     this.#since = 0;
     this.#bytes = 0;
     this.#saving = this.#graph.executed.slice();
-    // As it is when the storage has room for it, and begins.
+    // The state is captured lazily, when the storage has space for the snapshot and starts writing it.
     const state = { [Symbol.iterator]: () => this.#metered(snapshotOf(this.#graph, this.#called)) };
     this.effects.checkpoint(state, { kind: 'checkpointed' });
   }

@@ -4,13 +4,18 @@ import { contentsOf } from '@synod/core/simulation';
 import { ContainerModule } from 'inversify';
 import { interfere, KEYS, type Keys, touchedBy } from '../keys.js';
 
-/** So many of the last are tried with each new command. Every two commands take four of them, on states that are copied. */
+/**
+ * Number of recent commands and queries that each new command is checked against. Each pair of commands costs four executions on a copied
+ * state.
+ */
 const TRIED = { commands: 4, queries: 16 };
 
 /**
- * A part for simulations and tests of a state machine and its keys: beside the protocol in `group`, it tries each command together with those
- * before it of which the keys say that they do not interfere, in both orders, and on a state that is put back afterwards. If it matters which
- * comes first the node fails, with an error that names the two. So it does if a command changes the answer to a query that it should not touch.
+ * A part that checks a state machine's key functions in simulations and tests. Add it to `group` next to the protocol.
+ *
+ * It executes each command in both orders with recent commands that do not interfere according to the keys, and restores the state
+ * afterwards. If the order matters, the node fails with an error that names both commands. It also fails if a command changes the answer to
+ * a query that it should not affect.
  */
 export const checkedKeys = (): ContainerModule =>
   new ContainerModule(({ onActivation }) => {
@@ -21,7 +26,7 @@ interface Done {
   readonly command: unknown;
   readonly at: At;
   readonly classes: readonly number[];
-  /** The state before it. */
+  /** A snapshot of the state before the command. */
   readonly pieces: readonly Uint8Array[];
 }
 
@@ -29,7 +34,7 @@ const checked = (machine: StateMachine, keys: Keys): StateMachine => {
   const [apply, query] = [machine.apply.bind(machine), machine.query.bind(machine)];
   const commands: Done[] = [];
   const queries: { readonly query: unknown; readonly classes: readonly number[] }[] = [];
-  /** What commands answer one after the other from this state on, and what they leave. */
+  /** Executes the commands in the given order, starting from a saved state. Returns their results and the final state. */
   const outcome = ({ pieces }: Done, ...inOrder: readonly Done[]) => {
     machine.restore(pieces);
     const results = new Map(inOrder.map((done) => [done, answerOf(() => apply(done.command, done.at))]));
@@ -87,7 +92,10 @@ const short = (text: string): string => (text.length > 200 ? `${text.slice(0, 20
 
 const textOf = (value: unknown): string => short(JSON.stringify(value) ?? String(value));
 
-/** What is thrown is an answer, too: a query may, and a command that is tried once more where it never was. */
+/**
+ * Serializes a result, treating a thrown error as a result too. A query may throw, and so may a command that is re-executed on a different
+ * state.
+ */
 const answerOf = (ask: () => unknown): string => {
   try {
     return JSON.stringify(ask()) ?? '';

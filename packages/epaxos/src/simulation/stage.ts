@@ -11,13 +11,13 @@ import { epaxosPhrases, phrasesWith } from '../phrases.js';
 import { fastQuorumOf, majorityOf } from '../placement.js';
 import { epaxos } from '../protocol.js';
 
-/** Texts interfere if they begin with the same word. */
+/** Returns a command's key, which is its first word. Commands with the same first word interfere. */
 const keyOf = (text: string): string => text.split(' ', 1)[0] as string;
 
-/** Texts such as `n + 5` and `n × 2` calculate: their order changes the result. */
+/** Matches arithmetic commands such as `n + 5` and `n × 2`, whose order affects the result. */
 const SUM = /^\S+ ([+×]) (\d{1,6})$/;
 
-/** What comes of these texts, one after the other, if it begins with 0. */
+/** Evaluates the arithmetic commands in order, starting from 0. */
 const sumOf = (texts: readonly string[]): number =>
   texts.reduce((sum, text) => {
     const [, sign, by] = SUM.exec(text) ?? [];
@@ -25,8 +25,8 @@ const sumOf = (texts: readonly string[]): number =>
   }, 0);
 
 /**
- * What is replicated: the texts by their first word, each in its order. The answer is the place of a text there, or its sum. It is not a
- * `state`, whose upgrade would take the first instances of every lesson.
+ * The playground's state machine: an ordered list of strings for each first word. A command returns its position in that list, or the
+ * calculated value. It does not use `state`, whose upgrade would occupy the first instances of every lesson.
  */
 const story = () =>
   stateMachine(() => {
@@ -49,10 +49,10 @@ const story = () =>
 
 const textOf = ({ type, payloads }: Command): string => (type === 'command' ? payloads.map(tellCommand).join(', ') : type);
 
-/** Votes that the owner has asked for, before anybody knows what the command must wait for. */
+/** Returns true for a pre-accept vote, which is cast before the command's dependencies are final. */
 const isFast = (status: Status): boolean => status === 'pre-accepted';
 
-/** Instances have the names of their owners: b.1 is the first of node b. */
+/** Returns the trace adapter for the given nodes. It names instances after their owners: b.1 is the first instance of node b. */
 const among = (nodes: readonly string[]): Reading => {
   const members = [...nodes].sort();
   const nameOf = (instance: number): string => `${members[ownerOf(instance, members.length)]}.${indexOf(instance, members.length) + 1}`;
@@ -82,7 +82,7 @@ const among = (nodes: readonly string[]): Reading => {
   };
 };
 
-/** Egalitarian Paxos, for a playground. */
+/** The playground adapter for Egalitarian Paxos. */
 export const epaxosStage: Stage = {
   name: 'epaxos',
   title: 'Egalitarian Paxos',

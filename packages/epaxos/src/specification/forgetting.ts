@@ -1,36 +1,36 @@
 import { type Specification, subsetsOf, type World } from '@synod/core/specification';
 import { majorityOf } from '../placement.js';
 
-/** Commands, as a bit for each. */
+/** A set of commands, as a bit mask. */
 type Commands = number;
 
 export interface Replica {
-  /** Its state has the effect of these. */
+  /** The commands that the replica's state reflects. */
   readonly has: Commands;
-  /** Its acceptor still has the decisions of these, and can tell them. */
+  /** The commands whose decisions the acceptor still holds and can send to peers. */
   readonly kept: Commands;
-  /** In its durable snapshot. */
+  /** The commands in the replica's durable snapshot. */
   readonly saved: Commands;
-  /** What it last heard of the snapshot of each member, by place. */
+  /** The last reported contents of each member's snapshot, by member index. */
   readonly heard: readonly Commands[];
 }
 
-/** By place. All objects in it are frozen. */
+/** The model state: the replicas by member index. All objects in it are frozen. */
 export interface ForgettingState {
   readonly replicas: Replica[];
 }
 
 export interface ForgettingSteps {
-  /** Members, by place, vote for a command. Each of them can tell it. */
+  /** The members at the indexes in `by` vote for a command. Each of them can then pass on the decision. */
   readonly decide: { readonly command: Commands; readonly by: readonly number[] };
   readonly tell: { readonly command: Commands; readonly from: number; readonly to: number };
-  /** A snapshot is durable. */
+  /** A member's snapshot becomes durable. */
   readonly save: { readonly at: number };
-  /** A member hears what is in the snapshot of another. */
+  /** A member learns the contents of another member's snapshot. */
   readonly hear: { readonly at: number; readonly of: number };
-  /** An acceptor lets go of a decision, since these members, and its own, have a snapshot with it. */
+  /** An acceptor discards a decision, because its own snapshot and the snapshots of the members in `by` contain it. */
   readonly forget: { readonly command: Commands; readonly at: number; readonly by: readonly number[] };
-  /** A member replaces its state by that of another one, and executes again what that lacks. */
+  /** A member installs another member's state, and re-executes the commands that this state lacks. */
   readonly takeOver: { readonly at: number; readonly from: number };
 }
 
@@ -38,15 +38,15 @@ const { freeze } = Object;
 
 const isWithin = (some: Commands, all: Commands): boolean => (some & ~all) === 0;
 
-/** It goes on telling the decisions that it knows: the other may have them alone. */
+/** Returns the replica after it has installed a peer's state. It keeps its known decisions, since the peer may have only their effects. */
 const takenOver = (replica: Replica, { has }: Replica): Replica => {
   const all = replica.has | has;
   return freeze({ ...replica, has: all, saved: all });
 };
 
 /**
- * What acceptors of Egalitarian Paxos may forget. The commands here touch no common key: so replicas execute them in any order, and of two states
- * none need have all that the other has.
+ * Specification of log compaction in Egalitarian Paxos: which decisions an acceptor may discard. The modelled commands share no key, so
+ * replicas execute them in any order, and neither of two states needs to include the other.
  */
 export const forgettingSpecification = (members: number): Specification<ForgettingState, ForgettingSteps> => {
   const majority = majorityOf(members);
@@ -74,7 +74,7 @@ export const forgettingSpecification = (members: number): Specification<Forgetti
     },
   };
 
-  /** What these members have once they have told each other all that they can. */
+  /** Returns the state after the `alive` members have exchanged all decisions and snapshots that they can. */
   const together = (state: ForgettingState, alive: readonly number[]): ForgettingState => {
     const now = { replicas: [...state.replicas] };
     const pairs = alive.flatMap((at) => alive.flatMap((from) => (at === from ? [] : [{ at, from }])));
@@ -153,7 +153,7 @@ export const forgettingSpecification = (members: number): Specification<Forgetti
   };
 };
 
-/** A small world: so many members, and commands. */
+/** A bounded model of the compaction specification, with the given numbers of members and commands. */
 export const forgettingWorld = (members: number, count: number): World<ForgettingState, ForgettingSteps> => {
   const places = Array.from({ length: members }, (_, place) => place);
   const commands = Array.from({ length: count }, (_, i) => 1 << i);
@@ -177,7 +177,7 @@ export const forgettingWorld = (members: number, count: number): World<Forgettin
 const permutations = (all: readonly number[]): readonly (readonly number[])[] =>
   all.length < 2 ? [all] : all.flatMap((first) => permutations(all.filter((one) => one !== first)).map((rest) => [first, ...rest]));
 
-/** Members and commands can change places: of the states that are the same but for that, the one that comes first. */
+/** Symmetry reduction: maps a state to the smallest of the states that differ from it only by a permutation of members and commands. */
 const alike =
   (orders: readonly (readonly number[])[], names: readonly (readonly number[])[]) =>
   (state: ForgettingState): ForgettingState => {

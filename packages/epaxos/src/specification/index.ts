@@ -1,4 +1,4 @@
-/** `@synod/epaxos/specification`: Egalitarian Paxos as a specification that runs, and small worlds to explore it in. */
+/** `@synod/epaxos/specification`: an executable specification of Egalitarian Paxos, and bounded models for exploring it. */
 
 export { type ForgettingState, type ForgettingSteps, forgettingSpecification, forgettingWorld } from './forgetting.js';
 export { egalitarianPaxosSpecification, type State, type Steps } from './specification.js';

@@ -6,34 +6,34 @@ import { covers, isWithin, noneOf, ownerOf, type Prefixes } from '../instances.j
 import { interferes } from '../invariants/interferes.js';
 import { fastQuorumOf, majorityOf } from '../placement.js';
 
-/** What may stand in an instance: a command, and what is executed before it, or together with it. */
+/** A value for an instance: a command and its dependencies, which are executed before it or together with it. */
 export interface Proposal {
   readonly command: Command;
   readonly dependencies: Prefixes;
 }
 
-/** A ballot of an instance: what it proposed, and what acceptors have ever answered. */
+/** One ballot of an instance: its proposals, and every reply that acceptors have given. */
 export interface Round {
-  /** For acceptors to add to. */
+  /** The pre-accept proposal, to which acceptors may add dependencies. */
   readonly preAccept?: Proposal;
-  /** For good: to be accepted, unless its owner decides it alone. */
+  /** The final proposal. It must be accepted, unless the owner commits it on the fast path. */
   readonly accept?: Proposal;
-  /** By acceptor, what it knew when it promised. */
+  /** Each acceptor's state at the time of its promise. */
   readonly promises: Readonly<Record<number, InstanceState>>;
   readonly preAccepted: Readonly<Record<number, InstanceState>>;
   readonly accepted: readonly number[];
 }
 
 export interface Instance {
-  /** By acceptor, what it knows now. */
+  /** The current state of each acceptor. */
   readonly acceptors: Readonly<Record<number, InstanceState>>;
-  /** By ballot. */
+  /** The instance's rounds, by ballot. */
   readonly rounds: Readonly<Record<number, Round>>;
-  /** What somebody took for decided, ever: one thing, if nothing is wrong. */
+  /** Every value that any node has ever considered decided. They are all equal if the protocol is correct. */
   readonly decided: readonly Proposal[];
 }
 
-/** All objects in it are frozen, but for the record of instances. */
+/** The model state. All objects in it are frozen, except the `instances` record. */
 export interface State {
   readonly instances: Record<number, Instance>;
 }
@@ -41,25 +41,25 @@ export interface State {
 type At = { readonly at: number; readonly instance: number; readonly ballot: number };
 type For = { readonly instance: number; readonly ballot: number } & Proposal;
 
-/** Acceptors are told by their places among the members. */
+/** The actions of the specification. Acceptors are identified by their member index. */
 export interface Steps {
-  /** The owner of an instance pre-accepts a command of its own there. */
+  /** The owner of an instance pre-accepts one of its own commands in it. */
   readonly begin: { readonly instance: number } & Proposal;
   readonly preAccept: At & Proposal & { readonly unchanged: boolean };
-  /** The owner writes that its command is decided, before it says so. */
+  /** The owner persists a fast-path commit, before it announces the decision. */
   readonly commitFast: { readonly instance: number };
-  /** The acceptors `by` have pre-accepted it, and this is what they add up to. */
+  /** A leader proposes the union of the dependencies with which the acceptors in `by` pre-accepted the command. */
   readonly propose: For & { readonly by: readonly number[] };
   readonly accept: At & Proposal;
   readonly promise: At;
   /**
-   * Somebody sees to the instance after these acceptors have promised it, and proposes this, to be pre-accepted or accepted. `voted`: by
-   * acceptor, the ballot of its last vote, as it told.
+   * A recovering leader proposes a value for pre-accept or accept, after a set of acceptors has promised. `voted` holds the ballot of each
+   * acceptor's last vote, as it was reported.
    */
   readonly recover: For & { readonly phase: 'pre-accept' | 'accept'; readonly voted: Readonly<Record<number, number>> };
-  /** From now on anybody may hear that this is decided. */
+  /** The value is decided, and any node may learn it from this point on. */
   readonly decide: { readonly instance: number } & Proposal;
-  /** An acceptor hears it. */
+  /** An acceptor learns a decision. */
   readonly learn: { readonly at: number; readonly instance: number } & Proposal;
 }
 
@@ -76,21 +76,21 @@ export const sameProposal = (one: Proposal | undefined, other: Proposal): boolea
   covers(one.dependencies, other.dependencies) &&
   covers(other.dependencies, one.dependencies);
 
-/** What acceptors said of their last votes, if somebody sees to the instance. */
+/** A summary of the last votes that acceptors reported in a recovery. */
 export interface Found {
-  /** Of the highest ballot at which any of them voted. */
+  /** The votes at the highest ballot at which any of the acceptors voted. */
   readonly newest: readonly InstanceState[];
   readonly accepted?: Proposal | undefined;
-  /** All but one have pre-accepted what its owner asked for, with nothing to add. */
+  /** True if all acceptors, with at most one exception, pre-accepted the owner's proposal unchanged. */
   readonly areUnchanged: boolean;
-  /** Its owner, who has not told, may have decided this alone. */
+  /** The value that the owner, which has not replied, may have committed on the fast path. */
   readonly fast?: Proposal | undefined;
 }
 
 /**
- * Egalitarian Paxos with unchanged attributes: each member leads its own commands, and decides one at once if enough others have nothing to
- * add to what it must wait for. (Moraru, Andersen and Kaminsky, There Is More Consensus in Egalitarian Parliaments, §4; Sutra, On the
- * correctness of Egalitarian Paxos; for what is different here `RULES.md`)
+ * Executable specification of Egalitarian Paxos with the unchanged-attributes fast path: each member leads its own commands, and commits
+ * one immediately if enough other members add no dependencies. (Moraru, Andersen and Kaminsky, There Is More Consensus in Egalitarian
+ * Parliaments, §4; Sutra, On the correctness of Egalitarian Paxos; `RULES.md` describes the differences)
  */
 export const egalitarianPaxosSpecification = (members: number): Specification<State, Steps> => {
   const NOTHING: InstanceState = freeze({
@@ -114,7 +114,9 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
       }),
     });
 
-  /** Whether a command comes after all that an acceptor knows to interfere with it, of those that it knows like this. */
+  /**
+   * Returns true if the dependencies include every interfering instance that the acceptor knows, among the instances selected by `counts`.
+   */
   const isAfter = (
     state: State,
     { at, instance, command, dependencies }: { readonly at: number; readonly instance: number } & Proposal,
@@ -128,7 +130,9 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
     }
     return true;
   };
-  /** Those of one owner are ordered by what it knew when it began them. */
+  /**
+   * Returns true if two instances have different owners. Instances of one owner are already ordered by the dependencies that it proposed.
+   */
   const isOfAnother = (instance: number, other: number): boolean => ownerOf(instance, members) !== ownerOf(other, members);
 
   const hasPromisedNoHigher = (state: State, step: At): boolean => acceptorOf(state, step).promised <= step.ballot;
@@ -147,7 +151,7 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
       fast: areUnchanged && !by.includes(ownerOf(instance, members)) ? unchanged[0] : undefined,
     };
   };
-  /** Whether what they found needs no more answers. */
+  /** Returns true if the reported votes determine the value without a further pre-accept round. */
   const isFinal = (state: State, step: Steps['recover']): boolean => {
     const { newest, accepted } = foundIn(state, step);
     return accepted !== undefined || newest.length === 0;
@@ -251,7 +255,7 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
         does: (state, step) => {
           const { at, instance, ballot } = step;
           const before = acceptorOf(state, step);
-          // What it voted for keeps its ballot: otherwise an old vote would look new.
+          // The vote keeps its original ballot, or an old vote would look new.
           know(state, step, { ...before, promised: ballot });
           answer(state, step, { promises: freeze({ ...roundOf(state, instance, ballot).promises, [at]: before }) });
         },

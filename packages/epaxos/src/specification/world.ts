@@ -6,10 +6,10 @@ import { covers, extendTo, noneOf, ownerOf, type Prefixes, union } from '../inst
 import { fastQuorumOf, majorityOf } from '../placement.js';
 import { instanceOf, type Proposal, type Round, roundOf, type State, type Steps, sameProposal } from './specification.js';
 
-/** What there is in a small world of Egalitarian Paxos. */
+/** The parameters of a bounded model of Egalitarian Paxos. */
 export interface EgalitarianPaxosWorld {
   readonly members: number;
-  /** By instance, how often somebody may see to it: each has a command, and all of these interfere. */
+  /** The max number of recoveries of each instance. Every listed instance has a command, and all of these commands interfere. */
   readonly recoveries: Readonly<Record<number, number>>;
 }
 
@@ -18,10 +18,10 @@ const EVERYTHING: Pick<Command, 'type' | 'classes' | 'life' | 'time' | 'payloads
   ...{ type: 'command', classes: freeze([0]), life: 0, time: 0, payloads: freeze([]) },
 };
 
-/** A small world of Egalitarian Paxos, of so many members and recoveries. */
+/** Creates a bounded model of Egalitarian Paxos with the given members and recoveries. */
 export const egalitarianPaxosWorld = ({ members, recoveries }: EgalitarianPaxosWorld): World<State, Steps> => {
   const acceptors = Array.from({ length: members }, (_, place) => place);
-  /** Majorities, and sets that lack one to be that. */
+  /** All majorities, and the sets that are one acceptor short of a majority. */
   const groups = subsetsOf(acceptors).filter(({ length }) => length >= majorityOf(members) - 1);
   const nothing = freeze(noneOf(members));
   const commands = Object.keys(recoveries).map((name) => {
@@ -31,7 +31,10 @@ export const egalitarianPaxosWorld = ({ members, recoveries }: EgalitarianPaxosW
     return { instance, command, owner: ownerOf(instance, members), ballots };
   });
 
-  /** What an acceptor knows besides, and all that it knows but for what it has only accepted. */
+  /**
+   * Returns candidate dependencies from the instances that an acceptor knows: all of them, only the pre-accepted ones, only the rest, and
+   * none.
+   */
   const known = (state: State, at: number, counts: (other: number) => boolean): readonly Prefixes[] => {
     const all = noneOf(members);
     const asked = noneOf(members);
@@ -119,7 +122,7 @@ export const egalitarianPaxosWorld = ({ members, recoveries }: EgalitarianPaxosW
 
       promise: (state) =>
         commands
-          // Nobody sees to what nobody has begun.
+          // Only instances that were started are recovered.
           .filter(({ instance }) => instanceOf(state, instance).rounds[OWNERS_BALLOT] !== undefined)
           .flatMap(({ instance, ballots }) =>
             ballots.flatMap((ballot) =>
