@@ -2,23 +2,23 @@ import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:cr
 import { errorFrom, StorageError } from '@synod/core';
 import { type KeySource, type Keys, keysOf } from './keys.js';
 
-/** The first byte of everything that is encrypted: it names this form. */
+/** Format marker: the first byte of every ciphertext. */
 const MARK = 0xe1;
 const SALT = 16;
 const COUNTER = 8;
 const NONCE = 12;
 const TAG = 16;
-/** After so many uses another salt is drawn: far below what AES-GCM allows a key. */
+/** Max number of encryptions before a new salt is drawn. Far below the limit of AES-GCM for one key. */
 const MOST_USES = 2 ** 32;
-/** Derived keys that are remembered. */
+/** Max number of derived keys to cache. */
 const MOST_DERIVED = 1000;
 
 const utf8 = new TextEncoder();
 const ascii = new TextDecoder('latin1');
 
 /**
- * Encrypts pieces by AES-256-GCM. Each life has a key of its own, derived from the named one and a random salt, and counts its uses: so no nonce is
- * used twice, however much is written. (NIST SP 800-38D §8; RFC 5869)
+ * Encrypts and decrypts chunks with AES-256-GCM. Each incarnation derives its own key from the named key and a random salt, and uses a
+ * counter as the nonce. No nonce is therefore reused, however much is written. (NIST SP 800-38D §8; RFC 5869)
  *
  *     mark (1) | length of the name (1) | name of the key | salt (16) | counter (8) | encrypted | tag (16)
  */
@@ -26,15 +26,18 @@ export class Cipher {
   readonly #derived = new Map<string, Uint8Array>();
   #salt = randomBytes(SALT);
   #uses = 0;
-  /** The key that was derived for the present salt, and from which: looked for with every record. */
+  /** The derived key for the current salt, and the key that it was derived from. Cached because every record needs it. */
   #present: { readonly key: Uint8Array; readonly derived: Uint8Array } | undefined;
 
-  /** The keys as they were last. */
+  /** The most recent valid keys. */
   #keys: Keys;
-  /** Why they could not be used the last time. */
+  /** The error from the last attempt to load the keys, if that failed. Prevents reporting the same error repeatedly. */
   #told: string | undefined;
 
-  /** Throws `ConfigurationError` (`BAD_KEYS`). `failed` hears why later keys cannot be used: then the last ones go on. */
+  /**
+   * Throws `ConfigurationError` (`BAD_KEYS`). If the source later returns invalid keys, `failed` is called with the reason, and the last
+   * valid keys stay in use.
+   */
   constructor(
     private readonly source: KeySource,
     private readonly failed: (why: string) => void = () => {},
@@ -46,7 +49,7 @@ export class Cipher {
   #current(): Keys {
     try {
       const { current, keys } = keysOf(this.source);
-      // The same object may come again with other keys in it.
+      // Copy the keys, because the source may return the same object again with different contents.
       this.#keys = { current, keys: { ...keys } };
       this.#told = undefined;
     } catch (error) {
@@ -57,7 +60,10 @@ export class Cipher {
     return this.#keys;
   }
 
-  /** `place`: what it is a part of. Who decrypts it says the same, so that nobody can put it elsewhere. */
+  /**
+   * Encrypts `plain`. `place` names the location of the data and is authenticated as associated data: decryption requires the same string,
+   * so a ciphertext cannot be moved elsewhere.
+   */
   encrypt(plain: Uint8Array, place: string): Uint8Array {
     const { current, keys } = this.#current();
     if (++this.#uses > MOST_USES) {
@@ -73,7 +79,7 @@ export class Cipher {
     head.set(this.#salt, 2 + name.length);
     new DataView(head.buffer).setBigUint64(head.length - COUNTER, BigInt(this.#uses));
     const key = keys[current] as Uint8Array;
-    // By its bytes: whoever gives the keys may write the next one over the last.
+    // Compare the bytes, because the key source may overwrite the previous key in place.
     if (this.#present === undefined || Buffer.compare(this.#present.key, key) !== 0)
       this.#present = { key: Uint8Array.from(key), derived: this.#keyOf(current, key, this.#salt) };
     const cipher = createCipheriv('aes-256-gcm', this.#present.derived, nonceIn(head));
@@ -87,12 +93,12 @@ export class Cipher {
     return whole;
   }
 
-  /** Whether nothing is in it. */
+  /** Returns true if the ciphertext holds an empty plaintext. */
   isEmpty(bytes: Uint8Array): boolean {
     return bytes.length === headLength(bytes) + TAG;
   }
 
-  /** Throws `StorageError`: `NOT_ENCRYPTED`, `UNKNOWN_KEY` or `WRONG_KEY`. */
+  /** Decrypts and authenticates `bytes`. Throws `StorageError`: `NOT_ENCRYPTED`, `UNKNOWN_KEY` or `WRONG_KEY`. */
   decrypt(bytes: Uint8Array, place: string): Uint8Array {
     const length = headLength(bytes);
     if (bytes[0] !== MARK || bytes.length < length + TAG)
@@ -124,7 +130,7 @@ export class Cipher {
   }
 
   #keyOf(name: string, key: Uint8Array, salt: Uint8Array): Uint8Array {
-    // With the key: another may be given under the same name.
+    // The cache id includes the key itself, because a different key may be supplied under the same name.
     const id = `${name} ${Buffer.from(key).toString('base64')} ${Buffer.from(salt).toString('base64')}`;
     let derived = this.#derived.get(id);
     if (derived !== undefined) return derived;
@@ -139,7 +145,7 @@ const HOW_TO_BEGIN = 'To encrypt the data of a cluster that runs, replace its no
 
 const headLength = (bytes: Uint8Array): number => 2 + (bytes[1] ?? 0) + SALT + COUNTER;
 
-/** The counter, which is at the end. */
+/** Builds the nonce from the counter at the end of the header. */
 const nonceIn = (head: Uint8Array): Uint8Array => {
   const nonce = new Uint8Array(NONCE);
   nonce.set(head.subarray(head.length - COUNTER), NONCE - COUNTER);

@@ -1,19 +1,24 @@
 import type { Recovered } from '@synod/core/storage';
 import type { Cipher } from './cipher.js';
 
-/** Whose data they are. */
+/** The node that owns the encrypted data. */
 export interface Owner {
   readonly cluster: string;
   readonly node: string;
 }
 
+/** Returns the associated data that binds an encrypted record to its node and role. */
 export const placeOfRecord = ({ cluster, node }: Owner, role: string): string =>
   `a record of ${role} of node ${node} of cluster ${cluster}`;
 
+/** Returns the associated data that binds an encrypted checkpoint chunk to its node, role and index. */
 export const placeOfPiece = ({ cluster, node }: Owner, role: string, index: number): string =>
   `piece ${index} of the checkpoint of ${role} of node ${node} of cluster ${cluster}`;
 
-/** All is decrypted once now, so that nobody begins on data of which a part cannot be read. Throws `StorageError`. */
+/**
+ * Returns a decrypting view of the recovered roles. Decrypts everything once up front, so that a node never starts on partly unreadable
+ * data. Throws `StorageError`.
+ */
 export const decryptedRoles = (cipher: Cipher, owner: Owner, roles: Recovered['roles']): Recovered['roles'] => {
   const decrypted = [...roles].map(([role, { checkpoint, records }]) => {
     const plain = {
@@ -27,7 +32,7 @@ export const decryptedRoles = (cipher: Cipher, owner: Owner, roles: Recovered['r
   return new Map(decrypted);
 };
 
-/** What is read is not kept: the data of a node may be large. */
+/** Decrypts on each iteration without caching the plaintext, because a node's data may be large. */
 const lazily = (bytes: Iterable<Uint8Array>, decrypt: (bytes: Uint8Array, index: number) => Uint8Array): Iterable<Uint8Array> => ({
   *[Symbol.iterator]() {
     let index = 0;

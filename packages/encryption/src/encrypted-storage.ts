@@ -5,11 +5,11 @@ import { Cipher } from './cipher.js';
 import { decryptedRoles, type Owner, placeOfPiece, placeOfRecord } from './decrypted-roles.js';
 import type { KeySource } from './keys.js';
 
-/** Encrypts what it gives to another storage. Names of roles, sizes and times are to be seen there. */
+/** Encryption at rest: wraps another storage and encrypts all data passed to it. Role names, sizes and times remain visible there. */
 export class EncryptedStorage implements Storage {
   readonly #cipher: Cipher;
   #owner: Owner = { cluster: '', node: '' };
-  /** Absent if the other cannot tell. */
+  /** Absent if the wrapped storage does not report it. */
   readonly freeBytes?: () => number;
   readonly stateBytes?: () => number;
 
@@ -28,7 +28,10 @@ export class EncryptedStorage implements Storage {
     return this.storage.capabilities;
   }
 
-  /** Fails besides with `NOT_ENCRYPTED`, `UNKNOWN_KEY` or `WRONG_KEY`, before anything is written. */
+  /**
+   * Opens the wrapped storage. In addition to its errors, fails with `NOT_ENCRYPTED`, `UNKNOWN_KEY` or `WRONG_KEY`, before anything is
+   * written.
+   */
   open(identity: StorageIdentity): Observable<Recovered> {
     const { cluster, node } = identity;
     this.#owner = { cluster, node };
@@ -37,7 +40,7 @@ export class EncryptedStorage implements Storage {
         try {
           return of({ ...recovered, roles: decryptedRoles(this.#cipher, this.#owner, recovered.roles) });
         } catch (error) {
-          // Whoever hears that it did not open does not close it.
+          // Close the wrapped storage here, because the caller does not close a storage that failed to open.
           const closed$ = from(this.storage.close()).pipe(
             ignoreElements(),
             catchError(() => EMPTY),
@@ -63,8 +66,8 @@ export class EncryptedStorage implements Storage {
       let index = 0;
       for (const piece of state) yield cipher.encrypt(piece, placeOfPiece(owner, role, index++));
     };
-    // The storage may begin anew with a state that makes a new iterator each time. One that can be pulled once must look so here, too: the
-    // second time nothing would be left of it.
+    // The storage may restart a checkpoint if its state can be iterated repeatedly. A one-shot iterator must still look like one after
+    // wrapping, because a second pass would find it empty.
     return this.storage.checkpoint(role, covers, 'next' in state ? encrypted() : { [Symbol.iterator]: encrypted });
   }
 

@@ -2,13 +2,13 @@ import { StorageError } from '@synod/core';
 import { Cipher } from './cipher.js';
 import type { KeySource } from './keys.js';
 
-/** Bytes that are encrypted together. */
+/** Max number of plaintext bytes in one encrypted chunk. */
 const PART = 64 * 1024;
 const LENGTH = 4;
-/** The most that a part takes, encrypted. */
+/** Max size in bytes of one chunk after encryption. */
 const MOST = PART + 1024;
 
-/** The end is a part, too: so a stream that was cut is noticed. */
+/** Returns the associated data for a chunk. The end marker is a chunk too, so that truncation is detected. */
 const placeOf = (index: number, isLast: boolean): string => `${isLast ? 'the end, ' : ''}part ${index} of the stream`;
 
 type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
@@ -20,7 +20,9 @@ type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
  */
 export const encryptedStream = (bytes: Bytes, keys: KeySource): AsyncIterable<Uint8Array> => encrypting(bytes, new Cipher(keys));
 
-/** What `encryptedStream` has written. Fails with `StorageError`: `UNKNOWN_KEY`, `WRONG_KEY`, `NOT_ENCRYPTED` or `STREAM_TRUNCATED`. */
+/**
+ * Decrypts the output of `encryptedStream`. Fails with `StorageError`: `UNKNOWN_KEY`, `WRONG_KEY`, `NOT_ENCRYPTED` or `STREAM_TRUNCATED`.
+ */
 export const decryptedStream = (bytes: Bytes, keys: KeySource): AsyncIterable<Uint8Array> => decrypting(bytes, new Cipher(keys));
 
 async function* encrypting(bytes: Bytes, cipher: Cipher): AsyncGenerator<Uint8Array> {
@@ -40,7 +42,7 @@ async function* decrypting(bytes: Bytes, cipher: Cipher): AsyncGenerator<Uint8Ar
       if (isWhole) throw new StorageError('STREAM_TRUNCATED', 'there is more behind the end of the encrypted stream');
       const part = rest.subarray(LENGTH, LENGTH + length);
       rest = rest.subarray(LENGTH + length);
-      // Only the end is empty.
+      // The end marker is the only empty chunk.
       isWhole = cipher.isEmpty(part);
       const plain = cipher.decrypt(part, placeOf(index++, isWhole));
       if (!isWhole) yield plain;
@@ -56,7 +58,7 @@ const framed = (part: Uint8Array): Uint8Array => {
   return whole;
 };
 
-/** Infinity if it is not there yet. */
+/** Reads the length prefix of the next chunk. Returns Infinity if the prefix has not fully arrived. */
 const lengthIn = (bytes: Uint8Array): number => {
   if (bytes.length < LENGTH) return Number.POSITIVE_INFINITY;
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);

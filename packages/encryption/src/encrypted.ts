@@ -8,12 +8,13 @@ import { EncryptedStorage } from './encrypted-storage.js';
 import { type KeySource, keysOf } from './keys.js';
 
 /**
- * The same storage, which gets to see only encrypted data. Throws `ConfigurationError` (`BAD_KEYS`, `BAD_PART`).
+ * Adds encryption at rest to a storage part, so that the storage sees only ciphertext. Throws `ConfigurationError` (`BAD_KEYS`,
+ * `BAD_PART`).
  *
  *     startNode({ self: 'a', cluster }, tcpTransport({ … }), encrypted(fileStorage({ directory: './data/a' }), keys), counters);
  */
 export const encrypted = (storage: ContainerModule, keys: KeySource): ContainerModule => {
-  // A mistake shows here, and not only when the node starts.
+  // Validate the keys here, so that a mistake shows before the node starts.
   keysOf(keys);
   if (typeof storage?.load !== 'function')
     throw new ConfigurationError('BAD_PART', 'encrypted was given no storage; give it one, such as fileStorage({ … }), and then the keys');
@@ -23,7 +24,7 @@ export const encrypted = (storage: ContainerModule, keys: KeySource): ContainerM
   });
 };
 
-/** What `encrypted` has written, for `readData` and `restoreNode`. Throws `ConfigurationError` (`BAD_KEYS`). */
+/** Decrypts a copy of data that `encrypted` wrote, for `readData` and `restoreNode`. Throws `ConfigurationError` (`BAD_KEYS`). */
 export const decryptedCopy = (copy: DataCopy, keys: KeySource): DataCopy => {
   const cipher = new Cipher(keys);
   return {

@@ -1,20 +1,20 @@
 import { ConfigurationError } from '@synod/core';
 
-/** AES-256. */
+/** Key length in bytes for AES-256. */
 const KEY_BYTES = 32;
 const MOST_NAME = 64;
 
-/** Keys of 32 random bytes, by names of your own. Data say by which they were encrypted. */
+/** A key ring: keys of 32 random bytes, under names that you choose. Encrypted data records the name of its key. */
 export interface Keys {
-  /** The name of the one that encrypts from now on. */
+  /** The name of the key that encrypts new data. */
   readonly current: string;
   readonly keys: Readonly<Record<string, Uint8Array>>;
 }
 
-/** A function is asked again and again: what it returns may change while the node runs. */
+/** A key ring, or a function that returns one. A function is called repeatedly, so keys can be rotated while the node runs. */
 export type KeySource = Keys | (() => Keys);
 
-/** Throws `ConfigurationError` (`BAD_KEYS`). */
+/** Resolves and validates a key source. Throws `ConfigurationError` (`BAD_KEYS`). */
 export const keysOf = (source: KeySource): Keys => {
   const given = typeof source === 'function' ? source() : source;
   if (typeof given?.keys !== 'object' || given.keys === null)
