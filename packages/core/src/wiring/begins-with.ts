@@ -2,13 +2,13 @@ import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { NodeIdentity } from './tokens.js';
 import { ALL_ROLES, colocated, type Topology, topologyOf } from './topology.js';
 
-/** The nodes that a group begins with, if they are others than those of the cluster. */
+/** Token for the initial members of a group, if they differ from the initial members of the cluster. */
 export const BEGINS_WITH = Symbol.for('@synod/core/begins-with') as ServiceIdentifier<readonly string[]>;
 
 /**
- * The nodes that a group begins with, as a part of it, for a group that is added after the members of the cluster have changed: `replicated({ … },
- * beginsWith(['a', 'b', 'd']))`. Give every node the same, and keep it, as `cluster`. Throws `ConfigurationError`: `EMPTY_TOPOLOGY`, `BAD_NODE_ID`,
- * `DUPLICATE_NODE`.
+ * A group part that sets the group's initial members, for a group that is added after the cluster's membership has changed:
+ * `replicated({ … }, beginsWith(['a', 'b', 'd']))`. As with `cluster`, pass the same list on every node, and keep it unchanged. Throws
+ * `ConfigurationError`: `EMPTY_TOPOLOGY`, `BAD_NODE_ID`, `DUPLICATE_NODE`.
  */
 export const beginsWith = (nodes: readonly string[]): ContainerModule => {
   const names = colocated(nodes).nodes;
@@ -18,8 +18,8 @@ export const beginsWith = (nodes: readonly string[]): ContainerModule => {
 };
 
 /**
- * What a node is in one group. Where the members of others have changed, a node that has its data knows whether those of this group have, too: if not, it
- * may be one of the first of it.
+ * Returns the node's identity within one group. If other groups have been reconfigured, a node that has its data knows whether this group
+ * has been too. If it has not, the node may be one of the group's initial members.
  */
 export const identityIn = (group: string, identity: NodeIdentity, nodes: readonly string[] | undefined): NodeIdentity => {
   const { self, changed } = identity;
@@ -29,6 +29,6 @@ export const identityIn = (group: string, identity: NodeIdentity, nodes: readonl
   return { ...identity, topology, joins: takesPart && (stands || !topology.nodes.includes(self)) };
 };
 
-/** Nodes that the cluster began with keep the roles that they had there. */
+/** Builds the topology of `nodes`. Initial members of the cluster keep the roles that they had in `first`. */
 const among = (nodes: readonly string[], first: Topology): Topology =>
   topologyOf(nodes.map((node) => ({ node, roles: first.nodes.includes(node) ? first.roles(node) : [ALL_ROLES] })));

@@ -1,12 +1,13 @@
 import { type Random, randomHex, systemRandom } from '../actor/random.js';
 import type { NodeIdentity } from './tokens.js';
 
-/** The longest name of a node. */
+/** Max length of a node name. */
 const MOST = 64;
 
 /**
- * Who a node is on the network. Several clients may have one name, as replicas of one program do that share its configuration; so each adds random digits, and
- * what is meant for one never reaches another. Members keep their names. (`Transport.self`)
+ * Returns the node's identity on the network (`Transport.self`). Several clients may have the same name, such as replicas of a program that
+ * share a configuration. Each client therefore appends random digits, so that it never receives messages meant for another. Members keep
+ * their names.
  */
 export const onNetwork = (identity: NodeIdentity, random: Random = systemRandom()): NodeIdentity => {
   const { self, topology, joins = false } = identity;

@@ -12,8 +12,9 @@ export interface DecoratedRole {
 export const ACTOR_DECORATOR = Symbol.for('@synod/core/actor-decorator') as ServiceIdentifier<DecoratedRole>;
 
 /**
- * A part that wraps the actors of a role, or of every role if it is `*`: to tap, delay, filter or meter them without changing them. Among
- * the parts of a node it applies to every group, among the parts of a group to that group. With several, the first is the innermost.
+ * Creates a part that wraps the actors of a role, or of every role if `role` is `*`, to tap, delay, filter or meter them without changing
+ * them. As a node part it applies to every group, and as a group part only to that group. With several decorators, the first is the
+ * innermost.
  */
 export const decorate = (
   role: string,

@@ -1,6 +1,6 @@
 import { ConfigurationError } from '../errors.js';
 
-/** Core also runs in browsers, so it imports no `node:` module. These are the functions that it requests at run time. */
+/** The Node.js built-ins that are loaded at run time. Core also runs in browsers, so it cannot import `node:` modules. */
 interface Builtins {
   'node:fs': {
     mkdirSync(path: string, options: { recursive: true }): string | undefined;
@@ -30,7 +30,7 @@ export const createTemporaryDirectory = (): string => builtin('node:fs').mkdtemp
 
 export const removeDirectory = (path: string): void => builtin('node:fs').rmSync(path, { recursive: true, force: true });
 
-/** Creates a directory in the state directory of a storage, so that it survives a power failure. */
+/** Creates a subdirectory in a storage's state directory, and syncs its parents so that it survives a power failure. */
 export const createDurableDirectory = (stateDirectory: string, name: string): string => {
   const fs = builtin('node:fs');
   const path = `${stateDirectory}/${name}`;

@@ -1,7 +1,7 @@
 import { sharedByCopies } from '../copies.js';
 import { ConfigurationError } from '../errors.js';
 
-/** For each machine instance that holds a state: what it is used for. */
+/** The purpose for which each state machine instance has been claimed. */
 const PURPOSES = sharedByCopies<string>('machine-purposes');
 
 export const sharedMachineError = (problem: string): ConfigurationError =>
@@ -10,12 +10,12 @@ export const sharedMachineError = (problem: string): ConfigurationError =>
     `${problem}. Every replica, version and copy of a state needs its own instance, or acknowledged commands are lost. Use stateMachine(() => new MyMachine(services)), or stateMachine(MyMachine) with a class that is not a singleton (Inversify: inTransientScope; NestJS: inject its services into the factory)`,
   );
 
-/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if the instance already holds a state. */
+/** Claims a state machine instance for exclusive use. Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if it is already claimed. */
 export const claimMachine = (machine: object, purpose: string): void => {
   const earlier = PURPOSES.get(machine);
   if (earlier !== undefined) throw sharedMachineError(`one state machine instance would serve as ${earlier} and as ${purpose}`);
   PURPOSES.set(machine, purpose);
 };
 
-/** The instance has executed no command for its claim, and may be claimed again. */
+/** Releases the claim on an instance that has executed no command, so that it can be claimed again. */
 export const unclaimMachine = (machine: object): void => void PURPOSES.delete(machine);

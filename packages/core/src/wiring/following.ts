@@ -1,22 +1,28 @@
 import type { ServiceIdentifier } from 'inversify';
 
-/** A group whose members are those of a log, and the roles of it that this node plays. */
+/** A dependent group, which inherits its members from a log, and this node's roles in that group. */
 export interface FollowingGroup {
   readonly name: string;
   readonly roles: readonly string[];
   readonly refuses: Refuses;
-  /** The program does not assign the group to this log. It follows only if the log's configuration already lists it. */
+  /**
+   * True if the program does not assign the group to this log. The group then inherits the members only if the log's configuration already
+   * lists it.
+   */
   readonly onlyIfListed?: boolean;
 }
 
 /**
- * Why these can never be the acceptors of a group, in words; undefined if they can. Those that `stay` must be quorums of them: if newcomers died
- * in the middle of the change, nothing could be decided any more.
+ * Validates a group's new acceptors. Returns a human-readable reason why they are unacceptable, or undefined. The acceptors that `stay`
+ * must form quorums of the new set, or nothing could be decided if the new nodes died during the reconfiguration.
  */
 export type Refuses = (acceptors: readonly string[], stay: readonly string[]) => string | undefined;
 
-/** In the container of a log: the groups that have no log, and whose members are those of this one. */
+/** Token in a log's container: the groups without a log that inherit this log's members. */
 export const FOLLOWERS = Symbol.for('@synod/core/followers') as ServiceIdentifier<readonly FollowingGroup[]>;
 
-/** In the container of a group without a log: the names of the logs that may decide on its members. Unbound if they never change. */
+/**
+ * Token in the container of a group without a log: the names of the logs that may decide its membership. Unbound if the membership is
+ * fixed.
+ */
 export const MEMBERS_OF = Symbol.for('@synod/core/members-of') as ServiceIdentifier<readonly string[]>;

@@ -1,25 +1,25 @@
-/** A part of the state of a group, as it was at one moment. */
+/** A fragment of a point-in-time snapshot of a group's state. */
 export interface StateFragment {
-  /** The state is that after slot `next - 1`: the same in all fragments. */
+  /** The snapshot holds the state after slot `next - 1`. Equal in all fragments of a snapshot. */
   readonly next: number;
-  /** The log time there, ms since 1970. */
+  /** The log time of the snapshot, in ms since 1970. */
   readonly logTime: number;
   readonly bytes: Uint8Array;
-  /** A piece of the state ends with it. */
+  /** True if this is the last fragment of a chunk. */
   readonly ends: boolean;
 }
 
-/** The client of a group whose state can be read as a whole while the group serves: so `node.backup` gets it. */
+/** The client of a group that can stream a full snapshot while it keeps serving. Used by `node.backup`. */
 export interface GivesState {
-  /** The role whose checkpoint the state is, for who restores it. */
+  /** The role whose checkpoint the snapshot becomes when it is restored. */
   readonly stateOf: string;
   /**
-   * A position in the log: all that was acknowledged to anyone before the call is below it. Rejects with `RefusedError` (`UNAVAILABLE`) if the
-   * cluster does not answer within `deadline` ms.
+   * Returns a log position above every command that was acknowledged to any client before this call. Rejects with `RefusedError`
+   * (`UNAVAILABLE`) if the cluster does not answer within `deadline` ms.
    */
   reached(deadline: number): Promise<number>;
   /**
-   * The state after some slot at `atLeast - 1` or above. It is read as fast as it is asked for; meanwhile the group goes on. Fails with
+   * Streams the state as of slot `atLeast - 1` or later. Fragments are read on demand while the group keeps running. Fails with
    * `RefusedError` or `StoppedError`.
    */
   state(atLeast: number): AsyncIterable<StateFragment>;

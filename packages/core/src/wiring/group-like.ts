@@ -6,7 +6,7 @@ export type GroupLike<Client> = Group<Client> | { readonly group: Group<Client> 
 
 export const groupOf = <Client>(part: GroupLike<Client>): Group<Client> => ('group' in part ? part.group : part);
 
-/** The groups that a part adds to a node. */
+/** Returns the groups that a part adds to a node. */
 export const groupsIn = (part: ContainerModule): readonly Group<unknown>[] => {
   const container = new Container();
   // Groups are bound synchronously. If the rest of an async module fails, the node that loads it reports that.

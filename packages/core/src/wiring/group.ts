@@ -18,56 +18,59 @@ declare const CLIENT: unique symbol;
 declare const MACHINE: unique symbol;
 declare const STATE: unique symbol;
 
-/** A protocol as a part. `Client` is what `node.of(group)` returns; a protocol that replicates a state machine leaves it to the machine. */
+/**
+ * A part that provides a protocol. `Client` is the type that `node.of(group)` returns. If the protocol replicates a state machine, the
+ * machine determines that type.
+ */
 export class ProtocolPart<Client> extends ContainerModule {
   declare readonly [CLIENT]: Client;
 }
 
-/** Marks a protocol whose client is that of the state machine it replicates. */
+/** Marks a protocol whose client type comes from the state machine that it replicates. */
 export interface ReplicatesStateMachine {
   readonly replicates: 'state machine';
 }
 
-/** A state machine as a part. */
+/** A part that provides a state machine. */
 export class StateMachinePart<Command, Result, Query, Answer> extends ContainerModule {
   declare readonly [MACHINE]: StateMachine<Command, Result, Query, Answer>;
 }
 
-/** Tells an operator. */
+/** Logs a warning for the operator. */
 type Tell = (message: string) => void;
 
-/** Of each part that was made by `state` or `stateMachine`. */
+/** The version chain of each part created by `state` or `stateMachine`. */
 const VERSIONS = sharedByCopies<MachineChain>('machine-chains');
 
-/** What follows on an earlier version of a state machine. (`docs/upgrade-your-application.md`) */
+/** Options that define a new version of a state machine on top of an earlier one. (`docs/upgrade-your-application.md`) */
 export interface NextVersion<Before, Command> {
-  /** A whole number above that of the version before, which is 1 unless it says another. */
+  /** An integer greater than the previous version's number, which defaults to 1. */
   readonly version: number;
-  /** The version before: by its rules commands are executed until all nodes know this one. */
+  /** The previous version, which keeps executing commands until all nodes support this one. */
   readonly before: Before;
-  /** Whether a command needs this version. It is refused while the version before is in force. */
+  /** Returns true if a command requires this version. Such commands are refused while the previous version is active. */
   isNew?(command: Command): boolean;
-  /** `by call`: the version is in force once an operator calls `upgrade`. By default it is as soon as every node knows it. */
+  /** When this version becomes active. With `by call`, once an operator calls `upgrade`. By default, as soon as every node supports it. */
   readonly inForce?: 'by itself' | 'by call';
 }
 
 /**
- * A state machine as a part, from a factory or from a class. A factory receives the directory for a state on disk. The group's container
- * instantiates a class, and injects its services.
+ * Creates a state machine part from a factory or a class. A factory receives the directory for on-disk state. A class is instantiated by
+ * the group's container, which injects its services.
  *
- * Every replica and every copy of the state gets a new instance, and instances must share no state. A node refuses to start with a singleton
- * (`ConfigurationError`: `BAD_STATE_MACHINE`).
+ * Every replica and every copy of the state gets a new instance, and instances must share no state. A node refuses to start with a
+ * singleton (`ConfigurationError`: `BAD_STATE_MACHINE`).
  */
 export function stateMachine<Command, Result, Query, Answer>(
   create: MachineSource<StateMachine<Command, Result, Query, Answer>>,
 ): StateMachinePart<Command, Result, Query, Answer>;
-/** The same, for a factory with optional parameters of its own. */
+/** Creates a state machine part from a factory that has optional parameters of its own. */
 export function stateMachine<Command, Result, Query, Answer>(
   create: () => StateMachine<Command, Result, Query, Answer>,
 ): StateMachinePart<Command, Result, Query, Answer>;
 /**
- * A later version: `migrate` gives a fresh machine the state of the one before, which it must not change. Throws `ConfigurationError`
- * (`BAD_VERSION`).
+ * Creates a later version of a state machine. `migrate` transfers the previous machine's state into a fresh machine, and must not modify
+ * the previous one. Throws `ConfigurationError` (`BAD_VERSION`).
  */
 export function stateMachine<Machine extends StateMachine<Command, Result, Query, Answer>, Command, Result, Query, Answer>(
   create: MachineSource<Machine & StateMachine<Command, Result, Query, Answer>>,
@@ -92,12 +95,12 @@ export function stateMachine(
   return partOf(next, factory, '', create);
 }
 
-/** What has such a state. */
+/** Type marker for a part whose state has the type `State`. */
 export interface HasState<State> {
   readonly [STATE]: State;
 }
 
-/** A state machine whose whole state is one small value of plain data: a part, and what a later version goes on from. */
+/** A part that provides a state machine whose whole state is one small plain-data value. A later version can name it as `before`. */
 export class StatePart<State, Command, Result, Query, Answer>
   extends StateMachinePart<Command, Result, Query, Answer>
   implements HasState<State>
@@ -105,32 +108,33 @@ export class StatePart<State, Command, Result, Query, Answer>
   declare readonly [STATE]: State;
 }
 
-/** A later version of such a state machine, whose `initial` comes from the version before. */
+/** A later version of a plain-value state machine. Its initial state is migrated from the previous version. */
 export interface NextValue<Before, State, Command, Result, Query, Answer>
   extends Omit<ValueMachine<State, Command, Result, Query, Answer>, 'initial'>,
     NextVersion<HasState<Before>, Command> {
-  /** Returns the state for the new rules, made of a copy of the old one. It must come to the same at every node. */
+  /** Returns the new version's state, given a copy of the old state. Must be deterministic, so that every node gets the same result. */
   migrate(before: Before): State;
 }
 
 /**
- * A state machine whose whole state is one small value of plain data, as a part: `state({ initial, apply, read })`. Or a later version of one:
- * `state({ version: 2, before, migrate, apply, read })`. Throws `ConfigurationError` (`BAD_STATE_MACHINE`, `BAD_VERSION`).
+ * Creates a part for a state machine whose whole state is one small plain-data value: `state({ initial, apply, read })`.
+ * Also creates a later version of one: `state({ version: 2, before, migrate, apply, read })`.
+ * Throws `ConfigurationError` (`BAD_STATE_MACHINE`, `BAD_VERSION`).
  */
 export function state<State, Command, Result, Query, Answer, Before = unknown, Apply = unknown, Read = unknown>(
   machine: (ReadableValue<State, Command, Result, Query, Answer> | NextReadableValue<Before, State, Command, Result, Query, Answer>) &
     Immediate<Apply, Read>,
 ): StatePart<State, Command, Result, Query, OwnCopy<Answer>>;
-/** @deprecated Use `read` instead of `query`: what `query` gets, it can change by mistake, at one replica alone. */
+/** @deprecated Use `read` instead of `query`, which can modify the state by mistake, on one replica only. */
 export function state<State, Command, Result, Query, Answer>(
   machine: ValueMachine<State, Command, Result, Query, Answer>,
 ): StatePart<State, Command, Result, Query, Answer>;
-/** @deprecated Use `read` instead of `query`: what `query` gets, it can change by mistake, at one replica alone. */
+/** @deprecated Use `read` instead of `query`, which can modify the state by mistake, on one replica only. */
 export function state<Before, State, Command, Result, Query, Answer>(
   machine: NextValue<Before, State, Command, Result, Query, Answer>,
 ): StatePart<State, Command, Result, Query, Answer>;
-/** As the first, for later versions that name their types. */
-// It takes the first version, too, since compilers tell what is wrong by the last overload alone.
+/** Overload for later versions of a state machine that pass their type arguments explicitly. */
+// This overload also accepts a first version, because compilers report errors only against the last overload.
 export function state<Before, State, Command, Result, Query, Answer, Apply = unknown, Read = unknown>(
   machine: (ReadableValue<State, Command, Result, Query, Answer> | NextReadableValue<Before, State, Command, Result, Query, Answer>) &
     Immediate<Apply, Read>,
@@ -139,14 +143,17 @@ export function state(given: object): StatePart<unknown, unknown, unknown, unkno
   return valuePart(given, 'state');
 }
 
-/** What `state` returns, and `replicated` makes of its functions. `maker`: the one that its user has called. `style`: by default, `read` tells it. */
+/**
+ * Builds the part behind `state` and `replicated`. `maker` is the function that the user called, for messages. By default, `style` depends
+ * on whether `given` has `read`.
+ */
 export const valuePart = (
   given: object,
   maker: 'state' | 'replicated',
   style?: Written,
 ): StatePart<unknown, unknown, unknown, unknown, unknown> => {
   const machine = given as ValueMachine<unknown, unknown, unknown, unknown, unknown>;
-  // Every function has an `apply`, which is not what is meant.
+  // Every function has an `apply` method, so a function must be rejected explicitly.
   if (typeof machine !== 'object' || typeof machine?.apply !== 'function')
     throw new ConfigurationError(
       'BAD_STATE_MACHINE',
@@ -177,7 +184,10 @@ export const valuePart = (
   return partOf(next, create, remark);
 };
 
-/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if nothing came of the state: the log never goes back, so all data would be lost. */
+/**
+ * Runs `migrate`. Throws `ConfigurationError` (`BAD_STATE_MACHINE`) if it returns no usable state: an upgrade is never rolled back, so all
+ * data would be lost.
+ */
 const migrated = ({ migrate }: { migrate(before: unknown): unknown }, before: unknown): unknown => {
   const now = migrate(before);
   const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
@@ -222,7 +232,10 @@ const partOf = (
   return partWith([...earlier, definition], remark);
 };
 
-/** One replicated thing: a protocol, what it replicates, and its roles. A part of a deployment, and the typed handle to its client. */
+/**
+ * A replication group: a protocol, the state that it replicates, and its roles. It is both a part of a deployment and the typed handle to
+ * its client.
+ */
 export class Group<Client> extends ContainerModule {
   declare readonly [CLIENT]: Client;
 
@@ -236,12 +249,12 @@ export class Group<Client> extends ContainerModule {
   }
 }
 
-/** The groups of a deployment. */
+/** Token for the groups of a deployment. */
 export const GROUP = Symbol.for('@synod/core/group') as ServiceIdentifier<Group<unknown>>;
 
 /**
- * Makes a group. Further parts override or decorate what the protocol brings, for this group alone.
- * Throws `ConfigurationError` (`BAD_GROUP_NAME`).
+ * Creates a group. Additional parts override or decorate the protocol's bindings, for this group only. Throws `ConfigurationError`
+ * (`BAD_GROUP_NAME`).
  */
 export function group<Command, Result, Query, Answer>(
   name: string,

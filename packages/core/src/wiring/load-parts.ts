@@ -5,12 +5,12 @@ import type { Scope } from './scope.js';
 import { type Steps, step } from './steps.js';
 
 /**
- * Loads the parts of a node or a group. Throws `ConfigurationError` (`BAD_PART`), which says what was found instead of a part, such as
+ * Loads the parts of a node or a group. Throws `ConfigurationError` (`BAD_PART`), which describes any value that is not a part, such as
  * `multiPaxos` instead of `multiPaxos()`.
  */
 export function* loadParts(scope: Scope, owner: string, parts: readonly unknown[]): Steps<void> {
   const at = (i: number): string => `part ${i + 1} of ${owner}`;
-  // What is no part at all is told before anything is made.
+  // Report values that are not parts before anything is created.
   for (const [i, part] of parts.entries()) if (!isPart(part)) refuse(`${at(i)} is not a part: found ${foundInstead(part)}`);
   for (const [i, part] of parts.entries())
     try {
@@ -32,7 +32,7 @@ const refuse = (message: string, cause?: Error): never => {
   throw new ConfigurationError('BAD_PART', message, { cause });
 };
 
-/** A `Container` can load, too. */
+/** Returns true for a container module. Excludes a `Container`, which also has a `load` method. */
 const isPart = (part: unknown): boolean => isObject(part) && typeof part.load === 'function' && typeof part.get !== 'function';
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> => typeof value === 'object' && value !== null;

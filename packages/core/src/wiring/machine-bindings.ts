@@ -20,16 +20,18 @@ export interface MachineDefinition extends Pick<Version, 'version' | 'waits' | '
   factory(warn: (message: string) => void, instance: () => StateMachine): Version['create'];
 }
 
-/** All versions, the first one first. */
+/** All versions of a state machine, oldest first. */
 export type MachineChain = readonly [MachineDefinition, ...MachineDefinition[]];
 
-/** In the container of a group: resolves the async dependencies of its state machine. */
+/** Token in a group's container: a function that resolves the async dependencies of the group's state machine. */
 export const PREPARE_MACHINE = Symbol.for('@synod/core/prepare-machine') as ServiceIdentifier<() => Promise<void>>;
 
-/** In the container of a group: receives the resolved machine, which activation handlers may have replaced with a wrapper. */
+/**
+ * Token in a group's container: a callback that receives the resolved machine, which activation handlers may have replaced with a wrapper.
+ */
 export const MACHINE_RESOLVED = Symbol.for('@synod/core/machine-resolved') as ServiceIdentifier<(machine: StateMachine) => void>;
 
-/** Binds the replica and the factory of copies. `remark`: a warning to log when the replica is created. */
+/** Binds a group's state machine replica and the factory for copies of it. `remark` is a warning to log when the replica is created. */
 export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: MachineChain, remark: string): void => {
   const sources = chain.flatMap(({ source }) => source ?? []);
   let first: StateMachine | undefined;
@@ -45,13 +47,13 @@ export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: Machin
       return first;
     })
     .inSingletonScope();
-  // Only protocols that need copies resolve this.
+  // Only protocols that need copies of the state machine resolve this binding.
   bind<StateMachines | undefined>(STATE_MACHINES)
     .toDynamicValue((context) => {
       const owner = ownerOf(context, chain);
       // An activation handler of the replica may request copies, and must not resolve the replica again.
       const replica = first ?? context.get(STATE_MACHINE);
-      // A second instance would open the same files.
+      // Copies are impossible, because a second instance would open the same files.
       if (hasOwnFiles) return undefined;
       for (const source of sources.filter(mayReuseInstance)) refuseSingleton(source, owner, replica);
       return copiesOf(chain, owner, replica);
@@ -98,7 +100,7 @@ const build = (chain: MachineChain, { warn }: MachineOwner, instances: MachineIn
   return versions.length > 1 ? new VersionedMachine(versions) : (versions[0].open as Version['create'])();
 };
 
-/** `template`: a machine on a temporary directory. */
+/** Creates the replica of a state machine that needs a directory. `template` is an instance on a temporary directory. */
 const replicaOnDisk = (chain: MachineChain, owner: MachineOwner, template: StateMachine, storage: Storage | undefined): StateMachine => {
   const stateDirectory = storage?.stateDirectory;
   if (stateDirectory === undefined && storage?.capabilities.durable === true)
@@ -120,7 +122,10 @@ const refuseSingleton = (source: MachineSource, owner: MachineOwner, replica: St
   if (instances.needsCleanup) inBackground(owner, () => instances.close());
 };
 
-/** Callers may keep a copy for any length of time, so it is closed when it has been garbage-collected, or when the node stops. */
+/**
+ * Closes a copy of a state machine once it has been garbage-collected, since callers may keep it indefinitely. Remaining copies are closed
+ * when the node stops.
+ */
 const UNREACHABLE = new FinalizationRegistry<() => void>((close) => close());
 
 const closing = (owner: MachineOwner, instances: MachineInstances) => (): void => inBackground(owner, () => instances.close());

@@ -12,19 +12,19 @@ export interface MachineOwner {
   warn(message: string): void;
 }
 
-/** What instances are created for. */
+/** The intended use of a set of state machine instances. */
 export interface MachineUse {
-  /** Claimed for each instance. Absent for a plain replica, which its node claims if it executes commands. */
+  /** The purpose for which each instance is claimed. Absent for a plain replica, which its node claims if it executes commands. */
   readonly purpose?: string;
-  /** The instance that these must differ from. */
+  /** The replica's instance, which new instances must differ from. */
   readonly replica?: StateMachine;
-  /** That of the storage. Without it all directories are temporary. */
+  /** The storage's state directory. If absent, all directories are temporary. */
   readonly stateDirectory?: string | undefined;
 }
 
-/** The instances behind one state, which is a replica or a copy: one for each version in use. Owns their directories and their cleanup. */
+/** The state machine instances of one replica or copy, one for each version in use. Owns their directories and their cleanup. */
 export class MachineInstances {
-  /** How many instances have read their directory. */
+  /** Number of instances whose factory or class has read `directory`. */
   directories = 0;
   readonly #cleanups = new Map<StateMachine, Cleanup>();
   #unregister: (() => void) | undefined;
@@ -38,7 +38,10 @@ export class MachineInstances {
     return this.#cleanups.size > 0;
   }
 
-  /** With a version, the instance gets the persistent directory of that version, if there is one. Otherwise it gets a temporary one. */
+  /**
+   * Creates an instance. With a `version`, it gets that version's persistent directory if the storage provides one. Otherwise it gets a
+   * temporary directory.
+   */
   create(source: MachineSource, version?: number): StateMachine {
     const { stateDirectory, purpose, replica } = this.use;
     const isPersistent = stateDirectory !== undefined && version !== undefined;
@@ -100,20 +103,22 @@ export class MachineInstances {
       if (result.status === 'rejected') throw result.reason;
   }
 
-  /** No group has `@` in its name. */
+  /** Returns the directory name for a version. Group names cannot contain `@`, so names never collide. */
   #nameOf(version: number): string {
     return version === 1 ? this.owner.name : `${this.owner.name}@${version}`;
   }
 }
 
-/** Starts a cleanup that has no caller to reject. The node waits for it when it stops. */
+/**
+ * Runs a cleanup in the background, and logs any error because there is no caller to reject. The node waits for the cleanup when it stops.
+ */
 export const inBackground = ({ scope, warn }: MachineOwner, cleanup: Cleanup): void => {
   const done = (async () => cleanup())().catch((error) => warn(`a state machine could not be closed: ${String(error)}`));
   const unregister = scope?.onClose(() => done);
   void done.then(unregister);
 };
 
-/** The protocol closes the replica, and the cleanup closes every instance. */
+/** Makes `onDisk.close` idempotent, because the protocol closes the replica and the cleanup closes every instance. */
 const closeOnce = ({ onDisk }: StateMachine): void => {
   if (onDisk === undefined) return;
   const close = onDisk.close.bind(onDisk);

@@ -4,11 +4,11 @@ import type { StateMachine } from '../replication/state-machine.js';
 import { type Cleanup, Scope } from './scope.js';
 import { STATE_DIRECTORY } from './tokens.js';
 
-/** What the factory of a state machine receives. */
+/** The argument passed to a state machine factory. */
 export interface MachinePlace {
   /**
-   * An existing directory that belongs to this instance alone. For a node's replica it is inside the data directory, and the same after a restart;
-   * for a copy it is temporary. Read it before the factory returns: a factory that does not is called again, without arguments.
+   * An existing directory for this instance's exclusive use. For a node's replica it is inside the data directory, and stable across
+   * restarts; for a copy it is temporary. Read it before the factory returns: a factory that does not is called again, without arguments.
    */
   readonly directory: string;
 }
@@ -26,20 +26,21 @@ export const isClass = (source: MachineSource): source is Newable<object> =>
   /^class\b/.test(Function.prototype.toString.call(source)) || typeof source.prototype?.apply === 'function';
 
 /**
- * Whether the source may return an existing instance, so that an extra call at startup should find out. A factory that unconditionally uses `new` is
- * spared the call, since it may keep a reference to the instance that it created last. This decides only how early a shared instance is refused.
+ * Returns true if the source may return an existing instance, in which case an extra call at startup checks for that. A factory that
+ * unconditionally uses `new` is spared the call, since it may keep a reference to the instance that it created last. The result only
+ * affects how early a shared instance is refused.
  */
 export const mayReuseInstance = (source: MachineSource): boolean => {
   const code = Function.prototype.toString.call(source);
   return isClass(source) || !/\bnew\b/.test(code) || /\?|\|\||\bif\b/.test(code);
 };
 
-/** Factories that did not read `directory` when they were offered a place. */
+/** Factories that did not read `directory` when they were passed a `MachinePlace`. */
 const ignoresPlace = new WeakSet<object>();
 
 /**
- * Earlier releases called factories without arguments, so a parameter may be an optional one with another meaning. A factory that does not read
- * `directory` is therefore called again without arguments, and from then on always.
+ * Calls a state machine factory. Earlier releases called factories without arguments, so a parameter may be an optional one with another
+ * meaning. A factory that does not read `directory` is therefore called again without arguments, and so are all later calls.
  */
 const callFactory = (factory: (place: MachinePlace) => object, directory: () => string): object => {
   if (factory.length > 0 && !ignoresPlace.has(factory)) {
@@ -62,7 +63,7 @@ const callFactory = (factory: (place: MachinePlace) => object, directory: () => 
   return (factory as () => object)();
 };
 
-/** Creates one machine. `group`: the scope of its group. Throws `ConfigurationError`, or the error of the source. */
+/** Creates one machine. `group` is the scope of its group. Throws `ConfigurationError`, or any error that the source throws. */
 export const instantiate = (source: MachineSource, group: Scope | undefined, directory: () => string): Instance => {
   if (!isClass(source)) return { machine: checked(callFactory(source, directory)) };
   const scope = scopeOf(source, group, directory);
@@ -79,7 +80,7 @@ export const instantiate = (source: MachineSource, group: Scope | undefined, dir
   }
 };
 
-/** Creates and destroys one instance of a class asynchronously. Its async singleton dependencies are then available to `instantiate`. */
+/** Creates and destroys one instance of a class asynchronously, which makes its async singleton dependencies available to `instantiate`. */
 export const resolveDependencies = async (source: Newable<object>, group: Scope | undefined, directory: () => string): Promise<void> => {
   const scope = scopeOf(source, group, directory);
   const machine = await scope.container.getAsync(source).catch(async (error) => {
@@ -90,7 +91,7 @@ export const resolveDependencies = async (source: Newable<object>, group: Scope 
   await scope.close();
 };
 
-/** Each instance has a container of its own, in which it is a singleton: Inversify runs `@preDestroy` for singletons only. */
+/** Creates a container for one instance, in which the class is a singleton, because Inversify runs `@preDestroy` only for singletons. */
 const scopeOf = (source: Newable<object>, group: Scope | undefined, directory: () => string): Scope => {
   const scope = new Scope(group);
   const module = new ContainerModule(({ bind }) => {
@@ -101,7 +102,10 @@ const scopeOf = (source: Newable<object>, group: Scope | undefined, directory: (
   return scope;
 };
 
-/** Throws `ConfigurationError` (`BAD_STATE_MACHINE`) at a start, and not at the first command or snapshot, which would stop every replica. */
+/**
+ * Validates a new machine. Throws `ConfigurationError` (`BAD_STATE_MACHINE`) at startup, since a failure at the first command or snapshot
+ * would stop every replica.
+ */
 const checked = (made: object): StateMachine => {
   if (made instanceof Promise)
     throw new ConfigurationError(

@@ -15,10 +15,13 @@ export const parentContainer = (parent: Container): Part => {
   return Object.assign(new ContainerModule(() => {}), { [PARENT]: parent });
 };
 
-/** The parent is needed before the node's container exists, so it is read from the part. */
+/**
+ * The key under which a part carries the parent container. It is not a binding, because the parent is needed before the node's container
+ * exists.
+ */
 const PARENT = Symbol.for('@synod/core/parent');
 
-/** Throws `ConfigurationError` (`OVERLAPPING_PARTS`). */
+/** Returns the parent container given among `parts`, if any. Throws `ConfigurationError` (`OVERLAPPING_PARTS`) if there are several. */
 export const parentAmong = (parts: readonly unknown[]): Container | undefined => {
   const parents = new Set(parts.flatMap((part) => (part as { [PARENT]?: Container } | null | undefined)?.[PARENT] ?? []));
   if (parents.size > 1)

@@ -1,7 +1,7 @@
 import type { ContainerModule } from 'inversify';
 
 /**
- * What a node is made of: its transport, its storage, its groups, and whatever else it runs with. `startNode` takes parts in any order. Each is a
- * module of Inversify, and a module of yours is one too.
+ * A component of a node: its transport, its storage, a group, or any other dependency. `startNode` takes parts in any order. Each part is
+ * an Inversify module, and your own modules are valid parts.
  */
 export interface Part extends ContainerModule {}

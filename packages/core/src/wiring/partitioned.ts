@@ -6,23 +6,26 @@ import { ConfigurationError, RefusedError } from '../errors.js';
 import type { LogClient, QueryOptions, SubmitOptions } from '../replication/client.js';
 import { GROUP, type Group, group, type ProtocolPart, type ReplicatesStateMachine, type StateMachinePart } from './group.js';
 
-/** What `node.of(partitioned(…))` offers: the calls of a group's client, each for a key. A key always belongs to the same group. */
+/**
+ * The client that `node.of(partitioned(…))` returns. It has the calls of a group's client, each routed by a key. A key always maps to the
+ * same group.
+ */
 export interface PartitionedClient<Command = unknown, Result = unknown, Query = unknown, Answer = unknown> {
-  /** As `ReplicatedClient.submit`, in the group of `key`. */
+  /** Calls `ReplicatedClient.submit` on the group that owns `key`. */
   submit(key: string, command: Command, options?: SubmitOptions): Promise<Result>;
-  /** As `ReplicatedClient.query`, in the group of `key`. */
+  /** Calls `ReplicatedClient.query` on the group that owns `key`. */
   query(key: string, query: Query, options?: QueryOptions): Promise<Answer>;
   submit$(key: string, command: Command, options?: SubmitOptions): Observable<Result>;
   query$(key: string, query: Query, options?: QueryOptions): Observable<Answer>;
-  /** The client of the group of `key`. */
+  /** Returns the client of the group that owns `key`. */
   at(key: string): LogClient<Command, Result, Query, Answer>;
-  /** The clients of all groups, for what concerns every key. */
+  /** The clients of all groups, for operations that span all keys. */
   readonly all: readonly LogClient<Command, Result, Query, Answer>[];
 }
 
 declare const CLIENT: unique symbol;
 
-/** Many groups that share the keys of one thing: a part of a deployment, and the typed handle to its client. */
+/** A key space sharded across several groups. It is both a part of a deployment and the typed handle to its client. */
 export class Partitioned<Client> extends ContainerModule {
   static {
     knowCopies(Partitioned, 'Partitioned');
@@ -40,7 +43,10 @@ export class Partitioned<Client> extends ContainerModule {
     });
   }
 
-  /** Throws `ConfigurationError` (`CHANGED_PARTITIONS`) if a node has kept another number of groups under this name. `kept`: names of groups. */
+  /**
+   * Throws `ConfigurationError` (`CHANGED_PARTITIONS`) if the node's data has a different number of groups under this name. `kept` lists
+   * the group names in the data.
+   */
   check(kept: Iterable<string>): void {
     const { length } = this.groups;
     for (const other of kept) {
@@ -54,13 +60,13 @@ export class Partitioned<Client> extends ContainerModule {
   }
 }
 
-/** The partitioned things of a deployment. */
+/** Token for the partitioned state machines of a deployment. */
 export const PARTITIONED = Symbol.for('@synod/core/partitioned') as ServiceIdentifier<Partitioned<unknown>>;
 
 /**
- * One state machine in many groups, each of which has a part of the keys: they have leaders on all nodes, and work side by side. What a
- * command changes must belong to its key. `groups`: how many, for good. Further parts are those of every group, as in `group`. Throws
- * `ConfigurationError` (`BAD_OPTION`, `BAD_GROUP_NAME`).
+ * Shards one state machine across several groups, each of which owns a subset of the keys. The groups run in parallel, with leaders spread
+ * over all nodes. A command must modify only state that belongs to its key. `groups` is the number of groups, and can never change.
+ * Additional parts apply to every group, as in `group`. Throws `ConfigurationError` (`BAD_OPTION`, `BAD_GROUP_NAME`).
  */
 export const partitioned = <Command, Result, Query, Answer>(
   name: string,
@@ -79,7 +85,7 @@ export const partitioned = <Command, Result, Query, Answer>(
 
 const MOST_GROUPS = 10_000;
 
-/** Finds the group of each key. `clients`: those of the groups, in their order. */
+/** Creates a client that routes each call by the hash of its key. `clients` holds the clients of the groups, in order. */
 export const partitionedClient = (clients: readonly LogClient[]): PartitionedClient => {
   const at = (key: string): LogClient => {
     if (typeof key === 'string') return clients[hash32(key) % clients.length] as LogClient;

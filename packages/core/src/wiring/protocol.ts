@@ -10,41 +10,44 @@ import type { Purpose, Salvage } from './salvage.js';
 import type { QuarantinedBatch } from './skip.js';
 import type { Topology } from './topology.js';
 
-/** The present state of one group on one node, made from the gauges of its roles. The fields depend on the protocol. */
+/** The current status of one group on one node, derived from the gauges of its roles. The fields depend on the protocol. */
 export interface GroupStatus {
   readonly roles: readonly string[];
-  /** Its name and version, such as `multi-paxos/2`. Absent: the node runs an older version. */
+  /** The protocol's name and version, such as `multi-paxos/2`. Absent if the node runs an older version of Synod. */
   readonly protocol?: string;
-  /** The node that leads, as far as this node knows. */
+  /** The current leader, as far as this node knows. */
   readonly leader?: string;
-  /** The ballot that leads, for people. */
+  /** The leader's ballot, in human-readable form. */
   readonly ballot?: string;
-  /** All slots below it are chosen. */
+  /** All slots below this one are chosen. */
   readonly chosen?: number;
-  /** All slots below it are executed here. */
+  /** All slots below this one have been executed on this node. */
   readonly applied?: number;
-  /** The batch at which this node has stopped executing, because it repeatedly died or hung there. */
+  /** The batch at which this node has stopped executing, because it repeatedly crashed or hung there. */
   readonly quarantined?: QuarantinedBatch;
-  /** What this node still lacks of the state or the log, in words; absent if it keeps up with the others, or the protocol does not tell. */
+  /**
+   * Human-readable description of the state or log entries that this node still lacks. Absent if the node is up to date, or the protocol
+   * does not report this.
+   */
   readonly catchingUp?: string | undefined;
-  /** The members, as far as this node knows; absent if they never change. */
+  /** The members, as far as this node knows. Absent if the membership is fixed. */
   readonly members?: readonly string[];
-  /** How often the members, or their roles, have changed. */
+  /** Number of times that the members or their roles have changed. */
   readonly membersVersion?: number;
-  /** What a change of members waits for, in words; absent if none is under way. */
+  /** Human-readable description of what the pending reconfiguration is waiting for. Absent if there is none. */
   readonly change?: string;
-  /** Why this node has no vote, in words, if the members have left it without one. */
+  /** Human-readable reason why the members give this node no vote, if that is the case. */
   readonly noVote?: string;
-  /** Why nothing can be decided at present, in words, as far as this node knows; absent if nothing is in the way. */
+  /** Human-readable reason why the group is unavailable (cannot decide), as far as this node knows. Absent if there is no such reason. */
   readonly obstacle?: string;
-  /** It has never served, and begins to as soon as every voting node has it. */
+  /** True if the group has never served. It starts serving as soon as every voting node runs it. */
   readonly isNew?: boolean;
-  /** While nothing can be decided: the nodes whose program does not have it, as far as they have answered. */
+  /** While the group is unavailable: the nodes whose program does not include it, among the nodes that have answered. */
   readonly lackedBy?: readonly string[];
   readonly [detail: string]: unknown;
 }
 
-/** The part of it that nodes look at all the time. */
+/** The subset of `GroupStatus` that nodes poll continuously. */
 export interface BriefStatus {
   readonly leader?: string | undefined;
   readonly obstacle?: string | undefined;
@@ -53,48 +56,53 @@ export interface BriefStatus {
   readonly change?: string | undefined;
 }
 
-/** The gauges of each role, by its name. */
+/** The gauges of each role, by role name. */
 export type Gauges = Readonly<Record<string, Readonly<RoleGauges>>>;
 
-/** A role of a protocol, and the messages that it takes. */
+/** A role of a protocol, and the messages that it accepts. */
 export interface RoleDefinition {
   readonly name: string;
-  /** What the role takes from other nodes, by kind; the order is the wire format. */
+  /** Codecs for the messages that the role accepts from other nodes, by kind. Their order is part of the wire format. */
   readonly messages: Readonly<Record<string, MessageCodec>>;
   /**
    * Kinds that were added after the protocol's release, or newer forms of older kinds (`MessageCodec.needed`). A node that does not know
-   * them drops only these messages. In the order of the wire format.
+   * them drops only these messages. Their order is part of the wire format.
    */
   readonly later?: Readonly<Record<string, MessageCodec>>;
-  /** Whether nodes outside the topology play it: so clients reach the group. */
+  /** True if nodes outside the topology also run the role, which is how clients reach the group. */
   readonly onClients: boolean;
   /**
-   * Whether the entry role hands it calls as they are, with the functions that callers gave: then it runs in the thread of the callers, as the entry role
-   * does, wherever the others run (`threads`).
+   * True if the entry role passes calls to this role unserialized, including the callers' functions. The role then runs in the callers'
+   * thread, like the entry role, wherever the other roles run (`threads`).
    */
   readonly withCallers?: boolean;
-  /** Whether it takes the local messages `NodeSilent` and `NodeLost`. */
+  /** True if the role accepts the local failure detector messages `NodeSilent` and `NodeLost`. */
   readonly hearsOfNodes?: boolean;
-  /** Whether it may lead its group, and takes the local message `HandOver`. */
+  /** True if the role can lead its group, and accepts the local leadership transfer message `HandOver`. */
   readonly handsOver?: boolean;
-  /** Whether it keeps the log time while it leads, and takes the local message `BelieveClocks`. */
+  /** True if the role maintains log time while it leads, and accepts the local message `BelieveClocks`. */
   readonly keepsLogTime?: boolean;
   /**
-   * Whether it takes the local message `SaveState`. The node stops once its gauge `saving` is not true, so that should be true from the start
-   * until the state is durable. Its gauge `saveProgress` is a number that changes while the work advances: the node gives up after 30 s without.
+   * True if the role accepts the local message `SaveState`. The node stops once the role's gauge `saving` is not true, so that gauge should
+   * be true from the start until the state is durable. The gauge `saveProgress` is a number that changes as the work advances: the node
+   * times out after 30 s without a change.
    */
   readonly savesState?: boolean;
-  /** Whether it quarantines batches that kill or hang the node, and takes the local message `SkipBatch`. */
+  /** True if the role quarantines batches that crash or hang the node, and accepts the local message `SkipBatch`. */
   readonly quarantines?: boolean;
-  /** Whether messages come to it that were sent to all nodes at once (`ActorContext.everywhere`). */
+  /** True if the role receives broadcast messages (`ActorContext.everywhere`). */
   readonly hearsBroadcasts?: boolean;
   /**
-   * Under which the group's container has the actor, which takes `messages` and local ones. It is resolved only where the role is played.
+   * The token of the role's actor in the group's container. The actor accepts `messages` and local messages. It is resolved only on nodes
+   * that have the role.
    */
   readonly actor: ServiceIdentifier<Actor<never>>;
 }
 
-/** Local, to roles that want it: no pulse has come from `node` for a while, the last one `at` (ms, as `ActorContext.now`); or it has started again. */
+/**
+ * Local message to roles with `hearsOfNodes`: no node heartbeat has arrived from `node` for a while, or `node` has restarted. `at` is the
+ * time of the last heartbeat (ms, as `ActorContext.now`).
+ */
 export interface NodeSilent {
   readonly kind: 'nodeSilent';
   readonly node: string;
@@ -102,8 +110,8 @@ export interface NodeSilent {
 }
 
 /**
- * Local, to the same roles: the transport has lost its connection to `node`. Most often the process there has ended. It may also be that the
- * network broke, and the node lives on.
+ * Local message to roles with `hearsOfNodes`: the transport has lost its connection to `node`. Usually the peer's process has ended, but
+ * the peer may also be alive across a network failure.
  */
 export interface NodeLost {
   readonly kind: 'nodeLost';
@@ -111,109 +119,125 @@ export interface NodeLost {
 }
 
 /**
- * Local, to roles that may lead: if this one does, leave the lead to `to`, or to whom it likes, once that node has caught up. Meanwhile it goes
- * on. Its gauge `whyStays`, a `WhyStays`, tells if it goes on for good; a role without it leaves the lead at
- * once or not at all.
+ * Local message that requests a leadership transfer. If the role is the leader, it transfers leadership to `to`, or to a node of its
+ * choice, once that node has caught up. It keeps leading until then. Its gauge `whyStays`, a `WhyStays`, reports whether it has abandoned
+ * the transfer. A role without that gauge transfers immediately or not at all.
  */
 export interface HandOver {
   readonly kind: 'handOver';
   readonly to: string | undefined;
-  /** ms within which that node must have caught up. */
+  /** Max time in ms for the successor to catch up. */
   readonly within: number;
-  /** What to do if none has by then: to go on leading, or, since this node is about to stop, to leave the lead to whoever is nearest. */
+  /**
+   * The action if no successor has caught up in time: keep leading, or transfer to the most up-to-date node because this node is about to
+   * stop.
+   */
   readonly otherwise: 'stay' | 'leave';
 }
 
-/** Why the role goes on leading although it got that message, in words; undefined while it waits for another node to catch up. */
+/**
+ * Returns a human-readable reason why the role keeps leading despite the `HandOver`, or undefined while it waits for a successor to catch
+ * up.
+ */
 export type WhyStays = (asked: HandOver) => string | undefined;
 
 /**
- * Local, to roles that keep log time: if this one leads, and log time is behind the clocks, set it forward to them at once, since they are right. Once
- * that is done, it notifies `ClocksBelieved`.
+ * Local message to roles that maintain log time: the wall clocks are correct. If the role is the leader and log time lags the clocks, it
+ * steps log time forward to them immediately. It then emits `ClocksBelieved`.
  */
 export interface BelieveClocks {
   readonly kind: 'believeClocks';
 }
 
-/** An event. `by`: ms by which log time went forward. */
+/** Event: log time was resynchronized with the wall clocks. `by` is the step forward in ms. */
 export interface ClocksBelieved extends Notice {
   readonly event: 'clocks believed';
   readonly by: number;
 }
 
 /**
- * Local, before an orderly stop: make the state durable, and execute nothing more. Then the next start, which may be that of another program, has
- * nothing to replay.
+ * Local message sent before a graceful shutdown: make the state durable and stop executing. The next start, possibly of a different
+ * program, then has nothing to replay.
  */
 export interface SaveState {
   readonly kind: 'saveState';
 }
 
-/** How the client of a group on this node reaches the protocol. */
+/** The interface through which a group's client reaches the protocol on this node. */
 export interface ClientPort {
   /**
-   * Hands a message to the entry role of this node. Throws `StoppedError` if the node does not run, `OverloadedError` if its queue is
-   * full, and `RefusedError` (`NO_ENTRY_ROLE`) if it does not play that role.
+   * Sends a message to this node's entry role. Throws `StoppedError` if the node is not running, `OverloadedError` if its queue is full,
+   * and `RefusedError` (`NO_ENTRY_ROLE`) if it does not have that role.
    */
   send(message: Message): void;
   /**
-   * Whether the memory of this process runs short. Then commands that may add to the state should be refused: if the process ran out of
-   * memory, reads would end too. Cheap; `now`: as this port tells it.
+   * Returns true if the process is low on memory. Commands that may grow the state should then be refused, because running out of memory
+   * would stop reads too. Cheap to call. `now` is the time from this port's `now()`.
    */
   isShortOfMemory(now: number): boolean;
-  /** What the roles of this node send to `context.address('client')`. Completes when the node stops or fails: nobody answers any more. */
+  /**
+   * The messages that this node's roles send to `context.address('client')`. Completes when the node stops or fails, after which no more
+   * replies arrive.
+   */
   readonly replies$: Observable<Message>;
   /**
-   * Runs `work` after the code that runs now, so that calls made together can be sent together. Throws `StoppedError` if the node does not
-   * run.
+   * Runs `work` after the current synchronous code, so that calls made together can be batched. Throws `StoppedError` if the node is not
+   * running.
    */
   soon(work: () => void): void;
-  /** Calls `work` when the node starts its roles, for a client with timers of its own. A client is also created for a node that never starts. */
+  /**
+   * Calls `work` when the node starts its roles. Meant for a client with its own timers, since a client is created even for a node that
+   * never starts.
+   */
   onStart?(work: () => void): void;
-  /** For what callers asked, and what became of it. */
+  /** Records metrics on client calls and their outcomes. */
   readonly meter?: Meter;
-  /** ms on the clock that the roles of this node see. */
+  /** Returns the time in ms on the clock that this node's roles use. */
   now(): number;
-  /** Names of the group that no other has, also not one of another cluster: first the present one, then former ones. None until the cluster is known. */
+  /**
+   * Returns names for the group that are unique even across clusters: the current name first, then former ones. Empty until the cluster id
+   * is known.
+   */
   logs?(): readonly string[];
-  /** As `GroupStatus.obstacle`, for error messages. */
+  /** Returns `GroupStatus.obstacle`, for error messages. */
   obstacle?(): string | undefined;
-  /** Why the node has failed, if it has: the `cause` of the errors that callers get then. */
+  /** Returns the error that made the node fail, if any. It becomes the `cause` of the errors that callers then get. */
   failure?(): Error | undefined;
 }
 
-/** A way for nodes to agree, as a plug-in. Its actors and its client are resolved from the group's container. */
+/** A pluggable consensus protocol. Its actors and its client are resolved from the group's container. */
 export interface Protocol<Client = unknown> {
-  /** Name and version: nodes that differ in it do not understand each other. */
+  /** The protocol's name and version. Nodes that differ in this value cannot communicate. */
   readonly name: string;
-  /** In the order of the wire format: only ever append. */
+  /** The protocol's roles. Their order is part of the wire format, so only ever append. */
   readonly roles: readonly RoleDefinition[];
-  /** The role that takes the requests of clients. */
+  /** The role that accepts client requests. */
   readonly entry: string;
-  /** Throws `ConfigurationError` if the topology does not place the roles as the protocol needs. */
+  /** Throws `ConfigurationError` if the topology does not assign the roles as the protocol requires. */
   validate(topology: Topology): void;
-  /** What besides the name all nodes must agree on, such as the quorums. */
+  /** Returns the settings, other than the name, that all nodes must agree on, such as the quorums. */
   fingerprint(topology: Topology): string;
   client(port: ClientPort): Client;
   /**
-   * How members of the group change, for `node.members`: `by call` of its client, which is then a `ChangesMembers`; or `with another group`
-   * of the node, which says that it is done only when this one is. Absent if they are for good those that the group began with.
+   * How `node.members` reconfigures the group. With `by call`, through the group's client, which is then a `ChangesMembers`. `with another
+   * group` means along with another group of the node, which reports completion only once this group is done. Absent if the initial members
+   * are fixed.
    */
   readonly changesMembers?: 'by call' | 'with another group';
   /**
-   * The group has no log that could decide on members, but may have those of a group of the same nodes that has: of this one, or, if none is
-   * named, of the only one. Then its `changesMembers` is `with another group`.
+   * Set if the group has no log to decide its membership, but can inherit the members of a log on the same nodes: the named `group`, or the
+   * only log if none is named. Its `changesMembers` is then `with another group`.
    */
   readonly follows?: { readonly group: string | undefined; readonly refuses: Refuses };
-  /** The status of a group, from the gauges of its roles. */
+  /** Derives a group's status from the gauges of its roles. */
   status(gauges: Gauges): Readonly<Record<string, unknown>>;
-  /** A few fields of the status, if they are made sooner than all. */
+  /** Returns a few status fields, if they are cheaper to compute than the full status. */
   brief?(gauges: Gauges): BriefStatus;
-  /** The client of the group is a `GivesState` too; absent if the state cannot be had while the group serves. */
+  /** True if the group's client also implements `GivesState`. Absent if the state cannot be read while the group is serving. */
   readonly givesState?: boolean;
-  /** Puts a group together from the data of its nodes; absent if the protocol cannot do that. */
+  /** Starts a salvage, which reconstructs a group from its nodes' data. Absent if the protocol does not support that. */
   salvage?(purpose: Purpose): Salvage;
 }
 
-/** The protocol of a group. Bound by parts such as `multiPaxos()`. */
+/** Token for a group's protocol. Bound by parts such as `multiPaxos()`. */
 export const PROTOCOL = Symbol.for('@synod/core/protocol') as ServiceIdentifier<Protocol>;

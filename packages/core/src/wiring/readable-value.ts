@@ -5,27 +5,27 @@ import type { ValueMachine } from '../replication/value-machine.js';
 import type { NextValue } from './group.js';
 import type { NoAsyncCommand, NoAsyncRead, NoPromise } from './no-promises.js';
 
-/** The functions of a state machine that cannot change its state while they read it. */
+/** The functions of a state machine whose reads cannot modify the state. */
 interface Reading<State, Command, Result, Query, Answer> {
-  /** Changes `state` in place, deterministically. It returns the answer to the caller, not the next state. */
+  /** Modifies `state` in place, deterministically. Returns the result for the caller, not the next state. */
   readonly apply: (state: State, command: Command, at: At) => Result;
-  /** Answers a query, and changes nothing. */
+  /** Answers a query without modifying the state. */
   readonly read: (state: DeepReadonly<State>, query: Query) => Answer;
   readonly query?: 'give "read" instead of "query"';
 }
 
-/** Refuses functions that return a promise. */
+/** Rejects `apply` and `read` functions that return a promise, at compile time. */
 export interface Immediate<Apply, Read> {
   readonly apply: Apply & NoPromise<Apply, NoAsyncCommand>;
   readonly read: Read & NoPromise<Read, NoAsyncRead>;
 }
 
-/** A state machine whose whole state is one small value of plain data, which only `apply` can change. */
+/** A state machine whose whole state is one small plain-data value, which only `apply` can modify. */
 export interface ReadableValue<State, Command, Result, Query, Answer>
   extends Omit<ValueMachine<State, Command, Result, Query, Answer>, 'apply' | 'query'>,
     Reading<State, Command, Result, Query, Answer> {}
 
-/** A later version of such a state machine, whose `initial` comes from the version before. */
+/** A later version of a `ReadableValue`. Its initial state is migrated from the previous version. */
 export interface NextReadableValue<Before, State, Command, Result, Query, Answer>
   extends Omit<NextValue<Before, State, Command, Result, Query, Answer>, 'apply' | 'query'>,
     Reading<State, Command, Result, Query, Answer> {
@@ -34,12 +34,12 @@ export interface NextReadableValue<Before, State, Command, Result, Query, Answer
 
 type Reader = ValueMachine<unknown, unknown, unknown, unknown, unknown>['query'];
 
-/** Programs that only submit commands need none. */
+/** Stands in for a missing `read` function, which programs that only submit commands do not need. */
 const unreadable = (): never => {
   throw new TypeError('state({ … }) has no function "read", so nobody can query it: add read: (value, query) => …');
 };
 
-/** What answers queries, and its name. Throws `ConfigurationError` (`BAD_STATE_MACHINE`). */
+/** Returns the name of the function that answers queries, and the function. Throws `ConfigurationError` (`BAD_STATE_MACHINE`). */
 export const readerOf = ({
   read,
   query,

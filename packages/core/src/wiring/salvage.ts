@@ -1,59 +1,65 @@
 import type { RecoveredRole } from '../actor/actor.js';
 
-/** The data of one group on one node: by role, all that it persisted. */
+/** The recovered data of one group on one node: everything that it persisted, by role. */
 export interface Remains {
   readonly node: string;
-  /** Of the node's data; undefined if that is not known. */
+  /** The generation of the node's data directory, or undefined if unknown. */
   readonly generation?: string;
   readonly roles: ReadonlyMap<string, RecoveredRole>;
-  /** All that was acknowledged anywhere before these data were asked for is in them. */
+  /** True for a backup: it contains everything that any node acknowledged before the data was requested. */
   readonly isBackup?: boolean;
 }
 
 /**
- * Why data are read: `read` to see what one node knew; `restore` to go on from the data of several. Then the quorums must be those under
- * which they voted, or their votes prove nothing.
+ * The reason for a salvage: `read` to inspect what one node knew, or `restore` to resume from the data of several nodes. For `restore`, the
+ * quorums must be the ones under which the nodes voted, or their votes prove nothing.
  */
 export type Purpose = 'read' | 'restore';
 
 /**
- * Puts a group together from the data of its nodes. It is given one node's after the other, and keeps only what it needs. An entry that may
- * have been chosen is taken. If it never was chosen, that does no harm: its caller was told that the outcome is unknown.
+ * Reconstructs a group from its nodes' data, for disaster recovery. It is fed one node at a time, and retains only the data that it needs.
+ *
+ * An entry that may have been chosen is included. If it was never chosen, that is harmless: its outcome was reported to its caller as
+ * unknown.
  */
 export interface Salvage {
-  /** Throws `ConfigurationError` if the data are of another group, `MalformedError` or `StorageError` if they cannot be read. */
+  /**
+   * Adds one node's data. Throws `ConfigurationError` if the data belongs to another group, and `MalformedError` or `StorageError` if it is
+   * unreadable.
+   */
   add(remains: Remains): void;
-  /** Called once, after the last `add`. */
+  /** Returns the reconstructed group. Called once, after the last `add`. */
   finish(): Salvaged;
 }
 
-/** How far a group could be put together, and what is known of the rest. */
+/** A salvage report: how much of a group's log was reconstructed, and what is known about the rest. */
 export interface Extract {
-  /** The state is that after slot `next - 1`. */
+  /** The salvaged state is the state after slot `next - 1`. */
   readonly next: number;
-  /** Log time of the last of these slots: ms since 1970; 0 for none. */
+  /** Log time of the last salvaged slot, in ms since 1970, or 0 if there is none. */
   readonly time: number;
-  /** How many of these slots may have been chosen, without proof. */
+  /** Number of salvaged slots that may have been chosen, but are not proven to be. */
   readonly unproven: number;
-  /** How many slots from `next` on are known to be chosen, but their entries are not in the data. */
+  /** Number of slots from `next` on that are known to be chosen, but whose entries are not in the data. */
   readonly missing: number;
-  /** How many slots above a gap had votes: they are left out. */
+  /** Number of slots that had votes, but were left out because they follow a gap. */
   readonly leftOut: number;
   /**
-   * Whether everything is there that had been chosen before the first copy was made: there is a backup, or, for `restore`, the data of enough
-   * acceptors to know.
+   * True if everything that was chosen before the first copy was made is included. That requires a backup or, for `restore`, the data of
+   * enough acceptors.
    */
   readonly isQuorum: boolean;
   /**
-   * `isQuorum` holds by the backup alone: what was acknowledged after that was begun may be missing, since the other copies are of too few nodes.
+   * True if `isQuorum` holds only because of the backup. Commands acknowledged after the backup started may be missing, since the other
+   * copies come from too few nodes.
    */
   readonly onlyUntilBackup?: boolean;
 }
 
-/** A group as it was put together. */
+/** A group reconstructed by a salvage. */
 export interface Salvaged extends Extract {
-  /** Queries the state, as the client's `query` would. Throws what the state machine throws. */
+  /** Queries the state, as the client's `query` would. Rethrows errors of the state machine. */
   query(query: unknown): unknown;
-  /** By role, the checkpoint with which the first node of a new cluster begins. The other nodes begin empty. */
+  /** Returns the checkpoints, by role, with which the first node of a new cluster starts. The other nodes start empty. */
   beginnings(): ReadonlyMap<string, Iterable<Uint8Array>>;
 }

@@ -11,7 +11,7 @@ import { catchError, concat, defer, EMPTY, from, ignoreElements, type Observable
 /** Releases a resource. */
 export type Cleanup = () => unknown;
 
-/** In the container of a group: its scope. */
+/** Token for a group's scope, in that group's container. */
 export const SCOPE = Symbol.for('@synod/core/scope') as ServiceIdentifier<Scope>;
 
 /** Binding methods after which a service may have a deactivation handler or `@preDestroy`. */
@@ -20,10 +20,10 @@ const LIFECYCLE_METHODS: readonly PropertyKey[] = ['to', 'toSelf', 'onDeactivati
 type BindingSyntax = Partial<BoundServiceSyntax> & { inSingletonScope?(): unknown };
 
 /**
- * An Inversify container and the cleanup of everything that it created.
+ * An Inversify container, plus the cleanup of everything that it created. `Container.unbindAllAsync` runs handlers in no particular order
+ * and skips the rest after one throws, so a scope records its bindings and deactivates them one by one.
  *
- * `Container.unbindAllAsync` runs handlers in no order and skips the rest after one throws, so a scope records its bindings and deactivates them one
- * by one. A parent references only children that need cleanup: the container of a group takes more memory than its actors.
+ * A parent references only children that need cleanup, because a group's container takes more memory than its actors.
  */
 export class Scope {
   readonly container: Container;
@@ -34,14 +34,14 @@ export class Scope {
   readonly #application: Container | undefined;
   readonly #singletons: readonly ServiceIdentifier[];
   readonly #bindings = new Map<ServiceIdentifier, Set<BindingIdentifier>>();
-  /** Dependencies come before their dependents. */
+  /** The activated services in order of creation, so that dependencies come before their dependents. */
   readonly #activated = new Set<ServiceIdentifier>();
   readonly #cleanups = new Set<Cleanup>();
   readonly #closeAsChild = (): Promise<void> => this.close();
   #hasLifecycle = false;
   #closed: Promise<void> | undefined;
 
-  /** `singletons`: tokens that are resolved once in this container, whatever scope their binding declares. */
+  /** `singletons` lists the tokens that are resolved only once in this container, regardless of the scope that their binding declares. */
   constructor(parent?: Scope | Container, singletons: readonly ServiceIdentifier[] = []) {
     const outer = parent instanceof Scope ? parent.container : parent;
     this.container = new Container(outer && { parent: outer });
@@ -52,12 +52,12 @@ export class Scope {
     if (parent instanceof Scope ? parent.#hasLifecycle : parent !== undefined) this.#trackLifecycle();
   }
 
-  /** Whether `close` has anything to do. */
+  /** True if `close` has anything to clean up. */
   get needsClose(): boolean {
     return this.#hasLifecycle || this.#cleanups.size > 0;
   }
 
-  /** Like `Container.isBound`, which would create a binding in a parent that has `autobind`. */
+  /** Like `Container.isBound`, but does not leave a new binding in a parent that has `autobind`. */
   hasBinding(id: ServiceIdentifier): boolean {
     if (this.container.isCurrentBound(id)) return true;
     if (this.#parent !== undefined) return this.#parent.hasBinding(id);
@@ -106,7 +106,7 @@ export class Scope {
     return concat(source$.pipe(catchError(fail$)), close$);
   }
 
-  /** Closes the scope after a failure, whose error is more useful than any of the cleanup. */
+  /** Closes the scope after a failure. Ignores cleanup errors, because the original error is more useful. */
   async abort(): Promise<void> {
     await this.close().catch(() => {});
   }
@@ -120,7 +120,7 @@ export class Scope {
         errors.push(error);
       }
     };
-    // A cleanup may wait for wiring that registers further ones.
+    // Loop, because a cleanup may wait for wiring code that registers further cleanups.
     while (this.#cleanups.size > 0) {
       const cleanups = [...this.#cleanups].reverse();
       this.#cleanups.clear();
@@ -173,7 +173,10 @@ export class Scope {
     };
   }
 
-  /** Follows the calls of Inversify's fluent syntax for one binding. `scoped`: the step of that chain at which the scope is set. */
+  /**
+   * Wraps Inversify's fluent syntax for one binding, to track its calls. `scoped` is the step of the chain at which the binding's scope is
+   * set.
+   */
   #observed<Syntax extends object>(id: ServiceIdentifier, syntax: Syntax, scoped?: BindingSyntax): Syntax {
     return new Proxy(syntax, {
       get: (target, name) => {

@@ -1,26 +1,31 @@
 import type { Notice } from '../actor/effect.js';
 
-/** A batch that a node does not execute, because it repeatedly died or hung in it, or because it throws after a crash. */
+/** A batch that a node does not execute, because the node repeatedly crashed or hung in it, or because it throws after a crash. */
 export interface QuarantinedBatch {
   readonly slot: number;
-  /** Its commands as text, shortened. */
+  /** The batch's commands as a truncated string. */
   readonly commands: string;
-  /** If it has several commands: each as text, shortened, up to 1,000. The position is the number that `skip` takes. */
+  /**
+   * If the batch has several commands: up to 1,000 of them, each as a truncated string. A command's index is the number that `skip` takes.
+   */
   readonly batch?: readonly string[];
-  /** What the state machine throws, if that is the reason. */
+  /** The error that the state machine throws, if that is the reason for the quarantine. */
   readonly threw?: string;
-  /** ms until the node tries the batch again by itself. Absent if it will not. */
+  /** Time in ms until the node retries the batch automatically. Absent if it will not retry. */
   readonly retryInMs?: number;
-  /** The other nodes that are known to have executed it. */
+  /** The other nodes that are known to have executed the batch. */
   readonly executedBy: readonly string[];
 }
 
-/** Local, to roles that quarantine batches: record in the log that this one has no effect. The role answers with the event `SkipOutcome`. */
+/**
+ * Local message to roles that quarantine batches: record in the log that the batch in `slot` has no effect. The role responds with the
+ * event `SkipOutcome`.
+ */
 export interface SkipBatch {
   readonly kind: 'skipBatch';
   readonly slot: number;
   readonly force: boolean;
-  /** The positions of the commands to cancel. By default those that throw, or else all. */
+  /** The indexes of the commands to cancel. Default: the commands that throw, or all if none does. */
   readonly commands?: readonly number[] | undefined;
 }
 
@@ -28,6 +33,6 @@ export interface SkipOutcome extends Notice {
   readonly event: 'skip ended';
   readonly slot: number;
   readonly outcome: 'skipped' | 'executed' | 'not quarantined' | 'unreachable' | 'bad commands';
-  /** Why it was refused. */
+  /** The reason why the skip was refused. */
   readonly reason?: string;
 }

@@ -6,7 +6,7 @@ export type Steps<Result> = Generator<() => unknown, Result, { readonly value: u
 
 export type Mode = 'sync' | 'async';
 
-/** One step, with an implementation for each mode. */
+/** Defines one wiring step, with an implementation for each mode. */
 export function* step<T>(sync: () => T, async: () => T | Promise<T>): Steps<T> {
   const result = yield async;
   return result === undefined ? sync() : (result.value as T);
@@ -20,8 +20,8 @@ export const runSync = <Result>(steps: Steps<Result>): Result => {
 };
 
 /**
- * Runs in asynchronous mode, but synchronously up to the first promise: a node without async bindings starts within the call of `startNode`, as programs
- * with a virtual scheduler expect. An error always comes as a rejection.
+ * Runs the steps in asynchronous mode, but synchronously up to the first promise. A node without async bindings therefore starts within the
+ * call to `startNode`, as programs with a virtual scheduler expect. Errors are always returned as rejections.
  */
 export const runEagerly = <Result>(steps: Steps<Result>, resume = () => steps.next(undefined)): Result | Promise<Result> => {
   try {

@@ -5,7 +5,7 @@ import type { Tracing } from '../actor/tracer.js';
 import { ConfigurationError } from '../errors.js';
 import { LOGGER, METRICS, type Metrics, RANDOM, TRACING, WALL_CLOCK, type WallClock } from './tokens.js';
 
-// What a node takes from its process, as parts. Each has a default.
+// Parts for the platform services of a node: logger, clock, randomness, metrics and tracing. Each has a default.
 
 const bound = <T>(token: ServiceIdentifier<T>, value: T): ContainerModule =>
   new ContainerModule(({ bind }) => void bind(token).toConstantValue(value));
@@ -20,13 +20,15 @@ const check = (part: string, given: unknown, methods: readonly string[]): void =
     );
 };
 
-/** Where a node says what an operator should know: `console`, or a logger of pino or winston, as it is. By default warnings and errors go to stderr. */
+/** Sets the node's logger. `console`, pino and winston loggers work without an adapter. By default, warnings and errors go to stderr. */
 export const logger = (to: Logger): ContainerModule => {
   check('logger', to, ['debug', 'info', 'warn', 'error']);
   return bound(LOGGER, to);
 };
 
-/** The time of day, in ms since 1970, from which log time and deadlines follow. Timers do not depend on it. By default `Date.now`. */
+/**
+ * Sets the wall clock, in ms since 1970, from which log time and deadlines are derived. Timers do not depend on it. Default: `Date.now`.
+ */
 export const clock = (time: WallClock | (() => number)): ContainerModule => {
   const found = typeof time === 'function' ? { now: time } : time;
   check('clock', found, ['now']);
@@ -34,8 +36,10 @@ export const clock = (time: WallClock | (() => number)): ContainerModule => {
 };
 
 /**
- * The source of chance, or a function such as `Math.random`. By default the platform's cryptographic one. It makes the names by which data and
- * sessions are told apart: two nodes must never draw the same numbers, nor one node again after a restart, so a seed is for tests alone.
+ * Sets the source of randomness: an RNG, or a function such as `Math.random`. Default: the platform's cryptographic RNG.
+ *
+ * It generates the ids of data directories and sessions. Two nodes must never draw the same numbers, nor may one node after a restart, so
+ * use a seeded RNG only in tests.
  */
 export const random = (source: Random | (() => number)): ContainerModule => {
   const found = typeof source === 'function' ? { uint32: () => Math.floor(source() * 0x1_0000_0000) } : source;
@@ -43,11 +47,11 @@ export const random = (source: Random | (() => number)): ContainerModule => {
   return bound(RANDOM, found);
 };
 
-/** Is told of whatever the node counts and measures. */
+/** Sets the metrics sink, which receives all of the node's counts and measurements. */
 export const meter = (metrics: Metrics): ContainerModule => {
   check('meter', metrics, ['count']);
   return bound(METRICS, metrics);
 };
 
-/** How much `node.trace$` tells, by default nothing. If several parts ask for it, the most of it. */
+/** Sets the level of detail of `node.trace$`, which is off by default. If several parts set a level, the most detailed one applies. */
 export const tracing = (level: Tracing): ContainerModule => bound(TRACING, level);

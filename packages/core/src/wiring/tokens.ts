@@ -8,101 +8,107 @@ import type { Storage } from '../storage/storage.js';
 import type { Certificates, Transport, TransportCapabilities } from '../transport/transport.js';
 import type { Topology } from './topology.js';
 
-/** Who this node is and among whom. Bound by `createNode` before any part is resolved. */
+/** This node's name and the cluster that it belongs to. Bound by `createNode` before any part is resolved. */
 export interface NodeIdentity {
   readonly self: string;
-  /** What the program calls a client that has another name on the network. */
+  /** The name that the program gave a client whose name on the network differs. */
   readonly called?: string;
-  /** The name of the deployment. Frames and data of another are refused. */
+  /** The name of the deployment. Frames and data from another deployment are refused. */
   readonly cluster: string;
   /**
-   * That which the cluster began with. A node that joins by an address alone does not know it yet when its transport is made: then it lists
-   * no node.
+   * The cluster's initial topology. It is empty when the transport of a node that joins through a seed address is created, because that
+   * node has not learned it yet.
    */
   readonly topology: Topology;
-  /** A node that the topology does not list is to become a member: it keeps data, and plays every role as soon as the cluster has taken it in. */
+  /**
+   * True if a node that the topology does not list is to become a member. It stores data, and takes on every role as soon as the cluster
+   * has added it.
+   */
   readonly joins?: boolean;
-  /** The addresses at which it asks what the cluster began with, unless its data say so. */
+  /** Seed addresses from which the node fetches the initial topology, unless its data already contains it. */
   readonly join?: readonly string[];
-  /** What its program says of itself to those of other nodes. */
+  /** The metadata string that this node's program publishes to the programs on other nodes. */
   readonly remark?: string;
-  /** By group, once its log has named other quorums: how those call themselves that it began with. */
+  /** The name of the initial quorum system, for each group whose log has since switched to another one. */
   readonly quorumsAtFirst?: ReadonlyMap<string, string>;
-  /** The groups whose members have changed, as far as the data of this node say. Absent if they do not tell. */
+  /** The groups that have been reconfigured, according to this node's data. Absent if the data does not record that. */
   readonly changed?: readonly string[];
 }
 
-/** This machine's idea of the time of day. */
+/** This machine's wall clock. */
 export interface WallClock {
-  /** ms since 1970; may jump. */
+  /** Returns the time in ms since 1970. It may jump. */
   now(): number;
 }
 
 /**
- * What happens on a running node, counted and measured, as it happens: some of it many thousand times a second. Where it is enough to look from
- * time to time, `node.measures()` has the sums. `group`: undefined for what concerns the whole node.
+ * A sink that receives a running node's metrics as they occur, some of them many thousands of times per second. If polling is enough,
+ * `node.measures()` returns the totals. `group` is undefined for metrics of the whole node.
  */
 export interface Metrics {
   count(name: string, by?: number, group?: string): void;
-  /** A number of a group that goes up and down: called within a second after it has changed. */
+  /** Reports a group's gauge. Called within a second after the value has changed. */
   gauge?(name: string, value: number, group: string): void;
-  /** How long something took, in ms. */
+  /** Records a duration in ms. */
   duration?(name: string, ms: number, group?: string): void;
-  /** How many there were, or how large something was. */
+  /** Records one observation of a count or a size. */
   size?(name: string, size: number, group?: string): void;
 }
 
-/** The memory of the process that a node runs in. */
+/** Monitors the memory of the node's process. */
 export interface Memory {
-  /** Whether so little is left that nothing should be added. Cheap: asked before each command, by who has just read the node's clock, in ms. */
+  /**
+   * Returns true if memory is so low that the state should not grow. Must be cheap, because it is called before each command. `now` is the
+   * node's clock in ms, which the caller has just read.
+   */
   isShort(now: number): boolean;
 }
 
 const token = <T>(name: string): ServiceIdentifier<T> => Symbol.for(`@synod/core/${name}`) as ServiceIdentifier<T>;
 
-/** Which node this is. Every part may ask for it. */
+/** Token for this node's identity. Every part may inject it. */
 export const NODE_IDENTITY = token<NodeIdentity>('node-identity');
-/** What carries a node's messages. Bound by transports, such as `tcpTransport`. */
+/** Token for the node's transport. Bound by parts such as `tcpTransport`. */
 export const TRANSPORT = token<Transport>('transport');
-/** Where a node persists. Bound by storages, such as `fileStorage`. */
+/** Token for the node's storage. Bound by parts such as `fileStorage`. */
 export const STORAGE = token<Storage>('storage');
-/** The state machine of a group. Bound by `state` and `stateMachine`. */
+/** Token for a group's state machine. Bound by `state` and `stateMachine`. */
 export const STATE_MACHINE = token<StateMachine>('state-machine');
 
-/** For a class given to `stateMachine`: the directory of the instance that is being created (`MachinePlace.directory`). */
+/** Token for a class passed to `stateMachine`: the directory of the instance that is being created (`MachinePlace.directory`). */
 export const STATE_DIRECTORY = token<string>('state-directory');
 
-/** Makes state machines that share nothing. */
+/** A factory for independent state machine instances, which share no state. */
 export interface StateMachines {
   create(): StateMachine;
 }
 
-/** The one of this node is made by it, and others that take a copy of its state. */
+/** Token for the factory of further instances of a group's state machine, which hold copies of the replica's state. */
 export const STATE_MACHINES = token<StateMachines>('state-machines');
 /**
- * `now()` is monotonic; `schedule(work, 0)` runs in a microtask, unless the event loop has waited too long. A positive delay is in ms; up to 1 ms it only gives the event loop a turn.
- * Virtual in a simulation.
+ * Token for the node's scheduler, which is virtual in a simulation. `now()` is monotonic. `schedule(work, 0)` runs in a microtask, unless
+ * the event loop has been starved for too long. A positive delay is in ms; a delay of up to 1 ms only yields to the event loop.
  */
 export const SCHEDULER = token<SchedulerLike>('scheduler');
-/** The time of day, ms since 1970. Bound by the part `clock`. */
+/** Token for the wall clock, in ms since 1970. Bound by the part `clock`. */
 export const WALL_CLOCK = token<WallClock>('wall-clock');
-/** Where a node takes randomness from. Bound by the part `random`. */
+/** Token for the node's source of randomness (RNG). Bound by the part `random`. */
 export const RANDOM = token<Random>('random');
-/** In the container of a group: its part of `NodeIdentity.quorumsAtFirst`, if there is one. */
+/** Token in a group's container: the group's entry in `NodeIdentity.quorumsAtFirst`, if it has one. */
 export const QUORUMS_AT_FIRST = token<string>('quorums-at-first');
-/** In the container of a group: its name. */
+/** Token in a group's container: the group's name. */
 export const GROUP_NAME = token<string>('group-name');
-/** In the container of a group: whether its deployment has others, too. */
+/** Token in a group's container: true if the deployment has other groups too. */
 export const ONE_OF_MANY = token<boolean>('one-of-many');
-/** The limits of the transport; bound by `createNode`. */
+/** Token for the transport's limits. Bound by `createNode`. */
 export const LIMITS = token<TransportCapabilities>('limits');
-/** Of parts besides the transport, each of which may bind it: the node warns before one of these certificates runs out. */
+/** Token for the certificates of parts other than the transport, each of which may bind it. The node warns before one of them expires. */
 export const CERTIFICATES = token<Certificates>('certificates');
-/** What a node logs with. Bound by the part `logger`. */
+/** Token for the node's logger. Bound by the part `logger`. */
 export const LOGGER = token<Logger>('logger');
-/** How much of what happens `node.trace$` tells; `off` unless bound. */
+/** Token for the level of detail of `node.trace$`. Defaults to `off` if unbound. */
 export const TRACING = token<Tracing>('tracing');
-/** What a node counts and measures. */
+/** Token for the node's metrics sink. */
 export const METRICS = token<Metrics>('metrics');
-/** By default the memory of this process. */
+/** Token for the memory monitor, which by default watches this process. */
 export const MEMORY = token<Memory>('memory');

@@ -1,18 +1,18 @@
 import { ConfigurationError } from '../errors.js';
 import { isPlainName, PLAIN_NAME } from './names.js';
 
-/** Which node plays which roles. A node that is not listed may join as a client. */
+/** The assignment of roles to nodes. A node that is not listed may connect as a client. */
 export interface Topology {
   /** All listed nodes, in the order given. */
   readonly nodes: readonly string[];
-  /** The roles that `node` was given, as they were named; `*` is every role. */
+  /** Returns the roles assigned to `node`, exactly as they were given. `*` means every role. */
   roles(node: string): readonly string[];
-  /** The nodes that play `role`. */
+  /** Returns the nodes that have `role`. */
   playing(role: string): readonly string[];
   plays(node: string, role: string): boolean;
 }
 
-/** Every role that a protocol has. */
+/** Wildcard for every role of a protocol. */
 export const ALL_ROLES = '*';
 
 const checked = (nodes: readonly string[]): void => {
@@ -33,23 +33,23 @@ const make = (roles: ReadonlyMap<string, readonly string[]>): Topology => {
   return { nodes, plays, roles: (node) => roles.get(node) ?? [], playing: (role) => nodes.filter((node) => plays(node, role)) };
 };
 
-/** Of a node that does not know yet what its cluster began with. */
+/** The empty topology of a node that has not yet learned its cluster's initial topology. */
 export const UNKNOWN: Topology = make(new Map());
 
-/** One that was told or kept, in its order. Throws `ConfigurationError`. */
+/** Builds a topology from a list that was received or persisted, preserving its order. Throws `ConfigurationError`. */
 export const topologyOf = (nodes: readonly { readonly node: string; readonly roles: readonly string[] }[]): Topology => {
   checked(nodes.map(({ node }) => node));
   return make(new Map(nodes.map(({ node, roles }) => [node, roles])));
 };
 
-/** Whether both give the same nodes the same roles. */
+/** Returns true if both topologies assign the same roles to the same nodes. */
 export const isSameTopology = (a: Topology, b: Topology): boolean => {
   const roles = (topology: Topology): string =>
     JSON.stringify([...topology.nodes].sort().map((node) => [node, [...topology.roles(node)].sort()]));
   return roles(a) === roles(b);
 };
 
-/** Every node plays every role. */
+/** Creates a topology in which every node has every role. */
 export const colocated = (nodes: readonly string[]): Topology => {
   if (!Array.isArray(nodes))
     throw new ConfigurationError(
@@ -60,7 +60,7 @@ export const colocated = (nodes: readonly string[]): Topology => {
   return make(new Map(nodes.map((node) => [node, [ALL_ROLES]])));
 };
 
-/** Roles placed freely: node id to the names of its roles. */
+/** Creates a topology from a map of node ids to role names. */
 export const topology = (roles: Readonly<Record<string, readonly string[]>>): Topology => {
   checked(Object.keys(roles));
   for (const [node, names] of Object.entries(roles))
