@@ -1,9 +1,9 @@
 import { SynodError } from '../errors.js';
 
-/** How much of a wrong address an error repeats. */
+/** Max number of characters of an invalid address to quote in an error. */
 const SHOWN = 200;
 
-/** For transports: thrown by `reach` and `whoIs` for text that is no address. `expected` says what would be one. */
+/** For transports: creates the error that `reach` and `whoIs` throw for an invalid address. `expected` describes a valid one. */
 export const badAddress = (found: unknown, expected: string): SynodError => {
   const shown = String(JSON.stringify(found));
   return new SynodError(
@@ -12,11 +12,11 @@ export const badAddress = (found: unknown, expected: string): SynodError => {
   );
 };
 
-/** For transports: what `whoIs` fails with. `why` says what was found out, and what to look at. */
+/** For transports: creates the error that `whoIs` fails with when no node responds. `why` gives the diagnosis and what to check. */
 export const nobodyAnswers = (at: string, why: string): SynodError =>
   new SynodError('NOBODY_ANSWERS', `cannot find out who is at ${at}: ${why}`);
 
-/** For transports: what `start` fails with if a node of this name is up. */
+/** For transports: creates the error that `start` fails with if a node of the same name is already running. */
 export const runsAlready = (node: string, at: string): SynodError =>
   new SynodError(
     'DUPLICATE_NODE',

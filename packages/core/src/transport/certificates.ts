@@ -2,7 +2,7 @@ import type { Certificate } from './transport.js';
 
 const PEM = /-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----([^-]+)-----END/g;
 
-/** Tags of ASN.1. */
+/** ASN.1 tags. */
 const VERSION = 0xa0;
 const UTC_TIME = 0x17;
 
@@ -12,7 +12,7 @@ interface Value {
   readonly end: number;
 }
 
-/** The value of DER that begins there. */
+/** Parses the tag and the bounds of the DER value at offset `at`. */
 const valueAt = (bytes: Uint8Array, at: number): Value => {
   let [begin, length] = [at + 2, bytes[at + 1] ?? 0];
   if (length >= 0x80) {
@@ -23,14 +23,17 @@ const valueAt = (bytes: Uint8Array, at: number): Value => {
   return { tag: bytes[at] ?? 0, begin, end: begin + length };
 };
 
-/** ms since 1970; of a year with two digits, those from 50 on are of the last century. (RFC 5280 §4.1.2.5) */
+/** Parses an ASN.1 time into ms since 1970. Two-digit years of 50 and above are in the 1900s. (RFC 5280 §4.1.2.5) */
 const timeIn = (bytes: Uint8Array, { tag, begin, end }: Value): number => {
   const text = String.fromCharCode(...bytes.subarray(begin, end));
   const whole = tag === UTC_TIME ? `${Number(text.slice(0, 2)) < 50 ? 20 : 19}${text}` : text;
   return Date.parse(whole.replace(/^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/, '$1-$2-$3T$4:$5:$6Z'));
 };
 
-/** Its validity comes after the version, if there is one, and the serial number, the algorithm and the issuer. (RFC 5280 §4.1) */
+/**
+ * Parses a certificate's validity period, which follows the optional version, the serial number, the algorithm and the issuer. (RFC 5280
+ * §4.1)
+ */
 const validityIn = (base64: string): Omit<Certificate, 'name'> => {
   const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
   let { begin: at } = valueAt(bytes, valueAt(bytes, 0).begin);
@@ -41,7 +44,10 @@ const validityIn = (base64: string): Omit<Certificate, 'name'> => {
   return { from: timeIn(bytes, from), until: timeIn(bytes, valueAt(bytes, from.end)) };
 };
 
-/** What is no certificate is left out: whoever uses it complains. */
+/**
+ * Returns the validity period of each certificate in a PEM file. Invalid certificates are skipped: the code that uses them reports the
+ * error.
+ */
 const validitiesIn = (pem: string | Uint8Array = ''): readonly Omit<Certificate, 'name'>[] => {
   const text = typeof pem === 'string' ? pem : new TextDecoder().decode(pem);
   return [...text.matchAll(PEM)].flatMap(([, base64 = '']) => {
@@ -53,8 +59,9 @@ const validitiesIn = (pem: string | Uint8Array = ''): readonly Omit<Certificate,
 };
 
 /**
- * When certificates in PEM are valid, for `Transport.certificates` and the part `CERTIFICATES`. Of `cert` all must be, since they are a chain; of
- * `ca` any, since a new authority is added before the old one ends. `option` is what has them.
+ * Returns the validity periods of PEM certificates, for `Transport.certificates` and the `CERTIFICATES` part. All certificates in `cert`
+ * must be valid, since they form a chain. In `ca` one valid certificate is enough, since a new authority is added before the old one
+ * expires. `option` is the name of the option that holds the certificates.
  */
 export const certificatesOf = (
   { cert, ca }: { readonly cert?: string | Uint8Array | undefined; readonly ca?: string | Uint8Array | undefined },

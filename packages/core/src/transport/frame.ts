@@ -9,35 +9,35 @@ import { type Numbers, numbersOf } from './group-numbers.js';
 import { type Introductions, NO_INTRODUCTIONS, type Opening, type Unwelcome } from './introductions.js';
 
 /**
- * One frame carries all that a node has to say to another in a turn:
+ * Wire format. One frame carries all messages that a node sends to one peer in a turn:
  *
  *   u8 magic, u8 version, u32 cluster, ascii from, ascii to,
  *   then messages to the end: u32 group, u8 role (to), u8 role (from), u8 kind, u32 length, body
  *
- * `to` is `*` in a frame for all nodes at once. The first message introduces the sender's cluster (`Introductions`).
+ * `to` is `*` in a broadcast frame. The first message identifies the sender's cluster (`Introductions`).
  *
- * Kinds of message that were added to a protocol after its release have a group number of their own. A node that does not know that number
- * drops these messages and takes the others of the frame.
+ * Message kinds that were added to a protocol after its release use a separate group number. A node that does not know that number drops
+ * these messages and accepts the rest of the frame.
  *
- * A body may be longer than its reader expects: then a newer version has added fields at its end, and they are skipped.
+ * A body may be longer than its reader expects: a newer version has then appended fields, which are skipped.
  */
 const MAGIC = 0x53;
 const VERSION = 1;
-/** What comes before the two names. */
+/** Size in bytes of the header fields before the two node names. */
 export const FIXED_HEADER = 6;
 const MESSAGE_HEADER = 11;
-/** A frame that has reached this size is closed: the receiver can begin with it while the next one is still being written. */
+/** Size in bytes at which a frame is closed, so that the receiver can process it while the next frame is still being written. */
 const FULL = 64 * 1024;
 
-/** A group as frames know it. Role and kind numbers are positions in these lists. */
+/** The wire description of a group. Frames identify roles and message kinds by their positions in these lists. */
 export interface GroupWire {
   readonly name: string;
-  /** Names the protocol, its version and whatever else all nodes must agree on. */
+  /** Identifies the protocol, its version and every other setting that all nodes must agree on. */
   readonly fingerprint: string;
   readonly roles: readonly RoleWire[];
 }
 
-/** What a role takes from other nodes; `later`: kinds that came after the protocol was released. */
+/** The message kinds that a role accepts from other nodes. `later` lists the kinds added after the protocol's release. */
 interface RoleWire {
   readonly name: string;
   readonly kinds: Kinds;
@@ -46,7 +46,7 @@ interface RoleWire {
 
 type Kinds = readonly (readonly [kind: string, codec: MessageCodec])[];
 
-/** Why a frame, or a message in it, was thrown away. `introduction`: the sender does not know yet to which cluster it belongs. */
+/** The reason why a frame, or a message in it, was dropped. `introduction` means that the sender does not yet know its cluster id. */
 export type FrameRefusal = 'malformed' | 'version' | 'cluster' | 'destination' | 'group' | 'introduction';
 
 const sizeOfOpening = (opening: Opening | undefined): number => (opening === undefined ? 0 : MESSAGE_HEADER + opening.bytes.length);
@@ -61,14 +61,14 @@ export const writeHeader = (writer: ByteWriter, cluster: number, from: string, t
   writer.ascii(to);
 };
 
-/** For transports: who sent a frame, by its header. Undefined if it has none. */
+/** For transports: returns the sender named in a frame's header, or undefined if the frame has no valid header. */
 export const senderOf = (frame: Uint8Array): string | undefined => {
   const begin = FIXED_HEADER + 1;
   const end = begin + (frame[FIXED_HEADER] ?? 0);
   return frame[0] === MAGIC && frame[1] === VERSION && end < frame.length ? String.fromCharCode(...frame.subarray(begin, end)) : undefined;
 };
 
-/** How a frame carries messages of one kind. */
+/** The wire number and the codec of one message kind. */
 interface Told {
   readonly id: number;
   readonly codec: MessageCodec;
@@ -80,14 +80,14 @@ interface Target {
   readonly later: ReadonlyMap<string, Told>;
 }
 
-/** The targets of all groups whose roles are the same, by the name of the role. */
+/** Encoding tables by role name, shared by all groups that have the same roles. */
 type Targets = ReadonlyMap<string, Target>;
 
 interface Receivers extends Numbers {
   readonly targets: Targets;
 }
 
-/** A message on its way into a frame. */
+/** A message that is ready to be written into a frame. */
 interface Part extends Told {
   readonly group: number;
   readonly role: number;
@@ -96,7 +96,7 @@ interface Part extends Told {
   readonly size: number;
 }
 
-/** What is wrong with a message costs no other of its frame: its length has been told. */
+/** Decodes a message body, or returns the error. Bodies are length-prefixed, so a malformed one does not affect the rest of the frame. */
 const readMessage = (codec: MessageCodec, body: Uint8Array): Message | Error => {
   try {
     return codec.read(new ByteReader(body));
@@ -110,11 +110,11 @@ const toldOf = (kinds: Kinds): ReadonlyMap<string, Told> => new Map(kinds.map(([
 const targetsOf = (roles: readonly RoleWire[]): Targets =>
   new Map(roles.map(({ name, kinds, later = [] }, role) => [name, { role, kinds: toldOf(kinds), later: toldOf(later) }]));
 
-/** What is made of a list of roles. */
+/** Lookup tables derived from a list of roles. */
 interface Made {
   readonly targets: Targets;
   readonly laterRoles: readonly RoleWire[];
-  /** The `MessageCodec.since` of later kinds. */
+  /** The distinct `MessageCodec.since` values of the kinds added after release. */
   readonly versions: readonly number[];
 }
 
@@ -125,18 +125,20 @@ const madeOf = (roles: readonly RoleWire[]): Made => {
 };
 
 /**
- * Takes what has come from `from` for a role that runs in another thread: the whole message, with its header. False if the role runs in this one.
+ * Forwards an encoded message, including its header, from node `from` to a role that runs in another thread. Returns false if the role runs
+ * in this thread.
  */
 export type HandOn = (from: string, group: string, role: string, message: Uint8Array) => boolean;
 
+/** Encodes messages into wire frames and decodes incoming frames. */
 export class FrameCodec {
   readonly #cluster: number;
   readonly #groups = new Map<number, { readonly name: string; readonly roles: readonly RoleWire[] }>();
   readonly #receivers = new Map<string, Receivers>();
 
   /**
-   * Groups with the same list of `roles` share what is made of it. Without `introductions`, it says nothing of itself, and takes everything.
-   * Throws `ConfigurationError` (`SAME_GROUP_NUMBER`).
+   * Groups with the same `roles` list share their lookup tables. Without `introductions`, the codec sends no cluster id and accepts every
+   * sender. Throws `ConfigurationError` (`SAME_GROUP_NUMBER`).
    */
   constructor(
     private readonly self: string,
@@ -163,9 +165,10 @@ export class FrameCodec {
   }
 
   /**
-   * Packs messages to one node into frames of at most `maxBytes`, and closes each at some 64 KiB. A message that exceeds `maxBytes` by
-   * itself is handed to `tooLarge`. `send` is given each frame, with the messages in it; `sendPieces`, if there is one, those that are large,
-   * each a message alone: its pieces are shared with others. Throws if a message has no codec: the protocol did not declare it.
+   * Packs messages for one node into frames of at most `maxBytes`, closing each frame at about 64 KiB. Calls `send` with each frame and the
+   * messages in it, and `tooLarge` with any message that exceeds `maxBytes` by itself. If `sendPieces` is given, each large message goes to
+   * it instead, in a frame of its own whose chunks are shared with other frames. Throws if a message has no codec, because the protocol did
+   * not declare it.
    */
   encode(
     to: string,
@@ -206,13 +209,13 @@ export class FrameCodec {
     if (parts.length > 0) send(this.#frame(to, opening, parts, size), parts);
   }
 
-  /** A frame that only introduces this node, to whoever calls himself `to`. */
+  /** Builds a frame that contains only this node's cluster id header, for the peer that claims the name `to`. */
   introduction(to: string): Uint8Array {
     const opening = this.introductions.to(to);
     return this.#frame(to, opening, [], headerSize(this.self, to) + sizeOfOpening(opening));
   }
 
-  /** A frame that another thread has written, and that says nothing of this node yet. */
+  /** Inserts this node's cluster id header into a frame that another thread encoded without one. */
   introduced(to: string, frame: Uint8Array): Uint8Array {
     const opening = this.introductions.to(to);
     if (opening === undefined) return frame;
@@ -222,7 +225,7 @@ export class FrameCodec {
     return whole;
   }
 
-  /** A frame of messages that `handOn` was given, for the thread of their roles. */
+  /** Builds a frame from messages that were passed to `handOn`, for the thread that runs their roles. */
   handedOn(from: string, messages: readonly Uint8Array[]): Uint8Array {
     const header = headerSize(from, this.self);
     const writer = new ByteWriter(messages.reduce((size, { length }) => size + length, header));
@@ -235,21 +238,23 @@ export class FrameCodec {
     return writer.bytes;
   }
 
-  /** Whether frames can carry the message. Some never leave their node. */
+  /** Returns true if the message can be sent in a frame. Some message kinds never leave their node. */
   carries({ to, message }: Envelope): boolean {
     const target = this.#receivers.get(to.group)?.targets.get(to.role);
     return target !== undefined && (target.kinds.has(message.kind) || target.later.has(message.kind));
   }
 
-  /** Delivers each message of a frame. Never throws: `refuse` is called for a frame or message that is not for this node; with
-   * `unaware`, the name of the sender, if he ought to hear of whom he has reached. */
+  /**
+   * Decodes a frame and delivers each of its messages. Never throws: calls `refuse` for a frame or message that this node cannot accept.
+   * `unaware` is then the sender's name, if the sender should be informed of which cluster it has reached.
+   */
   decode(
     frame: Uint8Array,
     deliver: (envelope: Envelope) => void,
     refuse: (why: FrameRefusal, detail: string, unaware?: string) => void,
   ): void {
     try {
-      // A plain Uint8Array: views of Node's Buffer cost several times as much, and every payload is a view.
+      // Use a plain Uint8Array: views of Node's Buffer cost several times as much, and every payload is a view.
       const reader = new ByteReader(new Uint8Array(frame.buffer, frame.byteOffset, frame.byteLength));
       if (reader.u8() !== MAGIC) return refuse('malformed', 'not a frame of this protocol');
       const version = reader.u8();
@@ -274,11 +279,11 @@ export class FrameCodec {
           const introduction = toId + fromId + kind === 0 ? this.introductions.in({ group: number, bytes }) : undefined;
           unwelcome = this.introductions.heard(from, introduction);
           if (introduction !== undefined) {
-            // Nobody answers a frame that says no more than that, or two strangers would never end.
+            // Do not answer a frame that holds only an introduction, or nodes of two clusters would answer each other forever.
             if (unwelcome !== undefined) refuse(unwelcome.why, unwelcome.detail, reader.remaining === 0 ? undefined : from);
             continue;
           }
-          // Who only asks where it may join says nothing of itself, and is answered.
+          // A node that only asks where it can join sends no introduction, and must still get an answer.
           if (unwelcome !== undefined && toRole?.kinds[kind]?.[1].forStrangers !== true) refuse(unwelcome.why, unwelcome.detail, from);
         }
         if (group === undefined) {
@@ -351,7 +356,7 @@ export class FrameCodec {
       throw new Error(`${to.role} takes no ${message.kind} from another node: its protocol has no codec for it there`);
     const { id, codec } = told;
     const group = isLater ? (receivers.later.get(codec.since ?? 1) as number) : receivers.id;
-    // Frames to other nodes stay within a group.
+    // Messages to other nodes stay within one group, so the sender's role is in the recipient's table.
     const { role = 0 } = receivers.targets.get(from.role) ?? {};
     return { group, role: target.role, from: role, id, codec, envelope, size: codec.size(message) };
   }

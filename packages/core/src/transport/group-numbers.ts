@@ -1,23 +1,23 @@
 import { hash32 } from '../encoding/hash32.js';
 import { ConfigurationError } from '../errors.js';
 
-/** A group, and the `MessageCodec.since` of its later kinds. */
+/** A group, and the `MessageCodec.since` values of the message kinds added after its protocol's release. */
 export interface Numbered {
   readonly name: string;
   readonly fingerprint: string;
   readonly versions: readonly number[];
 }
 
-/** The numbers of a group: its own, and by version those of its later kinds. */
+/** The wire numbers of a group: its main number, and one per version for the message kinds added after release. */
 export interface Numbers {
   readonly id: number;
   readonly later: ReadonlyMap<number, number>;
 }
 
 /**
- * The numbers by which frames name groups, the same on every node that has the same groups. Two groups of some ten thousand may well get the
- * same. Throws `ConfigurationError` (`SAME_GROUP_NUMBER`) then. But later kinds only get the next number that is free: the groups may have
- * data since before these kinds were added.
+ * Assigns the numbers that identify groups in frames. Nodes with the same groups compute the same numbers. Among some ten thousand groups a
+ * hash collision is plausible, and throws `ConfigurationError` (`SAME_GROUP_NUMBER`). On a collision, kinds added after release take the
+ * next free number instead, because the groups may hold data from before these kinds existed.
  */
 export const numbersOf = (groups: readonly Numbered[]): ReadonlyMap<string, Numbers> => {
   const taken = new Map<number, string>();

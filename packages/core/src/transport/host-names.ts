@@ -1,10 +1,9 @@
-/** ms after which an answer is late: the name server is silent or far away. */
+/** Time in ms after which a DNS lookup counts as slow: the name server is unresponsive or distant. */
 const LATE = 1_000;
 
 /**
- * For transports: looks up host names, so that one for which no name server answers does not delay the others. While a name is being looked
- * up, further requests for it share the answer. Node runs few look-ups at a time, and the others wait; so of the names whose answers were
- * late, one at a time is looked up again.
+ * For transports: a DNS resolver that keeps an unresponsive name from delaying the others. Concurrent requests for one name share a lookup.
+ * Node runs only a few lookups at a time and queues the rest, so names whose last lookup was slow are resolved one at a time.
  */
 export class HostNames {
   readonly #asking = new Map<string, Promise<readonly string[]>>();
@@ -12,12 +11,12 @@ export class HostNames {
   readonly #lookup: (host: string) => Promise<readonly string[]>;
   #turn: Promise<unknown> = Promise.resolve();
 
-  /** `lookup` asks the system, once. */
+  /** `lookup` makes a single query to the system resolver. */
   constructor(lookup: (host: string) => Promise<readonly string[]>) {
     this.#lookup = lookup;
   }
 
-  /** Rejects with the system's error, as `ENOTFOUND` or `EAI_AGAIN`. */
+  /** Resolves a host name. Rejects with the system's error, such as `ENOTFOUND` or `EAI_AGAIN`. */
   addresses(host: string): Promise<readonly string[]> {
     let asking = this.#asking.get(host);
     if (asking === undefined) {
@@ -45,7 +44,7 @@ export class HostNames {
   }
 }
 
-/** What the system's error means, as the end of a sentence that begins with the name. */
+/** Explains a DNS error, as the rest of a sentence that starts with the host name. */
 export const whyNoAddress = (error: unknown): string => {
   const { code } = error as { code?: string };
   switch (code) {

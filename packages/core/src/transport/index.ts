@@ -1,5 +1,6 @@
 /**
- * `@synod/core/transport`: what a transport is, and parts that those of Synod share. `docs/write-a-transport.md` shows how to write one.
+ * `@synod/core/transport`: the `Transport` interface, and helpers that Synod's transports share. `docs/write-a-transport.md` shows how to
+ * write a transport.
  */
 
 export { onNetwork } from '../wiring/client-names.js';

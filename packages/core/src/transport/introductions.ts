@@ -1,24 +1,30 @@
-/** Why the messages of a frame are not taken, but for those that are for strangers too (`MessageCodec.forStrangers`). */
+/** The reason for rejecting the messages of a frame. Messages marked `MessageCodec.forStrangers` are still accepted. */
 export interface Unwelcome {
   readonly why: 'cluster' | 'introduction';
   readonly detail: string;
 }
 
-/** The first message of a frame: the number of its group, and its body. All other numbers are 0. */
+/** The first message of a frame: its group number and its body. Its role and kind numbers are 0. */
 export interface Opening {
   readonly group: number;
   readonly bytes: Uint8Array;
 }
 
-/** Tells the nodes of this cluster from those of others that have the same name. */
+/** Cluster id handshake: distinguishes the nodes of this cluster from nodes of other clusters with the same name. */
 export interface Introductions {
-  /** What a frame to that node, or to `EVERY_NODE`, says first of this node's cluster. */
+  /** Returns the message that identifies this node's cluster at the start of a frame to `node`, which may be `EVERY_NODE`. */
   to(node: string): Opening | undefined;
-  /** What such a message says of the sender's cluster; undefined if it is another message. Throws `MalformedError`. */
+  /**
+   * Extracts the sender's introduction from the first message of a frame. Returns undefined if the message is not an introduction. Throws
+   * `MalformedError`.
+   */
   in(opening: Opening): Uint8Array | undefined;
-  /** A frame of that node says so; undefined if an older version sent it, which knows no introductions. */
+  /**
+   * Checks the introduction in a frame from node `from`, and returns the reason for rejecting the frame, if any. `introduction` is
+   * undefined if the sender runs an older version that sends none.
+   */
   heard(from: string, introduction: Uint8Array | undefined): Unwelcome | undefined;
 }
 
-/** Says nothing of itself, and takes everything. */
+/** Disables the handshake: sends no cluster id and accepts every sender. */
 export const NO_INTRODUCTIONS: Introductions = { to: () => undefined, in: () => undefined, heard: () => undefined };

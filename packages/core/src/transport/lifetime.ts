@@ -1,6 +1,6 @@
 import { StoppedError } from '../errors.js';
 
-/** For transports: opens once, closes once, and never opens again. A start that fails leaves nothing open. */
+/** For transports: a start/stop lifecycle that opens once, closes once and never reopens. A failed start leaves nothing open. */
 export class Lifetime {
   #running = false;
   #started: Promise<void> | undefined;
@@ -8,27 +8,27 @@ export class Lifetime {
 
   constructor(
     private readonly open: () => Promise<void>,
-    /** Is called once at most, when `open` is through, or has failed. */
+    /** Called at most once, after `open` has completed or failed. */
     private readonly close: () => Promise<void>,
   ) {}
 
-  /** It is open, and nobody has asked to stop it. */
+  /** True if the transport is open and `stop` has not been called. */
   get running(): boolean {
     return this.#running;
   }
 
-  /** Somebody has asked to stop it. */
+  /** True once `stop` has been called. */
   get stopped(): boolean {
     return this.#stopped !== undefined;
   }
 
-  /** As `Transport.start`. */
+  /** Implements `Transport.start`. */
   start(): Promise<void> {
     if (this.stopped) return Promise.reject(new StoppedError('STOPPED', 'this transport was stopped; start a new one'));
     return (this.#started ??= this.#begin());
   }
 
-  /** As `Transport.stop`. */
+  /** Implements `Transport.stop`. */
   stop(): Promise<void> {
     this.#running = false;
     return (this.#stopped ??= this.#started === undefined ? this.close() : this.#started.then(() => this.close()).catch(() => {}));

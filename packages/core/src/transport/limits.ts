@@ -1,12 +1,12 @@
-/** The limits of every transport, in bytes: of a frame, and of the frames that wait for one slow peer. */
+/** The limits that every transport has, in bytes: the max frame size, and the max size of the queue for one slow peer. */
 type Common = 'maxFrameBytes' | 'queueBytes';
 
-/** By option: the least, the most, and the unit for error messages. */
+/** The min value, max value and unit of each option. The unit appears in error messages. */
 export type LimitBounds<Name extends string> = Readonly<Record<Name | Common, readonly [least: number, most: number, unit: string]>>;
 
 /**
- * A transport's limits, with defaults for those that are not given. A queue must hold at least the largest frame. `refuse` throws the
- * message that it is given, as a `ConfigurationError` that names the transport.
+ * Validates a transport's limits and fills in the defaults. A queue must hold at least the largest frame. `refuse` must throw the given
+ * message as a `ConfigurationError` that names the transport.
  */
 export const checkLimits = <Name extends string>(
   given: Readonly<Partial<Record<Name | Common, number>>>,

@@ -4,11 +4,14 @@ import { ConfigurationError, StoppedError } from '../errors.js';
 import { badAddress, nobodyAnswers } from './address-errors.js';
 import type { Transport, TransportCapabilities, TransportStatus } from './transport.js';
 
-/** The most that waits for one node, in frames and in bytes. Beyond it frames are dropped. */
+/** Max size of a node's inbound queue, in frames and in bytes. Further frames are dropped. */
 const MAX_WAITING = 65_536;
 const MAX_BYTES_WAITING = 64 * 1024 * 1024;
 
-/** Joins the nodes of one process. Every node of a deployment is given the same one. A node's address is its name, as a rule. */
+/**
+ * An in-memory network that connects nodes within one process. All nodes of a deployment share one instance. A node's address is normally
+ * its name.
+ */
 export class MemoryNetwork {
   readonly #nodes = new Map<string, MemoryTransport>();
 
@@ -26,39 +29,41 @@ export class MemoryNetwork {
     return this.#nodes.get(at);
   }
 
-  /** Those on it now. */
+  /** The transports currently on the network. */
   get transports(): Iterable<MemoryTransport> {
     return this.#nodes.values();
   }
 
-  /** @deprecated `scheduler.schedule(work)` does the same. */
+  /** @deprecated Use `scheduler.schedule(work)`, which is equivalent. */
   soon(work: () => void, scheduler: SchedulerLike): void {
     scheduler.schedule(work);
   }
 }
 
-/** Frames within one process, usually delivered in a microtask. Only frames to a node that is absent or flooded are lost. */
+/**
+ * In-process transport, which usually delivers frames in a microtask. It loses frames only if the recipient is absent or its queue is full.
+ */
 export class MemoryTransport implements Transport {
   readonly #inbound$ = new Subject<Uint8Array>();
   readonly #status$ = new Subject<TransportStatus>();
   #waiting: { readonly frame: Uint8Array; readonly sender: MemoryTransport }[] = [];
-  /** Whose frame is being delivered. */
+  /** The sender of the frame that is being delivered. */
   #speaking: MemoryTransport | undefined;
   #bytesWaiting = 0;
   #state: 'new' | 'running' | 'stopped' = 'new';
   #hears = false;
-  /** What `reach` said. */
+  /** Addresses set by `reach`, by node. */
   readonly #told = new Map<string, string>();
-  /** Where others were heard from, if not under their names; undefined for those that were forgotten since. */
+  /** Addresses learned from incoming frames, for nodes whose address differs from their name. The value is undefined after `forget`. */
   readonly #heard = new Map<string, string | undefined>();
-  /** Dropped frames that are not reported yet, by node and reason. */
+  /** Counts of dropped frames that have not been reported yet, by node and reason. */
   #dropped = new Map<string, { readonly node: string; readonly reason: string; count: number }>();
 
   readonly inbound$: Observable<Uint8Array> = this.#inbound$;
   readonly status$: Observable<TransportStatus> = this.#status$;
   readonly capabilities: TransportCapabilities = { maxFrameBytes: MAX_BYTES_WAITING, clients: true };
 
-  /** `reachedAt`: a name that no other has on the network. */
+  /** `reachedAt` must be unique on the network. */
   constructor(
     readonly self: string,
     private readonly network: MemoryNetwork,
@@ -86,7 +91,7 @@ export class MemoryTransport implements Transport {
     return this.#state === 'running' && this.#speaking !== undefined && this.#speaking.receive(frame, this);
   }
 
-  /** Each node queues it at once, so all have one order. */
+  /** Enqueues the frame synchronously at every subscribed node, so all nodes receive broadcasts in the same order. */
   broadcast(frame: Uint8Array): boolean {
     if (this.#state !== 'running') return false;
     if (frame.length > this.capabilities.maxFrameBytes) return this.#drop(EVERY_NODE, 'frame too large');
@@ -130,7 +135,7 @@ export class MemoryTransport implements Transport {
     return this.network;
   }
 
-  /** A frame from another node of the network. False if too much waits already. */
+  /** Enqueues a frame from another node on the network. Returns false if the queue is full. */
   receive(frame: Uint8Array, sender: MemoryTransport): boolean {
     const { self: from, reachedAt: at } = sender;
     if (this.#unlessTold(from) !== at) this.#heard.set(from, at);
@@ -140,7 +145,7 @@ export class MemoryTransport implements Transport {
     return true;
   }
 
-  /** Where a node is that `reach` has not named, if that is known. */
+  /** Returns the fallback address of a node for which `reach` was not called, if one is known. */
   #unlessTold(node: string): string | undefined {
     return this.#heard.has(node) ? this.#heard.get(node) : node;
   }
@@ -157,7 +162,7 @@ export class MemoryTransport implements Transport {
     this.#speaking = undefined;
   }
 
-  /** Reports it later, so that `send` calls nobody back; and not at all if nobody listens. */
+  /** Counts a dropped frame, unless `status$` has no subscriber. The report is deferred, so that `send` never invokes a callback. */
   #drop(node: string, reason: string): false {
     if (!this.#status$.observed) return false;
     if (this.#dropped.size === 0) this.scheduler.schedule(() => this.#tell());

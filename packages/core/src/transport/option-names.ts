@@ -1,5 +1,6 @@
 /**
- * The options under the transport's own names: `other` is what other transports call `name`. `refuse` throws the message that it is given.
+ * Resolves an option alias: renames `other`, the name that other transports use, to this transport's `name`. `refuse` must throw the given
+ * message.
  */
 export const underOwnName = <Options extends object>(
   options: Options,

@@ -3,7 +3,7 @@ import type { Logger } from '../actor/logger.js';
 import { Tally } from './tally.js';
 import type { TransportStatus } from './transport.js';
 
-/** For transports: the streams that they offer, and a `Tally` of what does not get there. */
+/** For transports: provides the `inbound$` and `status$` streams, and a `Tally` that counts dropped frames. */
 export class Outlets {
   readonly #inbound = new Subject<Uint8Array>();
   readonly #status = new Subject<TransportStatus>();
@@ -11,13 +11,13 @@ export class Outlets {
   readonly status$: Observable<TransportStatus> = this.#status.asObservable();
   readonly tally = new Tally((status) => this.tell(status));
 
-  /** `transport`: as its logs call it. */
+  /** `transport` is the transport's name in log messages. */
   constructor(
     private readonly transport: string,
     private readonly logger: Logger,
   ) {}
 
-  /** A frame came in. What a subscriber throws is logged, and does not reach the connection. */
+  /** Emits an incoming frame. An error thrown by a subscriber is logged and does not reach the connection. */
   deliver(frame: Uint8Array): void {
     try {
       this.#inbound.next(frame);
@@ -30,7 +30,7 @@ export class Outlets {
     this.#status.next(status);
   }
 
-  /** Tells what was counted last, and ends both streams. */
+  /** Reports the remaining drop counts and completes both streams. */
   close(): void {
     this.tally.close();
     this.#inbound.complete();

@@ -2,7 +2,7 @@ import { ByteWriter, sameBytes, sizeOfAscii } from '../encoding/bytes.js';
 import { hash32 } from '../encoding/hash32.js';
 import { FIXED_HEADER, headerSize, writeHeader } from './frame.js';
 
-/** What one transport tells another, in parts. */
+/** A decoded control frame, sent by one transport to another. */
 export interface Signal {
   readonly sign: string;
   readonly from: string;
@@ -10,8 +10,9 @@ export interface Signal {
 }
 
 /**
- * What transports tell each other between the frames. A signal is a frame without a message: a node ignores it, even if its transport knows
- * no signals. It has a sign, a character that no name contains, before the sender's name, and may have a text after it, behind a space.
+ * Encodes and decodes control frames (signals), which transports exchange alongside regular frames. A signal is a frame without messages,
+ * so a node ignores it even if its transport does not support signals. The sender's name is prefixed with a sign, a character that no name
+ * contains, and may be followed by a space and a string.
  */
 export class Signals {
   readonly #self: string;
@@ -22,12 +23,12 @@ export class Signals {
     this.#cluster = hash32(cluster);
   }
 
-  /** `to`: a node, or nobody's name, '', for whoever gets it. `text`: up to 180 characters of ASCII. */
+  /** Encodes a signal. `to` is a node name, or '' for any recipient. `text` is up to 180 ASCII characters. */
   write(sign: string, to: string, text = ''): Uint8Array {
     return this.#frame(`${sign}${this.#self}${text && ` ${text}`}`, to);
   }
 
-  /** Undefined if the frame is not a signal for this node. Cheap enough to be called for every frame. */
+  /** Decodes a signal. Returns undefined if the frame is not a signal for this node. Cheap enough to call for every frame. */
   read(frame: Uint8Array): Signal | undefined {
     const begin = FIXED_HEADER + 1;
     const end = begin + (frame[FIXED_HEADER] ?? 0);

@@ -1,7 +1,7 @@
 import { asyncScheduler, type SchedulerLike, type Subscription } from 'rxjs';
 import type { TransportStatus } from './transport.js';
 
-/** ms between two reports. */
+/** Min interval in ms between two reports. */
 const PERIOD = 1_000;
 
 /** For transports: counts dropped frames, and reports them at most once a second per node and reason. */
@@ -18,7 +18,7 @@ export class Tally {
     this.#scheduler = scheduler;
   }
 
-  /** Frames for `node` that will not arrive. */
+  /** Counts frames for `node` that were dropped. */
   dropped(node: string, reason: string, count = 1): void {
     let reasons = this.#dropped.get(node);
     if (reasons === undefined) this.#dropped.set(node, (reasons = new Map()));
@@ -26,18 +26,18 @@ export class Tally {
     this.#wake();
   }
 
-  /** Something that is not a frame of ours came in. */
+  /** Counts incoming data that was not a valid frame. */
   refused(reason: string): void {
     this.#refused.set(reason, (this.#refused.get(reason) ?? 0) + 1);
     this.#wake();
   }
 
-  /** Nothing that was counted for `node` is reported any more. */
+  /** Discards the unreported counts for `node`. */
   forget(node: string): void {
     this.#dropped.delete(node);
   }
 
-  /** Reports what is not reported yet, for the last time. */
+  /** Reports the pending counts and stops further periodic reports. */
   close(): void {
     this.#flush();
     this.#closed = true;

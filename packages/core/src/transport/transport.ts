@@ -1,128 +1,141 @@
 import type { Observable, ObservableInput } from 'rxjs';
 
-/** News of a connection. Advisory: protocols do not depend on it. But a leader whose connections are lost is replaced sooner. */
+/** A connection status event. It is advisory: protocols do not depend on it, but a leader whose connections are lost is replaced sooner. */
 export type TransportStatus =
-  /** Frames can be received. */
+  /** The transport can receive frames. */
   | { readonly status: 'listening'; readonly at: string }
-  /** The broker that carries all frames cannot be reached: none are sent or received until the next `listening`. */
+  /** The broker that relays all frames is unreachable. No frames are sent or received until the next `listening`. */
   | { readonly status: 'unreachable'; readonly at: string; readonly reason: string }
-  /** The broker that carries all frames is there, but hardly takes any now. */
+  /** The broker that relays all frames is reachable, but is accepting very few frames. */
   | { readonly status: 'slow'; readonly at: string; readonly reason: string }
   | { readonly status: 'connected'; readonly node: string }
-  /** `reason`: a sentence that says why the node cannot be reached, if that is known. */
+  /** A peer is disconnected. `reason` is a sentence that explains why the peer is unreachable, if that is known. */
   | { readonly status: 'disconnected'; readonly node: string; readonly reason?: string }
-  /** Frames were dropped; `count` since the last such event. */
+  /** Frames for `node` were dropped. `count` is the number since the last such event. */
   | { readonly status: 'dropped'; readonly node: string; readonly count: number; readonly reason: string }
-  /** Something that is not a frame of ours came in and was dropped. */
+  /** Incoming data was not a valid frame and was dropped. */
   | { readonly status: 'refused'; readonly reason: string };
 
-/** A certificate that this node shows others, or by which it knows them. Times in ms since 1970. */
+/** A certificate that this node presents to peers or uses to verify them. Times are in ms since 1970. */
 export interface Certificate {
-  /** The option that has it, such as `tls.cert`. */
+  /** The option that holds the certificate, such as `tls.cert`. */
   readonly name: string;
   readonly from: number;
   readonly until: number;
-  /** Why one that was put in its place cannot be used, so that this one goes on: half a sentence. The next start would fail. */
+  /**
+   * A sentence fragment that explains why a replacement certificate is unusable, so that this one stays in use. The next start would fail.
+   */
   readonly notReplaced?: string;
 }
 
-/** The certificates that a part of a node uses now. */
+/** Returns the certificates that a component of a node currently uses. */
 export type Certificates = () => readonly Certificate[];
 
-/** What a transport can do. */
+/** The limits and optional features of a transport. */
 export interface TransportCapabilities {
-  /** The largest frame that `send` takes, in bytes. A transport never splits. */
+  /** Max size in bytes of a frame that `send` accepts. A transport never splits frames. */
   readonly maxFrameBytes: number;
   /**
-   * A node outside the topology may join without a port. Every node that it can reach can send to it, whether it asked that node or not.
-   * Default: false.
+   * True if a node outside the topology may connect without listening on a port. Every node that such a client can reach can also send to
+   * it, even if the client sent that node no request. Default: false.
    */
   readonly clients?: boolean;
-  /** `status$` tells when single nodes are `connected` and `disconnected`. Default: false. */
+  /** True if `status$` reports individual peers as `connected` and `disconnected`. Default: false. */
   readonly tellsPeers?: boolean;
 }
 
 /**
- * Carries frames between nodes. It may lose, duplicate, delay and reorder them; protocols assume no more.
+ * Carries frames between nodes. A transport may lose, duplicate, delay and reorder frames; protocols assume nothing more. Correctness
+ * requires that:
+ * - a frame arrives whole and unchanged, or not at all;
+ * - `send` never throws, blocks or calls back into `inbound$` synchronously; every queue is bounded, and frames that do not fit are dropped
+ *   and counted; a slow or absent peer never delays another;
+ * - a frame passed to `send` belongs to the transport, and a frame from `inbound$` to the subscriber: the other side does not reuse it.
  *
- * To ensure correctness:
- * - a frame arrives whole or not at all, and unchanged;
- * - `send` never throws, blocks or calls back into `inbound$` synchronously; every queue is bounded, and what does not fit is
- *   dropped and counted; a slow or absent peer never delays another;
- * - a frame handed to `send` belongs to the transport, a frame from `inbound$` to the subscriber: neither side reuses it.
- *
- * `transportSuite` of `@synod/core/testing` proves a transport.
+ * `transportSuite` in `@synod/core/testing` checks a transport against these rules.
  */
 export interface Transport {
-  /** Frames from other nodes, never from this one, unless it hears its own broadcasts. */
+  /** Frames from other nodes. Never includes this node's own frames, except its broadcasts if it subscribes to broadcasts. */
   readonly inbound$: Observable<Uint8Array>;
   readonly status$: Observable<TransportStatus>;
   readonly capabilities: TransportCapabilities;
-  /** The name by which others know this node, if that is not the one that its program gives it: `onNetwork` makes it, for clients. */
+  /** This node's name on the network, if that differs from its configured name. `onNetwork` generates such names for clients. */
   readonly self?: string;
   /**
-   * Completes once frames can be received. Peers may be absent. Fails with a `SynodError` after `stop`, and if a listed node of this name
-   * is up already; that one goes on undisturbed. A second call changes nothing.
+   * Starts the transport. Completes once frames can be received, even if peers are absent. Fails with a `SynodError` after `stop`, or if a
+   * listed node of the same name is already running, which must not be disturbed. A second call has no effect.
    */
   start(): ObservableInput<unknown>;
-  /** False if the frame was dropped at once: it is over the limit, or it is before `start` or after `stop`. True promises nothing. */
+  /**
+   * Sends a frame. Returns false if the frame was dropped immediately: it exceeds the limit, or the call came before `start` or after
+   * `stop`. True does not guarantee delivery.
+   */
   send(node: string, frame: Uint8Array): boolean;
   /**
-   * As `send`, of a large frame in pieces, which others may hold too: nobody must change them. Absent where a frame must be in one piece; then it
-   * is copied into one before.
+   * Like `send`, for a large frame given as chunks. The chunks may be shared, so they must not be modified. Absent if the transport needs
+   * contiguous frames; the chunks are then concatenated first.
    */
   sendPieces?(node: string, pieces: readonly Uint8Array[]): boolean;
-  /** Completes when nothing is left open; never waits for a peer. Nothing arrives afterwards. May be called at any time, and repeatedly. */
+  /**
+   * Stops the transport. Completes when all resources are closed, and never waits for a peer. No frame arrives afterwards. May be called at
+   * any time, and repeatedly.
+   */
   stop(): ObservableInput<unknown>;
   /**
-   * The address at which others reach this node: text of at most 1,024 bytes that only transports of this kind understand. Undefined while
-   * it is not known; after `start` it does not change.
+   * The address at which peers reach this node: a string of at most 1,024 bytes that only transports of this kind interpret. Undefined
+   * until it is known, and constant after `start`.
    *
-   * This member and the next three serve clusters whose members change. A transport has all four or none; without them its nodes are
-   * fixed when it is created.
+   * This member, `reach`, `forget` and `whoIs` support membership changes. A transport has all four or none. Without them, its set of nodes
+   * is fixed when it is created.
    */
   readonly reachedAt?: string | undefined;
   /**
-   * Told before `start`: where this node was reached in its last life. `start` looks there, too, whether a node of this name is up. Absent where
-   * `start` would notice that wherever it is.
+   * Called before `start` with this node's address in its previous incarnation, so that `start` also checks there for a running node of the
+   * same name. Absent if `start` detects such a duplicate at any address.
    */
   wasAt?(at: string): void;
   /**
-   * Sends frames for `node` to the address `at` from now on: the `reachedAt` of that node, or what `whoIs` was given. May be called at any
-   * time, also before `start`. Repeating a call changes nothing. Throws `SynodError` `BAD_ADDRESS`, naming the text, if it is no address.
+   * Sets the address of `node` to `at`: that node's `reachedAt`, or the address that was passed to `whoIs`. May be called at any time, even
+   * before `start`, and is idempotent. Throws `SynodError` `BAD_ADDRESS`, quoting the string, if the address is invalid.
    */
   reach?(node: string, at: string): void;
   /**
-   * Forgets the address of `node`: drops the frames that wait for it, closes its connections and reports no more status of it. `send` can
-   * reach it again after `reach`, or once something has arrived from it.
+   * Removes the address of `node`, drops its queued frames, closes its connections and stops reporting its status. `send` can reach the
+   * node again after `reach`, or once a frame has arrived from it.
    */
   forget?(node: string): void;
   /**
-   * Emits the name of the node at an address that an operator entered; `reach` accepts both. Works while the transport runs. Fails within
-   * seconds with `SynodError`: `NOBODY_ANSWERS`, with the reason, or `BAD_ADDRESS`.
+   * Emits the name of the node at an address that an operator entered; `reach` accepts that name and address. Works while the transport is
+   * running. Fails within seconds with `SynodError`: `NOBODY_ANSWERS`, with the reason, or `BAD_ADDRESS`.
    *
-   * So a new node can begin with one address. The node that it reaches can answer it without having been told where it is.
+   * This lets a new node start from a single seed address. The seed node can reply without having been given the new node's address.
    */
   whoIs?(at: string): ObservableInput<string>;
   /**
-   * Sends a frame to every node of the cluster that hears broadcasts, to this one too if it does. All should get the broadcasts of all nodes
-   * in one order, as through one subject of a broker; protocols are right whatever the order, and faster if it is mostly the same. Otherwise
-   * as `send`.
+   * Sends a frame to every node of the cluster that subscribes to broadcasts, including this one if it does. All nodes should receive all
+   * broadcasts in the same order, as through a single subject of a broker. Protocols are correct in any order, but faster if the order is
+   * mostly the same. In all other respects it behaves like `send`.
    *
-   * A transport has this member and the next, or neither: then protocols do without.
+   * A transport has both this member and `hearBroadcasts`, or neither, in which case protocols do not use broadcasts.
    */
   broadcast?(frame: Uint8Array): boolean;
-  /** From now on broadcasts come in, sooner or later. May be called at any time, also before `start`. Repeating a call changes nothing. */
+  /** Subscribes to broadcasts, which eventually start to arrive. May be called at any time, even before `start`, and is idempotent. */
   hearBroadcasts?(): void;
   /**
-   * Sends a frame back where the one came from that `inbound$` emits right now. So a stranger who has the name of a node is told that he is
-   * one, and not that node. False if the frame was dropped. Absent where frames come over ways that lead in one direction.
+   * Replies to the source of the frame that `inbound$` is currently emitting. This lets a rejection reach a node of another cluster, rather
+   * than the member that has the same name. Returns false if the frame was dropped. Absent if frames arrive over one-way links.
    */
   answer?(frame: Uint8Array): boolean;
-  /** Those that it uses now: the node warns before one runs out. Asked once a minute, also before `start`. Absent where there are none. */
+  /**
+   * Returns the certificates currently in use, so that the node can warn before one expires. Polled once a minute, even before `start`.
+   * Absent if the transport has none.
+   */
   readonly certificates?: Certificates;
-  /** What people call it: "TCP", or "TCP with TLS", since both ends must have that alike. By this operators are told of a node with another one. */
+  /**
+   * Human-readable transport type, such as "TCP" or "TCP with TLS"; it includes TLS because both ends must agree on that. Used to warn
+   * operators of a node that has a different transport.
+   */
   readonly kind?: string;
-  /** The library's own object, for what this port does not cover. */
+  /** Returns the underlying library's object, for features that this interface does not cover. */
   unwrap(): unknown;
 }
