@@ -1,4 +1,4 @@
-/** `@synod/core/tracing`: what nodes tell of themselves, in words, for tools that show it. */
+/** `@synod/core/tracing`: formats the trace events of nodes for tools that display them. */
 
 export type { TracedEvent } from '../actor/tracer.js';
 export { multiPaxosPhrases } from '../consensus/multi-paxos/messages/phrases.js';

@@ -1,27 +1,27 @@
 /** The fields of a message or an event. */
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** A message or an event in words: a text in which `{field}` stands for that field, or a function of all fields. */
+/** Formats a message or an event: a template in which `{field}` is replaced by that field's value, or a function of all fields. */
 export type Phrase = string | ((fields: Fields) => string);
 
-/** The words for a protocol's messages and events. One without a phrase is shown by its name and fields. */
+/** Human-readable templates for a protocol's messages and events. A message or event without a template is shown as its name and fields. */
 export interface Phrasebook {
-  /** By `kind`: "promise {ballot}". */
+  /** Templates for messages, by `kind`. For example: "promise {ballot}". */
   readonly messages?: Readonly<Record<string, Phrase>>;
-  /** By `event`, of what roles trace: "promises {ballot}". */
+  /** Templates for the events that roles trace, by `event`. For example: "promises {ballot}". */
   readonly events?: Readonly<Record<string, Phrase>>;
-  /** What happens all the time, or repeats something else: a story leaves it out. */
+  /** Periodic or redundant messages and events, which the `story` filter omits. */
   readonly routine?: { readonly messages?: readonly string[]; readonly events?: readonly string[] };
 }
 
-/** The words for `name` and its fields. */
+/** Formats the message or event `name` with its fields. */
 export const phrase = (phrases: Readonly<Record<string, Phrase>> | undefined, name: string, fields: Fields): string => {
   const known = phrases !== undefined && Object.hasOwn(phrases, name) ? phrases[name] : undefined;
   if (known === undefined) return [words(name), ...tellFields(fields)].join(' ');
   return typeof known === 'function' ? known(fields) : known.replace(/\{(\w+)\}/g, (_, field: string) => say(fields[field]));
 };
 
-/** One value in a few words. A ballot is told as `3.a`, given as text or as its parts, and a step of it as `3.a-1`. */
+/** Formats a value briefly. A ballot, whether given as a string or as an object, appears as `3.a`, and a step of that ballot as `3.a-1`. */
 export const say = (value: unknown): string => {
   if (isBallot(value)) return value.round === 0 ? '⊥' : `${value.round}.${value.node}${value.step || ''}`;
   if (value instanceof Uint8Array) return `${value.length} bytes`;
@@ -30,13 +30,13 @@ export const say = (value: unknown): string => {
   return short(String(value));
 };
 
-/** The slots that a message or an event is about: `slot 17`, or `slots 17-18`. */
+/** Formats the slot range of a message or an event: `slot 17`, or `slots 17-18`. */
 export const slots = ({ first, count, entries }: Fields): string => {
   const many = Array.isArray(entries) ? entries.length : Number(count);
   return many === 1 ? `slot ${first}` : `slots ${first}-${Number(first) + many - 1}`;
 };
 
-/** A list that is told by what is in it, such as the names of nodes. Of others, it is told how long they are. */
+/** Returns true if a list, such as one of node names, is short enough to print in full. Other lists are printed as their length. */
 const isShort = (values: readonly unknown[]): boolean =>
   values.length > 0 &&
   values.length <= 7 &&
@@ -49,7 +49,7 @@ const isBallot = (value: unknown): value is { readonly round: number; readonly n
   return step === undefined || typeof step === 'number';
 };
 
-/** The most important fields first: the ballot, the slots; then the short ones. */
+/** Formats fields in order of importance: the ballot, the slots, then all other short fields. */
 const tellFields = (fields: Fields): string[] => {
   const { kind: _kind, ballot, ...rest } = fields;
   const others: Record<string, unknown> = rest;
@@ -68,7 +68,7 @@ const tellFields = (fields: Fields): string[] => {
   return told;
 };
 
-/** `catchUp` as `catch up`. */
+/** Splits a camelCase name into words: `catchUp` becomes `catch up`. */
 const words = (name: string): string => name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
 const MAX_LETTERS = 60;

@@ -1,12 +1,13 @@
 import type { TracedEvent } from '../actor/tracer.js';
 import { digestBytes } from '../encoding/digest.js';
 
-/** The keys that every line begins with, if the event has them. The others follow in alphabetical order. */
+/** The keys that come first in every line, if the event has them. The remaining keys follow in alphabetical order. */
 const FIRST = ['at', 'node', 'event', 'group', 'role', 'kind', 'from', 'to', 'message'];
 
 /**
- * An event as one line of JSON, without the line break. Equal events give equal lines: the order of keys is fixed. Bytes are written as
- * `{"bytes": length, "digest": digest}`; a value that is not plain data, such as the callback of a local call, as the name of its class.
+ * Serializes an event as one line of JSON, without the line break. Key order is fixed, so equal events produce equal lines. Bytes are
+ * written as `{"bytes": length, "digest": digest}`. A value that is not plain data, such as the callback of a local call, is written as its
+ * class name.
  */
 export const traceLine = (event: TracedEvent): string => JSON.stringify(plain(event));
 

@@ -2,22 +2,22 @@ import { isMessageEvent, type TracedEvent } from '../actor/tracer.js';
 import type { Phrasebook } from './phrases.js';
 import { type Told, tellEvent } from './wording.js';
 
-/** What a `Transcript` takes. */
+/** Options of a `Transcript`. */
 export interface TranscriptOptions {
-  /** The protocol's own words. */
+  /** The protocol's templates for its messages and events. */
   readonly phrasebook?: Phrasebook;
-  /** Which events are shown; by default those of `story`. */
+  /** Selects the events to show. Default: the `story` filter. */
   readonly shows?: (event: TracedEvent) => boolean;
 }
 
 /**
- * The events that a reader of the paper wants to see: what nodes send to each other, what each then knows and does, and what happens to
- * them. Left out are messages within a node, writes to its disk, the arrival of messages, and what happens all the time.
+ * Creates the default event filter, aimed at a reader of the Paxos papers. It keeps messages between nodes, what each node learns and does,
+ * and events that happen to nodes. It omits messages within a node, disk writes, message deliveries and routine events.
  */
 export const story =
   ({ routine: { messages = [], events = [] } = {} }: Phrasebook = {}) =>
   (event: TracedEvent): boolean => {
-    // Of no group of the program: nodes tell each other all the time that they live.
+    // Skip internal groups, whose traffic consists of constant node heartbeats.
     if (event.group?.startsWith('@')) return false;
     if (!isMessageEvent(event)) return event.event !== 'disk' && !events.includes(event.event);
     const { to, message } = event as { readonly to?: { readonly node: string }; readonly message?: { readonly kind: string } };
@@ -26,25 +26,25 @@ export const story =
   };
 
 /**
- * Tells a trace as a story, a line at a time:
+ * Renders a trace as a human-readable transcript, line by line:
  *
  *       12.350  a → b, c    accept 3.a slots 17-18 (commit 16)
  *       12.712  b           acceptor votes at 3.a for slots 17-18
  *       13.020  b → a       ▣ accepted 3.a slots 17-18
  *       14.500  b           CRASH (power cut)
  *
- * The time is in ms. `▣`: it waited for a disk. `→`: sent; `←`: arrived; `✗`: lost, and the line says why. The same message to several
- * nodes, or several times, at one moment is one line.
+ * Times are in ms. `▣`: waited for the disk. `→`: sent. `←`: arrived. `✗`: lost, with the reason. Identical messages sent at the same
+ * moment, whether to several nodes or several times, share one line.
  */
 export class Transcript {
   readonly #phrasebook: Phrasebook;
   readonly #shows: (event: TracedEvent) => boolean;
   #last: Told | undefined;
-  /** The receivers of the last line. */
+  /** The recipients shown in the pending line. */
   #others: string[] = [];
   #times = 0;
 
-  /** `write` is given each line, without the line break. */
+  /** `write` is called with each line, without the line break. */
   constructor(
     private readonly write: (line: string) => void,
     { phrasebook = {}, shows = story(phrasebook) }: TranscriptOptions = {},
@@ -53,7 +53,7 @@ export class Transcript {
     this.#shows = shows;
   }
 
-  /** Adds an event. Its line may be written only when one that differs comes. */
+  /** Adds an event. Its line may be held back until a different event arrives, so that repeats can be merged. */
   readonly tell = (event: TracedEvent): void => {
     if (!this.#shows(event)) return;
     const told = tellEvent(event, this.#phrasebook);
@@ -72,7 +72,7 @@ export class Transcript {
     }
   };
 
-  /** Writes the line that waits. */
+  /** Flushes the pending line. */
   end(): void {
     const last = this.#last;
     if (last === undefined) return;
@@ -89,7 +89,7 @@ const WHO_COLUMN = 10;
 
 const isLike = (a: Told, b: Told): boolean => a.at === b.at && a.left === b.left && a.arrow === b.arrow && a.what === b.what;
 
-/** The transcript of these events. */
+/** Returns the transcript lines for the given events. */
 export const transcriptOf = (events: Iterable<TracedEvent>, options?: TranscriptOptions): readonly string[] => {
   const lines: string[] = [];
   const transcript = new Transcript((line) => lines.push(line), options);

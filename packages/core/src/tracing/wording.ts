@@ -1,7 +1,7 @@
 import type { TracedEvent } from '../actor/tracer.js';
 import { type Fields, type Phrasebook, phrase, say } from './phrases.js';
 
-/** A line of a transcript, before it is written: `left` and `right` are joined by an arrow, if there is a right. */
+/** A transcript line before layout. If `right` is not empty, an arrow joins `left` and `right`. */
 export interface Told {
   readonly at: number;
   readonly left: string;
@@ -15,7 +15,7 @@ interface Place {
   readonly role?: string;
 }
 
-/** An event in words. */
+/** Converts a trace event into a human-readable transcript line. */
 export const tellEvent = (event: TracedEvent, phrasebook: Phrasebook): Told => {
   const { at, node } = event;
   const { from, to } = event as { readonly from?: Place; readonly to?: Place };
@@ -46,7 +46,7 @@ export const tellEvent = (event: TracedEvent, phrasebook: Phrasebook): Told => {
 const tellRule = ({ at: _at, node: _node, group: _group, role: _role, event, ...fields }: TracedEvent, { events }: Phrasebook): string =>
   phrase(events, event, fields);
 
-/** An event of the world: what happens to a node, or to all. */
+/** Formats an event that belongs to no role: something that happens to one node or to the whole cluster. */
 const tellWorld = (event: TracedEvent): Told => {
   const { at, node } = event;
   const told = (what: string, right = '', arrow = ''): Told => ({ at, left: node, arrow, right, what });
@@ -70,7 +70,7 @@ const tellWorld = (event: TracedEvent): Told => {
     case 'narrow':
       return told(carried(event), `${event.to}`, event.frames === Number.POSITIVE_INFINITY ? '→' : '┤');
     case 'clock rate':
-      // In thousandths.
+      // The rate is in thousandths.
       return told(`CLOCK runs at ${Number(event.rate) / 10} % of its speed`);
     case 'step':
       return told(`STEP${event.number === undefined ? '' : ` ${event.number}`}: ${event.does}`);
@@ -89,7 +89,7 @@ const tellWorld = (event: TracedEvent): Told => {
   }
 };
 
-/** Which frames a link carries from now on: of all, or of those with some message. */
+/** Describes which frames a link delivers from this point on, out of all frames or of the frames that contain a given message. */
 const carried = ({ frames, beyond, kind, about: role }: Fields): string => {
   const which = `frames${kind === undefined ? '' : ` with "${kind}"`}${role === undefined ? '' : ` from or to a ${role}`}`;
   if (frames === Number.POSITIVE_INFINITY) return `ALL ${which} arrive`;
