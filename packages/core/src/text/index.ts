@@ -1,3 +1,3 @@
-/** Text that somebody else has written: in files, and in what a program says. Quick to load. (`@synod/core/text`) */
+/** `@synod/core/text`: decodes user-written files and sanitizes untrusted text for output. Quick to load. */
 export { oneLine } from './one-line.js';
 export { pemOfFile, textOfFile } from './text-file.js';
