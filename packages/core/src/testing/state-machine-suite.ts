@@ -8,12 +8,12 @@ import type { TestRunner } from './runner.js';
 import { checkCapabilities } from './state-machine-capabilities.js';
 import type { StateMachinePlace, StateMachineUnderTest } from './state-machine-under-test.js';
 
-/** When the log begins, ms since 1970, and how much later each slot is. */
+/** Log time of the first slot in ms since 1970, and the increment per slot. */
 const [BEGINS, STEP] = [1_800_000_000_000, 137];
-/** Commands of a slot: some share one. */
+/** Max number of commands per slot, so that some commands share a slot. */
 const TOGETHER = 3;
 
-/** Of the rule that draws what happens: how many, and from which. */
+/** Number of steps in the randomized test, and the kinds of step that it draws from. */
 const STEPS = 60;
 const KINDS = ['execute', 'execute', 'checkpoint', 'lost checkpoint', 'kill', 'power cut', 'install'] as const;
 
@@ -21,15 +21,15 @@ const atSlot = (index: number): At => ({ index, time: BEGINS + index * STEP });
 
 const copied = (pieces: Iterable<Uint8Array>): readonly Uint8Array[] => Array.from(pieces, (piece) => piece.slice());
 
-/** The machine of a node, and what its storage has of it. */
+/** A simulated node: a state machine and its last durable checkpoint. */
 class Node<Command, Result, Query, Answer> {
   #machine: StateMachine<Command, Result, Query, Answer>;
   unwrapped: StateMachine<Command, Result, Query, Answer> | undefined;
   next = 0;
   #saved: { readonly next: number; readonly pieces: readonly Uint8Array[] } | undefined;
-  /** By slot; none of those that it has taken over. */
+  /** Command results by slot. Slots that were covered by an installed snapshot have no entry. */
   readonly results: string[] = [];
-  /** By slot, after it. */
+  /** The state digest after each slot, by slot. */
   readonly digests: string[] = [];
 
   constructor(
@@ -48,7 +48,7 @@ class Node<Command, Result, Query, Answer> {
     return this.#machine;
   }
 
-  /** Executes so many slots. What it did before, it must do again with the same results. */
+  /** Executes the given number of slots. Checks that a replayed slot produces the same results and digest as before. */
   execute(slots: number): void {
     const { commands } = this.subject;
     for (const end = this.next + slots; this.next < end; this.next++) {
@@ -84,7 +84,7 @@ class Node<Command, Result, Query, Answer> {
     return JSON.stringify(this.subject.queries.map((query) => this.#machine.query(query)));
   }
 
-  /** `isLost`: a crash comes before the checkpoint is durable, though the machine was asked for it. */
+  /** Takes a checkpoint. With `isLost`, the machine produces the checkpoint, but a crash prevents it from becoming durable. */
   async checkpoint(isLost = false): Promise<void> {
     const { next } = this;
     const { onDisk } = this.#machine;
@@ -95,7 +95,7 @@ class Node<Command, Result, Query, Answer> {
     onDisk?.saved();
   }
 
-  /** The log brings again what came after the last checkpoint. `meanwhile` is called when half of that has come. */
+  /** Crashes the node, restores the last checkpoint and replays the log after it. Calls `meanwhile` halfway through the replay. */
   async crash(how: Crash = 'kill', meanwhile?: () => unknown): Promise<void> {
     const end = this.next;
     this.place.crash(how);
@@ -109,7 +109,7 @@ class Node<Command, Result, Query, Answer> {
     this.execute(end - this.next);
   }
 
-  /** Takes over the state of another node: in one go, or piece by piece if it can. */
+  /** Installs the snapshot of another node: chunk by chunk if the machine supports that, otherwise all at once. */
   install({ next, pieces }: { readonly next: number; readonly pieces: Iterable<Uint8Array> }): void {
     const state = this.#machine.restoring?.();
     if (state === undefined) this.#machine.restore(copied(pieces));
@@ -125,7 +125,8 @@ class Node<Command, Result, Query, Answer> {
 }
 
 /**
- * Registers, in a `describe` of its own, a test for every rule that a `StateMachine` must keep, also one that keeps its state on disk itself:
+ * Conformance suite for a `StateMachine`, including one that keeps its own state on disk. Registers a `describe` block with one test for
+ * each rule that the machine must follow:
  *
  *     stateMachineSuite({ describe, it }, { name: 'mine', create: () => new MyPlace(), commands, queries });
  */
@@ -179,7 +180,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
         if (slots % 4 === 0) await one.checkpoint(true);
         await one.crash(slots % 2 === 0 ? 'kill' : 'power cut', slots % 4 === 2 ? () => one.checkpoint() : undefined);
         if (slots % 5 === 0) await one.checkpoint(true);
-        // What came again may have to come once more.
+        // A second crash replays commands that were already replayed once.
         if (slots % 2 === 1) await one.crash();
         same(one, other, `after a crash at slot ${one.next}`);
       }

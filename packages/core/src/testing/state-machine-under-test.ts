@@ -1,25 +1,28 @@
 import type { Crash } from '../consensus/invariants/observer.js';
 import type { StateMachine } from '../replication/state-machine.js';
 
-/** Where the machine of one node keeps its state. */
+/** The location where one node's state machine keeps its state, such as a directory. */
 export interface StateMachinePlace<Command = never, Result = unknown, Query = never, Answer = unknown> {
-  /** A machine as a node makes it when it starts. One at a time. */
+  /** Creates a state machine, as a starting node would. Only one machine is open at a time. */
   open(): StateMachine<Command, Result, Query, Answer>;
-  /** The process of the machine dies. What it wrote to disk stays if it was killed; a power cut may take what is not durable. */
+  /** Simulates a crash of the machine's process. A kill preserves all writes to disk; a power cut may lose writes that are not durable. */
   crash(how: Crash): void;
-  /** Nothing is needed any more. */
+  /** Deletes the data at the end of a test. */
   remove(): void;
 }
 
-/** A state machine for `stateMachineSuite`. */
+/** Describes the state machine that `stateMachineSuite` tests. */
 export interface StateMachineUnderTest<Command, Result, Query, Answer> {
   readonly name: string;
-  /** A place with nothing in it. */
+  /** Creates an empty location for the state of one node. */
   create(): StateMachinePlace<Command, Result, Query, Answer>;
-  /** A wrapper that you put around the machine, such as one for metrics. The suite tests the machine through it, and checks that it hides no optional member. */
+  /**
+   * Applies your wrapper to the machine, such as one for metrics. The suite tests the machine through the wrapper, and checks that the
+   * wrapper hides no optional member.
+   */
   wrap?(machine: StateMachine<Command, Result, Query, Answer>): StateMachine<Command, Result, Query, Answer>;
-  /** Commands that do everything which the machine can, in an order that makes sense. About twenty; they are given to it again and again. */
+  /** About twenty commands that exercise every feature of the machine, in a meaningful order. The suite applies them repeatedly. */
   readonly commands: readonly Command[];
-  /** Queries whose answers tell of the whole state. */
+  /** Queries whose answers together cover the whole state. */
   readonly queries: readonly Query[];
 }

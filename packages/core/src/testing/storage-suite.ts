@@ -7,14 +7,15 @@ import { Cases } from './storage/trial.js';
 import type { StorageUnderTest } from './storage-under-test.js';
 
 /**
- * Registers, in a `describe` of its own, a test for every rule that a `Storage` must keep. Its author writes one file:
+ * Conformance suite for a `Storage`. Registers a `describe` block with one test for each rule that the storage must follow. The author of a
+ * storage writes one file:
  *
  *     import { storageSuite } from '@synod/core/testing';
  *     import { describe, it } from 'vitest';
  *
  *     storageSuite({ describe, it }, { name: 'mine', capabilities: { durable: true }, create: async () => new MyPlace() });
  *
- * Each time a storage is opened, its data are compared with what was written before, and with what of that was acknowledged.
+ * Each time the storage is opened, the recovered data is compared with all earlier writes and with the subset that was acknowledged.
  */
 export const storageSuite = (runner: TestRunner, subject: StorageUnderTest): void => {
   runner.describe(`the storage ${subject.name}`, () => {

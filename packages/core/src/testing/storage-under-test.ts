@@ -1,39 +1,40 @@
 import type { Storage, StorageCapabilities } from '../storage/storage.js';
 
-/** The place of one node's data: a directory, a disk, a database. */
+/** The location of one node's data: a directory, a disk or a database. */
 export interface StoragePlace {
   /**
-   * A storage on this place, not open, as a newly started process would make it. If the data do not outlive the object: the same object.
+   * Creates an unopened storage for this location, as a newly started process would. If the data does not outlive the storage object,
+   * always returns the same object.
    */
   storage(): Storage;
   /**
-   * Copies of the data as a crash at this moment may leave them, each as a place of its own, which the suite closes. Called often, also
-   * during operations. At least one copy of the files, as they are after the process was killed. Absent if the data do not outlive the
-   * object.
+   * Returns crash images: copies of the data as a crash at this moment could leave it. Each is a separate `StoragePlace`, which the suite
+   * closes. Must include at least one copy of the files as they would be after the process was killed. Called often, including during
+   * operations. Absent if the data does not outlive the storage object.
    */
   crashes?(): Promise<readonly StoragePlace[]>;
-  /** The size of the data in bytes. Absent if the data do not outlive the object. */
+  /** Returns the size of the data in bytes. Absent if the data does not outlive the storage object. */
   size?(): Promise<number>;
-  /** Makes every write fail from now on, also of storages that are open. */
+  /** Makes all further writes fail, including writes of storages that are already open. */
   fail?(): void | Promise<void>;
   /**
-   * Makes writes work again. Writes that failed may have left anything. If absent, the suite does not test what a storage does on such a
-   * disk.
+   * Makes writes succeed again. Failed writes may have left arbitrary data. If absent, the suite does not test the storage on a disk that
+   * recovers.
    */
   mend?(): void | Promise<void>;
-  /** Removes the data. The suite has closed every storage before. */
+  /** Deletes the data. The suite closes every storage first. */
   close(): Promise<void>;
 }
 
-/** The storage that the suite tests. */
+/** Describes the storage that `storageSuite` tests. */
 export interface StorageUnderTest {
   readonly name: string;
-  /** The `capabilities` of its storages. If they are `durable`, every place must have `crashes` and `size`. */
+  /** The `capabilities` of the storage. If it is `durable`, every `StoragePlace` must have `crashes` and `size`. */
   readonly capabilities: StorageCapabilities;
-  /** Whether every place has `fail`. */
+  /** True if every `StoragePlace` has `fail`. */
   readonly failing?: boolean;
-  /** The longest time that a case waits for anything, ms. The default of 20,000 is far more than a busy machine needs. */
+  /** Timeout in ms for any single wait in a test. The default of 20,000 is ample even on a busy machine. */
   readonly patience?: number;
-  /** Makes an empty place for the data of one node. */
+  /** Creates an empty location for the data of one node. */
   create(): Promise<StoragePlace>;
 }

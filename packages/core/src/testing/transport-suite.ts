@@ -11,15 +11,16 @@ import { Cases } from './transport/trial.js';
 import type { TransportUnderTest } from './transport-under-test.js';
 
 /**
- * Registers, in a `describe` of its own, a test for every rule that a `Transport` must keep. Its author writes one file:
+ * Conformance suite for a `Transport`. Registers a `describe` block with one test for each rule that the transport must follow. The author
+ * of a transport writes one file:
  *
  *     import { transportSuite } from '@synod/core/testing';
  *     import { describe, it } from 'vitest';
  *
  *     transportSuite({ describe, it }, { name: 'mine', capabilities: {}, create: async ({ nodes }) => new MyNetwork(nodes) });
  *
- * The network may lose, duplicate, delay and reorder frames, so a test repeats frames until they arrive. It must not change a frame, or
- * deliver one that nobody sent.
+ * The network may lose, duplicate, delay and reorder frames, so tests resend frames until they arrive. The network must not modify a frame
+ * or deliver one that was never sent.
  */
 export const transportSuite = (runner: TestRunner, subject: TransportUnderTest): void => {
   runner.describe(`the transport ${subject.name}`, () => {

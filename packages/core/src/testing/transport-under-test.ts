@@ -1,67 +1,67 @@
 import type { Transport, TransportCapabilities } from '../transport/transport.js';
 
-/** The nodes between which the transports of one test run. */
+/** The cluster that one transport test runs in. */
 export interface TransportSetting {
   /** The name of the deployment. */
   readonly cluster: string;
-  /** The nodes that the topology lists. */
+  /** The nodes listed in the topology. */
   readonly nodes: readonly string[];
-  /** Nodes outside the topology that may join, without a port. Empty unless `capabilities.clients` is true. */
+  /** Nodes outside the topology that may connect without listening on a port. Empty unless `capabilities.clients` is true. */
   readonly clients: readonly string[];
 }
 
-/** A server that carries all frames. The nodes do not depend on its life. */
+/** Fault injection for a message broker, a server that relays all frames. Nodes outlive a failure of the broker. */
 export interface Broker {
-  /** Makes it stand still with its connections open, like a stopped process. Resolves with a function that lets it go on. */
+  /** Stalls the broker with its connections open, like a suspended process. Resolves with a function that resumes the broker. */
   stall(): Promise<() => Promise<void>>;
-  /** Ends it without closing anything properly. Resolves with a function that starts it again in the same place. */
+  /** Kills the broker without a graceful shutdown. Resolves with a function that restarts it at the same address. */
   kill(): Promise<() => Promise<void>>;
 }
 
-/** The network of one test, which no other uses. */
+/** An isolated network for one test. */
 export interface TransportNetwork {
   /**
-   * A transport for one life of this node, not started, as a newly started process would make it. The suite may call this again for the
-   * same node, also while an earlier life runs. `cluster` is given for a node of another deployment that uses the addresses of this one
-   * by mistake.
+   * Creates an unstarted transport for one incarnation of the node, as a newly started process would. The suite may call this again for the
+   * same node, even while an earlier incarnation is running. `cluster` is set for a node of another deployment that uses this deployment's
+   * addresses by mistake.
    */
   transport(node: string, cluster?: string): Transport;
   /**
-   * A transport for one life of this node on a new machine, not started, and without the address of any other node. If addresses are not
-   * names, it has one that was never used before. Absent unless the subject `reaches`.
+   * Creates an unstarted transport for an incarnation of the node on a new machine, without the address of any other node. Unless addresses
+   * are node names, the transport gets an address that was never used before. Absent unless the subject sets `reaches`.
    */
   newcomer?(node: string): Transport;
   /**
-   * Puts a process that stands still in the place of a listed node that is not started: the others can connect to it, but it takes
-   * nothing. Resolves with a function that ends it; after that the node may be started.
+   * Puts a hung process at the address of a listed node that has not started: peers can connect to it, but it reads nothing. Resolves with
+   * a function that ends the process, after which the node may be started.
    */
   stall(node: string): Promise<() => Promise<void>>;
   /**
-   * Sends a started node what no transport of this kind sends (noise, halves of frames, frames over the limit), in every way that a
-   * stranger could. Resolves when it is sent. Absent if no stranger can reach a node.
+   * Sends invalid input (random bytes, truncated frames, oversized frames) to a started node, by every route open to an outside client.
+   * Resolves once the input is sent. Absent if no outside client can reach a node.
    */
   intrude?(node: string): Promise<void>;
-  /** Absent if frames go directly from node to node. */
+  /** The broker that relays all frames. Absent if frames go directly from node to node. */
   readonly broker?: Broker;
-  /** Releases everything that `create` has made. The suite has stopped every transport before. */
+  /** Releases all resources that `create` allocated. The suite stops every transport first. */
   close(): Promise<void>;
 }
 
-/** The transport that the suite tests. It must carry frames of at least 512 KiB, so that a deployment can run over it. */
+/** Describes the transport that `transportSuite` tests. It must carry frames of at least 512 KiB, so that a deployment can run over it. */
 export interface TransportUnderTest {
   readonly name: string;
-  /** The `capabilities` of its transports. Tests that do not apply are not registered. */
+  /** The `capabilities` of the transport. Tests that do not apply are not registered. */
   readonly capabilities: Pick<TransportCapabilities, 'clients' | 'tellsPeers'>;
-  /** Its transports have `reachedAt`, `reach`, `forget` and `whoIs`: its networks have `newcomer`. */
+  /** True if the transport has `reachedAt`, `reach`, `forget` and `whoIs`. The network must then have `newcomer`. */
   readonly reaches?: boolean;
-  /** Strangers can reach a node: its networks have `intrude`. */
+  /** True if outside clients can reach a node. The network must then have `intrude`. */
   readonly strangers?: boolean;
-  /** All frames go through a server: its networks have `broker`. */
+  /** True if all frames go through a server. The network must then have `broker`. */
   readonly broker?: boolean;
-  /** Its transports have `broadcast` and `hearBroadcasts`. */
+  /** True if the transport has `broadcast` and `hearBroadcasts`. */
   readonly broadcasts?: boolean;
-  /** The longest time that a test waits for anything, ms. The default of 20,000 is far more than a busy machine needs. */
+  /** Timeout in ms for any single wait in a test. The default of 20,000 is ample even on a busy machine. */
   readonly patience?: number;
-  /** Makes a network for one test. */
+  /** Creates a network for one test. */
   create(setting: TransportSetting): Promise<TransportNetwork>;
 }

@@ -1,22 +1,24 @@
 import { defer, firstValueFrom, lastValueFrom, merge, NEVER, type Observable, type ObservableInput, timer } from 'rxjs';
 import { check } from './check.js';
 
-/** ms that a case waits for anything, unless its subject says otherwise. */
+/** Default timeout in ms for any single wait in a conformance test. The subject can override it. */
 export const PATIENCE = 20_000;
 
-/** ms between the first two attempts of something that is repeated until it works. Each pause is twice the one before. */
+/** Initial retry delay in ms. The delay doubles after each attempt. */
 const FIRST_PAUSE = 10;
 const LONGEST_PAUSE = 1_000;
 
-/** Waits for what a case needs, on events, and never longer than `patience` ms. */
+/** Event-driven waits for conformance tests. Each wait times out after `patience` ms. */
 export class Waiting {
-  /** `news$` emits when something may have changed. */
+  /** `news$` emits whenever an awaited condition may have changed. */
   constructor(
     readonly patience: number,
     private readonly news$: Observable<unknown> = NEVER,
   ) {}
 
-  /** The result of a port's call, or its error. `what`: the rule that is broken if it does not end in time. */
+  /**
+   * Awaits a call to a port and returns its result, or rethrows its error. `what` names the rule that is violated if the call times out.
+   */
   async end<T>(what: string, call: () => ObservableInput<T>): Promise<T> {
     let late: ReturnType<typeof setTimeout> | undefined;
     const tooLate = new Promise<never>((_, reject) => {
@@ -29,7 +31,7 @@ export class Waiting {
     }
   }
 
-  /** The error of a port's call that must fail. */
+  /** Awaits a call to a port that must fail, and returns its error. */
   async failure(what: string, call: () => ObservableInput<unknown>): Promise<unknown> {
     const succeeded = {};
     const outcome = await this.end(what, call).then(
@@ -41,8 +43,8 @@ export class Waiting {
   }
 
   /**
-   * Waits until `done` returns true; it is called at all news. `again`, if given, is called at once and then at growing intervals: a
-   * network may lose frames, so they must be repeated. `found` describes the present state for the error.
+   * Waits until `done` returns true, checking it whenever `news$` emits. Calls `again`, if given, immediately and then with exponential
+   * backoff, because the network may lose frames. `found` describes the current state for the error message.
    */
   async until(what: string, done: () => boolean, again?: () => void, found: () => string = () => ''): Promise<void> {
     const over = performance.now() + this.patience;
@@ -60,5 +62,5 @@ export class Waiting {
   }
 }
 
-/** Lets the event loop have its turn. */
+/** Yields to the event loop once. */
 export const turn = (): Promise<unknown> => lastValueFrom(timer(0));

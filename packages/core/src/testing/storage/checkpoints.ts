@@ -9,6 +9,7 @@ const fill = async (life: Life, name: string): Promise<void> => {
   for (let i = 0; i < 5; i++) await life.append(record('g/acceptor', `${name} ${i}`), record('g/learner', `${name} ${i}`));
 };
 
+/** Registers the storage conformance tests for checkpoints. */
 export const checkpointCases = (cases: Cases): void => {
   cases.rule('replaces the records that a checkpoint covers, and no others', async (trial) => {
     let life = await trial.open();
@@ -54,7 +55,7 @@ export const checkpointCases = (cases: Cases): void => {
     await fill(life, 'before');
     const large = Array.from({ length: 64 }, (_, i) => noise(32_768, i));
     const written = Promise.all([life.checkpoint('g/acceptor', 10, ...large), life.checkpoint('g/learner', 8, ...large)]);
-    // Whoever waits for it hears of its failure.
+    // Prevents an unhandled rejection. The `await` below reports the failure.
     written.catch(() => {});
     for (let i = 0; i < 20; i++) await life.append(record('g/acceptor', `beside ${i}`), record('g/learner', `beside ${i}`));
     await written;
@@ -95,7 +96,7 @@ export const checkpointCases = (cases: Cases): void => {
   });
 };
 
-/** Of so many MiB that were written, and are needed no more. */
+/** Checks that the storage reclaims more than half of `written` MiB of obsolete data. */
 const givesBackHalf = async (trial: Trial, written: number, what: string): Promise<void> => {
   const { place } = trial;
   if (place.size === undefined) throw new Error('the subject is durable, and its place has no `size`');

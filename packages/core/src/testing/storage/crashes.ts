@@ -2,6 +2,7 @@ import { noise } from '../bytes.js';
 import { record } from './life.js';
 import type { Cases } from './trial.js';
 
+/** Registers the conformance tests for crash recovery of a durable storage. */
 export const crashCases = (cases: Cases): void => {
   if (!cases.subject.capabilities.durable) return;
 

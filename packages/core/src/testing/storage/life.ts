@@ -8,12 +8,12 @@ export const record = (role: string, content: string | Uint8Array): LogRecord =>
   bytes: typeof content === 'string' ? bytesOf(content) : content,
 });
 
-/** Hands a checkpoint over piece by piece. */
+/** Yields the chunks of a checkpoint one at a time. */
 function* oneByOne(pieces: readonly Uint8Array[]): Generator<Uint8Array> {
   yield* pieces;
 }
 
-/** An open storage, and the model that it is held to. */
+/** One incarnation of a storage, from open to close, together with the reference model that it is checked against. */
 export class Life {
   constructor(
     readonly storage: Storage,

@@ -2,35 +2,35 @@ import type { LogRecord, Recovered } from '../../storage/storage.js';
 import { same, shown } from '../bytes.js';
 import { check } from '../check.js';
 
-/** A checkpoint that was asked for. */
+/** A checkpoint that was requested from the storage. */
 interface Made {
   readonly covers: number;
   readonly pieces: readonly Uint8Array[];
   acknowledged: boolean;
 }
 
-/** What a storage has acknowledged at some moment. */
+/** The writes that a storage had acknowledged at a given moment. */
 export interface Acknowledged {
-  /** Records, from the first. */
+  /** Number of acknowledged records, counted from the start of the log. */
   readonly records: number;
-  /** Of every role the newest checkpoint, by its number. */
+  /** Index of the newest acknowledged checkpoint, by role. */
   readonly checkpoints: ReadonlyMap<string, number>;
   readonly generation: string | undefined;
 }
 
-/** Everything that was written to a storage, and what of that it acknowledged. So it knows which data may be found. */
+/** Reference model of a storage. Records every write and acknowledgement, so that it can check whether recovered data is valid. */
 export class Model {
   #appended: LogRecord[] = [];
   #acknowledged = 0;
   readonly #checkpoints = new Map<string, Made[]>();
   #generation: string | undefined;
 
-  /** The position after the last record that was acknowledged. */
+  /** The position after the last acknowledged record. */
   get position(): number {
     return this.#acknowledged;
   }
 
-  /** A batch is handed over. Returns what notes that it was acknowledged. */
+  /** Records that a batch was passed to the storage. Returns a function that marks the batch as acknowledged. */
   append(records: readonly LogRecord[]): () => void {
     this.#appended.push(...records);
     const end = this.#appended.length;
@@ -39,7 +39,7 @@ export class Model {
     };
   }
 
-  /** A checkpoint is handed over. Returns what notes that it was acknowledged. */
+  /** Records that a checkpoint was passed to the storage. Returns a function that marks the checkpoint as acknowledged. */
   checkpoint(role: string, covers: number, pieces: readonly Uint8Array[]): () => void {
     const made: Made = { covers, pieces, acknowledged: false };
     this.#checkpoints.set(role, [...this.#made(role), made]);
@@ -55,7 +55,9 @@ export class Model {
     return { records: this.#acknowledged, checkpoints: new Map(checkpoints), generation: this.#generation };
   }
 
-  /** Fails unless a storage that had acknowledged `least` may have these data. Returns a model with exactly these data. */
+  /**
+   * Throws unless the recovered data is valid for a storage that had acknowledged `least`. Returns a model with exactly the recovered data.
+   */
   check({ generation, position, roles }: Recovered, least = this.acknowledged): Model {
     const found = new Model();
     check(
@@ -83,7 +85,7 @@ export class Model {
     return this.#checkpoints.get(role) ?? [];
   }
 
-  /** Which checkpoint was found. `least`: the number of the oldest that may be. */
+  /** Identifies the recovered checkpoint. `least` is the index of the oldest acceptable one. */
   #used(role: string, pieces: readonly Uint8Array[] | undefined, least: number): Made | undefined {
     const made = this.#made(role);
     if (pieces === undefined) {

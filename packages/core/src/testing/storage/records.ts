@@ -5,6 +5,7 @@ import type { Cases } from './trial.js';
 
 const ROLES = ['g/acceptor', 'g/learner', 'h/acceptor'];
 
+/** Registers the storage conformance tests for appending and recovering records. */
 export const recordCases = (cases: Cases): void => {
   cases.rule('says of itself what its subject says', async (trial) => {
     const { durable } = trial.place.storage().capabilities;

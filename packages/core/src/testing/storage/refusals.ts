@@ -4,6 +4,7 @@ import { Life, record } from './life.js';
 import { Model } from './model.js';
 import { type Cases, IDENTITY } from './trial.js';
 
+/** Registers the conformance tests for operations that a storage must reject. */
 export const refusalCases = (cases: Cases): void => {
   cases.rule('acknowledges nothing before open and after close', async (trial) => {
     const unopened = new Life(trial.place.storage(), { generation: '', position: 0, roles: new Map() }, new Model(), trial.waiting);

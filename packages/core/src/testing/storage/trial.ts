@@ -5,15 +5,15 @@ import { PATIENCE, turn, Waiting } from '../waiting.js';
 import { Life, record } from './life.js';
 import { type Acknowledged, Model } from './model.js';
 
-/** The number of moments during one operation at which a crash is tested. */
+/** Max number of crash points tested during one operation. */
 const MAX_CRASHES = 40;
 
 export const IDENTITY = { cluster: 'conformance', node: 'a' };
 
-/** One case: a place for data, and the storages that live there one after another. */
+/** Fixture for one storage test: a data location, and the storages that are opened on it one after another. */
 export class Trial {
   readonly waiting: Waiting;
-  /** What is open. */
+  /** The storage that is currently open. */
   #storage: Storage | undefined;
   #lives = 0;
 
@@ -29,7 +29,10 @@ export class Trial {
     return { ...IDENTITY, newGeneration: `generation ${++this.#lives}` };
   }
 
-  /** A new life, after the last was closed: it finds what the model says. `least` may be found at least. */
+  /**
+   * Opens a new incarnation after the previous one was closed, and checks the recovered data against the model. `least` is the minimum that
+   * must be recovered.
+   */
   async open(least?: Acknowledged): Promise<Life> {
     const storage = this.place.storage();
     const recovered = await this.waiting.end('open completes', () => storage.open(this.identity()));
@@ -49,7 +52,10 @@ export class Trial {
     return this.open();
   }
 
-  /** Tests crashes at many moments during `work`: each must leave everything that was acknowledged by then, on a storage that can go on. */
+  /**
+   * Tests crashes at many points during `work`. Each crash must preserve all writes acknowledged up to that point, and leave a usable
+   * storage.
+   */
   async crashingIn(work: () => Promise<unknown>): Promise<void> {
     const { place } = this;
     const crashed: { readonly image: StoragePlace; readonly model: Model; readonly least: Acknowledged }[] = [];
@@ -62,10 +68,10 @@ export class Trial {
     let running = true;
     const done = work().finally(() => {
       running = false;
-      // At once: what is acknowledged must be there by now.
+      // Take the crash image immediately: acknowledged writes must already be durable.
       return crash();
     });
-    // It is waited for below; until then nobody hears of its failure.
+    // Prevents an unhandled rejection. The `await` below reports the failure.
     done.catch(() => {});
     for (let i = 0; i < MAX_CRASHES && running; i++) {
       await crash();
@@ -89,7 +95,7 @@ export class Trial {
   }
 }
 
-/** Opens the data that a crash left, appends to them, and opens them once more: nothing that was found may be missing. */
+/** Opens a crash image, appends to it and reopens it. Checks that none of the recovered data is lost. */
 const goOn = async (trial: Trial, least: Acknowledged): Promise<void> => {
   try {
     const life = await trial.open(least);
@@ -100,14 +106,14 @@ const goOn = async (trial: Trial, least: Acknowledged): Promise<void> => {
   }
 };
 
-/** Registers cases of a storage. */
+/** Registers storage conformance tests with the test runner. */
 export class Cases {
   constructor(
     private readonly runner: TestRunner,
     readonly subject: StorageUnderTest,
   ) {}
 
-  /** A case on a place of its own. */
+  /** Registers a test that runs on its own data location. */
   rule(name: string, body: (trial: Trial) => Promise<void>): void {
     const patience = this.subject.patience ?? PATIENCE;
     this.runner.it(
@@ -123,7 +129,7 @@ export class Cases {
         });
         if (failure !== undefined) throw failure;
       },
-      // A case waits for several things, one after another; the first that is late ends it.
+      // The test timeout allows for several waits in sequence. The first wait that times out fails the test.
       10 * patience,
     );
   }

@@ -4,7 +4,7 @@ import { brokerOf } from './broker.js';
 import type { Probe } from './probe.js';
 import type { Cases, Trial } from './trial.js';
 
-/** Rounds in which all nodes send at the same moment; in how many of them all must hear one order. */
+/** Number of rounds in which all nodes broadcast at the same moment, and the min number in which all must receive the same order. */
 const ROUNDS = 20;
 const LEAST_ALIKE = 10;
 
@@ -14,7 +14,7 @@ const broadcast = ({ node, transport }: Probe, text: string): boolean => {
   return taken;
 };
 
-/** What `from` says to all comes to each of these, sooner or later. */
+/** Checks that a broadcast by `from` eventually reaches every probe in `to`. */
 const tellAll = async (trial: Trial, from: Probe, to: readonly Probe[], rule: string): Promise<void> => {
   const text = trial.text(from, 'all');
   await trial.waiting.until(
@@ -31,6 +31,7 @@ const hearing = async (trial: Trial, ...nodes: readonly string[]): Promise<Probe
   return probes;
 };
 
+/** Registers the transport conformance tests for broadcasts. */
 export const broadcastCases = (cases: Cases): void => {
   if (cases.subject.broadcasts !== true) return;
 

@@ -8,7 +8,7 @@ export const brokerOf = ({ network }: Trial): Broker => {
   return network.broker;
 };
 
-/** Goes on sending meanwhile, as a node does. */
+/** Waits until the transport reports `unreachable`. Keeps sending in the meantime, as a real node would. */
 const awaitUnreachable = (trial: Trial, node: Probe, to: string, what: string): Promise<void> =>
   trial.waiting.until(
     `${what} is told as \`unreachable\` on status$`,
@@ -16,6 +16,7 @@ const awaitUnreachable = (trial: Trial, node: Probe, to: string, what: string): 
     () => node.transport.send(to, bytesOf('is anybody there?')),
   );
 
+/** Registers the transport conformance tests for broker failures. */
 export const brokerCases = (cases: Cases): void => {
   if (cases.subject.broker !== true) return;
   const nodes = ['a', 'b'];
@@ -42,7 +43,7 @@ export const brokerCases = (cases: Cases): void => {
     const restart = await brokerOf(trial).kill();
     const a = trial.life('a');
     const started = trial.start(a);
-    // It is waited for below; until then nobody hears of its failure.
+    // Prevents an unhandled rejection. The `await` below reports the failure.
     started.catch(() => {});
     await Promise.race([awaitUnreachable(trial, a, 'b', 'a broker that is absent at the start'), started]);
     await restart();

@@ -3,7 +3,7 @@ import { check } from '../check.js';
 import type { Probe } from './probe.js';
 import type { Cases, Trial } from './trial.js';
 
-/** A client asks, and is answered over what it opened. */
+/** Checks that a client's request reaches the node, and that the reply returns over the connection that the client opened. */
 const ask = async (trial: Trial, client: Probe, node: Probe, rule: string): Promise<void> => {
   const question = trial.text(client, node.node);
   const answer = trial.text(node, client.node);
@@ -19,6 +19,7 @@ const ask = async (trial: Trial, client: Probe, node: Probe, rule: string): Prom
   );
 };
 
+/** Registers the transport conformance tests for clients, which are nodes outside the topology. */
 export const clientCases = (cases: Cases): void => {
   if (!cases.subject.capabilities.clients) return;
   const nodes = ['a', 'b'];

@@ -5,7 +5,7 @@ import { turn } from '../waiting.js';
 import type { Probe } from './probe.js';
 import type { Cases, Trial } from './trial.js';
 
-/** Sends frames again and again until all have arrived, and fails if anything else does. Frames handed to `send` are copies. */
+/** Resends copies of the frames until all have arrived. Fails if any other frame arrives. */
 const carry = async (trial: Trial, from: Probe, to: Probe, frames: readonly Uint8Array[], rule: string): Promise<void> => {
   const heard = (frame: Uint8Array) => to.heard.some((one) => same(one, frame));
   for (const frame of frames)
@@ -25,7 +25,10 @@ const carry = async (trial: Trial, from: Probe, to: Probe, frames: readonly Uint
 let ignoring = 0;
 let usual: typeof config.onUnhandledError;
 
-/** RxJS would end the process a moment after a subscriber threw, and the suite with it. Several cases may run at a time. */
+/**
+ * Suppresses RxJS's unhandled errors, which would end the process and the suite shortly after a subscriber throws. Reference-counted,
+ * because tests may run concurrently. Returns a function that ends the suppression.
+ */
 const unhandledErrorsIgnored = (): (() => void) => {
   if (ignoring++ === 0) {
     usual = config.onUnhandledError;
@@ -36,6 +39,7 @@ const unhandledErrorsIgnored = (): (() => void) => {
   };
 };
 
+/** Registers the transport conformance tests for frame delivery and integrity. */
 export const deliveryCases = (cases: Cases): void => {
   const nodes = ['a', 'b'];
 
@@ -93,7 +97,7 @@ export const deliveryCases = (cases: Cases): void => {
       await trial.waiting.until(
         `of a larger buffer only the frame is sent: ${shown(part)} arrive`,
         () => b.heard.some((one) => same(one, part)),
-        // The whole buffer is the transport's to keep: a new one every time.
+        // The transport takes ownership of the whole buffer, so each attempt needs a new one.
         () => a.transport.send('b', whole.slice().subarray(part.byteOffset, part.byteOffset + part.length)),
       );
   });

@@ -13,7 +13,7 @@ import type { Cases, Trial } from './trial.js';
 const counters = () =>
   group(
     'counters',
-    // Messages that any transport can carry.
+    // Small limits keep the messages within the frame size of any transport.
     multiPaxos({ commandBytes: 1_024, batchBytes: 4_096, resultBytes: 1_024 }),
     state({
       initial: { total: 0 },
@@ -25,7 +25,7 @@ const counters = () =>
     }),
   );
 
-/** The nodes of a deployment over the network of a trial. */
+/** Real nodes that run over the network of one test. */
 class Deployment {
   readonly counters = counters();
   readonly #running = new Set<RunningNode>();
@@ -65,6 +65,7 @@ class Deployment {
   }
 }
 
+/** Registers the end-to-end conformance tests, which run a Multi-Paxos cluster over the transport. */
 export const deploymentCases = (cases: Cases): void => {
   const cluster = 'conformance';
   const clients = cases.subject.capabilities.clients ? ['shop'] : [];
@@ -88,7 +89,7 @@ export const deploymentCases = (cases: Cases): void => {
       };
       await addAt(a, b, c);
       await deployment.stop(c);
-      // At once: at first boot no node leads before every acceptor has it on record, this one too.
+      // Restart c right away: at bootstrap, no node leads until every acceptor, including c, has it on record.
       const again = await deployment.start('c', storages[2]);
       await addAt(again, a, b);
       if (clients.length > 0) await addAt(await deployment.start('shop'));

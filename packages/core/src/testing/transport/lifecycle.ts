@@ -15,7 +15,7 @@ const mustBeFalse = (probe: Probe, to: string, when: string): void => {
   check(!taken, `send ${when} returned true`);
 };
 
-/** Sends both ways, and goes on until told to stop. */
+/** Generates traffic for each pair of probes. Returns a function that stops the traffic. */
 const load = (...pairs: [from: Probe, to: Probe][]): (() => Promise<void>) => {
   let running = true;
   const done = (async () => {
@@ -24,7 +24,7 @@ const load = (...pairs: [from: Probe, to: Probe][]): (() => Promise<void>) => {
       await turn();
     }
   })();
-  // It is waited for at the end; until then nobody hears of its failure.
+  // Prevents an unhandled rejection. The returned function awaits `done` and reports the failure.
   done.catch(() => {});
   return async () => {
     running = false;
@@ -38,6 +38,7 @@ const settled = (trial: Trial, what: string, call: () => ReturnType<Probe['trans
     (error: unknown) => error,
   );
 
+/** Registers the transport conformance tests for `start` and `stop`. */
 export const lifecycleCases = (cases: Cases): void => {
   const nodes = ['a', 'b'];
 

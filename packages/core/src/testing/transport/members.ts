@@ -10,7 +10,7 @@ import type { Cases, Trial } from './trial.js';
 
 const CLUSTER = 'conformance';
 
-/** A frame as nodes make them: with who sent it. */
+/** Builds a frame with a real header, which identifies the sender. */
 const frameOf = (from: Probe, to: Probe, text: string): Uint8Array => {
   const said = bytesOf(text);
   const writer = new ByteWriter(headerSize(from.node, to.node) + said.length, true);
@@ -30,7 +30,7 @@ const mustHave = <Name extends 'reachedAt' | 'reach' | 'forget' | 'whoIs'>(
 
 const at = (probe: Probe): string => mustHave(probe, 'reachedAt');
 
-/** Tells the first where the others are. */
+/** Gives `probe` the addresses of `others`. */
 const tell = (probe: Probe, ...others: readonly Probe[]): void => {
   for (const other of others) mustHave(probe, 'reach')(other.node, at(other));
 };
@@ -39,7 +39,7 @@ const introduce = (...probes: readonly Probe[]): void => {
   for (const probe of probes) tell(probe, ...probes.filter((other) => other !== probe));
 };
 
-/** `stranger` asks, and is answered by a node that was not told where it is. */
+/** Checks that `node` can reply to `stranger` without having been given its address. */
 const ask = async (trial: Trial, stranger: Probe, node: Probe, rule: string): Promise<void> => {
   const question = frameOf(stranger, node, trial.text(stranger, node.node));
   const answer = frameOf(node, stranger, trial.text(node, stranger.node));
@@ -59,6 +59,7 @@ const ask = async (trial: Trial, stranger: Probe, node: Probe, rule: string): Pr
 const mustBe = (code: string, error: unknown, what: string): void =>
   check(error instanceof SynodError && error.code === code, () => `${what} fails with SynodError ${code}: it was ${error}`);
 
+/** Registers the transport conformance tests for dynamic membership: `reachedAt`, `reach`, `forget` and `whoIs`. */
 export const memberCases = (cases: Cases): void => {
   if (!cases.subject.reaches) return;
   const nodes = ['a', 'b'];
@@ -153,7 +154,7 @@ export const memberCases = (cases: Cases): void => {
 
   cases.rule('sends nothing to a node that it forgot, and tells nothing of it', { ...setting, nodes: ['a', 'c'] }, async (trial) => {
     const [a, c] = (await trial.ups('a', 'c')) as [Probe, Probe];
-    // It is told of nobody, so nobody hears it.
+    // Node b is given no addresses, so no other node receives anything from it.
     const b = trial.newcomer('b');
     await trial.start(b);
     tell(a, b);

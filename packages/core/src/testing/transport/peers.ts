@@ -2,6 +2,7 @@ import { check } from '../check.js';
 import type { Probe } from './probe.js';
 import type { Cases } from './trial.js';
 
+/** Registers the transport conformance tests for peers that are absent, restart, stall or send invalid input. */
 export const peerCases = (cases: Cases): void => {
   const nodes = ['a', 'b'];
 
@@ -48,7 +49,7 @@ export const peerCases = (cases: Cases): void => {
     };
     for (let i = 1; !refused && !a.hasDropped('c') && taken < bound; i++) {
       send();
-      // Others are served between.
+      // Check periodically that other peers are still served.
       if (i % 256 === 0) await trial.meet(a, b, 'a peer that takes nothing delays no other');
     }
     await trial.waiting.until(

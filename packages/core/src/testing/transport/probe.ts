@@ -1,11 +1,11 @@
 import type { Transport, TransportStatus } from '../../transport/transport.js';
 import { bytesOf, same } from '../bytes.js';
 
-/** One life of a node's transport. What it hears is kept from the start, copied as it comes in. */
+/** Records the frames and status events of one incarnation of a node's transport, from the start. Frames are copied on arrival. */
 export class Probe {
   readonly heard: Uint8Array[] = [];
   readonly told: TransportStatus[] = [];
-  /** The suite has called `stop`. */
+  /** True once the suite has called `stop`. */
   stopping = false;
 
   constructor(
@@ -28,12 +28,12 @@ export class Probe {
     return this.heard.some((frame) => same(frame, wanted));
   }
 
-  /** Whether a status event told that frames for `node` were dropped. */
+  /** Returns true if a status event reported dropped frames for `node`. */
   hasDropped(node: string): boolean {
     return this.told.some((event) => event.status === 'dropped' && event.node === node && event.count > 0);
   }
 
-  /** How often it was told that `node` came or went. */
+  /** Returns how many times `node` was reported with this status. */
   count(status: 'connected' | 'disconnected', node: string): number {
     return this.told.filter((event) => event.status === status && event.node === node).length;
   }

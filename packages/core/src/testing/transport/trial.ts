@@ -6,7 +6,7 @@ import type { TransportNetwork, TransportSetting, TransportUnderTest } from '../
 import { PATIENCE, Waiting } from '../waiting.js';
 import { Probe } from './probe.js';
 
-/** One case: a network of its own, and the transports that joined it, which are all stopped at its end. */
+/** Fixture for one transport test: an isolated network and its transports, which are all stopped when the test ends. */
 export class Trial {
   readonly waiting: Waiting;
   readonly #news$: Subject<void>;
@@ -21,12 +21,12 @@ export class Trial {
     this.waiting = new Waiting(patience, this.#news$);
   }
 
-  /** A new life of a node, not started. */
+  /** Creates a new incarnation of a node, without starting it. */
   life(node: string): Probe {
     return this.#probe(node, this.network.transport(node));
   }
 
-  /** A life of a node on a new machine, not started. */
+  /** Creates an incarnation of a node on a new machine, without starting it. */
   newcomer(node: string): Probe {
     if (this.network.newcomer === undefined) throw new Error('the subject says `reaches`, and its network has no `newcomer`');
     return this.#probe(node, this.network.newcomer(node));
@@ -38,7 +38,7 @@ export class Trial {
     );
   }
 
-  /** A new life of a node, started. */
+  /** Creates and starts a new incarnation of a node. */
   async up(node: string): Promise<Probe> {
     const probe = this.life(node);
     await this.start(probe);
@@ -56,12 +56,12 @@ export class Trial {
     return this.waiting.end(`stop of ${probe.node} completes, and never waits for a peer`, () => probe.transport.stop());
   }
 
-  /** A text that nobody sent before. */
+  /** Returns a payload string that is unique within this test. */
   text(from: Probe, to: string): string {
     return `${from.node} to ${to}, no. ${this.#sent++}`;
   }
 
-  /** What `from` sends arrives at `to`, sooner or later. */
+  /** Checks that a frame sent by `from` eventually arrives at `to`. */
   async reach(from: Probe, to: Probe, rule: string): Promise<void> {
     const text = this.text(from, to.node);
     await this.waiting.until(
@@ -72,7 +72,7 @@ export class Trial {
     );
   }
 
-  /** Each hears the other. */
+  /** Checks that frames arrive in both directions between `a` and `b`. */
   async meet(a: Probe, b: Probe, rule: string): Promise<void> {
     await this.reach(a, b, rule);
     await this.reach(b, a, rule);
@@ -92,7 +92,7 @@ export class Trial {
 
 const lastWords = (frame: Uint8Array): string => textOf(frame.subarray(0, 40));
 
-/** Registers cases of a transport. */
+/** Registers transport conformance tests with the test runner. */
 export class Cases {
   constructor(
     private readonly runner: TestRunner,
@@ -103,7 +103,7 @@ export class Cases {
     return this.subject.patience ?? PATIENCE;
   }
 
-  /** A case on a network of its own. */
+  /** Registers a test that runs on its own network. */
   rule(name: string, setting: Partial<TransportSetting>, body: (trial: Trial) => Promise<void>): void {
     const { nodes = ['a', 'b', 'c'], clients = [], cluster = 'conformance' } = setting;
     this.runner.it(
@@ -119,7 +119,7 @@ export class Cases {
         });
         if (failure !== undefined) throw failure;
       },
-      // A case waits for several things, one after another; the first that is late ends it.
+      // The test timeout allows for several waits in sequence. The first wait that times out fails the test.
       10 * this.patience,
     );
   }
