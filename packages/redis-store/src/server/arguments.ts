@@ -1,11 +1,11 @@
 import { Status } from '../store/reply.js';
 import { type DoorReply, MapReply, SetReply } from './resp.js';
 
-/** What may stand behind a command's name, as COMMAND DOCS has it. */
+/** An argument of a command, as COMMAND DOCS describes it. */
 interface Argument {
   readonly name: string;
   readonly type: 'key' | 'string' | 'integer' | 'double' | 'pattern' | 'pure-token' | 'oneof' | 'block';
-  /** A word before it that stands for itself. */
+  /** A literal keyword that precedes the argument. */
   readonly token?: string;
   readonly optional?: boolean;
   readonly multiple?: boolean;
@@ -26,7 +26,7 @@ const isToken = (word: string): boolean => /^[A-Z=~][A-Z0-9-]*$/.test(word);
 
 const tokenNamed = (token: string): Argument => ({ name: token.toLowerCase(), type: 'pure-token', token });
 
-/** Reads a line of `SYNTAX`. */
+/** A parser for one line of `SYNTAX`. */
 class Parser {
   readonly #words: readonly string[];
   #at = 0;
@@ -35,7 +35,7 @@ class Parser {
     this.#words = syntax.match(/[[\]()|…]|[^\s[\]()|…]+/g) ?? [];
   }
 
-  /** Up to the end, or a sign that ends it. */
+  /** Parses arguments up to the end of the line, a closing bracket or `|`. */
   sequence(): readonly Argument[] {
     const all: Argument[] = [];
     for (let word = this.#words[this.#at]; word !== undefined && !/^[\])|]$/.test(word); word = this.#words[this.#at])
@@ -58,7 +58,7 @@ class Parser {
     return { ...found, multiple: true };
   }
 
-  /** Behind the sign that opens it. */
+  /** Parses alternatives separated by `|`, starting after the opening bracket. */
   #choice(): Argument {
     const ways = [this.sequence()];
     while (this.#words[this.#at++] === '|') ways.push(this.sequence());
@@ -79,4 +79,5 @@ const told = ({ name, type, token, optional, multiple, parts }: Argument): DoorR
   ]);
 };
 
+/** Converts a command's syntax line to the `arguments` of a COMMAND DOCS reply. */
 export const argumentsIn = (syntax: string): readonly DoorReply[] => new Parser(syntax).sequence().map(told);
