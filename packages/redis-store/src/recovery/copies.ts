@@ -6,16 +6,16 @@ import type { DataCopy } from '@synod/core/storage';
 import { fileCopy } from '@synod/storage-file';
 import { levelCopy } from '@synod/storage-level';
 
-/** Whether it is the file of a backup, and not the directory of a node. */
+/** True if the path is a backup file, not a node's data directory. */
 export const isBackup = (place: string): boolean => statSync(place, { throwIfNoEntry: false })?.isFile() === true;
 
-/** A backup, or the data of one node, whichever storage wrote them. */
+/** Opens a backup or a node's data directory, detecting which storage wrote it. */
 export const copyIn = (place: string): DataCopy => {
   if (isBackup(place)) return backupCopy(place, () => createReadStream(place));
   return existsSync(join(place, 'CURRENT')) ? levelCopy({ directory: place }) : fileCopy({ directory: place });
 };
 
-/** What is known of a state that was put together, a line each. `of`: whose data it is from. */
+/** Describes how complete a recovered state is, one fact per line. `of` names the source of the data. */
 export const extentText = ({ next, time, unproven, missing, leftOut }: Extract, of: string): readonly string[] => [
   next === 0
     ? `nothing is in ${of}`

@@ -2,10 +2,13 @@ import { type Reply, type Request, type Requests, STORE_COMMANDS, type Status } 
 import { DATABASES } from '../store/limits.js';
 import { type Answer, MADE_BY, pages } from './making.js';
 
-/** What answers reading commands. */
+/** Executes read-only commands against a state. */
 export type Ask = (requests: Requests) => readonly Reply[];
 
-/** All keys of a store, as commands that make them again: in Redis's protocol, so whatever bytes they hold. `redis-cli --pipe` takes it. */
+/**
+ * Dumps all keys of a store as commands that recreate them, for `redis-cli --pipe`. The output is in the Redis protocol, so it is
+ * binary-safe.
+ */
 export function* dump(ask: Ask): Iterable<Buffer> {
   for (let database = 0; database < DATABASES; database++) {
     const answer: Answer = (name, ...args) => ask([request(database, name, args)])[0] ?? null;
@@ -24,10 +27,10 @@ export function* dump(ask: Ask): Iterable<Buffer> {
 const request = (database: number, name: string, args: readonly string[]): Request => {
   const command = STORE_COMMANDS.get(name);
   if (command === undefined) throw new Error(`the store has no command ${name}`);
-  // Some go through the log for its time alone, which is of no use here.
+  // Some read-only commands normally go through the log only to get log time, which is not needed here.
   return { command: { ...command, access: 'read' }, args, database };
 };
 
-/** Keys and values are held as a char a byte. */
+/** Encodes a command in the Redis protocol. Keys and values are strings with one character per byte. */
 const command = (...words: readonly string[]): Buffer =>
   Buffer.from(`*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`, 'latin1');

@@ -3,15 +3,15 @@ import type { Answer } from './making.js';
 
 type Words = readonly string[];
 
-/** What XINFO answers: names with values. */
+/** Converts an XINFO reply, a flat list of names and values, to an object. */
 const factsOf = (reply: Reply): Readonly<Record<string, Reply>> => {
   const words = reply as readonly Reply[];
   return Object.fromEntries(Array.from({ length: words.length / 2 }, (_, i) => [words[2 * i], words[2 * i + 1]]));
 };
 
-/** The commands that make a stream, with its groups and what their consumers have not acknowledged. */
+/** Yields the commands that recreate a stream, including its consumer groups and their pending entries. */
 export function* makeStream(key: string, answer: Answer): Iterable<Words> {
-  // A stream may be there without ever having had an entry.
+  // A stream can exist without ever having had an entry, so create it through a temporary group.
   yield ['XGROUP', 'CREATE', key, '', '0', 'MKSTREAM'];
   yield ['XGROUP', 'DESTROY', key, ''];
   for (let from = '-'; ; ) {

@@ -2,17 +2,17 @@ import type { Reply } from '../index.js';
 import type { CollectionType } from '../store/collections/collection.js';
 import { makeStream } from './making-streams.js';
 
-/** The reply to a reading command of one database. */
+/** Executes a read-only command in one database, and returns its reply. */
 export type Answer = (name: string, ...args: readonly string[]) => Reply;
 
 type Words = readonly string[];
 
 const PAGE = '1000';
 
-/** Bytes after which a command ends, if it can: a port takes 4 MiB at once. */
+/** Size in bytes at which a command is split, if possible. The Redis port accepts 4 MiB at once. */
 const ENOUGH = 256 << 10;
 
-/** By what TYPE says of a key: the commands that make it. */
+/** For each reply of TYPE, a function that yields the commands that recreate a key of that type. */
 export const MADE_BY: Readonly<Record<'string' | CollectionType, (key: string, answer: Answer) => Iterable<Words>>> = {
   string: function* (key, answer) {
     yield ['SET', key, answer('GET', key) as string];
@@ -24,7 +24,7 @@ export const MADE_BY: Readonly<Record<'string' | CollectionType, (key: string, a
   stream: makeStream,
 };
 
-/** All pages of a scan. */
+/** Yields all pages of a scan. */
 export function* pages(answer: Answer, scan: 'SCAN' | 'HSCAN' | 'SSCAN' | 'ZSCAN', ...key: Words): Iterable<Words> {
   let cursor = '0';
   do {
@@ -36,7 +36,7 @@ export function* pages(answer: Answer, scan: 'SCAN' | 'HSCAN' | 'SSCAN' | 'ZSCAN
 
 function* items(key: string, answer: Answer): Iterable<Words> {
   const length = answer('LLEN', key) as number;
-  // One by one: each may be as large as a reply can be.
+  // Read the elements one at a time, because each may be as large as the reply limit.
   for (let at = 0; at < length; at++) yield [answer('LINDEX', key, String(at)) as string];
 }
 
@@ -49,7 +49,7 @@ function* pairs(found: Iterable<Words>, order: 'as they are' | 'reversed' = 'as 
     for (let i = 0; i < page.length; i += 2) yield order === 'reversed' ? [page[i + 1]!, page[i]!] : page.slice(i, i + 2);
 }
 
-/** Commands that begin alike, with as many of the parts in each as make no large command. */
+/** Batches `parts` into commands that start with `head`, each of about `ENOUGH` bytes. */
 function* filled(head: Words, parts: Iterable<Words>): Iterable<Words> {
   let words: string[] = [];
   let bytes = 0;

@@ -6,7 +6,10 @@ import { StampedMachine } from '../store/stamped-machine.js';
 import { copyIn, extentText, isBackup } from './copies.js';
 import { dump } from './dump.js';
 
-/** Writes to stdout what a backup or a node's data hold, as Redis commands, and to stderr how far that goes. Changes nothing. */
+/**
+ * Implements `--read`: writes the contents of a backup or a node's data to stdout as Redis commands, and reports on stderr how complete
+ * they are. Changes nothing.
+ */
 export const read = async (from: string, protocol: ProtocolName = 'multi-paxos'): Promise<void> => {
   const store = groupOf(protocol);
   console.error(`reading ${from}`);
@@ -24,6 +27,9 @@ export const read = async (from: string, protocol: ProtocolName = 'multi-paxos')
   console.error(rest);
 };
 
-/** Of those with a log the data are read alike: one node has one vote for an entry. Without one, no key has expired yet at time 0. */
+/**
+ * Returns the group with which to read the data. All log protocols are read alike, since one node has one vote per entry. Without a log the
+ * clock is fixed at 0, so that no key has expired.
+ */
 const groupOf = (protocol: ProtocolName) =>
   hasLeader(protocol) ? storeGroup({ protocol: 'multi-paxos' }) : unorderedGroup(() => new StampedMachine(() => 0));

@@ -7,7 +7,10 @@ import { startFailure, textOf } from '../operator/start-failure.js';
 import { storageIn } from '../parts.js';
 import { copyIn, extentText, isBackup } from './copies.js';
 
-/** What is certain, and what is not, once only `backup` and `directories` are left of a cluster. */
+/**
+ * Describes which acknowledged writes are certain to be in a state restored from the backups and directories in `from`, and which may be
+ * missing.
+ */
 const wholenessText = ({ isQuorum, onlyUntilBackup }: Extract, from: readonly string[]): readonly string[] => {
   if (!isQuorum) return [PERHAPS_MISSING];
   if (!onlyUntilBackup)
@@ -23,11 +26,11 @@ const MISSING_SINCE =
 const PERHAPS_MISSING =
   'MISSING, perhaps: these are copies of fewer than a majority, not counting nodes that had lost their data, which need not know of all that was acknowledged.';
 
-/** Has people type the name of the cluster that is to begin without what is missing. */
+/** Asks the user to confirm possible data loss by typing the new cluster's name. */
 const isTyped = async (cluster: string): Promise<boolean> => {
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   try {
-    // Ctrl-C is a no.
+    // Ctrl-C counts as a refusal.
     const typed = await terminal.question(`To begin cluster "${cluster}" without what is missing, type its name: `).catch(() => '');
     return typed.trim() === cluster;
   } finally {
@@ -35,7 +38,10 @@ const isTyped = async (cluster: string): Promise<boolean> => {
   }
 };
 
-/** Makes the data of this node, the first of a new cluster, from a backup or copies of an old one's, and says what was in them. */
+/**
+ * Implements `--restore`: creates the data of this node, the first of a new cluster, from a backup or from copies of an old cluster's data,
+ * and reports what they contained.
+ */
 export const restore = async (config: KvConfig, self: NodeConfig, from: readonly string[]): Promise<void> => {
   if (config.storage === 'memory') throw new ConfigError(`${config.file}: storage: found "memory", which keeps nothing to restore into`);
   const { protocol, reads, changedReplay } = config;
