@@ -3,7 +3,10 @@ import type { ListenAt } from '../server/redis-server.js';
 import { commandText, synodText } from './command-text.js';
 import { placeText } from './operator-places.js';
 
-/** What a client is told besides to be let in. Passwords are asked for, so that no screen and no list of commands has them. */
+/**
+ * Returns the TLS and authentication options for a client command. They prompt for the password, so that it appears neither on screen nor
+ * in a list of commands.
+ */
 const entryOf = ({ redis = {} }: KvConfig): string => {
   const [user] = Object.keys(redis.users ?? {});
   const isOpenTo = redis.requirepass !== undefined || redis.users?.default !== undefined ? 'all' : user;
@@ -18,11 +21,14 @@ const tryIt = (config: KvConfig, doors: readonly [ListenAt, ListenAt]): string =
   const tls = config.redis?.tls;
   if (tls?.ca !== undefined) return `Redis clients need a certificate of an authority in ${tls.ca}.\n`;
   const first = `Try, with any Redis client:\n${lines('redis-cli')}`;
-  // The small client checks whom it talks to, and needs the authority for that.
+  // The bundled client verifies the server and would need the CA, so it is not suggested with TLS.
   return tls === undefined ? `${first}or, if there is no redis-cli here:\n${lines(commandText('cli'))}` : first;
 };
 
-/** What `npm start` says once the store serves. `listening`: the nodes that do. At the ports of another that did not start, somebody else's program may listen. */
+/**
+ * Returns the getting-started text that `npm start` prints once the store is serving. It uses only the nodes in `listening`, because
+ * another program may be using the ports of a node that did not start.
+ */
 export const adviceFor = (config: KvConfig, listening: readonly NodeConfig[]): string => {
   const doors = listening.flatMap(({ redis }) => (redis === undefined ? [] : [redis]));
   const [first, second = first] = doors as [ListenAt?, ListenAt?];

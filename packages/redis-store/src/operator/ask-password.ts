@@ -2,7 +2,9 @@ import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { UsageError } from '../program.js';
 
-/** Asks on the terminal, which does not show what is typed; from a pipe, it is the first line. Rejects with `UsageError` if there is none. */
+/**
+ * Prompts for a password on the terminal without echo, or reads the first line from a pipe. Rejects with `UsageError` if there is no input.
+ */
 export const askPassword = async (): Promise<string> => {
   const nowhere = new Writable({ write: (_piece, _encoding, done) => done() });
   const { stdin, stderr } = process;

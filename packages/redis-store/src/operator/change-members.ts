@@ -4,10 +4,10 @@ import type { Redis } from 'ioredis';
 
 export { changeDone as doneText } from '@synod/operator';
 
-/** ms until the store is asked again how far it is. */
+/** Interval in ms at which the progress of a change is polled. */
 const PAUSE = 200;
 
-/** ms without an answer until the node counts as gone: a node that runs answers sooner, whatever the change waits for. */
+/** Reply timeout in ms, after which the node counts as gone. A running node replies sooner, even while the change is waiting. */
 const SILENCE = 10_000;
 
 export const CHANGES = ['add', 'replace', 'remove', 'change'] as const satisfies readonly MemberChange[];
@@ -15,14 +15,19 @@ export type Change = (typeof CHANGES)[number];
 
 export const isChange = (word: string): word is Change => (CHANGES as readonly string[]).includes(word);
 
-/** Says which of these nodes are no members; `members` as `SYNOD MEMBERS` answers. Undefined if all are. */
+/**
+ * Returns a message that lists the given nodes that are not members, or undefined if all are. `members` is the reply to `SYNOD MEMBERS`.
+ */
 export const strangersAmong = (nodes: readonly string[], members: readonly string[]): string | undefined =>
   noMembers(
     nodes,
     members.map((member) => member.split(' ')[0] as string),
   );
 
-/** What the store may lose after the change, if that leaves one or two nodes that vote; `members` as `SYNOD MEMBERS` answers. */
+/**
+ * Describes the store's fault tolerance after the change, if the change leaves only one or two voters. `members` is the reply to `SYNOD
+ * MEMBERS`.
+ */
 export const lossAfter = (
   change: Change,
   nodes: readonly string[],
@@ -37,8 +42,8 @@ export const lossAfter = (
 };
 
 /**
- * Has the store change its members, and resolves when that is done. `waits` is told of each new thing that it waits for. `roles`: what they
- * are to play. Rejects if it is refused.
+ * Requests a membership change, and resolves when it is complete. `waits` is called with each new reason for waiting. `roles` are the
+ * nodes' new roles. Rejects if the change is refused.
  */
 export const changeMembers = async (
   redis: Redis,
@@ -57,7 +62,7 @@ export const changeMembers = async (
   }
 };
 
-/** The store refuses it, or the node that was asked answers no longer. */
+/** Returns the error to report: the store's refusal, or that the node has stopped responding. */
 const whyNot = ({ status, options }: Pick<Redis, 'status' | 'options'>, error: Error): Error =>
   status === 'ready'
     ? error

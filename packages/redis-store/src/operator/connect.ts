@@ -5,7 +5,7 @@ import { UsageError, wholeNumberFrom } from '../program.js';
 import type { ListenAt } from '../server/redis-server.js';
 import { askPassword } from './ask-password.js';
 
-/** How programs are told where the store is, and how to come in. */
+/** The command-line options for the store's address and credentials. */
 export const ACCESS_OPTIONS = {
   host: { type: 'string', short: 'h', default: '127.0.0.1' },
   port: { type: 'string', short: 'p', default: '7001' },
@@ -15,7 +15,7 @@ export const ACCESS_OPTIONS = {
   cacert: { type: 'string' },
 } as const;
 
-/** What `--help` says of them. */
+/** The `--help` text for `ACCESS_OPTIONS`. */
 export const ACCESS_HELP = `  -h, --host HOST      127.0.0.1 unless given
   -p, --port PORT      7001 unless given
   -a, --pass PASSWORD  where the store wants one; unless given, REDISCLI_AUTH of the environment
@@ -23,7 +23,7 @@ export const ACCESS_HELP = `  -h, --host HOST      127.0.0.1 unless given
   --user NAME          whose password it is, unless it is that of all
   --cacert FILE        by TLS, with a server whose certificate this authority has signed`;
 
-/** Throws `UsageError`. */
+/** Returns the address given by `--host` and `--port`. Throws `UsageError`. */
 export const placeFrom = ({ host, port }: { readonly host: string; readonly port: string }): ListenAt => ({
   host,
   port: wholeNumberFrom('port', port, 1, 65_535),
@@ -31,7 +31,7 @@ export const placeFrom = ({ host, port }: { readonly host: string; readonly port
 
 type Texts = Readonly<Partial<Record<'pass' | 'user' | 'cacert', string | undefined>>>;
 
-/** Rejects with `UsageError`. */
+/** Returns the credentials and TLS settings given by the options, prompting for a password if requested. Rejects with `UsageError`. */
 export const accessFrom = async ({ pass, askpass, user, cacert }: Texts & { readonly askpass?: boolean }): Promise<Access> => {
   const password = askpass ? await askPassword() : (pass ?? (process.env.REDISCLI_AUTH || undefined));
   return {
@@ -41,7 +41,7 @@ export const accessFrom = async ({ pass, askpass, user, cacert }: Texts & { read
   };
 };
 
-/** Throws `UsageError`. */
+/** Reads a CA certificate file. Throws `UsageError`. */
 export const authorityFrom = (file: string, option = '--cacert'): Buffer => {
   try {
     return readPem(file);
@@ -50,7 +50,7 @@ export const authorityFrom = (file: string, option = '--cacert'): Buffer => {
   }
 };
 
-/** A connection to the store. Rejects with what to do if nobody answers, or does not let one in. */
+/** Connects to the store. Rejects with advice if it is unreachable or refuses access. */
 export const connected = async (at: ListenAt, access: Access): Promise<Redis> => {
   const { host, port } = at;
   const redis = oneShotClient(at, access);
@@ -61,7 +61,7 @@ export const connected = async (at: ListenAt, access: Access): Promise<Redis> =>
   await redis.connect().catch(() => {
     if (refusal?.message.startsWith('NOAUTH'))
       throw new Error(`${host}:${port} wants a password: give --askpass or --pass PASSWORD, and --user NAME unless it is that of all`);
-    // It listens, and does not want to talk: a wrong password, or a certificate of somebody else.
+    // The server is listening but the handshake failed, as with a wrong password or an untrusted certificate.
     if (refusal !== undefined && !refusal.message.includes('ECONNREFUSED')) throw new Error(`${host}:${port}: ${refusal.message}`);
     throw new Error(`nobody answers at ${host}:${port}; npm start starts a store`);
   });

@@ -4,8 +4,8 @@ import { eventText as nodeEventText } from '@synod/operator';
 import { withCommands } from './with-commands.js';
 
 /**
- * What node `self` of the store tells an operator, as a sentence that follows its name: `node a follows b`. `hasOperators`: whether it has a
- * port for them.
+ * Formats an event of the store's node `self` as the rest of a sentence that starts with its name: `node a follows b`. `hasOperators` is
+ * true if the node has an admin port.
  */
 export const eventText = (event: NodeEvent, self?: string, hasOperators = false): string => oneLine(textOfEvent(event, self, hasOperators));
 
@@ -17,7 +17,7 @@ const textOfEvent = (event: NodeEvent, self: string | undefined, hasOperators: b
       return `serves: ${event.redis === undefined ? '' : `Redis on ${event.redis}, `}peers on ${event.peers}${event.clients === undefined ? '' : `, client nodes on ${event.clients}`}${event.operators === undefined ? '' : `, operators on ${event.operators}`}, data in ${event.data}`;
     case 'still recovering':
     case 'still starting':
-      // What it has said of it is what it still waits for.
+      // If the node has given a reason, that is the cause of the wait.
       if (event.reason !== undefined)
         return `has not started yet (${event.seconds} s): ${String(event.reason).replace(`node ${self} `, 'it ')}`;
       return `${event.event === 'still starting' ? 'is still starting' : `still recovers its data from ${event.data}`}${event.servers === undefined ? '' : `, or finds no server at ${event.servers}`}${event.join === undefined ? '' : `, or asks at ${event.join} where it may join`} (${event.seconds} s)`;

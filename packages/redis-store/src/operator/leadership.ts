@@ -1,14 +1,14 @@
 import type { NodeEvent } from '@synod/core';
 import { compareToldBallots, readBallotText, type ToldBallot } from './ballot-text.js';
 
-/** Who leads, put together from what all nodes tell: the highest ballot counts, whoever tells of it. */
+/** Tracks the current leader from the events of all nodes. The highest ballot wins, no matter which node reports it. */
 export class Leadership {
   #highest: ToldBallot = { era: 0, round: 0, node: '' };
 
-  /** `changed` hears of the first leader, and of every other one. */
+  /** `changed` is called with the first leader, and at every change of leader. */
   constructor(private readonly changed: (leader: string) => void) {}
 
-  /** Empty before the first. */
+  /** The current leader; empty until there is one. */
   get leader(): string {
     return this.#highest.node;
   }

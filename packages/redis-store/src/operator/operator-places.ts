@@ -2,14 +2,16 @@ import type { KvConfig, NodeConfig } from '../config.js';
 import { ENVIRONMENT } from '../environment-config.js';
 import type { ListenAt } from '../server/redis-server.js';
 
-/** Good to listen at, and no place to find anybody. */
+/** Wildcard hosts, which can be listened on but not connected to. */
 const ANYWHERE: readonly string[] = ['0.0.0.0', '::', '*'];
 
+/** Formats an address as `host:port`, with brackets around an IPv6 host. */
 export const placeText = ({ host, port }: ListenAt): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;
 
 /**
- * Where the nodes of a deployment answer operators, by name, as far as node `self` is told. One that listens at all addresses is found at that
- * which it has for the others. The environment tells of no port but its own: where that is open to others, theirs are alike.
+ * Returns the admin addresses of a deployment's nodes by name, as far as this node's configuration has them. A node that listens on a
+ * wildcard host is reached at the host of its peer address. The environment configures only this node's admin port; if that is on a
+ * wildcard host, the others are assumed to use the same.
  */
 export const operatorPlaces = (
   { nodes, file }: Pick<KvConfig, 'nodes' | 'file'>,

@@ -6,16 +6,16 @@ import { placeText } from './operator-places.js';
 
 const TOKEN = 'SYNOD_TOKEN';
 
-/** Where a node of the store answers its operators, if its configuration says so. */
+/** The admin HTTP port of a store node, if its configuration has one, and the readiness that it reports. */
 export class OperatorPort {
-  /** For the node to start with. */
+  /** The parts to start the node with. */
   readonly parts: readonly ContainerModule[];
-  /** Where it answers, once it does. */
+  /** The port's URL, once it is listening. */
   url: string | undefined;
-  /** Why Redis clients should not be sent here, whatever the node can do. */
+  /** Returns the reason why Redis clients should not be sent here, regardless of the node's own health. */
   #whyNotReady: () => string | undefined = () => 'Redis clients are not let in yet';
 
-  /** `places`: where all nodes answer operators. Throws `ConfigError` if the token cannot be used. */
+  /** `places` are the admin addresses of all nodes. Throws `ConfigError` if the token is invalid. */
   constructor({ operator: at }: NodeConfig, env: Environment = process.env, places: Readonly<Record<string, string>> = {}) {
     if (at === undefined) {
       this.parts = [];
@@ -32,17 +32,17 @@ export class OperatorPort {
     ];
   }
 
-  /** Redis clients are let in. From now on `whyNotReady` decides. */
+  /** Records that Redis clients are accepted. From then on `whyNotReady` determines readiness. */
   opened(whyNotReady: () => string | undefined): void {
     this.#whyNotReady = whyNotReady;
   }
 
-  /** No Redis clients are let in, for this reason. */
+  /** Reports the node as not ready, because Redis clients are not accepted for this reason. */
   shut(reason: string): void {
     this.#whyNotReady = () => reason;
   }
 
-  /** From now on whoever asks is told that this node is not ready. */
+  /** Reports the node as not ready, because it is about to stop. */
   stopping(): void {
     this.shut('the node is about to stop');
   }

@@ -1,26 +1,26 @@
 import type { NodeEvent } from '@synod/core';
 import { asyncScheduler, Observable, type SchedulerLike, type Subscription } from 'rxjs';
 
-/** ms between two sums of one thing that goes on. */
+/** Interval in ms between summaries of a recurring event. */
 const PERIOD = 30_000;
-/** ms after which nothing comes any more of what has ended: the transport tells of drops a second late. */
+/** Time in ms to wait for stragglers after a peer has reconnected. The transport reports drops a second late. */
 const LATE = 1_500;
 
-/** Something that goes on: told when it began, counted since. */
+/** A recurring event: emitted the first time, and counted since. */
 interface Ongoing {
   readonly event: NodeEvent;
-  /** When it was told last, and how often it came since. */
+  /** When the event was last emitted. `count` is the number of occurrences since. */
   told: number;
   count: number;
-  /** Whether its end is near. */
+  /** True if the peer has reconnected, and the final summary is scheduled. */
   ending: boolean;
   timer?: Subscription;
 }
 
 /**
- * A node drops frames to a peer for as long as that is away. Of what goes on like that this lets the first event through, then a
- * sum every 30 s (with `count` and `seconds`) and one when the peer is back. That a node may not vote, its roles say each for itself:
- * told once.
+ * An RxJS operator that throttles recurring events, such as the frames that a node drops for as long as a peer is down. It emits the first
+ * event, then a summary every 30 s (with `count` and `seconds`), and a last one when the peer is back. Each role reports separately that
+ * the node may not vote; that is emitted only once.
  */
 export const seldom =
   (scheduler: SchedulerLike = asyncScheduler) =>
@@ -91,13 +91,16 @@ export const seldom =
       };
     });
 
-/** What may go on; undefined for what happens once. */
+/** Returns the key by which a recurring event is counted, or undefined for an event that is not throttled. */
 const keyOf = ({ event, status, node, reason }: NodeEvent): string | undefined =>
   event === 'session evicted' || (event === 'transport' && (status === 'dropped' || status === 'refused'))
     ? JSON.stringify([event, status, node, reason])
     : undefined;
 
-/** The transport sums up what comes within a second, and says the number in `count` or behind the reason. */
+/**
+ * Separates an event from its number of occurrences. The transport aggregates each second's events, and puts the number in `count` or at
+ * the end of the reason.
+ */
 const countedOf = (event: NodeEvent): { readonly plain: NodeEvent; readonly times: number } => {
   if (typeof event.count === 'number') return { plain: event, times: event.count };
   const [suffix, times] = / \((\d+) times\)$/.exec(String(event.reason)) ?? [];

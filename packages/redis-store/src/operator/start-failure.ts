@@ -4,8 +4,8 @@ import { ConfigError, dataOf, type KvConfig, type NodeConfig } from '../config.j
 import { commandText } from './command-text.js';
 
 /**
- * Why a node did not start, in the words of its configuration: a `ConfigError` that names file and key if what stands there cannot
- * be used, or else an error that names the node, and the directory if it is the storage's.
+ * Translates a startup error into the terms of the configuration: a `ConfigError` with the file and key if a setting is unusable, or else
+ * an error that names the node and, for a storage error, its directory.
  */
 export const startFailure = (thrown: unknown, config: KvConfig, self: NodeConfig): Error => {
   if (thrown instanceof ConfigurationError) return misfit(thrown, config, self);
@@ -15,7 +15,7 @@ export const startFailure = (thrown: unknown, config: KvConfig, self: NodeConfig
   if (thrown instanceof SynodError && thrown.code === 'BIND_FAILED') {
     const key = thrown.message.startsWith('door') ? 'client' : 'address';
     const { message, cause } = thrown;
-    // Of a socket file that is taken the transport tells without the system's help.
+    // The transport detects a Unix socket that is in use by itself, so there is no system error code.
     const code = message.includes('in use') ? 'EADDRINUSE' : (cause as NodeJS.ErrnoException | undefined)?.code;
     return listenFailure(code ?? message, config, self, key);
   }
@@ -24,7 +24,7 @@ export const startFailure = (thrown: unknown, config: KvConfig, self: NodeConfig
   return new Error(joins ? text.replace('give "join"', 'give --join').replace('"name" the', '--cluster the') : text);
 };
 
-/** `code` is what the system said to a node that wanted to listen where `key` says. */
+/** Returns the error for a failure to listen on the address at `key`. `code` is the system's error code. */
 export const listenFailure = (
   code: string,
   config: KvConfig,
@@ -49,7 +49,7 @@ const ALLOWED: Readonly<Record<string, string>> = {
   ENOENT: 'a path in a directory that exists',
 };
 
-/** A storage's error, at the start or later, with whose data it is about. */
+/** Adds the node and its data directory to a storage error, at startup or later. */
 export const storageFailure = (error: StorageError, config: KvConfig, self: NodeConfig): Error => {
   const directory = dataOf(config, self);
   if (error.code === 'STORAGE_LOCKED')
@@ -61,7 +61,10 @@ export const storageFailure = (error: StorageError, config: KvConfig, self: Node
   return new Error(`node ${self.id}, data in ${directory}: ${textOf(error)}${more}`);
 };
 
-/** Copies never run together, so a majority of old data leaves one way. In one line: `npm start` tells the last that a node said. */
+/**
+ * Returns instructions for restoring from copies. Old copies never run together, so if a majority has old data this is the only remedy. It
+ * is one line, because `npm start` prints only a node's last line.
+ */
 const restoreText = ({ file, cluster, data, nodes }: KvConfig, self: NodeConfig): string => {
   const copies = `${data}-copies`;
   const command = [commandText('node'), '--node', self.id, '--config', file, '--restore', ...nodes.map(({ id }) => join(copies, id))];
@@ -72,7 +75,7 @@ const restoreText = ({ file, cluster, data, nodes }: KvConfig, self: NodeConfig)
   );
 };
 
-/** What Synod refuses was made of the file; the transport's names of its options become the file's keys. */
+/** Translates a `ConfigurationError` of Synod, whose options came from the file: the transport's option names become the file's keys. */
 const misfit = (error: ConfigurationError, config: KvConfig, self: NodeConfig): Error => {
   const { file, nodes } = config;
   if (error.code === 'CANNOT_LISTEN')
@@ -86,9 +89,13 @@ const misfit = (error: ConfigurationError, config: KvConfig, self: NodeConfig): 
   return new ConfigError(`${file}: nodes${key}: ${textOf(error)}`);
 };
 
-/** Fast Paxos says its name before its quorums; Multi-Paxos does not. */
+/**
+ * True if a `CHANGED_ACCEPTORS` error is due to a change of protocol. Fast Paxos prefixes its quorums with its name, and Multi-Paxos does
+ * not.
+ */
 const isOtherProtocol = ({ message }: Error): boolean => message.includes(' under fast-paxos/') !== message.includes(' given fast-paxos/');
 
+/** Returns an error's message, prefixed with its code if it is a `SynodError`. */
 export const textOf = (thrown: unknown): string => {
   const message = thrown instanceof Error ? thrown.message : String(thrown);
   return thrown instanceof SynodError ? `${thrown.code}: ${message}` : message;

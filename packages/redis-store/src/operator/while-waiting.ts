@@ -1,4 +1,4 @@
-/** Until the promise settles, calls `say` every `period` ms with the seconds that it has taken. Settles as the promise does. */
+/** Calls `say` with the elapsed seconds every `period` ms until the promise settles. Settles as the promise does. */
 export const whileWaiting = async <T>(promise: Promise<T>, period: number, say: (seconds: number) => void): Promise<T> => {
   const since = performance.now();
   const timer = setInterval(() => say(Math.round((performance.now() - since) / 1000)), period);

@@ -1,8 +1,8 @@
 import { commandText } from './command-text.js';
 
 /**
- * What Synod says to programs, for people at a terminal: where it names a call that changes members, the command that does the same. Without a
- * port for operators that is the one that speaks Redis.
+ * Adapts a message of Synod for a terminal: replaces API calls that change members with the equivalent command. Without an admin port, that
+ * is the store's `members` command, which uses the Redis port.
  */
 export const withCommands = (text: string, hasOperators: boolean): string =>
   text.replace(
