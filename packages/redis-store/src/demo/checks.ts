@@ -3,7 +3,7 @@ import { oneShotClient, parseInfo } from '../cluster/node-info.js';
 import type { ListenAt } from '../server/redis-server.js';
 import type { Journal } from './journal.js';
 
-/** One thing that must hold, and what was found. */
+/** The result of checking one property of the store. */
 export interface Check {
   readonly what: string;
   readonly ok: boolean;
@@ -12,7 +12,7 @@ export interface Check {
 
 const PAGE = 500;
 
-/** Every acknowledged write is there, read through another node than most were written to. */
+/** Checks that every acknowledged write is present, by reading through a node other than the one that received most of them. */
 export const nothingLost = async (journal: Journal, door: ListenAt): Promise<Check> => {
   const redis = oneShotClient(door);
   await redis.connect();
@@ -28,7 +28,10 @@ export const nothingLost = async (journal: Journal, door: ListenAt): Promise<Che
   return { what: 'every acknowledged write is there', ok: missing.length === 0, found };
 };
 
-/** Each write counted once: acknowledged ones for certain, unknown ones perhaps. */
+/**
+ * Checks that no write was applied twice: the counter must include every acknowledged write, and may include the ones with an unknown
+ * outcome.
+ */
 export const nothingTwice = async (journal: Journal, door: ListenAt): Promise<Check> => {
   const redis = oneShotClient(door);
   await redis.connect();
@@ -39,7 +42,7 @@ export const nothingTwice = async (journal: Journal, door: ListenAt): Promise<Ch
   return { what: 'no write happened twice', ok: count >= least && count <= most, found: `${count}, between ${least} and ${most}` };
 };
 
-/** Every replica holds the same: its own digest, asked at its own door, once all have executed as much. */
+/** Checks that the replicas converge: polls each node's own state digest until all are equal, for up to `patience` ms. */
 export const allTheSame = async (doors: readonly ListenAt[], patience: number): Promise<Check> => {
   const what = 'all replicas hold the same state';
   const end = performance.now() + patience;

@@ -1,4 +1,4 @@
-/** What became of every write, and when. */
+/** Records the outcome and timing of every write of the demo. */
 export class Journal {
   readonly keys: string[] = [];
   readonly unknownKeys: string[] = [];
@@ -7,7 +7,7 @@ export class Journal {
   #longestGap = 0;
   readonly #recoveries: { since: number; resolve: (ms: number) => void }[] = [];
 
-  /** `sent` is when it was sent, ms. */
+  /** Records an acknowledged write. `sent` is the time in ms at which it was sent. */
   acknowledged(key: string, sent: number): void {
     const now = performance.now();
     this.keys.push(key);
@@ -29,13 +29,13 @@ export class Journal {
     this.refusals++;
   }
 
-  /** ms from now until a write that is sent from now on is acknowledged. */
+  /** Resolves with the time in ms from now until a write sent after this call is acknowledged. */
   recovery(): Promise<number> {
     const since = performance.now();
     return new Promise((resolve) => this.#recoveries.push({ since, resolve }));
   }
 
-  /** The longest time, ms, between two acknowledgements one after the other; the next call tells of those since this one. */
+  /** Returns the longest time in ms between two consecutive acknowledgements since the previous call. */
   takeLongestGap(): number {
     const gap = this.#longestGap;
     this.#longestGap = 0;

@@ -3,14 +3,14 @@ import { oneShotClient } from '../cluster/node-info.js';
 import type { ListenAt } from '../server/redis-server.js';
 import type { Journal } from './journal.js';
 
-/** ms without a reply after which a writer gives a node up; a node itself answers -TIMEOUT after 5 s. */
+/** Reply timeout in ms, after which a writer abandons a node. The node itself replies -TIMEOUT after 5 s. */
 const PATIENCE = 7_000;
-/** ms before a writer turns to another node. */
+/** Delay in ms before a writer tries another node. */
 const PAUSE = 20;
 
 /**
- * Writes key after key, each once, through a real Redis client, and books what became of it. It turns to another node when one is
- * gone. What is refused, it sends again; what has an unknown outcome, it leaves.
+ * Writes one key after another through a real Redis client, and records each outcome. After a refusal or a lost connection it retries the
+ * key at another node. After a -TIMEOUT reply it moves on to the next key.
  */
 export class Writer {
   #stopped = false;
@@ -38,7 +38,7 @@ export class Writer {
         await redis.connect();
         while (!this.#stopped && (await this.#write(redis, `${this.name}:${written}`))) written++;
       } catch {
-        // Nobody at this door: on to the next.
+        // This node is unreachable, so try the next one.
       } finally {
         redis.disconnect();
       }
@@ -46,7 +46,10 @@ export class Writer {
     }
   }
 
-  /** Whether to go on at this node with the next key. Each write also counts, so that one that happened twice would show. */
+  /**
+   * Writes one key, and returns true to continue at this node with the next key. Each write also increments a counter, which exposes
+   * duplicates.
+   */
   async #write(redis: Redis, key: string): Promise<boolean> {
     const sent = performance.now();
     let timer: NodeJS.Timeout | undefined;
@@ -65,7 +68,7 @@ export class Writer {
         return false;
       }
       this.journal.unknown(key);
-      // The connection broke, or the node does not know: this key is left as it is.
+      // The outcome is unknown. After a -TIMEOUT the connection still works, so stay at this node.
       return /^TIMEOUT/.test((error as Error).message);
     } finally {
       clearTimeout(timer);
