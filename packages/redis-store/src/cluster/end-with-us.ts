@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 
 /**
- * Ends the program `child`, which is nobody's but this process's, when this one is gone, in whatever way: by then nobody writes to the pipe.
+ * Kills `child`, which only this process owns, when this process ends in any way. A watchdog shell detects that when its pipe closes.
  * `child` must have started.
  */
 export const endWithUs = (child: ChildProcess): void => {
   const guard = spawn('sh', ['-c', 'read -r _; kill -9 "$0"', `${child.pid}`], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
-  // Without it the program ends by `exit` below, if that comes.
+  // If the watchdog cannot start, the `exit` handler below still kills the child on a normal exit.
   guard.on('error', () => {});
   guard.unref();
   const end = (): void => void child.kill('SIGKILL');

@@ -1,7 +1,7 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-/** Where packages put it, though not every user's PATH has them. */
+/** Directories in which packages install programs, but which are not on every user's PATH. */
 const ELSEWHERE = ['/usr/sbin', '/usr/local/bin', '/usr/local/sbin', '/opt/homebrew/bin'];
 
 export const isExecutable = (path: string): boolean => {
@@ -13,7 +13,7 @@ export const isExecutable = (path: string): boolean => {
   }
 };
 
-/** Where a program is on this machine; undefined if it is not. */
+/** Returns the path of a program on this machine, or undefined if it is not installed. */
 export const findProgram = (name: string): string | undefined =>
   [...(process.env.PATH ?? '').split(delimiter), ...ELSEWHERE].map((directory) => join(directory, name)).find(isExecutable);
 

@@ -1,10 +1,10 @@
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 
-/** Below the ports that systems give to outgoing connections: such a port may be gone before somebody comes to use it. */
+/** The port range to allocate from. It is below the ephemeral ports, which an outgoing connection could take before the port is used. */
 const [FIRST, COUNT] = [20_000, 12_000];
 
-// Two programs that look at the same time begin at different ports, and one program gets a port once.
+// Start at a random port so that concurrent programs rarely collide, and count up so that one program gets each port only once.
 let next = Math.floor(Math.random() * COUNT);
 
 /**
@@ -29,7 +29,7 @@ export const freePorts = async (count: number): Promise<number[]> => {
   return ports;
 };
 
-/** Whether nobody listens there at 127.0.0.1. */
+/** True if nothing listens on this TCP port of 127.0.0.1. */
 export const isFree = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const server = createServer();

@@ -9,22 +9,22 @@ import { NodeProcess, type NotStartedError } from './node-process.js';
 import { forgetRunning, noteRunning, runningStore } from './running.js';
 import { howToStop, namesOf, nodesThatAnswer, nodesThatListen, type RunningNode } from './running-nodes.js';
 
-/** ms between two words on something that takes long. */
+/** Interval in ms between progress messages during a long wait. */
 const WORDS = 4_000;
 
 const say = (line: string): void => logLine(line);
 
-/** All nodes of a deployment, as children of this process, and what of them a user must know on the screen. */
+/** Runs all nodes of a deployment as child processes, and prints the events that the user needs to know about. */
 export class LocalStore {
   readonly #processes: readonly NodeProcess[];
   readonly #leadership = new Leadership((leader) => this.#leads(leader));
   readonly #mayNotVote = new Set<string>();
-  /** Nodes that have something to recover. */
+  /** The nodes that have existing data to recover. */
   readonly #keptData: ReadonlySet<string>;
   readonly #firstLeader: Promise<unknown>;
   #leads!: (leader: string) => void;
   #stopping = false;
-  /** Why nothing is decided, as a node said last. */
+  /** The most recent reason that a node gave for being unable to decide. */
   #obstacle = 'enough of the nodes that vote must be up, and hear each other';
 
   constructor(
@@ -54,7 +54,9 @@ export class LocalStore {
     );
   }
 
-  /** Resolves when somebody leads, if anybody is to, and `advice` was given, which is told the nodes that serve. */
+  /**
+   * Starts the nodes, waits for a leader if the protocol has one, and prints the result of `advice`, which gets the nodes that are serving.
+   */
   async run(advice: (listening: readonly NodeConfig[]) => string): Promise<void> {
     await this.#start();
     if (this.#stopping) return;
@@ -95,7 +97,7 @@ export class LocalStore {
     process.exit(code);
   }
 
-  /** Returns when enough nodes serve. */
+  /** Waits until enough nodes are serving. Exits the process if too many fail to start. */
   async #start(): Promise<void> {
     const all = this.#processes.map(({ listening }) => listening);
     const recovering = (seconds: number): void => {
@@ -108,7 +110,7 @@ export class LocalStore {
     };
     const failure = await whileWaiting(Promise.all(all), WORDS, recovering).catch((error: NotStartedError) => error);
     if (!(failure instanceof Error) || this.#stopping) return;
-    // One node that cannot start is no reason to keep the others from serving, if they are a majority.
+    // One node's failure to start must not stop the others from serving, if they are a majority.
     const results = await whileWaiting(Promise.allSettled(all), WORDS, recovering);
     if (this.#stopping) return;
     const failures = results.flatMap((result, i) =>
@@ -142,7 +144,7 @@ export class LocalStore {
     if (!this.#processes.some((each) => each.running)) await this.stop(elsewhere.length === 0 ? FAILED : 0);
   }
 
-  /** Nodes that ended here, and run again: by the command that was told then. */
+  /** Returns the nodes whose child process has ended, but which are running again, restarted with the command that was printed. */
   #startedAgain(): Promise<readonly RunningNode[]> {
     return nodesThatListen(this.config.nodes.filter((_, i) => this.#processes[i]!.listens && !this.#processes[i]!.running));
   }

@@ -8,7 +8,7 @@ import { NATS_FRAME_BYTES } from '../parts.js';
 import { endWithUs } from './end-with-us.js';
 import { findNatsServer, HOW_TO_GET_NATS_SERVER } from './find-program.js';
 
-/** ms that a server may take until it listens. */
+/** Max time in ms for the server to start listening. */
 const PATIENCE = 10_000;
 
 const found = (): string => {
@@ -18,21 +18,22 @@ const found = (): string => {
   return path;
 };
 
-/** A NATS server on a free port of 127.0.0.1, as a child of this process. */
+/** A NATS server on a free port of 127.0.0.1, running as a child process. */
 export class NatsServer {
   private constructor(
     private readonly child: ChildProcess,
     readonly url: string,
   ) {}
 
-  /** Rejects, saying how to get it, if there is no such program. */
+  /** Starts the server. Rejects with installation instructions if `nats-server` is not installed. */
   static async start(): Promise<NatsServer> {
     const path = found();
     const directory = mkdtempSync(join(tmpdir(), 'synod-nats-'));
     const configuration = join(directory, 'nats.conf');
     writeFileSync(configuration, `max_payload: ${NATS_FRAME_BYTES}\n`);
     const args = ['--config', configuration, '--addr', '127.0.0.1', '--port', '-1'];
-    // In a process group of its own: Ctrl-C, which goes to the terminal's, must not end it before the nodes have stopped.
+    // Use a separate process group, so that Ctrl-C, which goes to the terminal's group, does not end the server before the nodes have
+    // stopped.
     const child = spawn(path, args, { stdio: ['ignore', 'ignore', 'pipe'], detached: true });
     const late = setTimeout(() => child.kill('SIGKILL'), PATIENCE);
     try {
@@ -57,7 +58,7 @@ export class NatsServer {
     return this.child.pid!;
   }
 
-  /** Resolves when it is gone. */
+  /** Resolves when the process has exited. */
   get ended(): Promise<unknown> {
     return this.child.exitCode === null && this.child.signalCode === null ? once(this.child, 'exit') : Promise.resolve();
   }

@@ -1,7 +1,8 @@
 /**
- * How Node runs the processes of the store. Frames and log records lie outside V8's heap but count against its limits: by default,
- * those that are dead and not collected yet make V8 collect the whole heap, ten times a second under load. So the young generation
- * has its full 16 MiB from the start (more would make for longer pauses), and the old one may grow to four times what lives in it,
- * which is as far as V8 goes by itself.
+ * V8 garbage collection flags for the store's processes. Frames and log records are outside V8's heap but count against its limits, so by
+ * default the dead ones trigger a full collection ten times a second under load.
+ *
+ * With these flags the young generation has its full 16 MiB from the start (more would lengthen pauses), and the old generation may grow to
+ * four times its live size, the largest factor that V8 picks by itself.
  */
 export const NODE_FLAGS = ['--min-semi-space-size=16', '--heap-growing-percent=300'] as const;

@@ -2,7 +2,7 @@ import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { Redis } from 'ioredis';
 import type { ListenAt } from '../server/redis-server.js';
 
-/** What a node tells of itself by INFO. */
+/** The fields of a node's INFO reply. */
 export interface NodeInfo {
   readonly node: string;
   readonly pid: number;
@@ -11,7 +11,7 @@ export interface NodeInfo {
   readonly keys: number;
 }
 
-/** How a client comes in, and where it wants to go. */
+/** A client's credentials, TLS settings and database. */
 export interface Access {
   readonly db?: number;
   readonly username?: string;
@@ -19,14 +19,14 @@ export interface Access {
   readonly tls?: { readonly ca?: Buffer; readonly servername?: string };
 }
 
-/** ms to connect to a host, and to each of its addresses but the last: one may be far away, and another lead nowhere. */
+/** Connect timeouts in ms: overall, and for each address of a host except the last. One address may be distant, and another unreachable. */
 const [PATIENCE, ATTEMPT] = [4_000, 1_500];
-// The client takes no such option. Node's own 250 ms are too few.
+// The Redis client has no option for this, and the Node.js default of 250 ms is too short.
 setDefaultAutoSelectFamilyAttemptTimeout(ATTEMPT);
-/** ms until a program that takes the connection has answered: the port may be that of another program, or the node suspended. */
+/** Max time in ms to wait for a reply after connecting. The port may belong to another program, or the node may be suspended. */
 const ANSWER = 10_000;
 
-/** A connection that fails instead of trying again: its user decides. */
+/** Creates a Redis client that never reconnects or retries, so that the caller decides how to handle a failure. */
 export const oneShotClient = ({ host, port }: ListenAt, access: Access = {}): Redis => {
   const redis = new Redis({
     ...access,
@@ -37,7 +37,7 @@ export const oneShotClient = ({ host, port }: ListenAt, access: Access = {}): Re
     maxRetriesPerRequest: 0,
     connectTimeout: PATIENCE,
   });
-  // Every failure reaches a caller through its command.
+  // Every failure also rejects the affected command, so the event can be ignored.
   redis.on('error', () => {});
   redis.once('connect', () => {
     const silent = setTimeout(() => {
@@ -50,7 +50,7 @@ export const oneShotClient = ({ host, port }: ListenAt, access: Access = {}): Re
   return redis;
 };
 
-/** Undefined if the node does not answer. */
+/** Fetches a node's INFO. Resolves with undefined if the node does not respond. */
 export const askInfo = async (at: ListenAt): Promise<NodeInfo | undefined> => {
   const redis = oneShotClient(at);
   try {

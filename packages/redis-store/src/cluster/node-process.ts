@@ -9,7 +9,7 @@ import { NODE_FLAGS } from './node-flags.js';
 
 const MAIN = fileURLToPath(new URL('../main.js', import.meta.url));
 
-/** What a node process sends to the one that started it: that it serves, or what happened. */
+/** An IPC message from a node process to its parent: that it is serving, or a node event. */
 export type NodeMessage = 'listening' | NodeEvent;
 
 /** How a process ended. */
@@ -20,17 +20,17 @@ export interface Ending {
 
 export interface NodeProcessOptions {
   readonly id: string;
-  /** The built-in configuration unless given. */
+  /** The configuration file. Default: the built-in configuration. */
   readonly configFile?: string | undefined;
-  /** What the node says, line by line. */
+  /** Called with each line that the node prints. */
   readonly says: (line: string) => void;
-  /** What happens at the node. */
+  /** Called with each event of the node. */
   readonly tells?: (event: NodeEvent) => void;
-  /** What the environment holds besides, or does not: undefined takes a variable out. */
+  /** Overrides of the environment. A value of undefined removes the variable. */
   readonly environment?: Environment;
 }
 
-/** A process ended before its node served anybody; the message is its own. */
+/** A node process ended before it started serving. The message is the process's own error. */
 export class NotStartedError extends Error {
   constructor(
     message: string,
@@ -40,16 +40,16 @@ export class NotStartedError extends Error {
   }
 }
 
-/** A node of the store as a child process. It ends when this process does. */
+/** A node of the store, running as a child process. It ends when this process does. */
 export class NodeProcess {
   readonly #child: ChildProcess;
-  /** Resolves when the process is gone. */
+  /** Resolves when the process has exited. */
   readonly ended: Promise<Ending>;
-  /** Resolves when the node listens; rejects with `NotStartedError` if the process ends before. */
+  /** Resolves when the node is listening. Rejects with `NotStartedError` if the process ends first. */
   readonly listening: Promise<void>;
-  /** Whether it has come to that. */
+  /** True once the node has started listening. */
   listens = false;
-  /** What it said last, and on stderr: why it ended, if it did. */
+  /** The last line that the process printed. `lastError` is its last line on stderr: the reason why it ended, if it has. */
   lastLine = '';
   lastError = '';
 
@@ -58,7 +58,7 @@ export class NodeProcess {
     this.#child = fork(MAIN, ['--node', options.id, ...config], {
       execArgv: [...process.execArgv, ...NODE_FLAGS],
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-      // What is in the environment is another deployment.
+      // Deployment variables in this process's environment describe another deployment, so remove them.
       env: { ...process.env, ...Object.fromEntries(DEPLOYMENT_VARIABLES.map((name) => [name, undefined])), ...options.environment },
     });
     this.ended = once(this.#child, 'close').then(([code, signal]) => ({ code, signal }));
@@ -96,7 +96,7 @@ export class NodeProcess {
     return this.ended;
   }
 
-  /** It does nothing until it is to `resume`, and nobody hears of that: as if it were cut off from all others. */
+  /** Freezes the process until `resume`. Its peers get no notice, as in a network partition. */
   suspend(): void {
     this.#child.kill('SIGSTOP');
   }
@@ -105,7 +105,7 @@ export class NodeProcess {
     this.#child.kill('SIGCONT');
   }
 
-  /** Asks it to stop, and sees to it that it does. */
+  /** Sends SIGTERM, and SIGKILL if the process has not exited within `patience` ms. */
   async stop(patience = 10_000): Promise<void> {
     const timer = setTimeout(() => this.#child.kill('SIGKILL'), patience);
     await this.kill('SIGTERM');

@@ -1,4 +1,7 @@
-/** Where nodes that are started together listen: Redis clients from `first` on, each other a hundred above, client nodes two hundred, operators three hundred. */
+/**
+ * The ports of three nodes that are started together. Redis ports start at `first`, peer ports 100 above it, ports for client nodes 200
+ * above, and admin ports 300 above.
+ */
 export interface PortRange {
   readonly redis: readonly number[];
   readonly peers: readonly number[];
@@ -6,7 +9,7 @@ export interface PortRange {
   readonly operators: readonly number[];
 }
 
-/** The first of the usual ones. */
+/** The default first port. */
 export const USUAL_PORT = 7001;
 
 export const portsFrom = (first: number): PortRange => {

@@ -3,24 +3,24 @@ import { freePorts, isFree } from './free-ports.js';
 import { type PortRange, portsFrom, USUAL_PORT } from './port-range.js';
 import { howToStop, namesOf, nodesThatAnswer } from './running-nodes.js';
 
-/** Ranges that are tried before it is given up: 7001, 7011, 7021, … */
+/** Distance between the port ranges that are tried: 7001, 7011, 7021, … After `TRIES` ranges the search fails. */
 const STEP = 10;
 const TRIES = 10;
 
-/** Those that somebody listens at on 127.0.0.1. */
+/** Returns the ports of the range that are in use on 127.0.0.1, ignoring the admin ports. */
 const taken = async ({ redis, peers, clients }: PortRange): Promise<readonly number[]> => {
   const ports = [...redis, ...peers, ...clients];
   const free = await Promise.all(ports.map(isFree));
   return ports.filter((_, i) => !free[i]);
 };
 
-/** In words, the nodes of a store that have these ports; empty if there are none. */
+/** Describes the running store nodes that use these ports, for an error message. Returns an empty string if there are none. */
 const holdersOf = async ({ redis }: PortRange): Promise<string> => {
   const nodes = await nodesThatAnswer(redis.map((port, i) => ({ id: 'abc'.charAt(i), redis: { host: '127.0.0.1', port } })));
   return nodes.length === 0 ? '' : ` by a store that runs already: ${namesOf(nodes)}. Use it, or stop it: ${howToStop(nodes)}`;
 };
 
-/** The ports that were asked for. Throws `UsageError` if somebody has one of them. */
+/** Returns the port range for `--port`. Throws `UsageError` if one of its ports is in use. */
 const portsAskedFor = async (text: string): Promise<PortRange> => {
   const first = wholeNumberFrom('port', text, 1024, 65_000);
   const ports = portsFrom(first);
@@ -32,11 +32,14 @@ const portsAskedFor = async (text: string): Promise<PortRange> => {
   );
 };
 
-/** Operators read where they are served; callers know their port by heart, and so it does not change for a port of operators. */
+/**
+ * Picks other admin ports if the usual ones are taken. Operators read their address from the output, while clients rely on a known port, so
+ * a conflict here does not move the whole range.
+ */
 const withFreeOperators = async (ports: PortRange): Promise<PortRange> =>
   (await Promise.all(ports.operators.map(isFree))).every(Boolean) ? ports : { ...ports, operators: await freePorts(3) };
 
-/** Those that were asked for; else the usual ports, or the first after them that are free. Throws as `portsAskedFor`. */
+/** Returns the requested port range, or else the default one or the first free one after it. Throws as `portsAskedFor` does. */
 export const findPorts = async (asked: string | undefined): Promise<PortRange> =>
   withFreeOperators(await (asked === undefined ? firstFreePorts() : portsAskedFor(asked)));
 

@@ -3,19 +3,19 @@ import type { NodeConfig } from '../config.js';
 import { askInfo } from './node-info.js';
 import { somebodyListens } from './somebody-listens.js';
 
-/** ms for a node to say who it is. */
+/** Max time in ms to wait for a node's INFO reply. */
 const PATIENCE = 2_000;
 
-/** A node that runs, whoever started it. */
+/** A running node, which any process may have started. */
 export interface RunningNode {
   readonly id: string;
-  /** Absent if it does not say: it wants a password, or is suspended. */
+  /** The process id. Absent if the node did not report it, because it requires a password or is suspended. */
   readonly pid?: number;
 }
 
 type Door = Pick<NodeConfig, 'id' | 'redis'>;
 
-/** Those that say by INFO that they are who is expected there. */
+/** Returns the nodes whose Redis port answers INFO with the expected node id. */
 export const nodesThatAnswer = async (nodes: readonly Door[]): Promise<readonly (RunningNode & { readonly pid: number })[]> => {
   const found = await Promise.all(
     nodes.map(async ({ id, redis }) => {
@@ -26,7 +26,7 @@ export const nodesThatAnswer = async (nodes: readonly Door[]): Promise<readonly 
   return found.flat();
 };
 
-/** Those at whose ports somebody listens. */
+/** Returns the nodes whose port accepts connections. */
 export const nodesThatListen = async (nodes: readonly NodeConfig[]): Promise<readonly RunningNode[]> => {
   const listen = await Promise.all(nodes.map(somebodyListens));
   const there = nodes.filter((_, i) => listen[i]);
@@ -34,11 +34,11 @@ export const nodesThatListen = async (nodes: readonly NodeConfig[]): Promise<rea
   return there.map(({ id }) => known.find((node) => node.id === id) ?? { id });
 };
 
-/** "node a (PID 12), node b (PID 13)". */
+/** Formats nodes as "node a (PID 12), node b (PID 13)". */
 export const namesOf = (nodes: readonly RunningNode[]): string =>
   nodes.map(({ id, pid }) => `node ${id}${pid === undefined ? '' : ` (PID ${pid})`}`).join(', ');
 
-/** How to stop them. */
+/** Returns instructions for stopping the nodes. */
 export const howToStop = (nodes: readonly RunningNode[]): string => {
   const pids = nodes.flatMap(({ pid }) => pid ?? []);
   return pids.length === nodes.length ? `kill ${pids.join(' ')}` : 'Ctrl-C where each was started';

@@ -2,15 +2,19 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KvConfig } from '../config.js';
 
-/** Beside the data of its nodes, a store that was started with all of them says who it is: for whoever starts it a second time. */
+/**
+ * The contents of `running.json`, which a store that runs all its nodes writes next to their data. A second start uses it to name the
+ * running store.
+ */
 interface Running {
   readonly pid: number;
-  /** Where it serves Redis clients. */
+  /** The addresses at which the store serves Redis clients. */
   readonly redis: readonly string[];
 }
 
 const noteIn = ({ data }: KvConfig): string => join(data, 'running.json');
 
+/** Writes `running.json` for this process. */
 export const noteRunning = (config: KvConfig): void => {
   if (config.storage === 'memory') return;
   const redis = config.nodes.flatMap(({ redis }) => (redis === undefined ? [] : [`${redis.host}:${redis.port}`]));
@@ -18,14 +22,14 @@ export const noteRunning = (config: KvConfig): void => {
   writeFileSync(noteIn(config), JSON.stringify({ pid: process.pid, redis } satisfies Running));
 };
 
-/** Only what this process noted. */
+/** Deletes `running.json` if this process wrote it. */
 export const forgetRunning = (config: KvConfig): void => {
   if (noted(config)?.pid === process.pid) rmSync(noteIn(config), { force: true });
 };
 
 /**
- * In words, what uses these data, where they are locked: that they are proves that it runs. Undefined if no note tells, or one of a
- * process that is gone.
+ * Describes the store that is using this data directory. Call it only if the data is locked, which proves that a store is running. Returns
+ * undefined if there is no `running.json`, or if its process is gone.
  */
 export const runningStore = (config: KvConfig): string | undefined => {
   const note = noted(config);

@@ -1,10 +1,10 @@
 import { connect } from 'node:net';
 import type { NodeConfig } from '../config.js';
 
-/** ms in which a program of this machine, or one near by, takes a connection. */
+/** Connect timeout in ms, which is enough for this machine or a nearby one. */
 const PATIENCE = 1_000;
 
-/** Whether the node runs, whoever started it: something takes connections where only it would. */
+/** True if the node is running, no matter which process started it: one of its configured ports accepts connections. */
 export const somebodyListens = ({ redis, operator, address }: NodeConfig): Promise<boolean> => {
   const at = redis ?? operator ?? placeIn(address);
   if (at === undefined) return Promise.resolve(false);

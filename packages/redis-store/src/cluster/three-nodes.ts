@@ -1,18 +1,18 @@
 import type { TransportName } from '../config.js';
 
-/** Ports of 127.0.0.1, for a, b and c each. */
+/** Ports of 127.0.0.1 for the nodes a, b and c. */
 export interface Ports {
-  /** Of Redis clients; none are served unless said. */
+  /** The ports for Redis clients. If absent, none are served. */
   readonly redis?: readonly number[];
-  /** Of each other; over NATS nobody listens. */
+  /** The ports for peers. Unused with NATS. */
   readonly peers: readonly number[];
-  /** Of client nodes, over ZeroMQ; over TCP they come in where nodes do. */
+  /** The ports for client nodes over ZeroMQ. Over TCP, client nodes use the peer ports. */
   readonly clients?: readonly number[];
-  /** Of operators. */
+  /** The admin ports. */
   readonly operators?: readonly number[];
 }
 
-/** Three nodes on this machine, as a configuration has them. */
+/** Returns the `nodes` section of a configuration for three nodes on this machine. */
 export const threeNodes = (transport: TransportName, { redis, peers, clients, operators }: Ports): readonly object[] =>
   ['a', 'b', 'c'].map((id, i) => ({
     id,

@@ -17,11 +17,11 @@ const IDS = ['a', 'b', 'c'];
 export interface TrialSetting extends Agreement {
   readonly transport: TransportName;
   readonly storage: StorageName;
-  /** Where its own directory is made; among the temporary ones unless given. */
+  /** The parent of the store's directory. Default: the system's temporary directory. */
   readonly within?: string;
 }
 
-/** Three node processes on free ports, in a directory of their own, that can be killed. */
+/** A throwaway store for fault injection: three node processes on free ports, with their own directory. */
 export class TrialStore {
   readonly #processes = new Map<string, NodeProcess>();
 
@@ -54,12 +54,12 @@ export class TrialStore {
     await Promise.all(starting.map(({ listening }) => listening));
   }
 
-  /** Resolves when the kernel has buried them. */
+  /** Kills the nodes with SIGKILL, and resolves when their processes have exited. */
   async kill(...ids: readonly string[]): Promise<void> {
     await Promise.all(ids.map((id) => this.#processes.get(id)!.kill('SIGKILL')));
   }
 
-  /** A node does nothing for `ms`, and its connections stay as they are. */
+  /** Suspends a node for `ms`. Its connections stay open. */
   async suspend(id: string, ms: number): Promise<void> {
     const node = this.#processes.get(id)!;
     node.suspend();
@@ -67,20 +67,20 @@ export class TrialStore {
     node.resume();
   }
 
-  /** A node dies, and its disk with it. */
+  /** Kills a node and deletes its data. */
   async lose(id: string): Promise<void> {
     await this.kill(id);
     rmSync(join(this.directory, 'data', id), { recursive: true, force: true });
   }
 
-  /** Takes a node in that has lost its data, as an operator does; `through` is another one. */
+  /** Readmits a node that has lost its data, as an operator would. The request goes to another node, `through`. */
   async replace(id: string, through: string): Promise<void> {
     const redis = oneShotClient(this.doors.get(through)!);
     await redis.connect();
     await changeMembers(redis, 'replace', [id]).finally(() => redis.disconnect());
   }
 
-  /** The node that leads, as a running node tells. */
+  /** Polls the running nodes until one reports a running leader, and returns that leader. */
   async leader(): Promise<string> {
     for (;;) {
       for (const [id, door] of this.doors) {
@@ -92,7 +92,7 @@ export class TrialStore {
     }
   }
 
-  /** What each node said last, and how it ended if it did. */
+  /** Returns each node's last output line, and whether it is still running. */
   lastWords(): string[] {
     return [...this.#processes.values()].map(({ id, running, lastLine }) => `node ${id} (${running ? 'running' : 'ended'}): ${lastLine}`);
   }
