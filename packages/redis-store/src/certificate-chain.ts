@@ -9,15 +9,15 @@ const hasSigned = (issuer: X509Certificate, certificate: X509Certificate): boole
   certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
 
 /**
- * Whether the first certificate of `cert` is one of `ca`, or signed by one of them, be it through others that follow it in `cert`. Throws
- * if one cannot be read.
+ * True if the first certificate in `cert` is in `ca` or is signed by one in `ca`, directly or through the intermediates that follow it in
+ * `cert`. Throws if a certificate cannot be parsed.
  */
 export const isSignedBy = (ca: Buffer, cert: Buffer): boolean => {
   const authorities = certificatesIn(ca);
   const [own, ...others] = certificatesIn(cert);
   if (own === undefined) throw new Error('no certificate in PEM');
   const chain = new Set([own]);
-  // What is added meanwhile has its turn, too.
+  // The loop also visits the certificates that are added during the iteration.
   for (const certificate of chain) {
     if (authorities.some((authority) => authority.raw.equals(certificate.raw) || hasSigned(authority, certificate))) return true;
     for (const other of others) if (hasSigned(other, certificate)) chain.add(other);

@@ -9,12 +9,12 @@ import { LOCAL_NODES, localDeployment } from './default-config.js';
 import { choiceFrom, UsageError } from './program.js';
 import { transportOfData, USUAL_TRANSPORT } from './usual-transport.js';
 
-/** What `npm start` was told. */
+/** The command-line options of `npm start`. */
 export type Choice = Readonly<Partial<Record<'config' | 'port' | 'protocol' | 'transport' | 'servers' | 'storage', string>>>;
 
 /**
- * The file of the deployment that was chosen; undefined for the built-in one. One of chosen parts, or on other ports than the usual
- * ones, is written into `directory`. Starts a NATS server if that needs one and none is given. Throws `UsageError`.
+ * Returns the path of the selected deployment's configuration file, or undefined for the built-in deployment. For non-default components or
+ * ports, generates the file in `directory`. Starts a NATS server if one is needed and none was given. Throws `UsageError`.
  */
 export const chosenDeployment = async (
   { config, ...parts }: Choice,
@@ -35,11 +35,11 @@ export const chosenDeployment = async (
   const [first] = ports.redis;
   const areUsual = isDeepStrictEqual(ports, portsFrom(USUAL_PORT));
   if (areUsual && given.every((name) => name === 'port')) return undefined;
-  // Data stay with the protocol that wrote them, and with their storage.
+  // Each protocol and storage has its own data directory, since data must stay with the ones that wrote it.
   const data = join(protocol === 'multi-paxos' ? '.' : protocol, storage === 'level' ? storage : '.');
   const transport = said ?? (storage === 'memory' ? USUAL_TRANSPORT : transportOfData(join(directory, data), LOCAL_NODES));
   const servers = parts.servers?.split(',') ?? (transport === 'nats' ? [await natsServer()] : undefined);
-  // One for each place: a store that runs keeps its own.
+  // Use one file per port range, so that a running store's file is not overwritten.
   const place = first === USUAL_PORT ? '' : `-${first}`;
   const file = join(directory, `${protocol}-${transport}-${storage}${place}.json`);
   mkdirSync(directory, { recursive: true });

@@ -13,7 +13,9 @@ ${ACCESS_HELP}
   --help               this text
 `;
 
-/** What others have stored says nothing to a terminal. Programs get it as it is. */
+/**
+ * Formats a reply. On a terminal, stored strings are sanitized so that they cannot act as control sequences; programs get them unchanged.
+ */
 const show = (reply: unknown, indent = ''): string => {
   if (reply === null) return '(nil)';
   if (typeof reply === 'number') return `(integer) ${reply}`;

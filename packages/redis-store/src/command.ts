@@ -27,7 +27,7 @@ const [word = 'start'] = process.argv.slice(2);
 const program = PROGRAMS.get(word);
 if (word === '--help' || word === '-h') console.log(HELP);
 else if (program !== undefined) {
-  // Each program reads its options from the same place, however it was started.
+  // Remove the subcommand, so that each program finds its options at the same position however it was started.
   process.argv.splice(2, 1);
   await program();
 } else if (word.startsWith('-')) await import('./start.js');

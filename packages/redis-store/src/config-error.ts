@@ -1,6 +1,6 @@
 import { oneLine } from '@synod/core/text';
 
-/** The file does not describe a deployment. Each problem names the key, what was found, and what is allowed, and is one line. */
+/** An invalid deployment configuration. Each problem is one line that names the key, the value found and the allowed values. */
 export class ConfigError extends Error {
   constructor(...problems: readonly string[]) {
     super(problems.map(oneLine).join('\n'));

@@ -7,7 +7,7 @@ import type { ListenAt } from './server/redis-server.js';
 import type { AnnouncedAddress } from './server/settings.js';
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
-/** Without them nothing is agreed upon; proposers may join as clients. */
+/** The roles that consensus needs. Proposers are optional, since they may join as clients. */
 const NEEDED = ['leader', 'acceptor', 'learner'] as const;
 
 const allowed = (what: string): { error: string } => ({ error: what });
@@ -112,13 +112,13 @@ const nats = z.strictObject(
 
 type Raw = z.infer<typeof zmq> | z.infer<typeof tcp> | z.infer<typeof nats>;
 
-/** What a file must look like that names this transport. One that names none is new: earlier versions refuse it. */
+/** Returns the schema for the transport that a configuration names. Without `transport` it is TCP; earlier versions reject such a file. */
 export const schemaFor = (input: unknown): z.ZodType<Raw> => {
   const transport = (input as { readonly transport?: unknown } | null)?.transport;
   return transport === 'nats' ? nats : transport === 'zmq' ? zmq : tcp;
 };
 
-/** Each problem of a file, in words. */
+/** Returns a human-readable message for each problem of a configuration. */
 export const problemsIn = (parsed: z.ZodSafeParseResult<Raw>, input: unknown): readonly string[] =>
   parsed.success ? conflicts(parsed.data) : parsed.error.issues.map((issue) => explain(issue, input));
 
@@ -137,19 +137,19 @@ const explain = (issue: z.core.$ZodIssue, input: unknown): string => {
   return `${place === '' ? 'the file' : place}: found ${told}; allowed is ${issue.message}`;
 };
 
-/** The key among those that are allowed which is the same but for its case, "-" and "_". */
+/** Returns the allowed key that equals `key` except for case, "-" and "_". */
 const meantBy = (key: string, allowed: string): string | undefined => {
   const plain = (word: string): string => word.replace(/[-_\s]/g, '').toLowerCase();
   return allowed.match(/\w+/g)?.find((word) => word !== key && plain(word) === plain(key));
 };
 
-/** Where a setting of the Redis port belongs that was found elsewhere. */
+/** Returns the right location for a Redis port setting that was found elsewhere. */
 const settingMeantBy = (key: string): string | undefined => {
   const setting = /^(password|pass|auth)$/i.test(key) ? 'requirepass' : key.toLowerCase();
   return ['requirepass', 'users', 'timeout', 'maxclients'].includes(setting) ? `"redis": { "${setting}": … } beside "nodes"` : undefined;
 };
 
-/** What is right by itself and wrong together. */
+/** Returns the conflicts between settings that are each valid on their own. */
 const conflicts = (config: Raw): string[] => {
   const nodes: readonly NodeConfig[] = config.nodes;
   const problems: string[] = [];
@@ -191,7 +191,7 @@ const conflicts = (config: Raw): string[] => {
   return problems;
 };
 
-/** Where each node leads the commands of its own callers. */
+/** Returns the conflicts specific to a leaderless protocol, in which each node leads its own callers' commands. */
 const conflictsWithoutLeader = ({ reads, nodes }: Raw): readonly string[] => [
   ...(reads === undefined ? [] : [`reads: found with the protocol "epaxos", which has no leader to read from; allowed is no "reads"`]),
   ...(nodes as readonly NodeConfig[]).flatMap(({ roles }, i) =>
@@ -199,7 +199,7 @@ const conflictsWithoutLeader = ({ reads, nodes }: Raw): readonly string[] => [
   ),
 ];
 
-/** Good to listen at, and no place to find a node. */
+/** Matches a wildcard address or port 0, which a node can listen on but peers cannot connect to. */
 const ANYWHERE = /^tcp:\/\/(\*|0\.0\.0\.0|\[::\]):|^tcp:.*:0+$/;
 
 const pathText = (path: readonly PropertyKey[]): string =>

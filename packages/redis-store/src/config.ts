@@ -11,75 +11,82 @@ import type { AnnouncedAddress } from './server/settings.js';
 
 export { ConfigError };
 
+/** The configuration of one node of a deployment. */
 export interface NodeConfig {
   readonly id: string;
-  /** Where the node receives from the others, and over TCP from client nodes, too; over NATS the servers know. */
+  /** The address at which peers reach the node, and over TCP client nodes too. Unused with NATS, whose servers do the routing. */
   readonly address?: string | undefined;
-  /** Where it listens for that, if not at `address` itself. */
+  /** The address to bind, if it differs from `address`. */
   readonly listen?: string | undefined;
-  /** Where it receives from Redis clients, if it serves any. */
+  /** The address on which the node listens for Redis clients, if it serves any. */
   readonly redis?: ListenAt | undefined;
-  /** Where Redis clients reach it, if that differs from `redis`. */
+  /** The address at which Redis clients reach the node, if it differs from `redis`. */
   readonly announce?: AnnouncedAddress | undefined;
-  /** Where it receives from client nodes over ZeroMQ, if it serves any. */
+  /** The address on which the node listens for client nodes over ZeroMQ, if it serves any. */
   readonly client?: string | undefined;
-  /** Where it answers its operators, over HTTP, if it does. */
+  /** The address of the node's admin HTTP port, if it has one. */
   readonly operator?: ListenAt | undefined;
   readonly roles?: readonly string[] | undefined;
 }
 
 export const PROTOCOLS = ['multi-paxos', 'fast-paxos', 'epaxos'] as const;
 export type ProtocolName = (typeof PROTOCOLS)[number];
-/** Those that keep a log, and elect a leader. */
+/** The protocols that keep a log and elect a leader. */
 export type LogProtocolName = Exclude<ProtocolName, 'epaxos'>;
-/** Whether one node leads, or each the commands of its own callers. */
+/** True if the protocol has a single leader. Otherwise each node leads its own callers' commands. */
 export const hasLeader = (protocol: ProtocolName): protocol is LogProtocolName => protocol !== 'epaxos';
 export const TRANSPORTS = ['zmq', 'tcp', 'nats'] as const;
 export type TransportName = (typeof TRANSPORTS)[number];
 export const STORAGES = ['file', 'level', 'memory'] as const;
 export type StorageName = (typeof STORAGES)[number];
 
-/** A deployment of the store: the same file for all its nodes. */
+/** The configuration of a store deployment. All its nodes use the same file. */
 export interface KvConfig {
-  /** Where it was read, for messages. */
+  /** The source of the configuration, for error messages. */
   readonly file: string;
   readonly cluster: string;
   readonly protocol: ProtocolName;
-  /** Who makes sure that a read misses nothing: the leader, which asks the others unless it has a lease of them, or a quorum without it. */
+  /**
+   * How reads are made linearizable: the leader checks with the others (`index`), the leader relies on a lease (`lease`), or a quorum is
+   * asked without the leader (`quorum`).
+   */
   readonly reads?: 'index' | 'lease' | 'quorum' | undefined;
   /** Whether a node accepts a replay of its log that gives other replies than the first execution. Refused by default. */
   readonly changedReplay?: 'refuse' | 'accept' | undefined;
   readonly transport: TransportName;
-  /** Of NATS. */
+  /** The NATS servers. */
   readonly servers?: readonly string[] | undefined;
   readonly storage: StorageName;
-  /** Absolute; each node keeps its files in a directory below, named by its id. */
+  /** The absolute path of the data directory. Each node keeps its files in a subdirectory named after its id. */
   readonly data: string;
   readonly nodes: readonly NodeConfig[];
-  /** Of a node that comes to a store that runs: where members of it listen. */
+  /** For a node that joins a running store: the addresses of existing members. */
   readonly join?: readonly string[] | undefined;
-  /** Encryption between nodes, over TCP; its paths are absolute. */
+  /** TLS between nodes, for the TCP transport. The paths are absolute. */
   readonly tls?: PeerTls | undefined;
-  /** What holds for the Redis port of each node. */
+  /** The settings of every node's Redis port. */
   readonly redis?: RedisSettings | undefined;
 }
 
-/** How the nodes agree. */
+/** The consensus settings of a deployment. */
 export type Agreement = Pick<KvConfig, 'protocol' | 'reads' | 'changedReplay'>;
 
-/** Where a node keeps its files. */
+/** Returns a node's data directory. */
 export const dataOf = ({ data }: KvConfig, { id }: NodeConfig): string => join(data, id);
 
-/** The same, to be told. */
+/** Returns the location of a node's data for messages: its directory, or "memory". */
 export const dataTextOf = (config: KvConfig, self: NodeConfig): string => (config.storage === 'memory' ? 'memory' : dataOf(config, self));
 
 export const acceptorsOf = ({ nodes }: KvConfig): readonly NodeConfig[] =>
   nodes.filter(({ roles }) => roles === undefined || roles.includes('acceptor'));
 
-/** How many of them must run. */
+/** Returns the number of acceptors that must be running. */
 export const majorityOf = (acceptors: readonly NodeConfig[]): number => Math.floor(acceptors.length / 2) + 1;
 
-/** Throws `ConfigError`, with one line for each problem. `directory` is where a relative `data` begins: that of the file. */
+/**
+ * Validates a configuration. Throws `ConfigError`, with one line per problem. A relative `data` is resolved against `directory`, the file's
+ * directory.
+ */
 export const parseConfig = (input: unknown, file: string, directory: string): KvConfig => {
   const parsed = schemaFor(input).safeParse(input);
   const problems = problemsIn(parsed, input);
@@ -94,7 +101,7 @@ export const parseConfig = (input: unknown, file: string, directory: string): Kv
   };
 };
 
-/** Certificates lie where the file does, unless it says otherwise. */
+/** Resolves relative certificate paths against the directory of the configuration file. */
 const placed = ({ tls, ...settings }: RedisSettings, directory: string): RedisSettings => ({
   ...settings,
   ...(tls && {
@@ -102,13 +109,13 @@ const placed = ({ tls, ...settings }: RedisSettings, directory: string): RedisSe
   }),
 });
 
-/** Throws `ConfigError`. */
+/** Reads and validates a configuration file. Throws `ConfigError`. */
 export const readConfig = (file: string): KvConfig => {
   let text: string;
   try {
     text = textOfFile(readFileSync(file));
   } catch (error) {
-    // Windows shows no such endings, and editors there add them.
+    // Editors on Windows add `.txt`, and Windows hides the extension.
     const longer = existsSync(`${file}.txt`) ? `; there is ${file}.txt: rename that` : '';
     throw new ConfigError(`${file}: cannot be read: ${(error as Error).message}${longer}`);
   }

@@ -8,7 +8,7 @@ import { transportOfData } from './usual-transport.js';
 export const LOCAL_NODES = ['a', 'b', 'c'] as const;
 const DATA = '.synod';
 
-/** What `npm start` starts: three nodes on this machine, their data below `directory`, where it is started. */
+/** Returns the built-in configuration of `npm start`: three nodes on this machine, with their data under `directory`. */
 export const defaultConfig = (directory = process.cwd()): KvConfig => {
   const transport = transportOfData(join(directory, DATA), LOCAL_NODES);
   return parseConfig(
@@ -22,14 +22,14 @@ export interface LocalSetting {
   readonly protocol: ProtocolName;
   readonly transport: TransportName;
   readonly storage: StorageName;
-  /** Of NATS. */
+  /** The NATS servers. */
   readonly servers?: readonly string[];
   readonly data: string;
-  /** The usual ones unless said. */
+  /** The ports. Default: the range that starts at `USUAL_PORT`. */
   readonly ports?: PortRange;
 }
 
-/** The same over other parts, as a file has it. */
+/** Returns the contents of a configuration file for three nodes on this machine, with the given components. */
 export const localDeployment = ({ protocol, transport, storage, servers, data, ports = portsFrom(USUAL_PORT) }: LocalSetting): object => ({
   cluster: 'demo',
   protocol,

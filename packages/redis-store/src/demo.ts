@@ -27,7 +27,7 @@ Its nodes listen on free ports, and keep their data in the system's temporary di
 const STEP_TIMEOUT_MS = 120_000;
 
 interface Options extends TrialSetting {
-  /** Between one event and the next. */
+  /** The pause between two events, in seconds. */
   readonly seconds: number;
   readonly writers: number;
   readonly verbose: boolean;
@@ -49,7 +49,7 @@ const show = (rows: readonly (readonly [string, string])[]): void => {
   for (const [name, value] of rows) console.log(`  ${name.padEnd(width)}  ${value}`);
 };
 
-/** A node loses its disk for good, and is taken in again, empty as it is. */
+/** Destroys a node's disk, restarts the node with an empty one, and readmits it as a member. */
 const loseDisk = async (store: TrialStore, id: string): Promise<void> => {
   await store.lose(id);
   await store.start(id);
@@ -59,7 +59,10 @@ const loseDisk = async (store: TrialStore, id: string): Promise<void> => {
   tell(`${id} replaced: it votes again, ${(performance.now() - since).toFixed(0)} ms after that was asked for`);
 };
 
-/** Without a leader members are for good those that the store began with: who has lost his disk serves, but votes no more. */
+/**
+ * Injects the faults for a leaderless protocol: suspends one node and destroys another's disk. Its membership is fixed, so the node that
+ * lost its disk serves clients but never votes again.
+ */
 const troubleEqualNodes = async (store: TrialStore, [cutOff, lost]: readonly [string, string], seconds: number): Promise<void> => {
   tell(`${cutOff} suspended with SIGSTOP: the others hear nothing of it`);
   await store.suspend(cutOff, seconds * 1000);
@@ -76,7 +79,7 @@ const play = async (store: TrialStore, { seconds, writers: count, protocol }: Op
   const doors = [...store.doors.values()];
   await store.start(...ids);
   const leads = hasLeader(protocol);
-  /** The node that leads; without one, any. */
+  /** Returns the leader, or any node if the protocol has none. */
   const chief = async (): Promise<string> => (leads ? store.leader() : ids[0]!);
   tell(`nodes ${ids.join(', ')} run, ${leads ? `${await chief()} leads` : 'and are equal'}; ${count} writers begin`);
   const journal = new Journal();
@@ -157,7 +160,7 @@ const OPTIONS = {
   help: { type: 'boolean', short: 'h', default: false },
 } as const;
 
-/** A transport between processes. */
+/** Parses `--transport`, which must work between processes. */
 const betweenProcesses = (text: string): TransportName => {
   if (text === 'memory')
     throw new UsageError(
@@ -166,7 +169,7 @@ const betweenProcesses = (text: string): TransportName => {
   return choiceFrom('transport', text, TRANSPORTS);
 };
 
-/** A storage that outlives its process. */
+/** Parses `--storage`, which must survive the death of its process. */
 const killable = (text: string): StorageName => {
   const storage = choiceFrom('storage', text, STORAGES);
   if (storage === 'memory')

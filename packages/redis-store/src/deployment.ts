@@ -28,14 +28,16 @@ import { StampedMachine } from './store/stamped-machine.js';
 import { UnorderedClient } from './unordered/client.js';
 import { removeExpired } from './unordered/expired-keys.js';
 
-/** A running node, and the store as it sees it. */
+/** A running node and its interface to the store. */
 export interface StoreNode extends Backend {
   readonly node: RunningNode;
 }
 
 const STORE = 'kv';
 
-/** What is replicated, and by which log. `audience`: those at this node who are told what is done. */
+/**
+ * Defines the store's group for a protocol with a log. `audience` holds the clients at this node that are notified of executed commands.
+ */
 export const storeGroup = (agreement: LogAgreement, audience?: Audience, peers = new PeerChannel()) =>
   group(
     STORE,
@@ -43,10 +45,10 @@ export const storeGroup = (agreement: LogAgreement, audience?: Audience, peers =
     stateMachine(() => new ObservedMachine(audience, peers)),
   );
 
-/** The same without a log. */
+/** Defines the store's group for Egalitarian Paxos, which has no log. */
 export const unorderedGroup = (machine: () => StampedMachine) => group(STORE, egalitarian(machine));
 
-/** The node warns of those of the Redis port, too. They are read once. */
+/** Registers the Redis port's certificates, so that the node warns about them too. They are read only once. */
 const certificatesForClients = ({ redis }: KvConfig): readonly ContainerModule[] => {
   if (redis?.tls === undefined) return [];
   const { cert, ca } = redis.tls;
@@ -54,7 +56,7 @@ const certificatesForClients = ({ redis }: KvConfig): readonly ContainerModule[]
   return [new ContainerModule(({ bind }) => void bind(CERTIFICATES).toConstantValue(() => found))];
 };
 
-/** What a node records goes beside its data, if these are on a disk. */
+/** Creates the flight recorder. It saves traces in the node's data directory, unless the storage is in memory. */
 const recorderOf = (config: KvConfig, self: NodeConfig): ContainerModule =>
   recorder(config.storage === 'memory' ? {} : { directory: join(dataOf(config, self), 'traces') });
 
@@ -72,8 +74,10 @@ export const optionsOf = ({ cluster, nodes }: KvConfig, self: string): NodeOptio
 });
 
 /**
- * Starts a node of the file. Rejects as `startNode` does. `logger` is told of what the storage cut off in recovery, `tell` of what keeps
- * the node from starting meanwhile, and of new certificates that cannot be used: of all else its events tell. `besides` is what runs beside it.
+ * Starts a node of the deployment. Rejects as `startNode` does.
+ *
+ * `logger` gets the storage's reports of data truncated during recovery. `tell` gets the reasons why startup is waiting, and reports of new
+ * certificates that cannot be used. Everything else is reported through the node's events. `besides` are additional parts of the node.
  */
 export const startStoreNode = async (
   config: KvConfig,
@@ -105,11 +109,14 @@ export const startStoreNode = async (
   }
 };
 
-/** Starts a client of the deployment: it proposes, and has no port and no disk. What it warns of it tells those who call it, too. */
+/**
+ * Starts a client node of the deployment: it proposes, and has no port and no disk. It does not log, because its callers get the same
+ * problems as errors.
+ */
 export const startStoreClient = (config: KvConfig, id: string): Promise<StoreNode> =>
   startStoreOn(config, optionsOf(config, id), clientTransportOf(config, id), logTo(silentLogger));
 
-/** Starts a node of the store on these parts: a transport, and a storage unless it is a client. */
+/** Starts a node of the store with these parts: a transport and, unless it is a client node, a storage. */
 export const startStoreOn = async (
   { protocol, reads, changedReplay }: Agreement,
   options: NodeOptions | JoinOptions,

@@ -4,7 +4,7 @@ import { ConfigError, type KvConfig, type NodeConfig } from './config.js';
 import { readPem } from './pem-file.js';
 import { type AnnouncedAddress, DEFAULT_SETTINGS, type DoorSettings } from './server/settings.js';
 
-/** What the file says about the Redis port, for the server, with certificates read. Throws `ConfigError`. */
+/** Converts the configuration of the Redis port to server settings, reading the certificate files. Throws `ConfigError`. */
 export const doorSettingsOf = ({ file, redis = {} }: Pick<KvConfig, 'file' | 'redis'>): DoorSettings => {
   const { requirepass, users, tls, timeout, maxclients } = redis;
   const read = (key: 'cert' | 'key' | 'ca', name: string): Buffer => {
@@ -24,7 +24,7 @@ export const doorSettingsOf = ({ file, redis = {} }: Pick<KvConfig, 'file' | 're
   };
 };
 
-/** Where Sentinel replies send the clients of each node. */
+/** Returns the addresses to which Sentinel replies direct clients, for this node and the others. */
 export const addressesOf = (
   { nodes }: Pick<KvConfig, 'nodes'>,
   self: NodeConfig,
@@ -39,18 +39,21 @@ export const addressesOf = (
 
 const WILDCARD = /^(0\.0\.0\.0|::|\*)$/;
 
-/** A node that listens at a host name announces that name, because its certificate is for the name. */
+/**
+ * Returns the address that a node announces. A node that listens on a host name announces that name, because its certificate is issued for
+ * it.
+ */
 const announcedBy = ({ announce, redis }: NodeConfig): AnnouncedAddress | undefined =>
   announce ?? (redis !== undefined && isIP(redis.host) === 0 && !WILDCARD.test(redis.host) ? { host: redis.host } : undefined);
 
-/** A node that listens at all addresses, and announces none, is found where the other nodes find it. */
+/** Returns a node's Redis address. If it listens on a wildcard address and announces none, the host of its peer address is used. */
 const addressOf = ({ announce, redis, address = '' }: NodeConfig): AnnouncedAddress | undefined => {
   if (redis === undefined) return undefined;
   const peerHost = /^tcp:\/\/\[?(.+?)\]?:\d+$/.exec(address)?.[1];
   return announce ?? { host: WILDCARD.test(redis.host) ? (peerHost ?? redis.host) : redis.host };
 };
 
-/** With an authority clients must show a certificate of its own. */
+/** Returns the TLS options that require clients to present a certificate signed by this CA. */
 const clientsOf = (ca: Buffer): object => ({ ca, requestCert: true, rejectUnauthorized: true });
 
 const checked = <T extends { readonly cert: Buffer; readonly key: Buffer }>(file: string, tls: T): T => {

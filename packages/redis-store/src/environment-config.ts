@@ -23,7 +23,7 @@ With --config and --join, too, the environment may hold:
 
 Secrets may stand in files: SYNOD_REDIS_PASSWORD_FILE and SYNOD_TOKEN_FILE are their paths.`;
 
-/** In place of the name of a file. */
+/** Stands in for the file name in messages about a configuration from the environment. */
 export const ENVIRONMENT = 'the environment';
 
 /** The variables that describe a deployment. They apply only without `--config` and `--join`. */
@@ -31,10 +31,13 @@ export const DEPLOYMENT_VARIABLES = ['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUS
   (name) => `SYNOD_${name}`,
 );
 
-/** Whether it describes a deployment. */
+/** True if the environment describes a deployment. */
 export const isInEnvironment = ({ SYNOD_PEERS }: Environment): boolean => set(SYNOD_PEERS) !== undefined;
 
-/** What it describes, as node `id` sees it, but for its guards (`withGuards`). Throws `ConfigError`, which names the variables. */
+/**
+ * Builds the configuration of node `id` from the environment, except for the security settings (see `withGuards`). Throws `ConfigError`,
+ * which names the variables.
+ */
 export const environmentConfig = (env: Environment, id: string, directory = process.cwd()): KvConfig => {
   const peers = peersIn(set(env.SYNOD_PEERS) ?? '');
   const listed = peers.find((peer) => peer.id === id);
@@ -61,12 +64,15 @@ export const environmentConfig = (env: Environment, id: string, directory = proc
   return listed === undefined ? { ...config, join: peers.map((peer) => peer.address) } : config;
 };
 
-/** Files for containers often have variables that are empty. */
+/** Treats an empty variable as unset, since container files often have empty ones. */
 const set = (value: string | undefined): string | undefined => value?.trim() || undefined;
 
 const endpointOf = (place: string): string => (/^\w+:\/\//.test(place) ? place : `tcp://${place.trim()}`);
 
-/** A name may stand for another address tomorrow, and on some machines for one that others do not reach. `localhost` is this machine alone. */
+/**
+ * Returns the address to bind. A host name binds all interfaces, because it may later resolve to another address, and on some machines
+ * resolves to one that peers cannot reach. IP addresses and `localhost`, which means only this machine, are bound as they are.
+ */
 const listenFor = (address: string): string => {
   const [, host, port] = /^tcp:\/\/(.+):(\d+)$/.exec(address) ?? [];
   return host === undefined || /^(\[.*\]|[\d.]+|(.+\.)?localhost\.?)$/i.test(host) ? address : `tcp://*:${port}`;
@@ -94,7 +100,7 @@ const parsed = (deployment: object, directory: string, joins: boolean): KvConfig
   }
 };
 
-/** What a key of a file is called here. */
+/** Returns the environment variable that corresponds to a key of the configuration file. */
 const variableOf = (key: string, joins: boolean): string => {
   const name = key.slice(key.lastIndexOf('.') + 1);
   if (name === 'id') return joins ? 'SYNOD_NODE' : 'SYNOD_PEERS';

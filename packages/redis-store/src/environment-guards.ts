@@ -6,12 +6,18 @@ import { type Environment, secretIn } from './secrets.js';
 const PASSWORD = 'SYNOD_REDIS_PASSWORD';
 const TLS = { key: 'SYNOD_TLS_KEY', cert: 'SYNOD_TLS_CERT', ca: 'SYNOD_TLS_CA' } as const;
 
-/** For a store on trial, whose clients know no password: without the guards of another. */
+/**
+ * Environment overrides that remove the password and TLS variables. A `TrialStore` must not inherit them from another store, since its
+ * clients have no password.
+ */
 export const UNGUARDED: Environment = Object.fromEntries(
   [PASSWORD, `${PASSWORD}_FILE`, ...Object.values(TLS)].map((name) => [name, undefined]),
 );
 
-/** The password for the Redis port of a node. Throws `ConfigError`: whoever names one, and gives none, has not asked for an open port. */
+/**
+ * Returns the password for a node's Redis port. Throws `ConfigError` if the variable is set but empty, since that is not a request for an
+ * open port.
+ */
 const redisPasswordIn = (env: Environment, { redis }: Pick<NodeConfig, 'redis'>): string | undefined => {
   const password = secretIn(env, PASSWORD);
   const named = env[PASSWORD] !== undefined || env[`${PASSWORD}_FILE`] !== undefined;
@@ -21,7 +27,7 @@ const redisPasswordIn = (env: Environment, { redis }: Pick<NodeConfig, 'redis'>)
   );
 };
 
-/** Where the certificates for the talk between nodes are. Throws `ConfigError` if it says so of some alone. */
+/** Returns the certificate paths for TLS between nodes. Throws `ConfigError` if only some of them are set. */
 const peerTlsIn = (env: Environment, directory: string): PeerTls | undefined => {
   const paths = Object.entries(TLS).map(([part, name]) => [part, name, env[name]?.trim() || undefined] as const);
   if (paths.every(([, , path]) => path === undefined)) return undefined;
@@ -31,8 +37,8 @@ const peerTlsIn = (env: Environment, directory: string): PeerTls | undefined => 
 };
 
 /**
- * The deployment with the guards that the environment asks for, whatever else describes it. Throws `ConfigError` if they cannot be there: a node
- * must not serve without them, and nobody be told.
+ * Adds the environment's security settings (Redis password and TLS between nodes) to a configuration from any source. Throws `ConfigError`
+ * if they cannot be applied, because a node must never silently serve without them.
  */
 export const withGuards = (config: KvConfig, self: NodeConfig, env: Environment, directory = process.cwd()): KvConfig => {
   const { file, redis, transport } = config;

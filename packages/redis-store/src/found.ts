@@ -1,6 +1,6 @@
 /**
- * What stands in a configuration, to be told in a message: never a password or a key, which may stand where something else belongs. An object
- * may hold one, and so may the place of a server.
+ * Describes a configuration value for an error message, without revealing a password or key that was put in the wrong place. Objects and
+ * server URLs may contain one, so they are redacted.
  */
 export const foundText = (found: unknown): string => {
   if (found === undefined) return 'nothing';
@@ -11,7 +11,7 @@ export const foundText = (found: unknown): string => {
   return JSON.stringify(found.replace(/(^|\/\/)[^/]*@/, '$1…@'));
 };
 
-/** The same where passwords stand, or may stand by mistake: of texts only what could be an address is told. */
+/** Like `foundText`, for keys that hold passwords or may hold one by mistake. A string is shown only if it looks like an address. */
 export const foundNearPasswords = (found: unknown, place: string): string => {
   if (found === '') return 'an empty text';
   if (/^redis\.(requirepass|users)/.test(place)) return `something else (${typeof found})`;

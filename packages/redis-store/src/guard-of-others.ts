@@ -2,23 +2,23 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { RunningNode } from '@synod/core';
 import type { KvConfig } from './config.js';
 
-/** What the nodes of a store with a password say to those that ask. */
+/** The remark that nodes publish if their Redis port requires a password. */
 const GUARDED = 'Redis clients give a password';
 
-/** ms between two questions at first, and at most. */
+/** Initial and max polling interval, in ms. */
 const [SOON, SELDOM] = [100, 10_000];
-/** So often: some ten minutes, in which members that are away come back, or get a newer version. */
+/** Max number of polls. They cover about ten minutes, enough for absent members to return or be upgraded. */
 const MOST_ASKED = 60;
 
 const isGuarded = ({ redis }: Pick<KvConfig, 'redis'>): boolean =>
   redis?.requirepass !== undefined || Object.keys(redis?.users ?? {}).length > 0;
 
-/** What a node says of itself to others (`NodeOptions.remark`). */
+/** Returns the remark that a node publishes to its peers (`NodeOptions.remark`). */
 export const remarkOf = (config: KvConfig): string => (isGuarded(config) ? GUARDED : '');
 
 /**
- * Whether the other members want a password of Redis clients, and this node was not told any, as one may be that joins by an address alone.
- * Resolves once one of them says so, or all that are connected say no. Nodes of older versions say nothing.
+ * Resolves with true if other members require a Redis password but this node has none, as can happen when it joins with only an address.
+ * Resolves as soon as one member reports a password, or all connected ones report none. Nodes of older versions report nothing.
  */
 export const onlyOthersAreGuarded = async (
   config: KvConfig,

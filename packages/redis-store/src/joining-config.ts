@@ -2,12 +2,12 @@ import { type KvConfig, parseConfig, readConfig } from './config.js';
 import { choiceFrom, UsageError } from './program.js';
 import { transportOfMembers, UNAIDED } from './usual-transport.js';
 
-/** What a node is told that comes to a store that runs. */
+/** The options of a node that joins a running store. */
 export interface Joining {
   readonly node: string;
-  /** Where members listen, with commas between. */
+  /** The addresses of existing members, separated by commas. */
   readonly join: string;
-  /** The file of the deployment, if it lists this node too; else the rest is given. */
+  /** The deployment's configuration file, if it lists this node. Otherwise the following options describe the node. */
   readonly config?: string | undefined;
   readonly address?: string | undefined;
   readonly redis?: string | undefined;
@@ -15,13 +15,15 @@ export interface Joining {
   readonly operator?: string | undefined;
   readonly data?: string | undefined;
   readonly cluster?: string | undefined;
-  /** That of the store; Multi-Paxos unless said. */
+  /** The store's protocol. Default: Multi-Paxos. */
   readonly protocol?: string | undefined;
-  /** That of the store; what its members speak unless said. */
+  /** The store's transport. Default: the one that its members use. */
   readonly transport?: string | undefined;
 }
 
-/** The configuration of that node alone: the store tells it who the others are. Rejects with `UsageError` and `ConfigError`. */
+/**
+ * Builds the configuration of a joining node, which learns the other members from the store. Rejects with `UsageError` or `ConfigError`.
+ */
 export const joiningConfig = async ({
   node: id,
   join,

@@ -1,16 +1,16 @@
 import JSON5 from 'json5';
 import { ConfigError } from './config-error.js';
 
-/** Comments, so that they are passed over, and texts. */
+/** Matches strings, and comments so that they can be skipped. */
 const PIECES = /\/\/.*|\/\*[\s\S]*?\*\/|"(?:[^"\\]|\\[\s\S])*"/g;
-/** What JSON has behind a backslash. JSON5 takes any other character for itself: a path of Windows would lose its backslashes. */
+/** Matches a string up to an escape that JSON does not allow. JSON5 would accept it and drop the backslash, corrupting a Windows path. */
 const WRONG_ESCAPE = /^"(?:[^\\]|\\["\\/bfnrt]|\\u[\dA-Fa-f]{4})*?\\(?!["\\/bfnrt]|u[\dA-Fa-f]{4})/;
-/** What word processors make of quotation marks. */
+/** Matches the typographic quotation marks that word processors insert. */
 const CURLY = /[\u2018-\u201f\u00ab\u00bb]/;
 
 /**
- * JSON as people write it: with comments, trailing commas, and whatever else JSON5 has. Throws `ConfigError`, which tells the place and nothing
- * of the text: that may have a password there.
+ * Parses lenient JSON: comments, trailing commas and the rest of JSON5. Throws `ConfigError` with the position but no excerpt, because the
+ * text there may contain a password.
  */
 export const jsonIn = (text: string, file: string): unknown => {
   if (text.trim() === '') throw new ConfigError(`${file}: is empty; allowed is JSON`);
@@ -33,7 +33,7 @@ export const jsonIn = (text: string, file: string): unknown => {
   }
 };
 
-/** The place of the last of the first `length` characters. */
+/** Returns the line and column of the last of the first `length` characters. */
 const placeOf = (text: string, length: number): string => {
   const lines = text.slice(0, length).split(/\r\n|[\r\n]/);
   return `line ${lines.length}, column ${lines.at(-1)!.length}`;

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { dataOf, type KvConfig, type NodeConfig } from './config.js';
 
-/** Whether an earlier run of the node left data, which a start reads. Locks are none. */
+/** True if an earlier run of the node left data to recover. Lock files do not count. */
 export const hasKeptData = (config: KvConfig, self: NodeConfig): boolean => {
   if (config.storage === 'memory') return false;
   try {

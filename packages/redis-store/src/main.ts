@@ -92,12 +92,15 @@ What the node tells goes to stdout, why it ended to stderr. It exits with 2 if i
 failed, with 0 after SIGINT or SIGTERM, which stop it cleanly; if its disk does not answer within seconds it kills itself.
 `;
 
-/** ms that a clean stop may take once the clients are gone: a second for states, four for a disk that hangs, whose storage says so, and one to spare. */
+/**
+ * Max time in ms for a clean stop once the clients are disconnected: 1 s to save states, 4 s for the storage to report a hung disk, and 1 s
+ * to spare.
+ */
 const PATIENCE = 6_000;
-/** ms between two words on a recovery that takes long. */
+/** Interval in ms between progress messages during a long recovery. */
 const RECOVERY_WORDS = 5_000;
 
-/** ms in which other members say whether they want a password. */
+/** Max time in ms to wait for other members to report whether they require a Redis password. */
 const ANSWERS = 5_000;
 const SHUT =
   'the other members want a password of them, and this node was given none: start it again with SYNOD_REDIS_PASSWORD, or SYNOD_REDIS_PASSWORD_FILE';
@@ -109,7 +112,7 @@ const teller = ({ id: self, operator }: NodeConfig, json: boolean): Tell =>
     ? (event) => logLine(JSON.stringify({ time: new Date().toISOString(), self, ...event }))
     : (event) => logLine(`node ${self} ${eventText(event, self, operator !== undefined)}`);
 
-/** To the process that started this one, if it was `npm start`, the demo or a test. */
+/** Sends a message to the parent process, if that is `npm start`, the demo or a test. */
 const report = (message: NodeMessage): void => {
   if (process.connected) process.send?.(message, undefined, undefined, () => {});
 };
@@ -142,10 +145,10 @@ const nodeOf = (config: KvConfig, id: string): NodeConfig => {
 const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<void> => {
   const { id } = self;
   const tell = teller(self, json);
-  // Until the node runs there is nothing to close: what is left is what a crash leaves.
+  // Until the node runs there is nothing to close. Exiting leaves the same state as a crash.
   let stop = (): void => process.exit(0);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop());
-  // Not to outlive the process that started it.
+  // Do not outlive the parent process.
   process.on('disconnect', () => stop());
 
   const data = dataTextOf(config, self);
@@ -170,7 +173,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
       data,
       ...(config.servers && { servers: config.servers.join(', ') }),
       ...(config.join && { join: config.join.join(', ') }),
-      // A node that joins has nothing else to do: its data are new.
+      // A joining node has no data to recover, so the last reason for waiting is the only cause of delay.
       ...(config.join && waitsFor !== undefined && { reason: waitsFor }),
       seconds,
     }),
@@ -201,7 +204,7 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
     port.shut(SHUT);
     tell({ event: 'lets no Redis clients in', reason: SHUT });
   };
-  // Nodes of older versions do not answer that.
+  // Nodes of older versions never reply, so the wait is limited.
   const isShut = self.redis !== undefined && (await Promise.race([guarded, sleep(ANSWERS, false, { ref: false })]));
   if (isShut) shut();
   else {
@@ -213,7 +216,10 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   report('listening');
 };
 
-/** The backups and directories behind `--restore` at the end, whatever options follow them: words are read from there. */
+/**
+ * Moves the backups and directories that follow `--restore` to the end of the arguments, where positional arguments are read. Other options
+ * may come after them.
+ */
 const copiesLast = (args: readonly string[]): readonly string[] => {
   const first = args.indexOf('--restore') + 1;
   if (first === 0) return args;

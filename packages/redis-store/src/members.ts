@@ -42,10 +42,10 @@ try {
     const ask = (...asked: readonly string[]): Promise<unknown> => redis.call('SYNOD', ...asked);
     if (change === undefined) for (const node of (await ask('MEMBERS')) as readonly string[]) console.log(node);
     else {
-      // Done means, too, that there was nothing to do: then the name may be that of another.
+      // The store also replies "done" if there was nothing to do, which could hide a wrong name, so check the names first.
       const members = (await ask('MEMBERS')) as readonly string[];
       const strangers = change === 'add' ? undefined : strangersAmong(nodes, members);
-      // Names that nobody knows the store refuses to remove, and says the same.
+      // For `remove`, print this only afterwards: the store refuses to remove unknown names, with the same message.
       if (strangers !== undefined && change !== 'remove') console.log(strangers);
       serveWithoutOutput();
       process.once('SIGINT', () => endWith(new Error(INTERRUPTED)));

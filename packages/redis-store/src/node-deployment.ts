@@ -50,7 +50,7 @@ const refuseMisspelledVariables = (env: Environment): void => {
   }
 };
 
-/** At most one character is added, dropped, replaced, or swapped with its neighbor. */
+/** True if the strings differ by at most one character that is added, dropped, replaced, or swapped with its neighbor. */
 const differByOneEdit = (a: string, b: string): boolean => {
   let start = 0;
   while (start < a.length && a[start] === b[start]) start++;

@@ -26,26 +26,35 @@ import type { Requests } from './store/request.js';
 import type { StampedMachine } from './store/stamped-machine.js';
 import { keysTouched } from './store/touched.js';
 
-/** A value of 4 MiB, or a page of replies, is one message: the servers' `max_payload` must be as much, or nodes do not start. */
+/**
+ * Max frame size over NATS. A 4 MiB value or a page of replies is one message. The servers' `max_payload` must be at least this, or nodes
+ * do not start.
+ */
 export const NATS_FRAME_BYTES = 9 * 1024 * 1024;
 
-/** A pipeline's batch has a few bytes of its own around the largest command, and its last reply may exceed the bound by a value. */
+/**
+ * The log's size limits, with headroom: a pipeline's batch adds a few bytes to the largest command, and its last reply may exceed the reply
+ * limit by one value.
+ */
 const LOG = { commandBytes: LIMITS.commandBytes + 1024, resultBytes: MAX_REPLY_BYTES + MAX_VALUE_BYTES + 65_536 };
 
-/** How the nodes of a store agree that keeps a log. */
+/** The consensus settings of a store whose protocol keeps a log. */
 export type LogAgreement = Pick<Agreement, 'reads' | 'changedReplay'> & { readonly protocol: LogProtocolName };
 
-/** By which the store is replicated. */
+/** Returns the protocol part that replicates the store. */
 export const protocolOf = ({ protocol, reads = 'index', changedReplay = 'refuse' }: LogAgreement): ProtocolPart<ReplicatesStateMachine> =>
   protocol === 'fast-paxos' ? fastPaxos({ ...LOG, changedReplay }) : multiPaxos({ ...LOG, reads, changedReplay });
 
-/** What touches none, such as OBJECT HELP, must be answered too. */
+/**
+ * Returns the keys that a batch conflicts on. A batch without keys, such as OBJECT HELP, must be answered too, so it counts as touching
+ * every key.
+ */
 const touched = (requests: Requests) => {
   const keys = keysTouched(requests) ?? [];
   return keys.length === 0 ? EVERY_KEY : keys;
 };
 
-/** The same without a log: only commands that touch the same keys are put in an order. */
+/** Returns the Egalitarian Paxos part that replicates the store without a log. It orders only commands that touch the same keys. */
 export const egalitarian = (
   machine: () => StampedMachine,
 ): ProtocolPart<ReplicatedClient<Requests, readonly Reply[], Requests, readonly Reply[]>> =>
@@ -53,14 +62,14 @@ export const egalitarian = (
 
 const nats = (servers: readonly string[]): ContainerModule => natsTransport({ servers, maxFrameBytes: NATS_FRAME_BYTES });
 
-/** By node, where it listens; those that listen nowhere are left out. */
+/** Maps each node to its address of the given kind, omitting nodes that have none. */
 const places = (nodes: readonly NodeConfig[], key: 'address' | 'client'): Readonly<Record<string, string>> =>
   Object.fromEntries(nodes.flatMap(({ id, [key]: place }) => (place === undefined ? [] : [[id, place]])));
 
 const encryption = (tls: PeerTls | undefined, node: string): Pick<TcpOptions, 'tls'> =>
   tls === undefined ? {} : { tls: peerTlsOf(tls, node) };
 
-/** The transport of a node that the file names. */
+/** Returns the transport part for a node of the deployment. */
 export const transportOf = (
   { transport, servers = [], nodes, join, tls }: KvConfig,
   { id, address = '', listen = address, client }: NodeConfig,
@@ -74,13 +83,13 @@ export const transportOf = (
       ...encryption(tls, id),
     });
   const door = client !== undefined && { door: client };
-  // Who joins is told where the others are.
+  // A joining node learns the other nodes' addresses from the cluster.
   return join === undefined
     ? zmqTransport({ bind: listen, peers: places(nodes, 'address'), ...door })
     : zmqTransport({ bind: listen, peers: { [id]: address }, ...door });
 };
 
-/** That of a client of the deployment. */
+/** Returns the transport part for a client node of the deployment. */
 export const clientTransportOf = ({ transport, servers = [], nodes, tls }: KvConfig, id: string): ContainerModule => {
   if (transport === 'nats') return nats(servers);
   return transport === 'tcp'
@@ -88,7 +97,7 @@ export const clientTransportOf = ({ transport, servers = [], nodes, tls }: KvCon
     : zmqTransport({ doors: places(nodes, 'client') });
 };
 
-/** `logger` is told of what the storage cut off in recovery, and of a disk that fills. */
+/** Returns the storage part. `logger` gets reports of data truncated during recovery, and of a disk that is filling up. */
 export const storageIn = (storage: StorageName, directory: string, logger: Logger = silentLogger): ContainerModule => {
   if (storage === 'memory') return memoryStorage();
   return storage === 'level' ? levelStorage({ directory, logger }) : fileStorage({ directory, logger });

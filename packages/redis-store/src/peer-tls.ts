@@ -12,13 +12,13 @@ const path = z
   .regex(/^(?!\s*-----BEGIN)/, PATH);
 const PARTS = ['key', 'cert', 'ca'] as const;
 
-/** What a file says about encryption between nodes: where certificates are, the same words for all nodes. */
+/** The schema of the settings for TLS between nodes: certificate paths, which are the same for all nodes. */
 export const peerTls = z.strictObject({ key: path, cert: path, ca: path }, { error: 'an object with key, cert and ca' });
 
-/** Paths, in which `{node}` stands for the id of a node. */
+/** The certificate paths for TLS between nodes. `{node}` in a path stands for the node's id. */
 export type PeerTls = z.infer<typeof peerTls>;
 
-/** Files lie where that of the deployment does, unless it says otherwise. */
+/** Resolves relative certificate paths against the directory of the configuration file. */
 export const placedPeerTls = ({ key, cert, ca }: PeerTls, directory: string): PeerTls => ({
   key: resolve(directory, key),
   cert: resolve(directory, cert),
@@ -26,8 +26,8 @@ export const placedPeerTls = ({ key, cert, ca }: PeerTls, directory: string): Pe
 });
 
 /**
- * The certificates of a node as they are at each call. It throws, naming the key of the file, if one cannot be read, is another node's or of
- * another authority: the others would refuse it one by one.
+ * Returns a function that reads a node's certificates afresh at each call. It throws, naming the configuration key, if a file cannot be
+ * read, or if the certificate belongs to another node or another CA. Otherwise every peer would refuse the node separately.
  */
 export const peerTlsOf =
   (tls: PeerTls, node: string): (() => TcpTls) =>
@@ -54,7 +54,10 @@ const read = (part: string, path: string): Buffer => {
   }
 };
 
-/** Whom a certificate names instead of this node; undefined if it names this node, or is none at all: the transport says so. */
+/**
+ * Returns a certificate's subject if it does not name this node. Returns undefined if it does, or if it cannot be parsed, which the
+ * transport reports.
+ */
 const strangerIn = (cert: Buffer, node: string): string | undefined => {
   try {
     const certificate = new X509Certificate(cert);
@@ -65,7 +68,7 @@ const strangerIn = (cert: Buffer, node: string): string | undefined => {
   }
 };
 
-/** Whether another authority has signed it. Of what is no certificate at all the transport says so. */
+/** True if the certificate is not signed by `ca`. Returns false if either cannot be parsed, which the transport reports. */
 const isForeign = (cert: Buffer, ca: Buffer): boolean => {
   try {
     new X509Certificate(ca);

@@ -2,7 +2,10 @@ import { readFileSync } from 'node:fs';
 import { pemOfFile } from '@synod/core/text';
 import { foundText } from './found.js';
 
-/** Throws an error that names what was found, and why that cannot be read. Where a path belongs, the key itself may stand. */
+/**
+ * Reads a PEM file. Throws an error with the path and the cause. If the key itself was given instead of its path, the error does not reveal
+ * it.
+ */
 export const readPem = (path: string): Buffer => {
   if (path.includes('-----BEGIN')) throw new Error(`found ${foundText(path)}; allowed is its path`);
   try {

@@ -3,22 +3,27 @@ import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { oneLine } from '@synod/core/text';
 import { ConfigError } from './config-error.js';
 
-/** What a program ends with if it was called or configured wrongly, and if it failed while it ran. */
+/** The exit code for a usage or configuration error. */
 export const CALLED_WRONGLY = 2;
+/** The exit code for a failure at run time. */
 export const FAILED = 1;
 
-/** The program was called in a way that it does not know. Names what was found and what is allowed. */
+/** An invalid command line. The message names the value found and the allowed values. */
 export class UsageError extends Error {}
 
 type Options = NonNullable<ParseArgsConfig['options']>;
 
+/** A parsed command line. */
 export interface Given<O extends Options> {
   readonly values: ReturnType<typeof parseArgs<{ options: O }>>['values'];
-  /** From the first word on that is no option: what looks like an option behind it belongs to it. */
+  /** The arguments from the first positional one on, including any later ones that look like options. */
   readonly words: readonly string[];
 }
 
-/** Throws `UsageError`. `parseArgs` would tell of a wrong option in its own words, and of none that is allowed. */
+/**
+ * Parses the options up to the first positional argument. Throws `UsageError`. Validation is done here because the errors of `parseArgs`
+ * have their own wording, and do not list the allowed options.
+ */
 export const readOptions = <O extends Options>(options: O, args: readonly string[] = process.argv.slice(2)): Given<O> => {
   const parse = (some: readonly string[]) =>
     parseArgs({ args: [...some], options, strict: false, allowPositionals: true, tokens: true } as const);
@@ -29,7 +34,7 @@ export const readOptions = <O extends Options>(options: O, args: readonly string
   return { values: values as Given<O>['values'], words };
 };
 
-/** Arguments with the words behind all options, for programs whose words never begin as options do. */
+/** Moves the positional arguments after all options. Only for programs whose positional arguments never look like options. */
 export const wordsLast = (options: Options, args: readonly string[] = process.argv.slice(2)): readonly string[] => {
   const { tokens } = parseArgs({ args: [...args], options, strict: false, allowPositionals: true, tokens: true });
   const words = new Set(tokens.filter(({ kind }) => kind !== 'option').map(({ index }) => index));
@@ -38,7 +43,7 @@ export const wordsLast = (options: Options, args: readonly string[] = process.ar
 
 interface OptionToken {
   readonly name: string;
-  /** As it was typed: `-p` or `--port`. */
+  /** The option as it was typed: `-p` or `--port`. */
   readonly rawName: string;
   readonly value?: string | undefined;
   readonly inlineValue?: boolean | undefined;
@@ -51,7 +56,7 @@ const check = ({ name, rawName, value, inlineValue }: OptionToken, options: Opti
     if (value !== undefined) throw new UsageError(`${rawName}: found the value ${JSON.stringify(value)}; allowed is none`);
     return;
   }
-  // Another option in the value's place, unless it is a negative number.
+  // A value that starts with `-` is taken for the next option, unless it is a negative number.
   const forgotten = value === undefined || value === '' || (!inlineValue && /^-\D/.test(value));
   if (forgotten) throw new UsageError(`${rawName}: found no value; --help tells what is allowed`);
 };
@@ -61,19 +66,19 @@ const namesOf = (options: Options): string =>
     .map((name) => `--${name}`)
     .join(', ');
 
-/** Throws `UsageError` at a word that is no option. */
+/** Parses a command line of options only. Throws `UsageError` at a positional argument. */
 export const onlyOptions = <O extends Options>(options: O, args?: readonly string[]): Given<O>['values'] => {
   const { values, words } = readOptions(options, args);
   refuseWords(options, words);
   return values;
 };
 
-/** Throws `UsageError` if there is a word. */
+/** Throws `UsageError` if there is a positional argument. */
 export const refuseWords = (options: Options, words: readonly string[]): void => {
   if (words.length > 0) throw new UsageError(`found ${JSON.stringify(words[0])}; allowed are the options ${namesOf(options)}`);
 };
 
-/** Throws `UsageError`. */
+/** Parses an option's value as a number from `least` to `most`. Throws `UsageError`. */
 export const numberFrom = (option: string, text: string, least: number, most: number): number => {
   const value = Number(text);
   if (text.trim() === '' || !(value >= least && value <= most))
@@ -81,7 +86,7 @@ export const numberFrom = (option: string, text: string, least: number, most: nu
   return value;
 };
 
-/** Throws `UsageError`. */
+/** Parses an option's value as an integer from `least` to `most`. Throws `UsageError`. */
 export const wholeNumberFrom = (option: string, text: string, least: number, most: number): number => {
   const value = Number(text);
   if (text.trim() === '' || !Number.isInteger(value) || value < least || value > most)
@@ -89,22 +94,22 @@ export const wholeNumberFrom = (option: string, text: string, least: number, mos
   return value;
 };
 
-/** Throws `UsageError`. */
+/** Parses an option's value as one of `choices`. Throws `UsageError`. */
 export const choiceFrom = <T extends string>(option: string, text: string, choices: readonly T[]): T => {
   const found = choices.find((each) => each === text);
   if (found === undefined) throw new UsageError(`--${option}: found ${JSON.stringify(text)}; allowed is one of ${choices.join(', ')}`);
   return found;
 };
 
-/** Whether the program has more to do than to print. */
+/** True if the program has work to do besides printing, and must survive a failure of its output. */
 let serves = false;
 
-/** From now on the program keeps running if its output cannot be written, for example to a full disk or a closed pipe. */
+/** Makes the program keep running if its output cannot be written, for example to a full disk or a closed pipe. */
 export const serveWithoutOutput = (): void => {
   serves = true;
 };
 
-/** A stalled log reader can cost at most this much memory. */
+/** Max bytes of buffered log output, which bounds the memory that a stalled log reader can cost. */
 const MAX_UNWRITTEN_LOG_BYTES = 1 << 20;
 
 /** Writes a line to the log of a long-running program. Drops it while the reader is too far behind. */
@@ -112,7 +117,9 @@ export const logLine = (line: string, log: Pick<Writable, 'write' | 'writableLen
   if (log.writableLength < MAX_UNWRITTEN_LOG_BYTES) log.write(`${line}\n`);
 };
 
-/** A program that only prints exits silently when its reader is gone, as with `| head`. See `serveWithoutOutput` for the others. */
+/**
+ * Makes a program that only prints exit silently when its reader is gone, as with `| head`. See `serveWithoutOutput` for other programs.
+ */
 export const endWithReader = (): void => {
   let ending = false;
   const end = (error: NodeJS.ErrnoException): void => {
@@ -128,19 +135,19 @@ export const endWithReader = (): void => {
   });
 };
 
-/** Says why the program ends, and ends it. */
+/** Prints an error and exits with the matching exit code. */
 export const endWith = (thrown: unknown): never => {
   console.error(lineFrom(thrown));
   process.exit(thrown instanceof UsageError || thrown instanceof ConfigError ? CALLED_WRONGLY : FAILED);
 };
 
-/** Ends a process whose disk may hang: `process.exit` would wait until the disk answers. */
+/** Prints an error and kills the process with SIGKILL. Used when the disk may be hung, because `process.exit` would wait for it. */
 export const endAtOnce = (error: Error): void => {
   console.error(lineFrom(error));
   process.kill(process.pid, 'SIGKILL');
 };
 
-/** Only of a configuration there may be several things to say. */
+/** Formats an error as one line. Only a `ConfigError` may have several, one per problem. */
 const lineFrom = (thrown: unknown): string => {
   const message = thrown instanceof Error ? thrown.message : String(thrown);
   return thrown instanceof ConfigError ? message : oneLine(message);

@@ -13,7 +13,7 @@ const path = z
 const TIMEOUT = allowed('a whole number of seconds from 1 to 2,000,000, or 0 for never');
 const CLIENTS = allowed('a whole number from 1 to 10,000');
 
-/** What a file says about the Redis port of every node. */
+/** The schema of the settings for every node's Redis port. */
 export const redisSettings = z.strictObject(
   {
     requirepass: password.optional(),

@@ -3,7 +3,10 @@ import { ConfigError } from './config-error.js';
 
 export type { Environment };
 
-/** What the variable holds, or the file that another names. Throws `ConfigError`. */
+/**
+ * Reads a secret from the environment variable `name`, or from the file named by the variable with the suffix `_FILE`. Throws
+ * `ConfigError`.
+ */
 export const secretIn = (env: Environment, name: string): string | undefined =>
   secretOf(env, name, (message) => {
     throw new ConfigError(message);
