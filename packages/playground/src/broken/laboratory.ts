@@ -1,10 +1,13 @@
 import type { Scene } from '../history/scene.js';
 import { MISSING_RULES } from './rules.js';
 
-/** ms at which people begin: by then the nodes know each other. */
+/** Simulated time in ms at which the user starts to act. By then the nodes have found each other. */
 export const BEGINS = 500;
 
-/** Where messages wait, and this rule is missing, if any. */
+/**
+ * Returns the laboratory scene: single-decree Paxos in which the user delivers messages by hand, optionally with the rule `without`
+ * removed.
+ */
 export const laboratoryOf = (without: string | undefined, acts: Scene['acts'] = []): Scene => ({
   protocol: 'synod',
   nodes: 3,
@@ -16,10 +19,10 @@ export const laboratoryOf = (without: string | undefined, acts: Scene['acts'] = 
 
 const PREFIX = 'break';
 
-/** The part of a link that leads there: what comes after `#`. */
+/** Returns the URL fragment (the part after `#`) of a laboratory scene. */
 export const linkToLaboratory = (without: string | undefined): string => (without === undefined ? PREFIX : `${PREFIX}-${without}`);
 
-/** Where such a link leads; undefined if it is of another kind. */
+/** Returns the laboratory scene for a URL fragment, or undefined if the fragment is of another kind. */
 export const laboratoryIn = (link: string): Scene | undefined => {
   if (link === PREFIX) return laboratoryOf(undefined);
   const missing = MISSING_RULES.find(({ name }) => link === linkToLaboratory(name));

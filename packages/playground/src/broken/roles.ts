@@ -4,10 +4,13 @@ import type { NodeParts } from '@synod/core/simulation';
 import { AcceptorRules, type AcceptorState, acceptorCheckpoint, recoverAcceptor } from '@synod/core/synod';
 import { delay, filter, map, mergeMap, Observable, of, tap } from 'rxjs';
 
-/** The parts that take a rule out of the real roles of the Synod, for one life of a node. They must come before those that overhear. */
+/**
+ * Creates the decorators that remove a rule from the real Synod roles, for one incarnation of a node. They must be installed before the
+ * parts that observe messages.
+ */
 type Without = (life: Pick<NodeParts, 'scheduler'>, acceptors: readonly string[]) => readonly ReturnType<typeof decorate>[];
 
-/** One answer is taken for those of all acceptors. */
+/** Removes the quorum rule: a reply from one acceptor counts as a reply from all. */
 const oneCountsForAll =
   (acceptors: readonly string[]): ActorDecorator =>
   (actor) =>
@@ -22,7 +25,7 @@ const oneCountsForAll =
     return actor(counted$, context);
   };
 
-/** A proposer that does not hear which votes its promises tell of. */
+/** Strips the previous vote from each promise that a proposer receives. */
 const deafToVotes: ActorDecorator = (actor) => (mailbox$, context) => {
   const heard$ = mailbox$.pipe(
     map((envelope) => {
@@ -33,7 +36,7 @@ const deafToVotes: ActorDecorator = (actor) => (mailbox$, context) => {
   return actor(heard$, context);
 };
 
-/** Each promise is given by a copy of the acceptor, which is thrown away: what was promised binds nobody. */
+/** Makes promises non-binding: each `prepare` is handled by a throwaway copy of the acceptor. */
 const forgetsPromises: ActorDecorator = (actor) => (mailbox$, context) =>
   new Observable((subscriber) => {
     let state: AcceptorState = recoverAcceptor(context.recovered);
@@ -54,10 +57,10 @@ const forgetsPromises: ActorDecorator = (actor) => (mailbox$, context) =>
     return remembered$.subscribe(subscriber);
   });
 
-/** ms after which a vote is written down that others know already. */
+/** Delay in ms before a vote that was already sent is persisted. */
 const LATE = 1000;
 
-/** From its first vote on, all that an acceptor writes comes later than what it says. */
+/** Delays all writes of an acceptor from its first vote on, so that its messages leave before their records are durable. */
 const writesLate =
   (scheduler: NodeParts['scheduler']): ActorDecorator =>
   (actor) =>
@@ -76,7 +79,7 @@ const writesLate =
     );
   };
 
-/** By the names of `MISSING_RULES`. */
+/** The decorators for each removable rule, keyed by the names in `MISSING_RULES`. */
 export const WITHOUT: Readonly<Record<string, Without>> = {
   quorum: (_, acceptors) => ['proposer', 'learner'].map((role) => decorate(role, oneCountsForAll(acceptors))),
   value: () => [decorate('proposer', deafToVotes)],

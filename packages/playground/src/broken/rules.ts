@@ -1,18 +1,18 @@
-/** A rule of Paxos that can be taken out, to see what it is good for. */
+/** A rule of Paxos that the user can remove, to see why it is needed. */
 export interface MissingRule {
-  /** In links: it stays. */
+  /** A stable identifier, used in links. */
   readonly name: string;
-  /** What the nodes do without it, in a few words. */
+  /** How the nodes behave without the rule, in a few words. */
   readonly title: string;
-  /** The rule itself. */
+  /** The statement of the rule. */
   readonly rule: string;
-  /** What the nodes do without it, in a sentence. */
+  /** How the nodes behave without the rule, in a sentence. */
   readonly told: string;
-  /** What the rule is good for: told once it was missing. */
+  /** Why the rule is needed. Shown once its absence has caused a violation. */
   readonly why: string;
 }
 
-/** From what breaks at once to what needs the most patience. */
+/** The removable rules, from the easiest to the hardest to exploit. */
 export const MISSING_RULES: readonly MissingRule[] = [
   {
     name: 'quorum',

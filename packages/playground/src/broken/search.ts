@@ -14,16 +14,16 @@ import {
 import type { Act } from '../history/scene.js';
 import { SETTLES } from './settles.js';
 
-/** Besides the steps of the Synod: the power of an acceptor fails, and it has forgotten its votes. */
+/** The steps of the Synod, plus `forget`: an acceptor loses power, and with it its votes. */
 type Steps = SynodSteps & { readonly forget: { readonly at: string } };
 type Broken = Specification<SynodState, Steps>;
 type Acceptor = SynodState['acceptors'][string];
 
-/** What came of a search. */
+/** The result of a search for a counterexample. */
 export interface Way {
-  /** What to do, one after the other; undefined if nothing leads to two values. */
+  /** The user actions that lead to two different values, in order; undefined if there are none. */
   readonly acts: readonly Act[] | undefined;
-  /** How many situations were looked at. */
+  /** Number of states explored. */
   readonly states: number;
 }
 
@@ -33,13 +33,13 @@ const size = (least: number) => ({
 });
 const MAJORITY = 2;
 
-/** What is left of an acceptor that wrote down nothing since its first vote. */
+/** Returns the state after a crash of an acceptor that has persisted nothing since its first vote. */
 const withoutVotes = ({ promised, accepted }: Acceptor): Acceptor => {
   const [first] = accepted;
   return { promised: promised.filter(({ ballot }) => first === undefined || compareBallots(ballot, first.ballot) <= 0), accepted: [] };
 };
 
-/** The Synod as it is specified, in which acceptors never forget. */
+/** Returns the Synod specification for a quorum size, with a `forget` action that is never enabled unless its rule is removed. */
 const synodOf = (quorum: number): Broken => {
   const specification = synodSpecification(size(quorum));
   const forget: Action<SynodState, Steps['forget']> = {
@@ -52,12 +52,12 @@ const synodOf = (quorum: number): Broken => {
   return {
     ...specification,
     actions: { ...specification.actions, forget },
-    // Who forgets takes back that a value is chosen, and not that somebody has learned it.
+    // Forgetting a vote can make a value unchosen but not unlearned, so the invariant is about learned values.
     invariants: { 'nobody learns another value': ({ learned }) => new Set(learned.map(({ value }) => value)).size <= 1 },
   };
 };
 
-/** The rule that is missing, by the names of `MISSING_RULES`, as the specification has it: its action, and how its name begins. */
+/** Maps the names in `MISSING_RULES` to rules of the specification: the action, and the prefix of the rule's name. */
 const RULES: Readonly<Record<string, readonly [action: keyof Steps, rule: string]>> = {
   value: ['accept', 'P2c'],
   promises: ['accepted', 'P1a'],
@@ -72,7 +72,7 @@ const specificationOf = (missing: string): Broken => {
   return without(whole, action, rule ?? begins);
 };
 
-/** Two proposers, each with a ballot and a value, and an acceptor between them. */
+/** The two proposers, each with one ballot and one value. Both use the acceptor `BETWEEN`. */
 const PROPOSERS = [
   { node: 'a', value: 'tea' },
   { node: 'c', value: 'coffee' },
@@ -81,7 +81,7 @@ const BETWEEN = 'b';
 const ballotOf = (node: string): Ballot => ({ round: 1, node });
 const PROPOSALS = PROPOSERS.map(({ node, value }) => ({ ballot: ballotOf(node), value }));
 
-/** Each proposer is an acceptor as well, and asks the one between them. */
+/** Returns the bounded model to explore. Each proposer is also an acceptor, and contacts only itself and `BETWEEN`. */
 const worldFor = (missing: string): World<SynodState, Steps> => {
   const atEach = <Said extends { readonly ballot: Ballot }>(said: Said) => [said.ballot.node, BETWEEN].map((at) => ({ ...said, at }));
   const quorumOf = ({ ballot: { node } }: { readonly ballot: Ballot }) => (missing === 'quorum' ? [node] : [node, BETWEEN]);
@@ -99,7 +99,9 @@ const worldFor = (missing: string): World<SynodState, Steps> => {
 
 type Deed = Act extends infer Each ? (Each extends Act ? Omit<Each, 'at'> : never) : never;
 
-/** What people do to bring a step about. What a node says to itself arrives at once. */
+/**
+ * Returns the user actions that produce a step of the specification. A node's messages to itself need none, since they arrive immediately.
+ */
 const deedsFor = ({ action, step }: StepOf<Steps>): readonly Deed[] => {
   if (action === 'forget')
     return [
@@ -117,7 +119,7 @@ const deedsFor = ({ action, step }: StepOf<Steps>): readonly Deed[] => {
   return isOwn ? [{ do: 'propose', node, text: wanted }] : [{ do: 'deliver', from: node, to: step.at, what: `prepare ${named}` }];
 };
 
-/** Who asks for promises has given his own first. */
+/** Reorders steps so that a proposer's own promise comes before the other promises for its ballot. */
 const inOrder = (steps: readonly StepOf<Steps>[]): readonly StepOf<Steps>[] => {
   const begins = (one: StepOf<Steps>, of: StepOf<Steps>): boolean =>
     one.action === 'promise' &&
@@ -134,8 +136,8 @@ const inOrder = (steps: readonly StepOf<Steps>[]): readonly StepOf<Steps>[] => {
 };
 
 /**
- * Tries all that may happen between two proposers, shortest first, until two values are learned. `missing`: the name of the rule that the nodes do
- * without; `from`: ms at which the first act is to happen.
+ * Searches the interleavings of two proposers, shortest first, for a counterexample in which two values are learned. `missing` is the name
+ * of the removed rule, and `from` the time in ms of the first action.
  */
 export const findWay = (missing: string | undefined, from: number): Way => {
   if (missing === undefined) return { acts: undefined, states: everything() };
@@ -144,7 +146,10 @@ export const findWay = (missing: string | undefined, from: number): Way => {
   return { acts: deeds?.map((deed, i) => ({ ...deed, at: from + i * (SETTLES + 1) }) as Act), states };
 };
 
-/** Where no rule is missing: whatever three acceptors can come to, whoever asks them. Returns how many situations that are. */
+/**
+ * Explores all states that three acceptors can reach with no rule removed and any proposer contacting any of them. Returns the number of
+ * states.
+ */
 const everything = (): number => {
   const acceptors = [...PROPOSERS.map(({ node }) => node), BETWEEN];
   const { violation, states } = explore(

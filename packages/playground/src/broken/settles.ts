@@ -1,2 +1,2 @@
-/** ms after an act where messages wait: by then all that follows from it has happened. */
+/** Time in ms within which all consequences of a user action have played out, when messages are delivered by hand. */
 export const SETTLES = 35;

@@ -2,14 +2,17 @@ import { type Entry, EntryType } from '@synod/core/consensus';
 import type { Reading } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 
-/** So many are known by what is in them. */
+/** Max number of batches whose contents are retained. */
 const MOST = 20_000;
 
-/** Phrasebooks of logs call batches of commands by numbers. What is in them tells more. */
+/**
+ * Replaces batch numbers in descriptions with the commands that the batches contain. The phrasebooks of log protocols name batches only by
+ * number.
+ */
 export class Batches {
   readonly #texts = new Map<string, string>();
 
-  /** An event of a role. The first that has a batch is that of the node whose client asks for it. */
+  /** Records the contents of the batches in a role's event. A batch first appears at the node whose client submits it. */
   tell(event: TracedEvent, cellsIn: Reading['cellsIn']): void {
     const entries = entriesIn(event);
     if (entries.length === 0) return;

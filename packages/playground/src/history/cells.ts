@@ -1,16 +1,16 @@
 import type { CellView } from './picture.js';
 
-/** Of a node, the newest: a log has thousands. */
+/** Max number of cells retained per node. Only the newest are kept, since a log has thousands. */
 const MOST = 200;
 
-/** Of a slot its number; `b.3`, an instance, is the third of its owner. */
+/** Returns the position of a cell: a slot's number, or 3 for the instance `b.3`, the third of its owner. */
 const placeOf = (at: string): number => Number(/^(?:\w+\.)?(\d+)$/.exec(at)?.[1]);
 
-/** Whether the first, by its name, has its place after the other. Keys have no places. */
+/** True if the cell named `one` sorts after the cell named `other`. Cells that are keys have no position. */
 export const isLaterCell = (one: string, other: string): boolean =>
   placeOf(one) === placeOf(other) ? one > other : placeOf(one) > placeOf(other);
 
-/** These cells with others in their places, in the order of slots. Keys stay in the order in which they came. */
+/** Returns the cells with the changes applied, in slot order. Cells that are keys stay in insertion order. */
 export const withCells = (
   before: readonly CellView[],
   changes: readonly { readonly at: string; readonly change: (cell: CellView) => CellView }[],

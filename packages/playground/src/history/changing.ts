@@ -3,15 +3,15 @@ import { Operator } from './operator.js';
 import { type Act, MOST, nodesOf } from './scene.js';
 import type { TraceReader } from './trace-reader.js';
 
-/** What changes who the members are. */
+/** A user action that changes the membership. */
 export type MemberAct = Extract<Act, { readonly do: 'add' | 'remove' | 'replace' }>;
 
-/** Adds machines to a running cluster, takes them out and replaces them, as those who run one do. */
+/** Simulates membership changes: adds machines to a running cluster, removes them and replaces them, as an operator would. */
 export class Changing {
   readonly #operator: Operator;
   readonly #gone = new Set<string>();
 
-  /** `founders`: the nodes that the cluster began with. */
+  /** `founders` are the cluster's initial nodes. */
   constructor(
     private readonly world: World,
     private readonly reader: TraceReader,
@@ -24,7 +24,7 @@ export class Changing {
     );
   }
 
-  /** Whether the node starts as one that is to join, and none of those that formed the cluster. */
+  /** True if the node must start by joining the cluster, not as one of its initial members. */
   joins(node: string): boolean {
     return !this.founders.includes(node) || (this.world.wiped.has(node) && this.reader.haveChanged);
   }
@@ -34,7 +34,7 @@ export class Changing {
     const { node } = act;
     if (this.#gone.has(node)) return;
     if (act.do === 'remove') return this.#remove(node);
-    // Another machine, which has its name and none of its data.
+    // The replacement is a new machine with the same name and no data.
     if (!this.reader.isWiped(node)) this.world.wipe(node);
     this.world.restart(node);
     this.#operator.wish({ what: `${node} is replaced`, changes: { replace: [node] } });
@@ -47,7 +47,7 @@ export class Changing {
     world.add(node);
     reader.join(node);
     world.restart(node);
-    // A single node cannot grow but by force: it cannot do without the newcomer.
+    // A single-node cluster can grow only with `force`, because it will depend on the new node.
     this.#operator.wish({ what: `${node} joins`, changes: { add: [node], force: reader.members.length === 1 } });
   }
 

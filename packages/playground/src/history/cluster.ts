@@ -3,22 +3,25 @@ import type { Scene } from './scene.js';
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 
-/** The names of the first nodes. Those that come later go on with them. */
+/** Returns the names of the first `count` nodes: a, b, c and so on. Nodes that join later continue the sequence. */
 export const nodesOf = (count: number): readonly string[] => LETTERS.slice(0, count).split('');
 
-/** One proposer, three acceptors and a learner. */
+/** Min cluster size with separate roles: one proposer, three acceptors and one learner. */
 export const FEWEST_APART = 5;
 const ACCEPTORS = 3;
 
-/** What proposers, acceptors and learners are made of in a protocol. Who proposes to the Synod wants to learn the decision, too. */
+/** The roles of proposer, acceptor and learner nodes, by protocol. A Synod proposer is also a learner, since it needs the decision. */
 const ROLES: Readonly<Record<string, readonly (readonly string[])[]>> = {
   synod: [['proposer', 'learner'], ['acceptor'], ['learner']],
-  // A proposer there answers its caller itself: nobody needs to learn.
+  // A register proposer answers its caller directly, so there are no learners.
   register: [['proposer', 'caller'], ['acceptor']],
 };
 const ROLES_OF_A_LOG = [['proposer', 'leader'], ['acceptor'], ['learner']];
 
-/** Which node plays which roles: all of them, or in a scene with the roles apart first the proposers, then the acceptors, then the learners. */
+/**
+ * Returns the topology of a scene. Either every node has all roles or, with separate roles, the proposers come first, then the acceptors,
+ * then the learners.
+ */
 export const clusterOf = ({ protocol, nodes: count, roles }: Pick<Scene, 'protocol' | 'nodes' | 'roles'>): Topology => {
   const nodes = nodesOf(count);
   if (roles !== 'apart') return colocated(nodes);

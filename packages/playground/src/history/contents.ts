@@ -1,10 +1,10 @@
 import type { Reading } from '@synod/core/simulation';
 import { type Fields, type Phrasebook, phrase, type TracedEvent } from '@synod/core/tracing';
 
-/** Up to so many slots are told with what is in them. */
+/** Max number of slots whose contents are included in a message's description. */
 const MOST = 3;
 
-/** The same phrasebook, which tells what a message has for a slot also where it only named the slot. */
+/** Extends a phrasebook so that message descriptions that only name slots also show the slots' contents. */
 export const withContents = ({ phrasebook, cellsIn }: Reading): Phrasebook => {
   const { messages = {} } = phrasebook;
   const whole =

@@ -2,33 +2,33 @@ import { type Ballot, formatBallot } from '@synod/core/consensus';
 import type { HeldFrame, SimulatedNetwork } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 
-/** A message that arrives when somebody lets it. */
+/** A message that is held until the user delivers it. */
 export interface WaitingView {
   readonly from: string;
   readonly to: string;
-  /** Its kind and its ballot: what an act calls it. */
+  /** The message's kind and ballot, by which a user action refers to it. */
   readonly what: string;
-  /** In words. */
+  /** A human-readable description. */
   readonly text: string;
 }
 
 type Named = Pick<WaitingView, 'from' | 'to' | 'what'>;
 
-/** Those of the paper. */
+/** The message kinds that are held: the ones in the Paxos paper. */
 const HELD = ['prepare', 'promise', 'accept', 'accepted', 'nack'];
-/** A node that waits for long asks other proposers as well. Here that would only be in the way. */
+/** The message kind that is dropped. A node that waits long sends requests to other proposers too, which would only distract here. */
 const LOST = 'request';
 
 const ballotIn = ({ message }: TracedEvent): Ballot => (message as { readonly ballot: Ballot }).ballot;
 const kindIn = ({ message }: TracedEvent): string => (message as { readonly kind: string }).kind;
 
-/** Holds what nodes send to each other, until somebody lets it arrive. */
+/** Holds the messages between nodes until the user delivers them. */
 export class HeldMessages {
-  /** What has arrived: nodes say it again until they are answered. */
+  /** Messages already delivered, kept to drop the retransmissions that nodes send until they get a reply. */
   #delivered: readonly Named[] = [];
   #news: { readonly at: number; readonly view: readonly WaitingView[] }[] = [];
 
-  /** `tell`: a message in words. */
+  /** `tell` returns a human-readable description of a message. */
   constructor(
     private readonly network: SimulatedNetwork,
     nodes: readonly string[],
@@ -42,7 +42,7 @@ export class HeldMessages {
       }
   }
 
-  /** Another message is held. */
+  /** Updates the list of waiting messages after one was held or delivered, and drops duplicates. */
   look(at: number): void {
     const views: WaitingView[] = [];
     for (const frame of this.network.held) {
@@ -54,7 +54,7 @@ export class HeldMessages {
     this.#news.push({ at, view: views });
   }
 
-  /** Lets a message arrive. */
+  /** Delivers a held message. */
   deliver(at: number, message: Named): void {
     const frame = this.network.held.find((one) => isSame(this.#viewOf(one), message));
     if (frame === undefined) return;
@@ -63,12 +63,12 @@ export class HeldMessages {
     this.look(at);
   }
 
-  /** A node starts again, and may not know what it was told. */
+  /** Clears the delivered messages of a node that restarts, since it may have lost them. */
   forget(node: string): void {
     this.#delivered = this.#delivered.filter(({ from, to }) => from !== node && to !== node);
   }
 
-  /** What is new since this was called before. */
+  /** Returns and clears the updates since the previous call. */
   take(): readonly { readonly at: number; readonly view: readonly WaitingView[] }[] {
     const news = this.#news;
     this.#news = [];

@@ -1,11 +1,11 @@
 import type { Topology } from '@synod/core';
 
-/** Which node plays which roles. */
+/** The assignment of roles to nodes. */
 export type Roles = Pick<Topology, 'nodes' | 'playing' | 'plays' | 'roles'>;
 
 /**
- * The nodes as they stand in a circle, the first at the top. With the roles apart, proposers stand on the left, learners on the right, and acceptors
- * above and below, between them.
+ * Returns the order of the nodes around a circle, starting at the top. With separate roles, proposers are on the left, learners on the
+ * right, and acceptors between them at the top and bottom.
  */
 export const inCircle = (nodes: readonly string[], cluster: Roles): readonly string[] => {
   const [top, ...acceptors] = cluster.playing('acceptor');

@@ -1,9 +1,9 @@
 import type { NetworkConditions, SimulatedNetwork } from '@synod/core/simulation';
 import type { LinkAct } from './scene.js';
 
-/** What people have done to the links of a network, each direction by itself. */
+/** The faults that the user has injected into network links. Each direction of a link is separate. */
 export class LinkFaults {
-  /** Ends what makes a link worse, by the act that made it so. */
+  /** Functions that undo a link's degradation, keyed by the kind of action and the link. */
   readonly #ends = new Map<string, () => void>();
 
   constructor(private readonly network: SimulatedNetwork) {}
@@ -12,7 +12,7 @@ export class LinkFaults {
     const { from, to } = act;
     switch (act.do) {
       case 'cut':
-        // A link that is cut twice would have to be mended twice.
+        // Cuts are counted, so a link that is cut twice would have to be repaired twice.
         return this.network.isCut(from, to) ? undefined : this.network.cut(from, to);
       case 'mend':
         return this.network.mend(from, to);
@@ -23,7 +23,7 @@ export class LinkFaults {
     }
   }
 
-  /** In place of what the same act did before; not at all by 0. */
+  /** Degrades a link, replacing any earlier degradation of the same kind. If `by` is 0, only removes the earlier one. */
   #worsen({ do: what, from, to }: LinkAct, by: number, worse: (than: NetworkConditions) => NetworkConditions): void {
     const key = `${what} ${from}→${to}`;
     this.#ends.get(key)?.();

@@ -3,25 +3,25 @@ import type { ApplyEvent } from '@synod/core/consensus';
 import { MembersInLog } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 
-/** A change of the members that was asked for, in words. */
+/** A human-readable description of a requested membership change. */
 export interface ChangeView {
-  /** Such as `d joins`. */
+  /** The change, such as `d joins`. */
   readonly what: string;
   readonly waitsFor?: string;
-  /** What was asked for since, and begins once this is done: one change comes after the other. */
+  /** The changes that are queued after this one. They run one at a time. */
   readonly later?: readonly string[];
 }
 
-/** Who the members are, as the log has decided it so far. */
+/** The membership, as decided in the log so far. */
 export interface MembersView {
-  /** Their names, by era: each change of who votes begins another, and its ballots have its members. */
+  /** The members' names, by era. Each change of the voters starts a new era, whose ballots use its members. */
   readonly eras: readonly (readonly string[])[];
-  /** Whether nobody needs the members of earlier eras any more. */
+  /** True if the reconfiguration is complete, so that the members of earlier eras are not needed. */
   readonly isSettled: boolean;
   readonly change?: ChangeView;
 }
 
-/** Follows who the members are through what the nodes execute. */
+/** Tracks the membership by observing the entries that nodes execute. */
 export class MembersPicture {
   readonly #inLog: MembersInLog;
   #change: ChangeView | undefined;
@@ -36,13 +36,13 @@ export class MembersPicture {
     return this.#view;
   }
 
-  /** True if there is something new to show. */
+  /** Processes a trace event. Returns true if the view has changed. */
   tell(event: TracedEvent): boolean {
     if (event.event !== 'apply' || (event as Partial<ApplyEvent>).entry === undefined) return false;
     const { newest, settled } = this.#inLog;
     this.#inLog.applied(event as TracedEvent & ApplyEvent);
     if (newest === this.#inLog.newest && settled === this.#inLog.settled) return false;
-    // It does not wait for that any more.
+    // The change has progressed, so its `waitsFor` is out of date.
     if (this.#change !== undefined) {
       const { waitsFor: _over, ...change } = this.#change;
       this.#change = change;
@@ -50,7 +50,7 @@ export class MembersPicture {
     return this.#look();
   }
 
-  /** `change`: undefined if none is asked for. True if that is new. */
+  /** Sets the pending change, or undefined for none. Returns true if the view has changed. */
   waits(change: ChangeView | undefined): boolean {
     if (change === this.#change) return false;
     this.#change = change;

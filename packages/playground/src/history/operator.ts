@@ -3,32 +3,32 @@ import type { Host, World } from '@synod/core/simulation';
 import { Subscription } from 'rxjs';
 import type { ChangeView } from './members.js';
 
-/** A change of the members that somebody has asked for. */
+/** A requested membership change. */
 export interface Wish {
-  /** In words, such as `d joins`. */
+  /** A human-readable description, such as `d joins`. */
   readonly what: string;
   readonly changes: MemberChanges;
-  /** Nobody needs the former members any more. */
+  /** Called when the change is complete, so that the former members are not needed any more. */
   readonly done?: () => void;
 }
 
-/** ms after which another node is asked. */
+/** Timeout in ms of one attempt, after which the change is requested again, possibly at another node. */
 const PATIENCE = 2000;
 const RETRY = 50;
-/** ms: the first answer comes before anybody could do what is to be done. */
+/** Delay in ms before the first progress report is shown. It arrives before the nodes have had any chance to do the work. */
 const FIRST_ANSWER = 400;
 
-/** No other node would say anything else. */
+/** Error codes that are not retried, because every node would return the same. */
 const FINAL = ['BAD_CHANGE', 'CHANGE_REFUSED', 'FIXED_MEMBERS'];
 
-/** Has the members changed, one change after the other, and does not give up if the node dies that was asked. */
+/** A simulated operator: performs membership changes one at a time, and retries if the node that it asked dies. */
 export class Operator {
   #wishes: readonly Wish[] = [];
   #asking = Subscription.EMPTY;
   #told: Wish | undefined;
   #said: ChangeView | undefined;
 
-  /** `says`: which change is going on, and what it waits for or why it was refused; undefined once it is done. */
+  /** `says` is called with the current change, including what it waits for or why it was refused, and with undefined once it is done. */
   constructor(
     private readonly world: World,
     private readonly members: () => readonly string[],
@@ -41,14 +41,14 @@ export class Operator {
     else this.#say(this.#said);
   }
 
-  /** With the changes that wait for this one. */
+  /** Reports the current change, together with the changes queued after it. */
   #say(change: ChangeView | undefined): void {
     this.#said = change;
     const later = this.#wishes.slice(1).map(({ what }) => what);
     this.says(change === undefined || later.length === 0 ? change : { ...change, later });
   }
 
-  /** Nobody wants any more that this node joins. */
+  /** Cancels any request to add this node. */
   drop(node: string): void {
     const [first] = this.#wishes;
     this.#wishes = this.#wishes.filter(({ changes }) => !changes.add?.includes(node));
@@ -96,7 +96,7 @@ export class Operator {
     asking.add(told);
   }
 
-  /** `refusal`: in words, if it was refused. */
+  /** Finishes the current change and starts the next. `refusal` is the reason if the change was refused. */
   #end(wish: Wish, refusal: string | undefined): void {
     this.#wishes = this.#wishes.slice(1);
     this.#say(refusal === undefined ? undefined : { what: wish.what, waitsFor: refusal });
@@ -104,7 +104,7 @@ export class Operator {
     this.#next();
   }
 
-  /** A member that runs; rather one that stays. */
+  /** Picks a running member to send the request to, preferably one that the change does not remove or replace. */
   #anybody({ remove = [], replace = [] }: MemberChanges): Host | undefined {
     const there = this.members()
       .map((id) => this.world.host(id))

@@ -8,77 +8,80 @@ export interface Vote {
   readonly ballot: string;
   readonly text: string;
   readonly durable: boolean;
-  /** Of the ballot, if it is not 0: other steps may need other quorums. */
+  /** The ballot's step, if it is not 0. Different steps may need different quorums. */
   readonly step?: number;
 }
 
-/** What a node knows of one slot or key. */
+/** A node's state for one slot or key. */
 export interface CellView {
   readonly at: string;
-  /** It has voted for this, at this ballot. `durable`: that is on its disk, so that it may say so. */
+  /** The node's current vote. `durable` is true once the vote is on disk, so that the node may announce it. */
   readonly vote?: Vote;
-  /** What it had voted for before that, at a lower ballot. */
+  /** The node's previous vote, at a lower ballot. */
   readonly former?: Vote;
-  /** It knows that this is chosen. */
+  /** The value that the node knows to be chosen. */
   readonly chosen?: string;
   readonly isExecuted?: boolean;
-  /** What else there is to see, such as what it waits for. */
+  /** Additional information, such as the cell's dependencies. */
   readonly note?: string;
-  /** It was executed here before it was chosen, and taken back. */
+  /** A value that the node executed speculatively and then rolled back. */
   readonly takenBack?: string;
-  /** It has cast this vote, and does not know it any more. */
+  /** True if the node cast this vote and has since lost it. */
   readonly isForgotten?: boolean;
 }
 
-/** A line about a running node, such as `disk 12 ms`. */
+/** A line of status about a running node, such as `disk 12 ms`. */
 export interface Fact {
   readonly text: string;
   readonly isWrong?: true;
 }
 
-/** A node as it is shown. */
+/** The displayed state of a node. */
 export interface NodeView {
   readonly node: string;
   readonly state: 'up' | 'down' | 'paused';
-  /** How it is called that it is down, if it has not lost its power. */
+  /** The label for a node that is down for a reason other than power loss. */
   readonly down?: string;
-  /** Its disk was lost: it may not vote any more. */
+  /** True if the node's disk was lost, so that it may not vote. */
   readonly isWiped: boolean;
-  /** What it is at: `leads` and `stands` with the ballot beside it. */
+  /** The node's leadership state. `leads` and `stands` (campaigns) are shown with the ballot. */
   readonly leading: 'follows' | 'stands' | 'leads';
   readonly ballot: string;
-  /** What it is at if it leads nothing, in a protocol in which that is not to follow. */
+  /** The label for a node that does not lead, if "follows" does not fit the protocol. */
   readonly idle?: string;
-  /** What it does where it `leads`, if the protocol has another word for that. */
+  /** The label for the state `leads`, if the protocol has its own word for it. */
   readonly leads?: string;
-  /** It will vote at no lower ballot. */
+  /** The node's promise: it will not vote at a lower ballot. */
   readonly promised: (Pick<Vote, 'ballot' | 'step'> & { readonly durable: boolean }) | undefined;
   readonly cells: readonly CellView[];
-  /** Where members change: whether it is one, or none yet, or none any more; `gone`: it is not there at all; `asks`: it never is one. */
+  /**
+   * The node's membership state: a member, joining or leaving. `gone` means that the node is absent, and `asks` that it only sends requests
+   * and is never a member.
+   */
   readonly standing: Standing;
-  /** What a running node tells of itself: nobody sees its single votes, so this stands in their place. */
+  /** The status that a live node reports. Its individual votes are not visible, so these lines are shown instead. */
   readonly facts?: readonly Fact[];
 }
 
 export type Standing = 'member' | 'joins' | 'leaves' | 'gone' | 'asks';
 
-/** What was said before it is on disk is taken back by a crash. */
+/** A vote or promise that is not durable yet, and would be lost in a crash. */
 interface Pending {
-  /** The position in the journal below which all must be durable. */
+  /** The change is durable once all journal records below this position are. */
   below: number;
   readonly settle: () => void;
 }
 
 /**
- * Follows one node through its trace. Votes and promises survive a crash if they were durable; what a node merely knew does not, and comes back
- * from its snapshots and from others.
+ * Derives the displayed state of one node from its trace. Votes and promises survive a crash if they were durable. Volatile knowledge is
+ * lost, and is recovered from snapshots and peers.
  */
 export class NodePicture {
   #view: NodeView;
-  /** What is on the disk. */
+  /** The durable state, which the view reverts to after a crash. */
   #kept: Pick<NodeView, 'promised' | 'cells'> = { promised: undefined, cells: [] };
   #pending: Pending[] = [];
-  /** The position after the last record that was handed to the journal. */
+  /** The position after the last record appended to the journal. */
   #position = 0;
 
   constructor(
@@ -94,7 +97,7 @@ export class NodePicture {
     return this.#view;
   }
 
-  /** True if there is something new to show. */
+  /** Processes a trace event. Returns true if the view has changed. */
   tell(event: TracedEvent): boolean {
     const before = this.#view;
     this.#take(event);
@@ -129,7 +132,7 @@ export class NodePicture {
       case 'promise':
         return this.#promise(told, ballot?.step);
       case 'vote':
-        // A node that is broken may vote below its promise.
+        // A node with a rule removed may vote below its promise.
         if (!isHigher(this.#view.promised?.ballot ?? '', told)) this.#promise(told, ballot?.step);
         return this.#vote(told, this.cellsIn(event), ballot?.step || undefined);
       case 'vote alone':
@@ -148,7 +151,7 @@ export class NodePicture {
         return this.#stand((event as { readonly standing?: Standing }).standing as Standing);
       case 'persist':
         this.#position = Math.max(this.#position, Number((event as { readonly position?: number }).position) + 1);
-        // A record may be handed over just after its role has told what is in it.
+        // A role may trace a change just before it persists the record, so the position is assigned here.
         for (const each of this.#pending) if (each.below === Number.POSITIVE_INFINITY) each.below = this.#position;
         return;
       case 'durable':
@@ -163,10 +166,10 @@ export class NodePicture {
   #promise(ballot: string, step?: number): void {
     const { promised: before, leading, ballot: own, node } = this.#view;
     if (before?.ballot === ballot) return;
-    // Who promises has a vote, or has one again.
+    // A node that promises is eligible to vote, even if it was wiped before.
     const name = { ballot, ...(step && { step }) };
     this.#set({ promised: { ...name, durable: false }, isWiped: false });
-    // It hears of another leader by that: its own ballot is over.
+    // Promising another node's higher ballot ends this node's own.
     if (leading !== 'follows' && !ballot.includes(`.${node}`) && isLaterRound(ballot, own)) this.#set({ leading: 'follows', ballot: '' });
     this.#later(() => {
       const promised = { ...name, durable: true };

@@ -20,36 +20,36 @@ import { ruleOf } from './quorums.js';
 import { type Act, nodesOf, type Scene } from './scene.js';
 import { type News, TraceReader } from './trace-reader.js';
 
-/** What is new since the last update. */
+/** The changes in a simulation since the previous update. */
 export interface Update extends News {
-  /** ms since the history began. */
+  /** Simulated time in ms since the history started. */
   readonly now: number;
-  /** An invariant does not hold: the history ends there. */
+  /** The message of an invariant violation, which ends the history. */
   readonly violation?: string;
-  /** Where messages wait for somebody to let them arrive: which did, and since when. */
+  /** If messages are delivered by hand: each change of the list of held messages, with its time. */
   readonly waiting?: readonly { readonly at: number; readonly view: readonly WaitingView[] }[];
-  /** Where a rule was taken out: what the nodes did that no specification allows. */
+  /** If a rule was removed: the steps that the nodes took in violation of the specification. */
   readonly offences?: readonly Offence[];
 }
 
-/** ms that a frame takes: long beside the work of nodes, as between distant sites, so that one can see it. */
+/** Network latency in ms. It is long compared to the nodes' work, as between distant sites, so that messages are visible in flight. */
 const DELAY = between(18, 26);
 
-/** The log of a short history is short, and files are copied in memory. */
+/** Log segment size in bytes. It is small because histories are short and files are copied in memory. */
 const SEGMENT = 65_536;
 
 /** A step that the protocol forbids. */
 export interface Offence {
   readonly at: number;
-  /** The name of the invariant that noticed it. */
+  /** The name of the invariant that detected the step. */
   readonly invariant: string;
   readonly what: string;
 }
 
-/** The one that ends a history also where a rule was taken out: two values are chosen. */
+/** The only invariant that ends a history even if a rule was removed. It fails when two values are chosen. */
 const LAST = 'Agreement';
 
-/** One history of the real nodes, in virtual time. */
+/** Simulates one history: runs the real nodes in virtual time, and applies the user's actions. */
 export class Play {
   readonly #world: World;
   readonly #links: LinkFaults;
@@ -102,7 +102,7 @@ export class Play {
     return this.#world.now();
   }
 
-  /** Lets time pass until `until`, and tells what is new. */
+  /** Advances virtual time to `until`, and returns the changes. */
   run(until: number): Update {
     this.#runTo(until);
     const offences = this.#offences;
@@ -116,12 +116,15 @@ export class Play {
     };
   }
 
-  /** Something is done now. */
+  /** Applies a user action at the current time. */
   act(act: Act): void {
     if (this.#violation === undefined) this.#do(act);
   }
 
-  /** The same invariant, which does not end the history: a rule is missing, so what follows from it is broken as well. */
+  /**
+   * Wraps an invariant so that violations are recorded without ending the history. With a rule removed, the invariants that depend on it
+   * are expected to fail.
+   */
   #noted(invariant: Invariant): Invariant {
     const note = (what: string): void =>
       void this.#offences.push({ at: this.now, invariant: invariant.name, what: this.#reader.readable(what) });

@@ -2,26 +2,26 @@ import { counts, grid, majority, type QuorumSystem, type Quorums } from '@synod/
 import { fastCounts, fastMajority, twoThirds } from '@synod/fast-paxos';
 import type { Scene } from './scene.js';
 
-/** Which nodes are a quorum, as data: the name of a kind, and the numbers that it asks for. */
+/** A serializable description of a quorum system: the name of a kind, and that kind's numeric parameters. */
 export interface QuorumRule {
   readonly kind: string;
   readonly [number: string]: number | string;
 }
 
-/** A kind of quorums that people can choose. */
+/** A kind of quorum system that the user can choose. */
 export interface QuorumKind {
-  /** In links: it stays. */
+  /** A stable identifier, used in links. */
   readonly kind: string;
   readonly title: string;
-  /** What it asks for: the name in the rule, and what people read. */
+  /** The numeric parameters: each one's name in the rule, and its label. */
   readonly numbers: readonly { readonly name: string; readonly title: string }[];
-  /** What it begins with for so many acceptors; undefined if they cannot be grouped so. */
+  /** Returns the default rule for this number of acceptors, or undefined if the kind does not fit that number. */
   readonly first: (acceptors: number) => QuorumRule | undefined;
-  /** Makes quorums, which throw an error in words if they are not safe, or not possible. */
+  /** Creates the quorums. They throw a human-readable error if they are unsafe or impossible for the given acceptors. */
   readonly make: (rule: Readonly<Record<string, number>>) => Quorums;
 }
 
-/** Numbers that are just enough: together one more than there are acceptors. */
+/** Returns minimal quorum sizes that intersect: their sum is the number of acceptors plus one. */
 const numbersOf = (acceptors: number) => {
   const phase1 = Math.floor(acceptors / 2) + 1;
   return { phase1, phase2: acceptors - phase1 + 1 };
@@ -56,7 +56,7 @@ const USUAL: readonly QuorumKind[] = [
   },
 ];
 
-/** Any two fast quorums must have a node in common with each quorum of promises. */
+/** The quorum kinds of Fast Paxos. Any two fast quorums and any phase-1 quorum must have a node in common. */
 const FAST: readonly QuorumKind[] = [
   { kind: 'majority', title: 'a majority, fast: ¾', numbers: [], first: () => ({ kind: 'majority' }), make: () => fastMajority },
   { kind: 'two-thirds', title: 'two thirds', numbers: [], first: () => ({ kind: 'two-thirds' }), make: () => twoThirds },
@@ -72,10 +72,10 @@ const FAST: readonly QuorumKind[] = [
   },
 ];
 
-/** What there is to choose from. */
+/** Returns the quorum kinds that a protocol offers. */
 export const quorumKindsOf = (protocol: string): readonly QuorumKind[] => (protocol === 'fast-paxos' ? FAST : USUAL);
 
-/** Those that a scene has chosen, if it has. Throws an error in words if the protocol cannot have them. */
+/** Returns the quorums that a scene has chosen, if any. Throws a human-readable error if the protocol does not support them. */
 export const ruleOf = ({ protocol, quorums }: Pick<Scene, 'protocol' | 'quorums'>): Quorums | undefined => {
   if (quorums === undefined) return undefined;
   const { kind, ...numbers } = quorums;
@@ -86,13 +86,13 @@ export const ruleOf = ({ protocol, quorums }: Pick<Scene, 'protocol' | 'quorums'
   return found.make(numbers as Readonly<Record<string, number>>);
 };
 
-/** Who is a quorum of these acceptors. Throws an error in words if the choice is not safe, or not possible. */
+/** Returns a scene's quorum system for these acceptors. Throws a human-readable error if the choice is unsafe or impossible. */
 export const quorumsOf = (scene: Pick<Scene, 'protocol' | 'quorums'>, acceptors: readonly string[]): QuorumSystem => {
   const [usual] = quorumKindsOf(scene.protocol) as readonly [QuorumKind];
   return (ruleOf(scene) ?? usual.make({}))(acceptors);
 };
 
-/** Why quorums were refused, in the words by which people choose them here. */
+/** Rewrites an error about invalid quorums in the terms that the playground's controls use. */
 export const tellRefusal = (message: string): string =>
   message
     .replace(/^\w+: /, '')
@@ -106,7 +106,7 @@ export const tellRefusal = (message: string): string =>
     .replace(/phase2 (\d+)/, '$1 votes')
     .replace('twice fast,', 'twice the fast votes,');
 
-/** The smallest quorums of acceptors, in words. */
+/** Describes the minimal quorums, such as "any 2 of 3". */
 const tellSets = (members: readonly string[], isQuorum: (nodes: ReadonlySet<string>) => boolean): string => {
   const sets = Array.from({ length: 1 << members.length }, (_, set) => members.filter((_, i) => (set & (1 << i)) !== 0));
   const least = sets.filter(
@@ -118,7 +118,7 @@ const tellSets = (members: readonly string[], isQuorum: (nodes: ReadonlySet<stri
   return least.map((set) => set.join('+')).join(' or ');
 };
 
-/** What a quorum is, in a few words. */
+/** Describes a quorum system in a few words. */
 export const tellQuorums = (system: QuorumSystem): string => {
   const { members } = system;
   const promises = tellSets(members, (nodes) => system.isPhase1(nodes));

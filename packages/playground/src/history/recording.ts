@@ -4,31 +4,31 @@ import type { NodeView } from './picture.js';
 import type { Offence, Update } from './play.js';
 import type { FlightView } from './trace-reader.js';
 
-/** A flight, and how it ended if it was lost. */
+/** A frame in flight, with the time and reason of its loss if it was lost. */
 export interface Recorded extends FlightView {
   readonly lost?: { readonly at: number; readonly why: string };
 }
 
-/** What is to be seen at one moment. */
+/** The displayed state of a history at one point in time. */
 export interface Moment {
   readonly nodes: readonly NodeView[];
-  /** On their way, or lost a moment ago. */
+  /** Frames that are in flight, or were lost a moment ago. */
   readonly flights: readonly Recorded[];
-  /** Undefined as long as nobody has changed them. */
+  /** The membership; undefined if it has never changed. */
   readonly members: MembersView | undefined;
-  /** Messages that somebody may let arrive, where that is in people's hands. */
+  /** Held messages that the user may deliver, if messages are delivered by hand. */
   readonly waiting: readonly WaitingView[];
 }
 
-/** That of a network that is slow enough to look at. */
+/** Default time in ms for which a lost frame stays visible. It suits the slow simulated network. */
 const SEEN_LOST = 15;
 
-/** ms after an arrival, by which its node shows what it has changed. */
+/** Time in ms after a frame's arrival by which the receiving node shows its effects. */
 const TAKES_IN = 1.5;
-/** ms between arrivals that belong together. */
+/** Max time in ms between arrivals that count as one group. */
 const TOGETHER = 6;
 
-/** How many of `list`, which is in the order of its times, are not later than `time`. */
+/** Returns the number of elements of `list`, which is sorted by time, that are not later than `time`. */
 const countUntil = <T>(list: readonly T[], time: number, timeOf: (each: T) => number): number => {
   let [low, high] = [0, list.length];
   while (low < high) {
@@ -46,25 +46,25 @@ interface Seen<View> {
 const timeOf = ({ at }: Seen<unknown>): number => at;
 const leavesAt = ({ leaves }: FlightView): number => leaves;
 
-/** All that was seen of a history, so that any moment of it can be shown again. */
+/** The recorded timeline of a history, from which any moment can be displayed again. */
 export class Recording {
   readonly #nodes = new Map<string, Seen<NodeView>[]>();
-  /** Of all nodes, in the order in which it was seen. */
+  /** The state changes of all nodes, in the order in which they were recorded. */
   readonly views: Seen<NodeView>[] = [];
   readonly #flights: Recorded[] = [];
   readonly #members: Seen<MembersView>[] = [];
   readonly #waiting: Seen<readonly WaitingView[]>[] = [];
-  /** What the nodes did that the protocol forbids, in the order in which it happened. */
+  /** The protocol violations of the nodes, in chronological order. */
   readonly offences: Offence[] = [];
   readonly lines: { readonly at: number; readonly text: string }[] = [];
   #end = 0;
-  /** ms for which a flight is seen at most. */
+  /** The longest time in ms for which any frame is visible. */
   #longest = 0;
-  /** What was shown last of the nodes: as long as nothing changes it is the same object, so that nobody has to draw it again. */
+  /** The node views returned last. The same array is reused while nothing changes, to avoid re-rendering. */
   #shown: readonly NodeView[] = [];
   violation: string | undefined;
 
-  /** `seenLost`: ms for which one sees where a frame was lost. */
+  /** `seenLost` is the time in ms for which a lost frame stays visible. */
   constructor(
     nodes: readonly string[],
     private readonly seenLost = SEEN_LOST,
@@ -72,7 +72,7 @@ export class Recording {
     for (const node of nodes) this.#nodes.set(node, []);
   }
 
-  /** ms: what comes later is not known yet. */
+  /** The time in ms up to which the history is recorded. */
   get end(): number {
     return this.#end;
   }
@@ -109,13 +109,13 @@ export class Recording {
     };
   }
 
-  /** The first moment from `time` on at which this is true of the nodes. */
+  /** Returns the first time, from `time` on, at which `test` is true of the nodes. */
   first(time: number, test: (nodes: readonly NodeView[]) => boolean): number | undefined {
     const changes = [...this.#nodes.values()].flatMap((views) => views.map(({ at }) => at).filter((at) => at > time));
     return [time, ...changes.sort((a, b) => a - b)].find((at) => test(this.#nodesAt(at)));
   }
 
-  /** The next moment after `time` at which a node changes or a message that is no routine leaves or arrives. */
+  /** Returns the next time after `time` at which a node changes, or a non-routine message leaves or arrives. */
   after(time: number): number {
     let next = Number.POSITIVE_INFINITY;
     const take = (at: number): void => {
@@ -132,7 +132,7 @@ export class Recording {
     return next;
   }
 
-  /** The first moment after `time`, and not after `until`, at which messages that travelled together have arrived. */
+  /** Returns the first time after `time`, and not after `until`, at which a group of messages that traveled together has arrived. */
   arrival(time: number, until: number): number | undefined {
     const arrivals: number[] = [];
     for (let i = this.#oldest(time - TAKES_IN); i < this.#flights.length; i++) {
@@ -145,7 +145,7 @@ export class Recording {
       .sort((a, b) => a - b)[0];
   }
 
-  /** The last moment before `time` of which the same is true; 0 if there is none. */
+  /** Returns the last time before `time` at which a node changed, or a non-routine message left or arrived; 0 if there is none. */
   before(time: number): number {
     let last = 0;
     const take = (at: number | undefined): void => {
@@ -177,7 +177,7 @@ export class Recording {
     return this.#shown;
   }
 
-  /** The first flight that may still be seen at `time`. */
+  /** Returns the index of the first frame that may still be visible at `time`. */
   #oldest(time: number): number {
     return countUntil(this.#flights, time - this.#longest - 1, leavesAt);
   }

@@ -5,7 +5,7 @@ import { type QuorumRule, quorumsOf } from './quorums.js';
 
 export { nodesOf };
 
-/** What somebody does to the cluster, `at` ms after it began. */
+/** A user action on the cluster, `at` ms after the history started. */
 export type Act = { readonly at: number } & (
   | { readonly do: 'propose'; readonly node: string; readonly text: string }
   | { readonly do: 'kill' | 'start' | 'wipe'; readonly node: string }
@@ -13,47 +13,49 @@ export type Act = { readonly at: number } & (
   | { readonly do: 'remove' | 'replace'; readonly node: string }
   | { readonly do: 'pause'; readonly node: string; readonly ms: number }
   | LinkAct
-  /** Where messages wait: this one arrives, which is named by its kind and its ballot, such as `prepare 1.a`. */
+  /** Delivers a held message, identified by its kind and ballot, such as `prepare 1.a`. */
   | { readonly do: 'deliver'; readonly from: string; readonly to: string; readonly what: string }
 );
 
-/** What is done to one direction of a link. */
+/** A user action on one direction of a link. */
 export type LinkAct = { readonly from: string; readonly to: string } & (
   | { readonly do: 'cut' | 'mend' }
-  /** Messages take so much longer; 0: as long as ever. */
+  /** Adds `ms` to the link's latency; 0 restores the normal latency. */
   | { readonly do: 'slow'; readonly ms: number }
-  /** So many of 1000 messages are lost; 0: none. */
+  /** Drops `perMille` of every 1000 messages; 0 drops none. */
   | { readonly do: 'lose'; readonly perMille: number }
 );
 
-/** All that a history depends on: the same scene is the same history, on every machine. */
+/** A scenario: all the inputs of a simulation. The same scene produces the same history on every machine. */
 export interface Scene {
   /** The name of a `Stage`. */
   readonly protocol: string;
-  /** How many nodes: a, b, c and so on. */
+  /** The number of nodes. They are named a, b, c and so on. */
   readonly nodes: number;
   readonly seed: number;
-  /** Unless said, the protocol's own. */
+  /** The quorum system. Default: the protocol's own. */
   readonly quorums?: QuorumRule | undefined;
-  /** Proposers, acceptors and learners are nodes of their own; unless said, every node is all of them. */
+  /** `apart` puts proposers, acceptors and learners on separate nodes. By default every node has all roles. */
   readonly roles?: 'apart' | undefined;
-  /** The name of one of the `MISSING_RULES`, which the nodes do without. */
+  /** The name of the rule in `MISSING_RULES` that is removed from the nodes. */
   readonly without?: string | undefined;
-  /** Messages wait until somebody lets them arrive. */
+  /** True if messages are held until the user delivers them. */
   readonly byHand?: true | undefined;
-  /** In the order of their times. */
+  /** The user's actions, in chronological order. */
   readonly acts: readonly Act[];
 }
 
-/** The protocol that rules can be taken out of. */
+/** The only protocol from which rules can be removed. */
 export const IN_LABORATORY = 'synod';
 
+/** Min number of nodes in a scene. */
 export const FEWEST = 3;
+/** Max number of nodes in a scene. */
 export const MOST = 7;
 
 const isAmount = (value: unknown): boolean => typeof value === 'number' && value >= 0 && value < Number.POSITIVE_INFINITY;
 
-/** What an act may say, and what of that must be there. */
+/** The validator of each field of an action. `ACTS` lists the fields that each action requires. */
 const FIELDS: Readonly<Record<string, (value: unknown, nodes: readonly string[]) => boolean>> = {
   node: (value, nodes) => nodes.includes(value as string),
   from: (value, nodes) => nodes.includes(value as string),
@@ -91,7 +93,7 @@ const isAct = (act: unknown, nodes: readonly string[]): boolean => {
 
 const OF_MEMBERS: readonly Act['do'][] = ['add', 'remove', 'replace'];
 
-/** Reads a scene that came from elsewhere, such as a link. Throws an error in words. */
+/** Validates an untrusted scene, such as one from a link. Throws a human-readable error if it is invalid. */
 export const sceneOf = (value: unknown, stages: readonly Pick<Stage, 'name' | 'changesMembers' | 'fixedQuorums'>[]): Scene => {
   const { protocol, nodes, seed, quorums, roles, without, byHand, acts = [] } = (value ?? {}) as Partial<Scene>;
   const stage = stages.find(({ name }) => name === protocol);

@@ -4,18 +4,19 @@ import { MOST } from './scene.js';
 
 export { STAGES };
 
+/** Returns the playground adapter of the named protocol. Throws if there is none. */
 export const stageOf = (name: string): Stage => {
   const found = STAGES.find((stage) => stage.name === name);
   if (found === undefined) throw new Error(`there is no protocol ${name}`);
   return found;
 };
 
-/** What the page says of a protocol before it loads it. */
+/** The metadata that the page needs about a protocol before loading it. */
 export interface Title {
   readonly name: string;
   readonly title: string;
   readonly changesMembers: boolean;
-  /** By how many nodes there are, if nobody can choose others. */
+  /** The quorums for each cluster size, if the protocol does not let the user choose them. */
   readonly fixedQuorums?: readonly FixedQuorums[];
 }
 

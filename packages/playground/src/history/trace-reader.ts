@@ -7,36 +7,36 @@ import { withContents } from './contents.js';
 import { type ChangeView, MembersPicture, type MembersView } from './members.js';
 import { NodePicture, type NodeView, type Standing } from './picture.js';
 
-/** A frame on its way, as it is shown. */
+/** A frame in flight, as displayed. */
 export interface FlightView {
   readonly id: number;
   readonly from: string;
   readonly to: string;
   readonly leaves: number;
   readonly arrives: number;
-  /** What is in it, in words; the first is the most important. */
+  /** Descriptions of the frame's messages, most important first. */
   readonly messages: readonly string[];
-  /** Only what repeats all the time, such as heartbeats. */
+  /** True if the frame has only periodic messages, such as heartbeats. */
   readonly isRoutine: boolean;
 }
 
-/** What is to be seen, and not yet shown. */
+/** Display updates that the page has not received yet. */
 export interface News {
   readonly nodes: readonly { readonly at: number; readonly view: NodeView }[];
   readonly flights: readonly FlightView[];
-  /** Flights that were lost, by their ids. */
+  /** The frames that were lost, by id. */
   readonly lost: readonly { readonly id: number; readonly at: number; readonly why: string }[];
   readonly lines: readonly { readonly at: number; readonly text: string }[];
   readonly members: readonly { readonly at: number; readonly view: MembersView }[];
 }
 
-/** What a `send` or `drop` tells of a message. */
+/** The message fields of a `send` or `drop` trace event. */
 interface Sent {
   readonly message?: object;
   readonly to: { readonly node: string };
 }
 
-/** ms of a flight, so that there is something of it to see. */
+/** Min flight time in ms, so that every frame is visible. */
 const SHORTEST = 1;
 
 const nothing = (): { -readonly [Part in keyof News]: News[Part][number][] } => ({
@@ -47,18 +47,18 @@ const nothing = (): { -readonly [Part in keyof News]: News[Part][number][] } => 
   members: [],
 });
 
-/** Turns the trace of a world into what is to be seen of it. */
+/** Converts the trace of a simulation into display updates: node states, frames in flight and transcript lines. */
 export class TraceReader {
   readonly #reading: Reading;
   readonly #pictures: Map<string, NodePicture>;
   readonly #members: MembersPicture;
   readonly #transcript: Transcript;
-  /** By message and receiver: the same message may go to many. */
+  /** The flight id by message and receiver, since one message may go to many nodes. */
   readonly #flights = new WeakMap<object, Map<string, number>>();
   readonly #batches = new Batches();
-  /** By what the phrasebook calls them. */
+  /** Display strings, keyed by the phrasebook's name for them. */
   readonly #texts = new Map<string, string>();
-  /** Nobody tells when a node that stood still goes on. */
+  /** The times at which paused nodes resume. The trace has no event for that. */
   #resumes: { readonly at: number; readonly node: string }[] = [];
   #next = 0;
   #news = nothing();
@@ -75,45 +75,45 @@ export class TraceReader {
     this.#transcript = new Transcript((text) => this.#line(text), { phrasebook });
   }
 
-  /** The names of the members, as the log has decided them. */
+  /** The names of the members, as decided in the log. */
   get members(): readonly string[] {
     return this.#members.view.eras.at(-1) ?? [];
   }
 
-  /** Whether the members are others than in the beginning. */
+  /** True if the membership has changed since the start. */
   get haveChanged(): boolean {
     return this.#members.view.eras.length > 1;
   }
 
-  /** Whether the node has lost its vote with its disk. */
+  /** True if the node has lost its disk, and so its vote. */
   isWiped(node: string): boolean {
     return this.#pictures.get(node)?.view.isWiped ?? false;
   }
 
-  /** Another node is there, which is no member yet. */
+  /** Adds a node that is not a member yet. */
   join(node: string, standing: Standing = 'joins'): void {
     this.#pictures.set(node, new NodePicture(node, this.#reading.cellsIn, { ...this.stage, standing }));
   }
 
-  /** A node is not there any more. */
+  /** Removes a node from the display. */
   leave(at: number, node: string): void {
     this.see({ at, node, event: 'membership', standing: 'gone' } as TracedEvent);
   }
 
-  /** A change of the members waits for something, or, if undefined, for nothing. */
+  /** Sets the pending membership change, or undefined for none. */
   waits(at: number, change: ChangeView | undefined): void {
     if (this.#members.waits(change)) this.#news.members.push({ at, view: this.#members.view });
   }
 
-  /** From now on what the phrasebook calls `called` is shown as `text`. */
+  /** Displays the phrasebook's name `called` as `text` from now on. */
   name(called: string, text: string): void {
     this.#texts.set(called, text);
   }
 
-  /** For `Trace.sink`. */
+  /** Processes a trace event. Assign it to `Trace.sink`. */
   readonly tell = (event: TracedEvent): void => {
     this.#resume(event.at);
-    // Before the line of what was just sent is written.
+    // Record the batch contents before the transcript writes the line for the message just sent.
     this.#batches.tell(event, this.#reading.cellsIn);
     if (event.event === 'pause') this.#resumes.push({ at: event.at + Number((event as { readonly ms?: number }).ms), node: event.node });
     this.#transcript.tell(event);
@@ -125,7 +125,7 @@ export class TraceReader {
     if (id !== undefined) this.#news.lost.push({ id, at: event.at, why: reason ?? 'lost' });
   };
 
-  /** For `Trace.flights`. */
+  /** Processes a departing frame. Assign it to `Trace.flights`. */
   readonly depart = ({ from, to, leaves, arrives: at, messages }: Flight): void => {
     const told = messages.map((event) => messageIn(event, this.#reading.phrasebook));
     const important = told.filter(({ isRoutine }) => !isRoutine);
@@ -137,31 +137,31 @@ export class TraceReader {
       const ids = this.#flights.get(message) ?? new Map<string, number>();
       this.#flights.set(message, ids.set(to, id));
     }
-    // A frame that the network loses at once is seen to leave, too.
+    // A frame that the network drops immediately is still shown leaving.
     const arrives = at > leaves ? at : leaves + SHORTEST;
     const words = (important.length > 0 ? important : told).map(({ text }) => this.readable(text));
     this.#news.flights.push({ id, from, to, leaves, arrives, messages: words, isRoutine: important.length === 0 });
   };
 
-  /** An event changes what a node looks like, and is not in the transcript. */
+  /** Applies an event to a node's view without adding it to the transcript. */
   see(event: TracedEvent): void {
     const picture = this.#pictures.get(event.node);
     for (const step of this.#reading.stepsIn?.(event) ?? [event])
       if (picture?.tell(step)) this.#news.nodes.push({ at: event.at, view: picture.view });
   }
 
-  /** A message that is sent, in words. */
+  /** Returns a human-readable description of a sent message. */
   tellMessage(event: TracedEvent): string {
     return this.readable(messageIn(event, this.#reading.phrasebook).text);
   }
 
-  /** A line that is no event. */
+  /** Adds a transcript line that does not come from an event. */
   say(at: number, text: string): void {
     this.#transcript.end();
     this.#line(`${at.toFixed(3).padStart(10)}  ${text}`);
   }
 
-  /** What is new since this was called before; it is `now` in the history. */
+  /** Returns and clears the updates since the previous call. `now` is the current simulated time. */
   take(now: number): News {
     this.#resume(now);
     this.#transcript.end();
@@ -170,7 +170,7 @@ export class TraceReader {
     return news;
   }
 
-  /** The log has decided something about the members. */
+  /** Updates the views after the log has decided a membership change. */
   #changed(at: number): void {
     const { view } = this.#members;
     this.#news.members.push({ at, view });
@@ -189,12 +189,12 @@ export class TraceReader {
     for (const { at, node } of due) this.see({ at, node, event: 'resume' });
   }
 
-  /** A line begins with its time, and may be written later. */
+  /** Records a transcript line. Its time is parsed from its start, because the line may be written later than its event. */
   #line(text: string): void {
     this.#news.lines.push({ at: Number.parseFloat(text), text: this.readable(text.trim()) });
   }
 
-  /** With the texts that people have proposed in it, as far as they are known now. */
+  /** Replaces batch numbers and internal names in a description with the values that users proposed, as far as they are known yet. */
   readable(words: string): string {
     let told = this.#batches.readable(withEras(words));
     for (const [called, text] of this.#texts) told = told.replaceAll(called, text);
@@ -202,7 +202,7 @@ export class TraceReader {
   }
 }
 
-/** Of the node itself, and no group of the program: such groups have names that programs cannot give. */
+/** True if the event belongs to one of the node's internal groups. Their names start with `@`, which programs cannot use. */
 const isOfNode = ({ group }: TracedEvent): boolean => group?.startsWith('@') ?? false;
 
 interface Told {

@@ -1,6 +1,6 @@
 import type { NodeView } from './picture.js';
 
-/** A node of which nobody has told anything yet. */
+/** The initial view of a node about which nothing is known yet. */
 export const UNSEEN: Omit<NodeView, 'node'> = {
   state: 'down',
   isWiped: false,

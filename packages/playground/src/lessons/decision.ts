@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: how single-decree Paxos chooses a value. */
 export const decision: Lesson = {
   id: 'decision',
   title: 'A decision',

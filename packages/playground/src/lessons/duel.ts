@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: dueling proposers, and how randomized backoff ends the duel. */
 export const duel: Lesson = {
   id: 'duel',
   title: 'A duel, and how it ends',

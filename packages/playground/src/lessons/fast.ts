@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: a fast round and a collision in Fast Paxos. */
 export const fast: Lesson = {
   id: 'fast',
   title: 'A fast decision, and a collision',

@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: a new leader fills a gap in the log with a no-op. */
 export const gap: Lesson = {
   id: 'gap',
   title: 'A gap in the log',

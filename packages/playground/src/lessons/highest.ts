@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: why a proposer must adopt the value of the highest ballot. */
 export const highest: Lesson = {
   id: 'highest',
   title: 'Why the highest ballot counts',

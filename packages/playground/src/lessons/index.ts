@@ -16,7 +16,7 @@ import { wipedDisk } from './wiped-disk.js';
 
 export { type Caption, type Lesson, momentsOf } from './lesson.js';
 
-/** In the order in which one learns. */
+/** All lessons, in teaching order. */
 export const LESSONS: readonly Lesson[] = [
   decision,
   promise,

@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: leader failover in Multi-Paxos. */
 export const leaderDies: Lesson = {
   id: 'leader-dies',
   title: 'The leader dies',

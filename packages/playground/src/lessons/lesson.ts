@@ -2,42 +2,45 @@ import type { CellView, NodeView } from '../history/picture.js';
 import type { Recording } from '../history/recording.js';
 import type { Scene } from '../history/scene.js';
 
-/** Some of it. `undefined`: that is not there. */
+/** A deep partial of `Whole`, used as a pattern. An explicit `undefined` requires the field to be absent. */
 type Part<Whole> = { readonly [Key in keyof Whole]?: (Whole[Key] extends object | undefined ? Part<Whole[Key]> : Whole[Key]) | undefined };
 
-/** What must be seen of a node. Of `cells` each that is named must be there; of others nothing is said. */
+/** A pattern that a node's view must match. Each listed cell must be present; other cells are ignored. */
 export interface Seen extends Part<Omit<NodeView, 'cells'>> {
   readonly cells?: readonly (Pick<CellView, 'at'> & Part<CellView>)[];
 }
 
+/** One step of a lesson: its text, its question, and the condition under which it appears. */
 export interface Caption {
   readonly text: string;
-  /** What to think about before one goes on: the next caption answers it. */
+  /** A question to think about before continuing. The next caption answers it. */
   readonly asks?: string;
-  /** What one may answer, the right one first; or the node that is the answer, which one chooses on the picture. */
+  /** The possible answers, the right one first; or the node that is the answer, which the user selects in the diagram. */
   readonly answers?: readonly [right: string, ...wrong: string[]] | { readonly node: string };
-  /** By node. The caption comes at the first moment, after that of the one before, at which all of this is to be seen. */
+  /** Patterns by node name. The caption appears at the first moment, from the previous caption on, at which all of them match. */
   readonly when: Readonly<Record<string, Seen>>;
-  /** The transcript must have said this, too, since the caption before: for what the nodes do not show. */
+  /**
+   * A string that must also have appeared in the transcript since the previous caption. Used for events that the node views do not show.
+   */
   readonly said?: string;
 }
 
-/** A prepared history that shows one thing. */
+/** A scripted history that teaches one concept. */
 export interface Lesson {
-  /** In links: it stays. */
+  /** A stable identifier, used in links. */
   readonly id: string;
   readonly title: string;
   readonly scene: Scene;
-  /** ms: what comes before is only preparation. The first caption is there from then on. */
+  /** The simulated time in ms at which the lesson starts and its first caption can appear. Everything earlier is setup. */
   readonly from: number;
   readonly captions: readonly Caption[];
-  /** Why what was chosen cannot change: told at the end. */
+  /** Why the chosen value cannot change. Shown at the end of the lesson. */
   readonly safe: string;
   /** Papers to read next, in this order. */
   readonly reads?: readonly { readonly title: string; readonly url: string }[];
 }
 
-/** When each caption comes, as far as the recording goes. */
+/** Returns the time at which each caption appears, as far as the recording extends. */
 export const momentsOf = ({ from, captions }: Pick<Lesson, 'from' | 'captions'>, recording: Recording): readonly number[] => {
   const moments: number[] = [];
   for (const { when, said } of captions) {
@@ -58,7 +61,7 @@ export const momentsOf = ({ from, captions }: Pick<Lesson, 'from' | 'captions'>,
   return moments;
 };
 
-/** Whether everything in `wanted` is in `found`, at any depth; of a list, each element somewhere in the other. */
+/** True if `found` contains everything in `wanted`, at any depth. Each element of an array may match at any position. */
 const isLike = (found: unknown, wanted: unknown): boolean => {
   if (Array.isArray(wanted)) return Array.isArray(found) && wanted.every((each) => found.some((other) => isLike(other, each)));
   if (typeof wanted !== 'object' || wanted === null) return found === wanted;

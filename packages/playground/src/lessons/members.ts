@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: reconfiguration, by replacing a member. */
 export const members: Lesson = {
   id: 'members',
   title: 'Machines come and go',

@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: leaderless consensus in Egalitarian Paxos. */
 export const noLeader: Lesson = {
   id: 'no-leader',
   title: 'Nobody leads: Egalitarian Paxos',

@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: a partial network partition, in which only one node reaches all others. */
 export const oneHearsAll: Lesson = {
   id: 'one-hears-all',
   title: 'Only one node hears everybody',

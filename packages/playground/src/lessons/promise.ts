@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: how phase 1 protects a chosen value. */
 export const promise: Lesson = {
   id: 'promise',
   title: 'Why the value is safe',

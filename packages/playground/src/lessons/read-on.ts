@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: flexible quorums, and further reading. */
 export const readOn: Lesson = {
   id: 'read-on',
   title: 'Must it be a majority?',

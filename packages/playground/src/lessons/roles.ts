@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: proposers, acceptors and learners on separate nodes. */
 export const roles: Lesson = {
   id: 'roles',
   title: 'Proposers, acceptors, learners',

@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: speculative execution and rollback in Speculative Paxos. */
 export const speculative: Lesson = {
   id: 'speculative',
   title: 'Execute first, decide later',

@@ -1,5 +1,6 @@
 import type { Lesson } from './lesson.js';
 
+/** Lesson: why a node that has lost its disk must not vote. */
 export const wipedDisk: Lesson = {
   id: 'wiped-disk',
   title: 'Why a wiped disk must not vote',

@@ -1,16 +1,16 @@
 import type { Finding } from '../../../operator/src/command/why/finding.js';
 
-/** Findings that ask for the same. */
+/** Findings that share the same advice. */
 export interface Advised extends Pick<Finding, 'weight' | 'advice'> {
   readonly texts: readonly string[];
 }
 
-/** Puts findings together that differ in nothing but the node: a phone has no room to say the same of each. */
+/** Merges findings whose advice differs only in the node's name, because a phone screen is too small to repeat it for each node. */
 export const withSameAdvice = (findings: readonly Finding[]): readonly Advised[] => {
   const known = new Map<string, Advised>();
   for (const { weight, text, advice, nodes } of findings) {
     const ofAny = advice.replace(`replace ${nodes.join(' ')}"`, 'replace NODE"');
-    // Without advice there is nothing to share.
+    // Findings without advice are not merged.
     const key = JSON.stringify([weight, advice === '' ? text : ofAny]);
     const same = known.get(key);
     known.set(key, same === undefined ? { weight, advice, texts: [text] } : { weight, advice: ofAny, texts: [...same.texts, text] });

@@ -11,26 +11,26 @@ import type { HourNews, NodeNews, NodesNews, Silence, ToldNews } from './news.js
 import { type Pace, Paces } from './paces.js';
 import { Progress } from './progress.js';
 
-/** What the page knows of a cluster at one moment. */
+/** The live page's view of a cluster at one point in time. */
 export interface Seen {
-  /** The node that tells. */
+  /** The node that serves the feed. */
   readonly self: string;
   /** The name of the cluster. */
   readonly name: string;
-  /** The clock of the node that tells, ms since the epoch. */
+  /** The wall-clock time of the node that serves the feed, in ms since the epoch. */
   readonly now: number;
   readonly view: View;
   readonly findings: readonly Finding[];
-  /** Why a node does not answer, in words. */
+  /** For each node that does not respond, a human-readable reason. */
   readonly problems: ReadonlyMap<string, string>;
   readonly paces: ReadonlyMap<string, Pace>;
-  /** What each node remembers, or did when it was heard last. */
+  /** Each node's recent events, as of its last response. */
   readonly events: ReadonlyMap<string, readonly PastEvent[]>;
-  /** What nodes have measured; those of older versions are not among them. */
+  /** Each node's metrics history. Nodes of older versions have none. */
   readonly hours: ReadonlyMap<string, HeardHour>;
 }
 
-/** Puts together what the feed of one node tells. */
+/** Assembles a view of the cluster from the live feed of one node. */
 export class Cluster {
   #nodes: NodesNews | undefined;
   readonly #answers = new Map<string, Answer>();
@@ -66,7 +66,10 @@ export class Cluster {
     this.#hours.set(node, { ...hour, heardAt: Date.now() });
   }
 
-  /** Of a node of another cluster, or another one of this: put together, what they say would be wrong. */
+  /**
+   * Returns a problem if the response came from another cluster, or from a node other than the expected one. Merging such a status would
+   * give a wrong view.
+   */
   #strangeness({ node, status }: ToldNews, at: string): Silence | undefined {
     const cluster = this.#own?.cluster ?? status.cluster;
     if (status.node === node && status.cluster === cluster) return undefined;
@@ -81,7 +84,7 @@ export class Cluster {
     return answer && 'status' in answer ? answer.status : undefined;
   }
 
-  /** Undefined until the node that serves the page has told of itself. */
+  /** The current view; undefined until the node that serves the page has sent its own status. */
   get seen(): Seen | undefined {
     const own = this.#own;
     if (own === undefined) return undefined;

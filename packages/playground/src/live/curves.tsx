@@ -6,7 +6,7 @@ import { type Dot, newestOf, piecesOf } from './hours.js';
 interface Measure {
   readonly title: string;
   readonly name: keyof Point;
-  /** A second curve above the first, and what the two are. */
+  /** An optional second series, drawn above the first. `told` is the legend of the two. */
   readonly above?: keyof Point;
   readonly told?: string;
   readonly text: (value: number) => string;
@@ -22,7 +22,7 @@ const MEASURES: readonly Measure[] = [
 
 const [WIDTH, HEIGHT] = [300, 60];
 
-/** What the nodes have measured in the last hour; those that tell nothing of it have no curve. */
+/** Charts of the nodes' metrics over the last hour. Nodes that report no history have no line. */
 export const Curves = ({ seen: { hours, view } }: { readonly seen: Seen }) => {
   const now = Date.now();
   const nodes = view.nodes.flatMap(({ name }) => {
@@ -71,7 +71,7 @@ export const Curves = ({ seen: { hours, view } }: { readonly seen: Seen }) => {
   );
 };
 
-/** A single point is a short line, or nobody would see it. */
+/** Returns the points of an SVG polyline. A single sample is drawn as a short line, so that it is visible. */
 const pointsOf = (dots: readonly Dot[], most: number): string => {
   const [first] = dots as [Dot];
   const all: readonly Dot[] = dots.length === 1 ? [[first[0] - 0.01, first[1]], first] : dots;

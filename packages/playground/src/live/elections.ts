@@ -1,16 +1,16 @@
 import type { Seen } from './cluster.js';
 
-/** A node began to lead. */
+/** An election that a node won. */
 export interface Election {
   readonly leader: string;
   readonly ballot: string;
-  /** ms since the epoch. */
+  /** When the leader was elected, in ms since the epoch. */
   readonly at: number;
 }
 
 /**
- * Those of a group that nodes remember, the newest first: each tells when it led, and when it heard of others. Of what happened to several groups at
- * once, only the first is named, with its ballot. So it counts for another one only if the same ballot is in force there.
+ * Returns a group's elections, newest first, from the `leading` and `following` events that the nodes retain. An event that was merged
+ * across groups names only the first group and its ballot, so it counts for another group only if the same ballot is active there.
  */
 export const electionsOf = ({ events, view }: Pick<Seen, 'events' | 'view'>, group: string): readonly Election[] => {
   const known = new Map<string, Election>();

@@ -1,29 +1,41 @@
 import type { HourNews, NodeNews, NodesNews } from './news.js';
 
-/** ms between two attempts to find a node that answers, and that one has for it. */
+/** Interval in ms between attempts to find a responding node. `PATIENCE` is the timeout of each request. */
 const AGAIN = 1_000;
 const PATIENCE = 2_000;
-/** ms without a word after which the node counts as silent: it says once a second that it is there. A suspended one keeps its connections. */
+/**
+ * Time in ms without a message after which the node counts as unresponsive. It sends a keep-alive every second; an open connection proves
+ * nothing, since a suspended process keeps it.
+ */
 const SILENT = 5_000;
-/** ms within which the node must begin to answer a page that has old news to show. */
+/** Timeout in ms for the node's first response when the page is showing stale data. */
 const SOON = 1_000;
-/** Browsers open six connections to a node. Each page that listens keeps one, and the last must stay free: without it no page would even load. */
+/**
+ * Max number of pages that stream from one node. Browsers open at most six connections per host, each streaming page holds one, and the
+ * last must stay free for pages to load at all.
+ */
 const MOST_PAGES = 5;
-/** ms that other pages of the node have to say that they listen, before this one does. Those that answer later still count. */
+/**
+ * Time in ms to wait for this node's other pages to report that they are streaming, before this one connects. Later replies still count.
+ */
 const ASKING = 100;
 
+/** The callbacks of `follow`. */
 export interface Listener {
   readonly begin: (nodes: NodesNews) => void;
   readonly hear: (news: NodeNews) => void;
-  /** Nodes of older versions never tell it. */
+  /** Receives a node's metrics history. Nodes of older versions never send one. */
   readonly hearHour: (news: HourNews) => void;
-  /** The node that serves the page does not answer any more, or not this page, and says why. */
+  /** Called when the node that serves the page stops responding or refuses this page, with the reason if it is known. */
   readonly lost: (why?: string) => void;
-  /** Another node answers operators there: its own page goes on. */
+  /** Called with the admin address of another node that responds, to continue on that node's page. */
   readonly goTo: (at: string) => void;
 }
 
-/** Follows what the node tells that serves the page, while the page is to be seen. If the node ends, looks for it, and for those that it has named. */
+/**
+ * Subscribes to the live feed of the node that serves the page, while the page is visible. If the feed ends, polls that node and the peers
+ * that it listed until one responds.
+ */
 export const follow = ({ begin, hear, hearHour, lost, goTo }: Listener): void => {
   let others: readonly string[] = [];
   let source: EventSource | undefined;
@@ -99,7 +111,7 @@ export const follow = ({ begin, hear, hearHour, lost, goTo }: Listener): void =>
   const later = (): void => void setTimeout(() => void lookAround(), AGAIN);
   document.addEventListener('visibilitychange', () => {
     if (document.hidden) rest();
-    // The page still shows what was so when it was hidden.
+    // The page still shows the data from when it was hidden, so use the short timeout.
     else listen(SOON);
   });
   listen();
@@ -110,7 +122,7 @@ const NO_BEGINNING = 'it does not begin to answer: it is suspended, or has too m
 const MANY_PAGES =
   'this browser shows it in five other windows, and can open few connections to one node; close one of them, or open the page of another node';
 
-/** What the node says if it refuses: too many look already. */
+/** Fetches the node's reason for refusing the feed, such as too many viewers. */
 const whyNot = async (): Promise<string | undefined> => {
   const end = new AbortController();
   const late = setTimeout(() => end.abort(), PATIENCE);
@@ -125,20 +137,20 @@ const whyNot = async (): Promise<string | undefined> => {
   }
 };
 
-/** A page may read nothing from others than the node that serves it, but it hears whether they answer. */
+/** True if the URL responds. The same-origin policy hides the responses of other nodes, but not whether they respond. */
 const isThere = (url: string): Promise<boolean> =>
   fetch(url, { mode: 'no-cors', cache: 'no-store', signal: AbortSignal.timeout(PATIENCE) }).then(
     () => true,
     () => false,
   );
 
-/** The node passes on what others say without reading it. */
+/** Parses and validates a feed message. The serving node forwards its peers' responses without parsing them. */
 const newsIn = (data: string): NodeNews => {
   try {
     const news = JSON.parse(data) as NodeNews;
     if ('problem' in news || typeof news.status?.lately === 'object') return news;
   } catch {
-    // It is told below.
+    // Invalid JSON is reported below.
   }
   const node = /^\{"node":"([^"]*)"/.exec(data)?.[1] ?? '';
   return { node, problem: { code: 'NOT_A_NODE', message: 'what answers there is no node of Synod, or an older one' } };

@@ -6,12 +6,12 @@ interface Props {
   readonly choose: (group: string) => void;
 }
 
-/** Nobody finds one of more in a list: then one types a part of its name. */
+/** Max number of groups in a drop-down list. With more, the user types part of a name instead. */
 const MOST_LISTED = 30;
 
 export const GroupChoice = ({ groups, group, choose }: Props) => {
   const key = groups.join('\n');
-  // They are the same from second to second, and there may be a thousand.
+  // The groups rarely change between samples, and there may be a thousand.
   const options = useMemo(() => groups.map((name) => <option key={name}>{name}</option>), [key]);
   if (groups.length <= MOST_LISTED)
     return (

@@ -1,16 +1,16 @@
 import type { Hour, Point } from '../../../operator/src/door/last-hour.js';
 
-/** What a node has measured, and when this page heard of it, ms since the epoch. */
+/** A node's metrics history, and when the page received it, in ms since the epoch. */
 export interface HeardHour extends Hour {
   readonly heardAt: number;
 }
 
-/** A point of a curve: how long ago, from 0 for an hour to 1 for now, and the value. */
+/** A point of a chart: its time, from 0 for an hour ago to 1 for now, and its value. */
 export type Dot = readonly [when: number, value: number];
 
 const HOUR = 3_600_000;
 
-/** The pieces of a curve, in which nothing is missing; `now` as `heardAt`. */
+/** Splits a series into segments without gaps. `now` is in ms since the epoch, like `heardAt`. */
 export const piecesOf = ({ every, age, heardAt, curves }: HeardHour, name: keyof Point, now: number): readonly (readonly Dot[])[] => {
   const values = curves[name] ?? [];
   const pieces: Dot[][] = [[]];
@@ -22,6 +22,6 @@ export const piecesOf = ({ every, age, heardAt, curves }: HeardHour, name: keyof
   return pieces.filter(({ length }) => length > 0);
 };
 
-/** The newest value of a curve, if it is of the last minutes: a node that is silent has none. */
+/** Returns the newest value of a series, or undefined if it is older than three sampling intervals, as for an unresponsive node. */
 export const newestOf = ({ every, age, heardAt, curves }: HeardHour, name: keyof Point, now: number): number | undefined =>
   now - heardAt + age > 3 * every ? undefined : (curves[name]?.at(-1) ?? undefined);

@@ -1,7 +1,10 @@
 import type { SeenGroup } from '../../../operator/src/command/cluster/view.js';
 import { countText, listed } from '../../../operator/src/command/words.js';
 
-/** Who leads, and how many groups each, if there are several; empty if nobody leads, as in some protocols. */
+/**
+ * Describes which nodes lead, with the number of groups per leader if there are several. Returns an empty string if there is no leader, as
+ * in some protocols.
+ */
 export const leadersText = (groups: readonly Pick<SeenGroup, 'leader'>[]): string => {
   const counts = new Map<string, number>();
   for (const { leader } of groups) if (leader !== undefined) counts.set(leader, (counts.get(leader) ?? 0) + 1);

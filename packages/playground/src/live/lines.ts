@@ -3,10 +3,13 @@ import type { Lines } from '../viewer/shown.js';
 import type { Seen } from './cluster.js';
 import { electionsOf } from './elections.js';
 
-/** Elections have lines of their own: a node that was elected, and those that follow it, would all tell the same. */
+/** The events that are replaced by one line per election. Otherwise the new leader and all its followers would report the same thing. */
 const ELECTIONS: readonly string[] = ['leading', 'following'];
 
-/** What the nodes remember, the oldest first, with the elections of a group. `begun`: the time of day at 0, ms since the epoch. */
+/**
+ * Returns the nodes' recent events and a group's elections as transcript lines, oldest first. `begun` is the wall-clock time at time 0, in
+ * ms since the epoch.
+ */
 export const linesIn = (seen: Pick<Seen, 'events' | 'view'>, group: string | undefined, begun: number): Lines => {
   const lineOf = (time: number, node: string, text: string) => ({
     at: time - begun,

@@ -4,7 +4,7 @@ import type { Seen } from './cluster.js';
 
 const SILENT: LinkState = { isCut: true, isSilent: true, slower: 0, losses: 0 };
 
-/** The directions in which a node does not hear another, by `way`. */
+/** Returns the directed links over which one node does not reach another, keyed by `way`. */
 export const linksIn = ({ view: { nodes } }: Seen): ReadonlyMap<string, LinkState> => {
   const links = new Map<string, LinkState>();
   for (const from of nodes)

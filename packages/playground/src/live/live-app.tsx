@@ -16,10 +16,10 @@ import { Numbers } from './numbers.js';
 import { Unknown, Verdict } from './verdict.js';
 import { Watched } from './watched.js';
 
-/** Nobody stands apart from the others. */
+/** A topology in which all nodes have the same roles. */
 const EQUAL: Roles = { nodes: [], roles: () => [], playing: () => [], plays: () => true };
 
-/** The page of a running cluster: it records what the nodes tell, and shows what is so now, or was a while ago. */
+/** The live dashboard of a running cluster. It records the nodes' status, and shows the current state or an earlier one. */
 export const LiveApp = () => {
   const [, count] = useReducer((before: number, _: undefined) => before + 1, 0);
   const changed = (): void => count(undefined);
@@ -27,7 +27,7 @@ export const LiveApp = () => {
     const made = new Watched();
     return { cluster: new Cluster(), watched: made, replay: new Replay(made, Number.POSITIVE_INFINITY) };
   }, []);
-  // The page of another node may have handed over the group.
+  // The group is in the URL, which may come from the page of another node.
   const [address, go] = useAddress();
   watched.choose(new URLSearchParams(address).get('group') ?? undefined);
   const [lost, setLost] = useState<string>();

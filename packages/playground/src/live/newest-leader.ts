@@ -2,8 +2,8 @@ import type { GroupStatus } from '@synod/core';
 import type { View } from '../../../operator/src/command/cluster/view.js';
 
 /**
- * The view with the leaders of the highest ballots. Nodes tell one after the other, and one that has slept believes that it still leads: the
- * ballot says who is right.
+ * Returns the view with each group's leader taken from the highest ballot. Nodes report at different times, and one that was suspended may
+ * believe that it still leads.
  */
 export const withNewestLeaders = (view: View): View => ({
   ...view,
@@ -20,7 +20,7 @@ const compare = (a: GroupStatus, b: GroupStatus): number => {
   return eraA - eraB || roundA - roundB;
 };
 
-/** Ballots are told as `3.a`, in era 2 as `2:3.a`. */
+/** Parses the era and round of a ballot, which is formatted as `3.a`, or as `2:3.a` in era 2. */
 const numbersOf = ({ ballot }: GroupStatus): readonly [number, number] => {
   const [, era = 0, round = 0] = /^(?:(\d+):)?(\d+)\./.exec(String(ballot)) ?? [];
   return [Number(era), Number(round)];

@@ -1,13 +1,13 @@
 import type { Hour } from '../../../operator/src/door/last-hour.js';
 import type { OperatorStatus } from '../../../operator/src/door/status.js';
 
-/** What the feed says first: which node it comes from, and where the others answer operators. */
+/** The first message of the feed: the node that serves it, and the admin addresses of the others. */
 export interface NodesNews {
   readonly self: string;
   readonly others: Readonly<Record<string, string>>;
 }
 
-/** A node told this of itself. Times are those of the node that serves the feed, ms since the epoch. */
+/** A feed message with a node's status. Times are in ms since the epoch, on the clock of the node that serves the feed. */
 export interface ToldNews {
   readonly node: string;
   readonly asked: number;
@@ -15,13 +15,13 @@ export interface ToldNews {
   readonly status: OperatorStatus;
 }
 
-/** What a node has measured in the last hour. */
+/** A feed message with a node's metrics history of the last hour. */
 export interface HourNews {
   readonly node: string;
   readonly hour: Hour;
 }
 
-/** Why a node does not answer. */
+/** The reason why a node does not respond. */
 export interface Silence {
   readonly code: string;
   readonly message: string;

@@ -7,7 +7,7 @@ interface Props {
   readonly seen: Seen;
 }
 
-/** All there is to know of a running node that has no room in the picture. */
+/** The details of a live node that do not fit in the diagram. */
 export const NodeRows = ({ of: name, seen }: Props) => {
   const node = seen.view.nodes.find((each) => each.name === name);
   if (node === undefined) return <p>It was not known then.</p>;
@@ -40,7 +40,7 @@ export const NodeRows = ({ of: name, seen }: Props) => {
   );
 };
 
-/** Which version of each state machine is in force, and the newest that the program of the node knows, where there are several. */
+/** Describes the active version of each versioned state machine, and the newest version that the node's program supports. */
 const programsText = ({ groups }: NonNullable<SeenNode['status']>): string | undefined =>
   Object.entries(groups)
     .flatMap(([group, { version, newestVersion }]) =>

@@ -7,7 +7,7 @@ import { short } from '../page/short.js';
 import type { Seen } from './cluster.js';
 import type { Pace } from './paces.js';
 
-/** The nodes of a running cluster as the picture draws them, with what they are to a group. */
+/** Returns the views of a live cluster's nodes for the diagram, with each node's role in the given group. */
 export const viewsOf = (seen: Seen, group: string | undefined): readonly NodeView[] =>
   seen.view.nodes.map((node) => ({
     ...UNSEEN,
@@ -17,13 +17,13 @@ export const viewsOf = (seen: Seen, group: string | undefined): readonly NodeVie
     facts: factsOf(node, group, seen),
   }));
 
-/** How a node calls it that it asks for votes. */
+/** The phases in which a node is campaigning for leadership. */
 const STANDS: readonly unknown[] = ['scouting', 'probing'];
 
 const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | undefined, { problems, view }: Seen): Partial<NodeView> => {
   const of = view.groups.find((each) => each.name === group);
   if (status === undefined) {
-    // Others keep their connections to a process that is suspended.
+    // Peers keep their connections to a suspended process, so `hangs` must be checked too.
     if (heardBy.length === 0 || hangs) return { state: 'down', down: '✗ no answer' };
     const ballot = [...(of?.told.values() ?? [])].find(({ leader }) => leader === name)?.ballot;
     if (of?.leader === name) return { leading: 'leads', ballot: String(ballot) };
@@ -38,7 +38,7 @@ const roleOf = ({ name, status, heardBy, hangs }: SeenNode, group: string | unde
   return { idle: leader !== undefined ? `follows ${leader}` : ballot === undefined ? 'runs' : 'has no leader' };
 };
 
-/** That fit on a card. */
+/** Max number of characters that fit on one line of a card. */
 const MOST_LETTERS = 22;
 
 const diskText = ({ sync, late }: Pace): string =>
@@ -57,7 +57,7 @@ const factsOf = (node: SeenNode, group: string | undefined, { view, findings, pa
     problem !== undefined && { text: short(problem.replace(/^.*: /, ''), MOST_LETTERS) },
     chosen !== undefined && { text: `chosen ${countText(chosen)}` },
     applied !== undefined && { text: `executed ${countText(applied)}` },
-    // Nobody knows whether one that does not answer has executed what it had been told.
+    // An unresponsive node is not shown as up to date, since it is unknown whether it executed everything that it received.
     behind !== undefined && (behind > 0 || !isSilent) && { text: behind === 0 ? 'up to date' : `${countText(behind)} behind` },
     pace && group !== undefined && { text: `${countText(Math.round(pace.commands[group] ?? 0))} commands/s` },
     pace && { text: diskText(pace) },

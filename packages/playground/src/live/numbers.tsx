@@ -7,11 +7,11 @@ interface Props {
   readonly group: string;
 }
 
-/** A group in a few numbers. */
+/** The key figures of a group: leader, throughput, chosen entries and largest lag. */
 export const Numbers = ({ seen, group }: Props) => {
   const { view, paces, now } = seen;
   const { leader, chosen, behind, told } = view.groups.find(({ name }) => name === group) ?? {};
-  // Some protocols have no leader, and so no ballot that leads.
+  // Leaderless protocols report no leader ballot.
   const mayLead = leader !== undefined || [...(told?.values() ?? [])].some(({ ballot }) => ballot !== undefined);
   const election = electionsOf(seen, group).find((each) => each.leader === leader);
   const commands = [...paces.values()].reduce((sum, pace) => sum + (pace.commands[group] ?? 0), 0);

@@ -1,16 +1,16 @@
 import { isHeldUp } from '../../../operator/src/door/held-up.js';
 import type { OperatorStatus } from '../../../operator/src/door/status.js';
 
-/** ms over which is counted: shorter, and the numbers jump; longer, and they come late. */
+/** Window in ms over which rates are computed. A shorter one makes the numbers jump, and a longer one makes them lag. */
 const OVER = 3_000;
 
-/** How fast a node has been within the last seconds. */
+/** A node's throughput and latencies over the last few seconds. */
 export interface Pace {
-  /** Commands of its callers that were done, each second, by group. */
+  /** Commands of the node's callers that completed per second, by group. */
   readonly commands: Readonly<Record<string, number>>;
-  /** ms that records took to be durable; absent if there were none. */
+  /** Mean time in ms until records were durable; absent if there were none. */
   readonly sync?: number;
-  /** ms by which the process was late with its work, if that hides how fast the disk is. */
+  /** Mean event-loop lag in ms. Present instead of `sync` if the lag masks the disk's speed. */
   readonly late?: number;
 }
 
@@ -28,7 +28,7 @@ interface Sums {
 
 const NONE: Sum = { count: 0, sum: 0 };
 
-/** Nodes tell sums since their start. This remembers those of the last seconds. */
+/** Computes recent rates from the cumulative totals that nodes report, by retaining the totals of the last few seconds. */
 export class Paces {
   readonly #sums = new Map<string, readonly Sums[]>();
 

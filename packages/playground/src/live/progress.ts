@@ -2,14 +2,14 @@ import type { SeenGroup, View } from '../../../operator/src/command/cluster/view
 import type { ToldNews } from './news.js';
 
 /**
- * How far nodes are behind. They tell one after the other how much they have executed, and much is chosen in between: so each is measured by what
- * others had told before it was asked.
+ * Computes each node's replication lag. Nodes report at different times, and many entries are chosen in between, so each node is compared
+ * only with reports that arrived before it was asked.
  */
 export class Progress {
-  /** Of each node, the last two things that it told. */
+  /** The last two reports of each node. */
   readonly #told = new Map<string, readonly ToldNews[]>();
 
-  /** Nodes that told something once, and do not answer now. */
+  /** Nodes that have stopped responding. */
   readonly #silent = new Set<string>();
 
   hear(news: ToldNews): void {
@@ -17,14 +17,14 @@ export class Progress {
     this.#told.set(news.node, [...(this.#told.get(news.node) ?? []).slice(-1), news]);
   }
 
-  /** It does not answer any more: it stays where it was, and the others go on. */
+  /** Marks a node as unresponsive. Its position stays fixed while the others advance. */
   miss(node: string): void {
     this.#silent.add(node);
   }
 
-  /** The view with nodes as far behind as they are at least. */
+  /** Returns the view with each node's lag replaced by its lower bound. */
   correct(view: View): View {
-    // The leader remembers how far nodes were that were taken out since.
+    // The leader still reports the progress of nodes that have been removed.
     const isMember = (node: string): boolean => view.nodes.some(({ name }) => name === node);
     const groups = view.groups.map((group) => {
       const nodes = new Set([...group.behind.keys(), ...this.#silent]);
@@ -37,12 +37,12 @@ export class Progress {
     return { ...view, groups };
   }
 
-  /** Undefined if the node has told nothing. */
+  /** Returns a node's lag in entries, or undefined if the node has not reported its progress. */
   #behind(node: string, { name: group, chosen: now = 0, behind }: SeenGroup): number | undefined {
     const last = this.#told.get(node)?.at(-1);
     const { chosen = 0, applied } = last?.status.groups[group] ?? {};
     if (last === undefined || applied === undefined) return undefined;
-    // The leader may have heard of it later than this page.
+    // The leader may have a more recent report from the node than this page has.
     if (this.#silent.has(node)) return Math.min(behind.get(node) ?? Number.POSITIVE_INFINITY, Math.max(0, now - applied));
     const before = [...this.#told.values()].flat().filter(({ answered }) => answered <= last.asked);
     return Math.max(0, chosen - applied, ...before.map(({ status }) => (status.groups[group]?.chosen ?? 0) - applied));

@@ -4,7 +4,7 @@ import { withSameAdvice } from './advice.js';
 import type { Seen } from './cluster.js';
 import { leadersText } from './leaders-text.js';
 
-/** What an operator wants to know first: whether all is well, and if not, what to do. */
+/** The health summary at the top of the page: whether the cluster is healthy and, if not, what to do. */
 export const Verdict = ({ seen: { view, findings } }: { readonly seen: Seen }) => {
   if (isWrong(findings))
     return (
@@ -29,14 +29,14 @@ export const Verdict = ({ seen: { view, findings } }: { readonly seen: Seen }) =
 };
 
 interface Lost {
-  /** ms since the epoch. */
+  /** When the last status arrived, in ms since the epoch. */
   readonly since: number;
-  /** The node that told this page of all. */
+  /** The node that served the feed. */
   readonly node: string;
   readonly why: string;
 }
 
-/** Instead of a verdict, while no node tells this page anything: what was so then may be so no more. */
+/** Replaces the health summary while the page receives no data, since the last known state may be stale. */
 export const Unknown = ({ since, node, why }: Lost) => (
   <p class="caption verdict wrong">
     <b>✗ Nothing is known since {new Date(since).toLocaleTimeString()}.</b> Node {node} tells this page nothing: {why}. The page looks for a

@@ -3,58 +3,63 @@ import { Recording } from '../history/recording.js';
 import type { Seen } from './cluster.js';
 import { viewsOf } from './node-views.js';
 
-/** What is kept, as of `sizeOf`: a quarter of an hour of three nodes with a group; some seconds, where they have thousands. */
+/**
+ * Max total size of the samples, in units of `sizeOf`. That is 15 minutes for three nodes with one group, and a few seconds with thousands
+ * of groups.
+ */
 const MOST = 30_000;
-/** Of a node, beside its groups. */
+/** The size that a node counts for, in addition to its groups. */
 const OF_NODE = 10;
 
 const sizeOf = ({ view: { nodes, groups } }: Seen): number => nodes.length * (OF_NODE + groups.length);
 
 interface Sample {
-  /** ms since the recording began. */
+  /** Time in ms since the recording started. */
   readonly at: number;
   readonly seen: Seen;
 }
 
-/** Records what a page sees of a running cluster, so that any moment of it can be shown again. Of a long time the end is kept. */
+/**
+ * Records the live view of a cluster so that any moment can be displayed again. The oldest samples are evicted when the limit is reached.
+ */
 export class Watched {
   #samples: readonly Sample[] = [];
   #size = 0;
   #wanted: string | undefined;
-  /** The group that the recording tells of. */
+  /** The group for which the recording was built. */
   #told: string | undefined;
   #recording = new Recording([]);
   readonly #views = new Map<string, NodeView>();
 
-  /** The time of day at 0 of the recording, ms since the epoch. */
+  /** The wall-clock time at time 0 of the recording, in ms since the epoch. */
   begun = 0;
 
   get recording(): Recording {
     return this.#recording;
   }
 
-  /** The first moment that is kept. */
+  /** The time of the oldest retained sample. */
   get from(): number {
     return this.#samples[0]?.at ?? 0;
   }
 
-  /** What was known then; undefined before the first sample. */
+  /** Returns the view at `time`, or undefined if there are no samples yet. */
   at(time: number): Seen | undefined {
     return (this.#samples.findLast(({ at }) => at <= time) ?? this.#samples[0])?.seen;
   }
 
-  /** What was heard last. */
+  /** The most recent view. */
   get newest(): Seen | undefined {
     return this.#samples.at(-1)?.seen;
   }
 
-  /** Whose leader and progress are recorded of each node: that which was chosen, or the first. */
+  /** The group whose leader and progress are recorded: the selected one, or else the first. */
   get group(): string | undefined {
     const groups = this.newest?.view.groups.map(({ name }) => name) ?? [];
     return this.#wanted !== undefined && groups.includes(this.#wanted) ? this.#wanted : groups[0];
   }
 
-  /** What was seen before is told anew of another group. */
+  /** Selects a group, and rebuilds the recording for it from the retained samples. */
   choose(group: string | undefined): void {
     this.#wanted = group;
     if (this.group !== this.#told) this.#tellAnew();
@@ -63,7 +68,7 @@ export class Watched {
   take(seen: Seen): void {
     const last = this.#samples.at(-1);
     if (last === undefined) this.begun = seen.now;
-    // A clock may be set back. What is heard of several nodes at one moment is one sample.
+    // Keep times monotonic even if the clock is set back. Reports of several nodes with the same time form one sample.
     const sample = { at: Math.max(seen.now - this.begun, last?.at ?? 0), seen };
     const isSame = last?.at === sample.at;
     this.#size += sizeOf(seen) - (isSame ? sizeOf(last.seen) : 0);
@@ -73,7 +78,7 @@ export class Watched {
     else this.#tellAnew();
   }
 
-  /** The older half. */
+  /** Evicts the older half of the samples. */
   #forget(): void {
     this.#samples = this.#samples.slice(this.#samples.length >> 1);
     this.#size = this.#samples.reduce((sum, { seen }) => sum + sizeOf(seen), 0);

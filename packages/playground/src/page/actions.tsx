@@ -3,25 +3,25 @@ import type { NodeView } from '../history/picture.js';
 import type { Act } from '../history/scene.js';
 import { MemberActions } from './member-actions.js';
 
-/** What people do to a node, without the time. */
+/** A user action (`Act`) without its time. */
 export type Deed = Act extends infer Each ? (Each extends Act ? Omit<Each, 'at'> : never) : never;
 
 interface Props {
   readonly view: NodeView;
-  /** Only what is needed where messages wait. */
+  /** True to show only the actions that are needed when messages are delivered by hand. */
   readonly isSimple: boolean;
-  /** Whether the protocol can change its members. */
+  /** True if the protocol supports membership changes. */
   readonly canChange: boolean;
-  /** How many things were proposed before. */
+  /** The number of values proposed so far. */
   readonly proposed: number;
   readonly act: (deed: Deed) => void;
 }
 
-/** ms for which a node stands still when it is paused: longer than others wait for it. */
+/** Duration in ms of a pause. It exceeds the time for which peers wait for the node. */
 const PAUSE = 600;
 const WORDS = ['tea', 'coffee', 'milk', 'sugar', 'lemon', 'honey', 'mint', 'ginger'];
 
-/** What can be done to the node that was chosen. */
+/** The action buttons for the selected node. */
 export const Actions = ({ view: { node, state, isWiped }, isSimple, canChange, proposed, act }: Props) => {
   const [text, setText] = useState('');
   const wish = text.trim() || (WORDS[proposed % WORDS.length] as string);

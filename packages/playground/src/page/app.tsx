@@ -33,17 +33,18 @@ import { Waiting } from './waiting.js';
 import { WholeRun } from './whole-run.js';
 import { withoutMessages } from './without-messages.js';
 
-/** By then nodes have found each other, and a log has a leader. */
+/** Simulated time in ms at which a free-form history starts. By then the nodes are connected, and a log has a leader. */
 const BEGINS = 700;
 
-/** The page has another name for each thing that it shows: one goes back by these names. */
+/** The suffix of the document title. Each view has its own title, by which the user finds it in the browser history. */
 const TITLE = 'Synod playground';
 
 interface Props {
-  /** What opens a recording. */
+  /** The control that opens a recorded trace. */
   readonly opener: ComponentChildren;
 }
 
+/** The playground's main page: lessons, rule challenges and free-form histories. */
 export const App = ({ opener }: Props) => {
   const begins = useMemo(() => beginningOf(location.hash.slice(1)), []);
   const [lesson, setLesson] = useState(begins.lesson);
@@ -55,7 +56,7 @@ export const App = ({ opener }: Props) => {
   const [notice, setNotice] = useState(begins.problem === undefined ? undefined : { text: begins.problem, at: begins.place.time });
   const { player, changed } = usePlayer(begins.place);
   const { scene, time, recording } = player;
-  /** One reads, and goes on to the next thing to read. */
+  /** True if playback stops at each caption, for the user to read it and continue. */
   const stopsToRead = lesson !== undefined || scene.byHand === true;
   const toggle = (): void => {
     if (player.isPlaying || !stopsToRead) player.isPlaying = !player.isPlaying;
@@ -66,10 +67,10 @@ export const App = ({ opener }: Props) => {
     if (scene.byHand) player.search(scene.without);
   }, [scene.byHand, scene.without]);
   useEffect(() => {
-    // Somebody wants to show it: it plays to its end.
+    // A shared rule challenge plays to its end automatically.
     player.isPlaying = isShared() && scene.byHand === true;
   }, [player]);
-  // It is about the moment that was shown then.
+  // A notice applies only to the moment at which it was shown, so clear it when the time changes.
   useEffect(() => setNotice((said) => (said?.at === time ? said : undefined)), [time]);
   useEffect(() => {
     document.title = `${lesson?.title ?? (scene.byHand ? 'break Paxos' : 'a history of your own')} · ${TITLE}`;
@@ -85,7 +86,7 @@ export const App = ({ opener }: Props) => {
     select(undefined);
     const ofLesson = its && (at === its.from ? its.id : linkToLesson(its, at));
     const link = ofLesson ?? (next.byHand ? linkToLaboratory(next.without) : linkTo(player));
-    // Each is a page to go back to.
+    // Each new history gets its own entry in the browser history.
     if (location.hash !== `#${link}`) history.pushState(null, '', `#${link}`);
     changed();
   };
@@ -94,7 +95,7 @@ export const App = ({ opener }: Props) => {
   const leave = (): void => {
     if (lesson !== undefined) {
       leaveFor({ lesson, time: player.time });
-      // Who goes back comes to this moment of the lesson.
+      // Make the back button return to this moment of the lesson.
       history.replaceState(null, '', `#${linkToLesson(lesson, player.time)}`);
       history.pushState(null, '', `#${linkTo(player)}`);
     }
@@ -106,15 +107,15 @@ export const App = ({ opener }: Props) => {
     leave();
     player.act(...deeds);
     if (!scene.byHand) history.replaceState(null, '', `#${linkTo(player)}`);
-    // What is to be seen now lies behind the buttons.
+    // Close the panel, which would cover the effects of the action.
     if (!deeds.some((deed) => 'from' in deed)) select(undefined);
-    // What follows from it is to be seen.
+    // Play on to show the consequences of the action.
     player.goOn();
     changed();
   };
   const { shown, choices, acceptors, quorum, canChange } = useSeen(scene, recording, time);
   const { moment, links, values, majorities } = shown;
-  /** False if the browser does not allow it. */
+  /** Copies a link to the clipboard. Resolves with false if the browser does not allow it. */
   const copy = async (address: string, holds: string): Promise<boolean> => {
     try {
       await navigator.clipboard.writeText(address);
@@ -135,7 +136,7 @@ export const App = ({ opener }: Props) => {
     () => (lesson === undefined ? stopsIn(scene, recording) : momentsOf(lesson, recording)),
     [lesson, scene, recording, recording.end],
   );
-  // The history of a lesson ends with its last caption: nothing that anybody has prepared comes after it.
+  // A lesson's history ends at its last caption, since nothing after it is scripted.
   const ends = moments.length === lesson?.captions.length ? moments.at(-1) : recording.violation && recording.end;
   player.stopsAt = ends || Number.POSITIVE_INFINITY;
   player.startsAt = lesson?.from ?? (scene.byHand ? LABORATORY_BEGINS : 0);
@@ -171,7 +172,7 @@ export const App = ({ opener }: Props) => {
       ? { title: 'break Paxos', go: () => enter(MISSING_RULES[0]?.name) }
       : { title: 'next lesson', go: () => learn(following) });
 
-  // Most frames only move messages: what has not changed is not drawn again.
+  // Most animation frames only move messages, so avoid re-rendering the header.
   const header = useMemo(
     () => (
       <Header

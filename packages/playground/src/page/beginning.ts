@@ -2,18 +2,18 @@ import { BEGINS, laboratoryIn } from '../broken/laboratory.js';
 import { LESSONS, type Lesson } from '../lessons/index.js';
 import { type Place, placeOf } from './link.js';
 
-/** What the page shows first. */
+/** The initial state of the page. */
 export interface Beginning {
   readonly place: Place;
   readonly lesson: Lesson | undefined;
-  /** What is wrong with the link. */
+  /** The error message if the link is invalid. */
   readonly problem: string | undefined;
 }
 
-/** The part of a link that leads to a moment of a lesson: what comes after `#`. */
+/** Returns the URL fragment (the part after `#`) for a moment of a lesson. */
 export const linkToLesson = ({ id }: Lesson, time: number): string => `${id}@${Number(time.toFixed(3))}`;
 
-/** What a link says after `#`, or else the first lesson. */
+/** Returns the initial state for a URL fragment. Falls back to the first lesson. */
 export const beginningOf = (link: string): Beginning => {
   const [first] = LESSONS as readonly [Lesson];
   const [, name, moment = '0'] = /^([\w-]+)(?:@(\d{1,5}(?:\.\d+)?))?$/.exec(link) ?? [];

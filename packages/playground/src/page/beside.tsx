@@ -3,10 +3,10 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import { CARD, type Point, type Size } from './places.js';
 
 interface Props {
-  /** The middle of a node, or the two ends of a link. */
+  /** The center of a node, or the two ends of a link. */
   readonly ends: readonly Point[];
   readonly size: Size;
-  /** There is no room at the sides. */
+  /** True if there is no space at the sides. */
   readonly isNarrow: boolean;
   readonly close: () => void;
   readonly children: ComponentChildren;
@@ -14,12 +14,12 @@ interface Props {
 
 const percent = (part: number): string => `${(100 * Math.min(1, Math.max(0, part))).toFixed(2)}%`;
 
-/** Stands beside a node or a link of the picture, where there is more room; above or below it if there is none. */
+/** A popover next to a node or link of the diagram, on the side with more space, or above or below it on a narrow screen. */
 export const Beside = ({ ends, size, isNarrow, close, children }: Props) => {
   const panel = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const [box, opener] = [panel.current, document.activeElement as HTMLElement | SVGElement | null];
-    // Who comes by keyboard goes on here, and later where he came from.
+    // Move the focus into the panel for keyboard users, and restore it when the panel closes.
     if (opener?.matches(':focus-visible')) box?.querySelector<HTMLElement>('input, button')?.focus();
     return () => {
       if (box?.contains(document.activeElement)) opener?.focus();

@@ -3,22 +3,22 @@ import { type Guess, Question, Verdict } from './question.js';
 
 interface Props {
   readonly lesson: Lesson;
-  /** How many captions of the lesson have come. */
+  /** The number of the lesson's captions that have been reached. */
   readonly count: number;
-  /** What there is to say besides. */
+  /** An additional message to show. */
   readonly notice: string | undefined;
-  /** ms without any event, over which one has just stepped. */
+  /** The length in ms of the idle period that playback has just skipped. */
   readonly silence: number;
   readonly guess: Guess | undefined;
   readonly answer: (said: string, isRight: boolean) => void;
-  /** Leaves the lesson, and stays in its history. */
+  /** Leaves the lesson, keeping its history for free exploration. */
   readonly leave: () => void;
 }
 
-/** ms: a shorter silence need not be told. */
+/** A skipped idle period is mentioned only if it is longer than this many ms. */
 const LONG = 500;
 
-/** What there is to see now, with a question, and at the end of a lesson what one can do next. */
+/** The current caption of a lesson with its question and, at the end of the lesson, the next steps. */
 export const Caption = ({ lesson, count, notice, silence, guess, answer, leave }: Props) => {
   const isOver = count === lesson.captions.length;
   const caption = lesson.captions[count - 1];

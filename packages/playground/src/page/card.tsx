@@ -4,17 +4,17 @@ import { CARD, type Point } from './places.js';
 
 interface Props {
   readonly name: string;
-  /** What it is at, beside its name. */
+  /** The node's state, shown next to its name. */
   readonly state: string;
-  /** Beside `node`: what it looks like. */
+  /** CSS classes in addition to `node`. */
   readonly looks: readonly (string | false)[];
   readonly place: Point;
   readonly choose: () => void;
-  /** Its lines: text of SVG, in units from the upper left corner of the card. */
+  /** The card's lines, as SVG text positioned relative to its top left corner. */
   readonly children: ComponentChildren;
 }
 
-/** A node in a picture, whatever is known of it. */
+/** The card that represents a node in a diagram, for any kind of content. */
 export const Card = ({ name, state, looks, place, choose, children }: Props) => (
   // biome-ignore lint/a11y/useSemanticElements: a button of HTML cannot stand in a picture.
   <g

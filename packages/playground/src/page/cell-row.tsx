@@ -3,14 +3,15 @@ import { CARD } from './places.js';
 import { short } from './short.js';
 import { painted } from './values.js';
 
+/** Height of a cell row, in SVG units. */
 export const ROW = 21;
 const MOST_LETTERS = 12;
-/** In letters, for the name of a cell, its text and what stands beside it. */
+/** Width of a row in characters, shared by the cell's name, its value and its annotation. */
 const ROOM = 20;
 
 interface Props {
   readonly cell: CellView;
-  /** Of its letters, in the card. */
+  /** The baseline of the row's text, relative to the card. */
   readonly y: number;
   readonly isFramed: boolean;
   readonly isClash: boolean;
@@ -19,13 +20,13 @@ interface Props {
 }
 
 /**
- * `◆` executed, `●` known to be chosen, `■` voted for and on disk, `□` voted for and not on disk yet; `≈` executed
- * before it is chosen, `↶` taken back. Shapes, not colours, tell them apart.
+ * Returns the symbol for a cell's state: `◆` executed, `●` known to be chosen, `■` voted for and durable, `□` voted for and not yet
+ * durable, `≈` executed speculatively, `↶` rolled back, `✗` vote lost. They differ in shape, so they do not rely on color.
  */
 export const signOf = (cell: CellView): string => {
   const { vote, chosen, isExecuted, takenBack, isForgotten } = cell;
   if (isForgotten) return '✗';
-  // An only value is no command, so nothing is executed.
+  // A single-decree value is not a command, so it is not shown as executed.
   if (isExecuted && !isOnly(cell)) return chosen === undefined ? '≈' : '◆';
   if (vote === undefined && takenBack !== undefined) return '↶';
   return chosen !== undefined ? '●' : vote?.durable ? '■' : '□';
@@ -36,15 +37,19 @@ const besides = ({ vote, note, takenBack }: CellView): string => {
   return note ?? (vote === undefined ? '' : tellBallot(vote));
 };
 
-/** Steps before the leader's own are open to all: as a number, the name would read like a subtraction. */
+/**
+ * Formats a ballot. A negative step is a fast round, open to all proposers. It is written as "fast", because the number would read like a
+ * subtraction.
+ */
 export const tellBallot = ({ ballot, step = 0 }: Pick<Vote, 'ballot' | 'step'>): string =>
   step < 0 ? `${ballot.slice(0, -`${step}`.length)} fast` : ballot;
 
-/** What a protocol calls its cell that decides one value alone: there is room to write it large. */
+/** The name of the only cell of a single-decree protocol. There is space to draw it large. */
 const ONLY = 'value';
+/** True if this is the only cell of a single-decree protocol. */
 export const isOnly = ({ at }: CellView): boolean => at === ONLY;
 
-/** What a node knows of a slot or a key, as one line; of an only value as a large one, and below it the vote that it replaced. */
+/** One row of a node's card: its state for a slot or key. A single-decree value is drawn large, with the vote that it replaced below it. */
 export const CellRow = ({ cell, y, isFramed, isClash, isAbout, colourOf }: Props) => {
   const { at, vote, former } = cell;
   const text = short(cell.chosen ?? vote?.text ?? cell.takenBack ?? '', MOST_LETTERS);
@@ -54,7 +59,7 @@ export const CellRow = ({ cell, y, isFramed, isClash, isAbout, colourOf }: Props
   const [top, height] = isLarge ? [y - 13, 33] : [y - 16, ROW];
   const looks = ['cell', isLarge && 'only', isFramed && 'chosen', isClash && 'clash', isAbout && 'about'];
   const isReplaced = former !== undefined && vote !== undefined && cell.note === undefined;
-  /** What was replaced, in one line with what has replaced it. */
+  /** The replaced vote, shown on the same line as the current one. */
   const replaced = isReplaced && !isLarge ? (former.text === vote.text ? tellBallot(former) : former.text) : '';
   const hasRoom = name.length + text.length + replaced.length + besides(cell).length < ROOM - 4;
   return (

@@ -2,30 +2,29 @@ import type { CellView, NodeView } from '../history/picture.js';
 import type { Recording } from '../history/recording.js';
 import type { QuorumAt } from './quorum.js';
 
-/** Whether a cell of a node holds what is chosen there. */
+/** A predicate that is true if a node's cell holds the chosen value. */
 export type IsChosen = (cell: CellView) => boolean;
 
-/** Something was chosen, from this moment on. */
+/** A chosen value, and the time at which it was chosen. */
 export interface Choice {
   readonly text: string;
   readonly at: number;
-  /** Whose votes chose it, and at which ballot; undefined where that was not seen. */
+  /** The nodes whose votes chose the value, and their ballot; undefined if the votes were not observed. */
   readonly by?: { readonly nodes: readonly string[]; readonly ballot: string };
 }
 
-/** The text that a node has in a cell. */
+/** Returns the value that a node has in a cell. */
 const textIn = ({ chosen, vote }: CellView): string | undefined => chosen ?? vote?.text;
 
 /**
- * What was chosen, and when: from the moment on at which a quorum had voted for it, whatever becomes of these votes later. Only votes on disk
- * count.
+ * Tracks which values were chosen and when. A value is chosen once a quorum has durable votes for it, even if these votes are lost later.
  */
 export class Chosen {
   readonly #since = new Map<string, readonly Choice[]>();
   readonly #nodes = new Map<string, NodeView>();
   #read = 0;
 
-  /** `quorumAt`: who is a quorum at a ballot; by default a majority of the nodes. */
+  /** `quorumAt` returns the quorum system for a ballot. If it returns none, a majority of the nodes is used. */
   constructor(
     private readonly recording: Pick<Recording, 'views'>,
     private readonly quorumAt: QuorumAt,
@@ -40,12 +39,12 @@ export class Chosen {
     return (cell) => this.#since.get(cell.at)?.some(({ text, at }) => at <= time && text === textIn(cell)) ?? false;
   }
 
-  /** All that was chosen until then, in any cell; `at` must have been called before. */
+  /** Returns all values chosen up to `time`, in any cell. `at` must have been called first. */
   until(time: number): readonly Choice[] {
     return [...this.#since.values()].flat().filter(({ at }) => at <= time);
   }
 
-  /** What was chosen until then in the cell in which something was chosen last: one choice, or a clash. */
+  /** Returns the values chosen up to `time` in the most recently decided cell: one, or several if agreement was violated. */
   newest(time: number): readonly Choice[] {
     const cells = [...this.#since.values()].map((choices) => choices.filter(({ at }) => at <= time)).filter(({ length }) => length > 0);
     return cells.sort(([one], [other]) => (one as Choice).at - (other as Choice).at).at(-1) ?? [];
@@ -66,7 +65,7 @@ export class Chosen {
     }
   }
 
-  /** The nodes that have voted the same as this, if they are a quorum. */
+  /** Returns the nodes that have the same durable vote as this cell, if they form a quorum. */
   #quorumFor({ at, vote, note }: CellView): readonly string[] | undefined {
     if (!vote?.durable) return undefined;
     const { ballot, text, step } = vote;

@@ -6,7 +6,7 @@ import { painted, type Values } from './values.js';
 const HEIGHT = 24;
 const MOST_LETTERS = 20;
 
-/** Somebody at the foot of a card, who says what he wants, or what he was told. */
+/** A client figure at the bottom of a card, with a speech bubble for its request or the reply that it got. */
 export const ClientFigure = ({
   client: { wants, hears = '' },
   values,

@@ -1,30 +1,30 @@
 import type { Recording } from '../history/recording.js';
 
-/** Somebody who asks a node for something. */
+/** A client's request to a node, or the reply. */
 export interface Client {
   readonly node: string;
   readonly at: number;
   readonly wants?: string;
-  /** What it was told. */
+  /** The reply that the client received. */
   readonly hears?: string;
 }
 
 const LINE = /client at (\w+): (wants )?(.*)/;
 
-/** What clients have asked and were told, in the order of the lines. */
+/** Extracts the clients' requests and replies from the transcript, in order. */
 export const clientsIn = (lines: Recording['lines']): readonly Client[] =>
   lines.flatMap(({ at, text }) => {
     const [, node, wants, words = ''] = LINE.exec(text) ?? [];
     return node === undefined ? [] : [{ node, at, ...(wants === undefined ? { hears: words } : { wants: words }) }];
   });
 
-/** ms before its node does anything about it, at which a client is seen to ask. */
+/** Time in ms by which a request is shown before its node acts on it. */
 const EARLIER = 1;
 
-/** Those who have said or heard something until then. */
+/** Returns the requests and replies up to `time`. */
 export const heardAt = (clients: readonly Client[], time: number): readonly Client[] =>
   clients.filter(({ at, wants }) => at <= time + (wants === undefined ? 0 : EARLIER));
 
-/** By node, what its client has said or heard last. */
+/** Returns the latest request or reply of each node's client. */
 export const clientsAt = (clients: readonly Client[], time: number): ReadonlyMap<string, Client> =>
   new Map(heardAt(clients, time).map((client) => [client.node, client]));

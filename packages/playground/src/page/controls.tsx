@@ -3,17 +3,18 @@ import { TimeControls } from './time-controls.js';
 
 interface Props {
   readonly player: Player;
-  /** In a lesson one reads a caption, and goes on to the next. */
+  /** True in a lesson, where playback stops at each caption. */
   readonly isLesson: boolean;
-  /** The clock and the speed, too. */
+  /** True to show the clock and the speed control too. */
   readonly showsAll: boolean;
-  /** Where "continue" leads once the lesson is over. */
+  /** The target of "continue" once the lesson is over. */
   readonly next?: { readonly title: string; readonly go: () => void } | undefined;
   readonly changed: () => void;
 }
 
 const NAMES: Readonly<Record<number, string>> = { 1000: 'real time' };
 
+/** The playback controls of a simulated history. */
 export const Controls = ({ player, isLesson, showsAll, next, changed }: Props) => {
   const isOver = player.time >= player.stopsAt;
   const toggle = (): void => {

@@ -1,6 +1,6 @@
 import type { Fact } from '../history/picture.js';
 
-/** What a running node tells of itself, as lines on its card. */
+/** The status of a live node, as lines on its card. */
 export const Facts = ({ facts }: { readonly facts: readonly Fact[] }) => (
   <>
     {facts.map(({ text, isWrong }, i) => (

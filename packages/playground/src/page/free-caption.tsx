@@ -2,21 +2,21 @@ import type { Act } from '../history/scene.js';
 import type { Lesson } from '../lessons/index.js';
 import { tellLast } from './verdict.js';
 
-/** The lesson that somebody has left to try something, and the moment at which he did. */
+/** The lesson that the user left in order to experiment, and the time at which that happened. */
 export interface Left {
   readonly lesson: Lesson;
   readonly time: number;
 }
 
 interface Props {
-  /** What was done until now. */
+  /** The user's actions up to the current time. */
   readonly done: readonly Act[];
   readonly notice: string | undefined;
   readonly left: Left | undefined;
   readonly goBack: () => void;
 }
 
-/** What to say of a history of one's own. */
+/** The caption of a free-form history. */
 export const FreeCaption = ({ done, notice, left, goBack }: Props) => {
   const last = tellLast(done);
   return (

@@ -9,23 +9,23 @@ import { QuorumChoice } from './quorum-choice.js';
 import { home } from './share.js';
 
 interface Props {
-  /** Undefined in a history of one's own. */
+  /** The current lesson; undefined in a free-form history. */
   readonly lesson: Lesson | undefined;
   readonly scene: Scene;
   readonly protocols: readonly Title[];
   readonly learn: (lesson: Lesson) => void;
-  /** Begins the history of another scene. */
+  /** Starts a new history from another scene. */
   readonly begin: (scene: Scene) => void;
-  /** Where a rule is missing, or none. */
+  /** Opens the laboratory with the named rule removed, or with all rules in effect. */
   readonly enter: (without: string | undefined) => void;
   readonly copyLink: () => void;
-  /** Further buttons. */
+  /** Additional buttons. */
   readonly children: ComponentChildren;
 }
 
 const sizes = Array.from({ length: MOST - FEWEST + 1 }, (_, i) => FEWEST + i);
 
-/** What is shown: a lesson, or a protocol and its nodes. */
+/** The page header, with the selectors for the lesson, or for the protocol and its nodes. */
 export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink, children }: Props) => {
   const change = (changes: Partial<Scene>): void => begin({ ...scene, without: undefined, byHand: undefined, ...changes, acts: [] });
   const resize = (nodes: number, roles: Scene['roles']): void =>
@@ -72,7 +72,7 @@ export const Header = ({ lesson, scene, protocols, learn, begin, enter, copyLink
       )}
       <details
         onToggle={({ currentTarget: menu }) => {
-          // Who opens it by keyboard goes on in it.
+          // Move the focus into the menu if it was opened by keyboard.
           if (menu.open && document.activeElement?.matches('summary:focus-visible')) menu.querySelector('button')?.focus();
         }}
         onKeyDown={({ key, currentTarget }) => {

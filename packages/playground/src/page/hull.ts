@@ -1,11 +1,11 @@
 import { CARD, type Point } from './places.js';
 
-/** Of the corners of the shape. */
+/** Corner radius of the outline. */
 const ROUND = 26;
 
 const turn = (a: Point, b: Point, c: Point): number => (b.x - a.x) * (c.y - a.y) - (b.y - a.y) * (c.x - a.x);
 
-/** The corners of the smallest convex shape around these points, in their order. */
+/** Returns the vertices of the convex hull of the points, in order. */
 const convex = (points: readonly Point[]): readonly Point[] => {
   const sorted = [...points].sort((a, b) => a.x - b.x || a.y - b.y);
   const half = (all: readonly Point[]): readonly Point[] => {
@@ -25,7 +25,7 @@ const towards = (from: Point, to: Point): string => {
   return `${(from.x + (to.x - from.x) * part).toFixed(1)} ${(from.y + (to.y - from.y) * part).toFixed(1)}`;
 };
 
-/** A path for SVG around the cards of the nodes that stand there, `away` from their edges. */
+/** Returns an SVG path that encloses the cards at `places`, with the margin `away`. */
 export const hullAround = (places: readonly Point[], away: number): string => {
   const [dx, dy] = [CARD.width / 2 + away, CARD.height / 2 + away];
   const corners = convex(

@@ -1,22 +1,22 @@
 import { CARD, type Point, type Size } from './places.js';
 
-/** Something in the picture that has a name. */
+/** An item in the diagram that needs a label. */
 export interface Named {
   readonly id: string;
   readonly at: Point;
   readonly text: string;
 }
 
-/** Where a name stands, from the middle of what it belongs to. */
+/** The position of a label, relative to the center of its item. */
 export interface Label {
   readonly id: string;
   readonly dx: number;
   readonly dy: number;
-  /** What `dx` is of the name, as SVG calls it. */
+  /** The SVG text anchor: the part of the label that `dx` refers to. */
   readonly anchor: 'start' | 'middle' | 'end';
-  /** One, or two where there is little room at the sides. */
+  /** The label's text: one line, or two if horizontal space is short. */
   readonly lines: readonly string[];
-  /** From one to the next. */
+  /** The line height. */
   readonly line: number;
 }
 
@@ -27,13 +27,13 @@ interface Box {
   readonly bottom: number;
 }
 
-/** Of the names, in units of the picture. */
+/** Character width of labels, in SVG units. `LINE` is their line height. */
 const LETTER = 7.3;
 const LINE = 17;
-/** From the middle of a mark to its name. */
+/** Distance from the center of a marker to its label. */
 const BESIDE = 16;
 
-/** Of the mark itself. */
+/** Width and height of a marker. */
 const MARK = 24;
 
 const boxAround = (x: number, y: number, width: number, height: number): Box => ({
@@ -55,7 +55,7 @@ const SIDES = [
 
 const ABOVE = [0, -20, 20, -40, 40].map((dx) => ({ dx, anchor: 'middle' }) as const);
 
-/** The places for a name: beside its mark rather than above or below, and near rather than far. */
+/** Candidate label positions in order of preference: beside the marker before above or below it, and near before far. */
 const PLACES: readonly Place[] = [
   ...SIDES.map((side) => ({ ...side, dy: 0 })),
   ...[1, -1, 2, -2, 3, -3, 4, -4, 5, -5, 6, -6, 7, -7].flatMap((row) =>
@@ -70,7 +70,7 @@ const boxOf = ({ at }: Named, lines: readonly string[], { dx, dy, anchor }: Plac
   return { left, right: left + width, top: at.y + dy - height / 2, bottom: at.y + dy + height / 2 };
 };
 
-/** Two lines that are as short as its words allow. */
+/** Splits a string at a space into two lines, keeping the longer one as short as possible. */
 const inTwo = (text: string): readonly string[] => {
   const words = text.split(' ');
   const splits = words.slice(1).map((_, i) => [words.slice(0, i + 1).join(' '), words.slice(i + 1).join(' ')] as const);
@@ -78,18 +78,18 @@ const inTwo = (text: string): readonly string[] => {
   return splits.sort((one, other) => longest(one) - longest(other))[0] ?? [text];
 };
 
-/** So many letters at least are left of a name where there is no room for all of it. */
+/** Min number of characters that remain of a shortened label. */
 const LEAST = 5;
 
-/** The first words of a name. */
+/** Shortens a label to its first words. */
 const beginOf = (text: string): string => {
   const end = text.indexOf(' ', LEAST);
   return end === -1 ? text : text.slice(0, end);
 };
 
 /**
- * Names that overprint neither each other, nor the nodes, nor the `words` that are written on lines. Where there is no room for all, those that repeat
- * others are shortened, or else each.
+ * Lays out labels so that they overlap neither each other, nor the nodes, nor the `words` written on links. If not all fit, shortens the
+ * duplicates first, and then all of them.
  */
 export const labelsFor = (all: readonly Named[], nodes: readonly Point[], size: Size, words: readonly Named[] = []): readonly Label[] => {
   const isFirst = ({ text }: Named, i: number): boolean => all.findIndex((other) => other.text === text) === i;
@@ -107,7 +107,7 @@ export const labelsFor = (all: readonly Named[], nodes: readonly Point[], size: 
   return most;
 };
 
-/** As many of these names as there is room for. */
+/** Places as many of the labels as fit. */
 const placed = (
   all: readonly Named[],
   nodes: readonly Point[],

@@ -10,37 +10,37 @@ interface Props {
   readonly scene: Scene;
   readonly recording: Recording;
   readonly time: number;
-  /** What was chosen until then. */
+  /** The values chosen up to `time`. */
   readonly choices: readonly Choice[];
-  /** What the search has found; undefined as long as it searches. */
+  /** The result of the counterexample search; undefined while the search is running. */
   readonly way: Way | undefined;
   readonly notice: string | undefined;
-  /** Shows what is found, from its beginning. */
+  /** Plays the counterexample from its start. */
   readonly show: (acts: Scene['acts']) => void;
-  /** Begins with another rule missing, or none. */
+  /** Restarts with another rule removed, or with none. */
   readonly enter: (without: string | undefined) => void;
-  /** Copies an address. False if browsers do not allow that. */
+  /** Copies a URL to the clipboard. Resolves with false if the browser does not allow it. */
   readonly share: (address: string) => Promise<boolean>;
   readonly seek: (time: number) => void;
 }
 
 const steps = (count: number): string => (count === 1 ? '1 step' : `${count} steps`);
 
-/** What the search proves where no rule is missing. */
+/** Describes what the exhaustive search proves when no rule is removed. */
 export const tellProof = ({ states }: Way): string =>
   `it has looked at all ${states.toLocaleString('en')} situations that two ballots can lead three acceptors to, and finds no way`;
 
-/** A challenge: a rule of Paxos is missing, and two values are to be chosen. */
+/** The caption of a rule challenge: one rule of Paxos is removed, and the user tries to get two values chosen. */
 export const Laboratory = ({ scene, recording, time, choices, way, notice, show, enter, share, seek }: Props) => {
   const missing = MISSING_RULES.find(({ name }) => name === scene.without);
   const done = scene.acts.filter(({ at }) => at <= time);
   const last = done.at(-1);
-  /** Steps that were prepared, and are still to come. */
+  /** The number of scripted steps that have not played yet. */
   const ahead = scene.acts.length - done.length;
   const isBroken = recording.violation !== undefined && time >= recording.end;
   const shortest = way?.acts?.length;
   const offence = recording.offences[0];
-  /** The step that the missing rule would have forbidden is the last that was done. */
+  /** True if the latest step is the one that the removed rule would have forbidden. */
   const isOffence = offence !== undefined && last !== undefined && offence.at <= time && offence.at >= last.at;
   const next = MISSING_RULES[MISSING_RULES.findIndex(({ name }) => name === scene.without) + 1];
   return (
@@ -98,7 +98,7 @@ export const Laboratory = ({ scene, recording, time, choices, way, notice, show,
             onClick={async (event) => {
               const { href } = event.currentTarget;
               event.preventDefault();
-              // Its address holds all that is to be shared.
+              // If copying fails, navigate to the link, so that the user can share it from the address bar.
               if (!(await share(href))) location.assign(href);
             }}
           >

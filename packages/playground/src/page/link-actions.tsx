@@ -3,16 +3,16 @@ import { type LinkState, way } from './links.js';
 
 interface Props {
   readonly ends: readonly [one: string, other: string];
-  /** Directions that are not well, by `way`. */
+  /** The faulty link directions, keyed by `way`. */
   readonly links: ReadonlyMap<string, LinkState>;
   readonly act: (...deeds: readonly Deed[]) => void;
 }
 
 type Way = readonly [from: string, to: string];
 
-/** ms by which a slow link is slower: several times what messages take. */
+/** Extra latency in ms of a slow link: several times the normal latency. */
 const SLOWER = 100;
-/** Of 1000 messages. */
+/** Messages lost per 1000 on a lossy link. */
 const LOSSES = 500;
 
 const FAULTS: readonly {
@@ -29,7 +29,7 @@ const FAULTS: readonly {
   },
 ];
 
-/** What can be done to the link that was chosen: both ways, or one. */
+/** The fault controls for the selected link, for both directions or one. */
 export const LinkActions = ({ ends: [one, other], links, act }: Props) => {
   const rows: readonly { readonly name: string; readonly ways: readonly Way[] }[] = [
     {

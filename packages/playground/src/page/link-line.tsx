@@ -6,16 +6,16 @@ import { onTheWay, type Point } from './places.js';
 interface Props {
   readonly ends: readonly [one: string, other: string];
   readonly places: ReadonlyMap<string, Point>;
-  /** Directions that are not well, by `way`. */
+  /** The faulty link directions, keyed by `way`. */
   readonly links: ReadonlyMap<string, LinkState>;
   readonly isChosen: boolean;
   readonly choose: () => void;
 }
 
-/** Where on its way a direction says what is wrong with it, if the other one says something else: apart from that. */
+/** The position of a direction's label as a fraction of its path, if the two directions have different labels. It keeps them apart. */
 const APART = 0.3;
 
-/** What is written on the line between two nodes: once, if both directions say the same. */
+/** Returns the fault labels on the link between two nodes. Equal labels of the two directions are merged. */
 export const wordsOn = (ends: Props['ends'], { places, links }: Pick<Props, 'places' | 'links'>): readonly Named[] => {
   const [one, other] = ends;
   const said = [ends, [other, one] as const].flatMap(([from, to]) => {
@@ -30,7 +30,7 @@ export const wordsOn = (ends: Props['ends'], { places, links }: Pick<Props, 'pla
   return [{ id: first.id, text: first.text, at: { x: (there.x + back.x) / 2, y: (there.y + back.y) / 2 } }];
 };
 
-/** The line between two nodes; where something is wrong with it, one for each direction that says so. */
+/** The line between two nodes. Each faulty direction is drawn as a separate, labeled arrow. */
 export const LinkLine = ({ ends, places, links, isChosen, choose }: Props) => {
   const [one, other] = ends;
   const [a, b] = [places.get(one) as Point, places.get(other) as Point];
@@ -70,7 +70,7 @@ export const LinkLine = ({ ends, places, links, isChosen, choose }: Props) => {
   );
 };
 
-/** The heads of the arrows, for the `defs` of the picture: of lines that are not well, and of messages. */
+/** The SVG arrowhead markers of faulty links and of messages, for the diagram's `defs`. */
 export const ArrowHeads = () =>
   ['arrow', 'head'].map((id) => (
     <marker

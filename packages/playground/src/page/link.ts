@@ -1,12 +1,12 @@
 import { FEWEST, type Scene } from '../history/scene.js';
 
-/** A history and the moment at which it is shown. */
+/** A scene and the time at which it is shown. */
 export interface Place {
   readonly scene: Scene;
   readonly time: number;
 }
 
-/** The part of a link that holds everything: what comes after `#`. */
+/** Encodes a scene and a time as a URL fragment (the part after `#`). */
 export const linkTo = ({ scene, time }: Place): string => {
   const bytes = new TextEncoder().encode(JSON.stringify({ ...scene, time: Math.round(time * 1000) / 1000 }));
   return btoa(String.fromCharCode(...bytes))
@@ -15,7 +15,7 @@ export const linkTo = ({ scene, time }: Place): string => {
     .replace(/=+$/, '');
 };
 
-/** Throws an error in words if there is no history in it. */
+/** Decodes a URL fragment. Throws a human-readable error if it does not contain a scene. */
 export const placeOf = (link: string): Place => {
   let value: unknown;
   try {
@@ -25,7 +25,7 @@ export const placeOf = (link: string): Place => {
     throw new Error('this link is not whole');
   }
   const { time, ...scene } = value as Scene & { readonly time?: unknown };
-  // The worker checks the rest. The page must only be able to draw it.
+  // The worker validates the rest. This check only ensures that the page can draw the scene.
   if (!Number.isInteger(scene.nodes) || scene.nodes < FEWEST || !Array.isArray(scene.acts))
     throw new Error('there is no history in this link');
   return { scene, time: typeof time === 'number' && time >= 0 ? time : 0 };

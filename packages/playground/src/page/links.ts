@@ -1,23 +1,23 @@
 import type { Act, Scene } from '../history/scene.js';
 
-/** How one direction of a link is, if it is not well. */
+/** The faults of one direction of a link. */
 export interface LinkState {
   readonly isCut: boolean;
-  /** ms that messages take longer. */
+  /** Extra latency in ms. */
   readonly slower: number;
-  /** How many of 1000 messages are lost. */
+  /** Messages lost per 1000. */
   readonly losses: number;
-  /** It loses, delays, doubles or reorders more than usual: nobody has told how much. */
+  /** True if the link loses, delays, duplicates or reorders more than usual, by an unknown amount. */
   readonly isWorse?: boolean;
-  /** Of real nodes: one does not hear the other, whoever is to blame. */
+  /** True if one live node does not receive from the other, for any reason. */
   readonly isSilent?: boolean;
-  /** Of what is silent, if anybody knows. */
+  /** The reason for `isSilent`, if known. */
   readonly why?: string;
 }
 
 const WELL: LinkState = { isCut: false, slower: 0, losses: 0 };
 
-/** The name of a direction. */
+/** Returns the key of a link direction. */
 export const way = (from: string, to: string): string => `${from}→${to}`;
 
 const changeOf = (act: Act): Partial<LinkState> | undefined => {
@@ -26,7 +26,7 @@ const changeOf = (act: Act): Partial<LinkState> | undefined => {
   return act.do === 'lose' ? { losses: act.perMille } : undefined;
 };
 
-/** The directions that are not well at `time`, by `way`. */
+/** Returns the link directions that are faulty at `time`, keyed by `way`. */
 export const linksAt = ({ acts }: Scene, time: number): ReadonlyMap<string, LinkState> => {
   const links = new Map<string, LinkState>();
   for (const act of acts) {
@@ -41,7 +41,7 @@ export const linksAt = ({ acts }: Scene, time: number): ReadonlyMap<string, Link
   return links;
 };
 
-/** What is wrong with a direction, in a few words. */
+/** Describes the faults of a link direction in a few words. */
 export const tellLink = ({ isCut, slower, losses, isWorse, isSilent }: LinkState): string => {
   if (isSilent) return '✗ silent';
   if (isCut) return '✂ cut';

@@ -9,10 +9,10 @@ interface Props {
   readonly values: Values | undefined;
 }
 
-/** From the edges of the cards to the innermost shape, and between two. */
+/** Margin between the cards and the innermost outline. Each further outline adds twice as much. */
 const AWAY = 4;
 
-/** Each majority as a shape around its nodes: where two overlap is the node that knows of both. */
+/** Draws each majority as an outline around its nodes. The overlap shows the node that belongs to both. */
 export const MajorityShapes = ({ majorities, place, values }: Props) => (
   <>
     {majorities.map(({ does, ballot, nodes, text }, i) => (
@@ -29,7 +29,7 @@ export const MajorityShapes = ({ majorities, place, values }: Props) => (
 const list = (names: readonly string[]): string =>
   names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
-/** The same in words. */
+/** Describes the outlined majorities and their intersection in a legend. */
 export const MajorityWords = ({ majorities, shared, values }: Omit<Props, 'place'> & { readonly shared: readonly string[] }) => (
   <>
     {majorities.map(({ does, ballot, nodes, text }) => (

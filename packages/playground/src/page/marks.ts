@@ -6,14 +6,14 @@ import { plain } from './plain.js';
 import { short } from './short.js';
 import { spread } from './spread.js';
 
-/** What is lost at once is seen after this part of the way, and not on its node. */
+/** Min fraction of the path at which a lost message is drawn, so that one that is lost immediately does not sit on its sender. */
 const LEFT = 0.12;
-/** A message is never nearer to a node than this part of the way: there is room for its name. */
+/** Min distance of a message from a node, as a fraction of the path. It leaves space for the label. */
 const APART = 0.1;
-/** Of a message, beside its mark. */
+/** Max length of a message's label, in characters. */
 const MOST_LETTERS = 32;
 
-/** A message in few letters: of a log, its slot is in the transcript. */
+/** Shortens a message's description to a label. Slot numbers are omitted, since the transcript has them. */
 const nameOf = (words: string): string =>
   short(
     plain(words)
@@ -22,22 +22,24 @@ const nameOf = (words: string): string =>
     MOST_LETTERS,
   );
 
-/** How much of its way a message has done, or had done when it was lost. */
+/** Returns the fraction of its path that a message has traveled, or had traveled when it was lost. */
 const partOf = ({ leaves, arrives, lost }: Recorded, time: number): number => {
   const part = (Math.min(time, lost?.at ?? time) - leaves) / Math.max(arrives - leaves, 0.001);
   return Math.min(1, Math.max(lost !== undefined && time >= lost.at ? LEFT : 0, part));
 };
 
-/** Where a message stands if nothing may move: on the middle of its way, or apart from others on the same way. */
+/**
+ * Returns a message's fixed position in reduced-motion mode: the middle of its path, or evenly spaced among other messages on that path.
+ */
 const standing = (flight: Recorded, flights: readonly Recorded[]): number => {
   const same = flights.filter(({ from, to }) => from === flight.from && to === flight.to);
   return (same.indexOf(flight) + 1) / (same.length + 1);
 };
 
-/** Between the middles of two messages on the same way, in units of the picture: so both are seen. */
+/** Min distance between the centers of two messages on the same path, in SVG units, so that both are visible. */
 const BETWEEN = 26;
 
-/** What a message does, by which it has its form. */
+/** The purpose of a message, which determines its shape. */
 export type Form = 'asks' | 'promises' | 'proposes' | 'votes' | 'refuses' | 'tells';
 
 const FORMS: readonly (readonly [words: RegExp, form: Form])[] = [
@@ -50,17 +52,17 @@ const FORMS: readonly (readonly [words: RegExp, form: Form])[] = [
 
 const formOf = (words: string): Form => FORMS.find(([pattern]) => pattern.test(words))?.[1] ?? 'tells';
 
-/** A message that is drawn. */
+/** The marker of a message in the diagram. */
 export interface Mark extends Named {
   readonly looks: 'mark' | 'mark lost' | 'mark routine' | 'mark waiting';
   readonly form: Form;
-  /** Where it goes, in degrees: 0 is to the right, 90 down. */
+  /** The direction of travel in degrees: 0 is right, 90 is down. */
   readonly angle: number;
-  /** The ends of its way, where nothing may move: an arrow shows all of it. */
+  /** The ends of the message's path. Set in reduced-motion mode, where an arrow shows the whole path. */
   readonly way?: readonly [from: Point, to: Point];
-  /** All that is to be told of it. */
+  /** The full description, shown as a tooltip. */
   readonly title: string;
-  /** If it waits for somebody to let it arrive. */
+  /** Set if the message is held until the user delivers it. */
   readonly waits?: WaitingView;
 }
 
@@ -68,12 +70,12 @@ interface Marking {
   readonly flights: readonly Recorded[];
   readonly waiting: readonly WaitingView[];
   readonly time: number;
-  /** Nothing may move. */
+  /** True in reduced-motion mode. */
   readonly isStill: boolean;
   readonly place: (node: string) => Point;
 }
 
-/** Where each message is. */
+/** Returns the marker of each message, positioned for the given time. */
 export const marksAt = ({ flights, waiting, time, isStill, place }: Marking): readonly Mark[] => {
   const ways = new Map<string, Recorded[]>();
   for (const flight of flights) {
@@ -96,7 +98,7 @@ export const marksAt = ({ flights, waiting, time, isStill, place }: Marking): re
 
 const angleOf = (from: Point, to: Point): number => Math.round((Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI);
 
-/** Worked out once for each flight, and not in each frame. */
+/** Caches the label and shape of each flight, so that they are not recomputed in every animation frame. */
 const kinds = new WeakMap<Recorded, Pick<Mark, 'text' | 'form'>>();
 
 const kindOf = (flight: Recorded): Pick<Mark, 'text' | 'form'> => {

@@ -6,7 +6,7 @@ interface Props {
   readonly act: (deed: Deed) => void;
 }
 
-/** What can be done to a node as a member of the cluster. */
+/** The membership actions for a node: replace and remove. */
 export const MemberActions = ({ node, isWiped, act }: Props) => (
   <>
     <button

@@ -4,20 +4,20 @@ import type { Deed } from './actions.js';
 
 interface Props {
   readonly moment: Moment;
-  /** Undefined until it is known. */
+  /** True if the protocol supports membership changes; undefined until that is known. */
   readonly canChange: boolean | undefined;
   readonly act: (deed: Deed) => void;
 }
 
-/** `a, b and c` */
+/** Formats names as `a, b and c`. */
 const list = (names: readonly string[]): string =>
   names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
-/** Of a replaced node the name stays. */
+/** Describes the two majorities of a joint configuration. A replaced node keeps its name, so the two lists may be equal. */
 const twoOf = (before: string, now: string): string =>
   before === now ? 'one of the former members, and one of the new ones' : `one of ${before}, and one of ${now}`;
 
-/** Adds a node, and says how far a change of the members is. */
+/** The button that adds a node, and the progress of the current membership change. */
 export const Members = ({ moment: { nodes, members }, canChange, act }: Props) => {
   if (canChange === undefined) return null;
   if (!canChange) return <p class="members">Here the nodes stay the same: none joins or leaves.</p>;

@@ -9,14 +9,17 @@ interface Props {
   readonly marks: readonly Mark[];
   readonly nodes: readonly Point[];
   readonly size: Size;
-  /** What is written on lines. */
+  /** The labels on links, which message labels must not overlap. */
   readonly words: readonly Named[];
   readonly values: Values | undefined;
-  /** Lets a message arrive that waits. */
+  /** Delivers a held message. */
   readonly deliver: ((message: WaitingView) => void) | undefined;
 }
 
-/** Each points to where the message goes: questions and promises are round, values travel in boxes. */
+/**
+ * SVG paths of the message shapes, each pointing in the direction of travel. Queries and promises are round, and messages with values are
+ * boxes.
+ */
 const [DROP, BOX, ARROW] = ['M3 -8 L13 0 L3 8 A9 9 0 1 1 3 -8 Z', 'M-11 -9 H4 L13 0 L4 9 H-11 Z', 'M-7 -6 H2 L9 0 L2 6 H-7 Z'];
 const SHAPES: Readonly<Record<Form, readonly [shape: string, sign?: string]>> = {
   asks: [DROP, '?'],
@@ -27,7 +30,7 @@ const SHAPES: Readonly<Record<Form, readonly [shape: string, sign?: string]>> = 
   tells: [ARROW],
 };
 
-/** The messages on their way, with their names. */
+/** Draws the messages in flight, with their labels. */
 export const Messages = ({ marks, nodes, size, words, values, deliver }: Props) => {
   const named = marks.filter(({ text }) => text !== '');
   const labels = new Map(labelsFor(named, nodes, size, words).map((label) => [label.id, label]));

@@ -8,25 +8,25 @@ import { Facts } from './facts.js';
 import type { Point } from './places.js';
 import type { Values } from './values.js';
 
-/** The last cells of a node that there is room for; one less if a client stands below them. */
+/** Number of cells that fit on a card, counted from the newest. One fewer fits if a client is shown below them. */
 const ROWS = 4;
 
 interface Props {
   readonly view: NodeView;
-  /** As a topology names them. */
+  /** The node's roles, as named in the topology. */
   readonly roles: readonly string[];
   readonly place: Point;
-  /** What is framed. */
+  /** Selects the cells that are framed as chosen. */
   readonly isChosen: IsChosen;
   readonly values: Values | undefined;
-  /** Who asks it for something. */
+  /** The latest request or reply of the node's client. */
   readonly client: Client | undefined;
   /** The cells in which two values are chosen. */
   readonly clashes: ReadonlySet<string>;
   readonly isSelected: boolean;
-  /** Also slots in which nodes only agree on how to go on. */
+  /** True to include housekeeping slots, such as sessions and barriers. */
   readonly showsAll: boolean;
-  /** It is pointed at, or some of its cells are. */
+  /** True if the node is highlighted. `cellsAbout` names its highlighted cells. */
   readonly isAbout?: boolean | undefined;
   readonly cellsAbout?: ReadonlySet<string> | undefined;
   readonly choose: () => void;
@@ -43,19 +43,20 @@ const stateOf = ({ state, leading, ballot, isWiped, standing, idle = 'follows', 
   return isWiped ? 'has no vote' : idle;
 };
 
-/** Where nodes promise nothing, or only for one cell, it says what else they are at. */
+/** Describes the node's promise. Empty if the protocol has no node-wide promises, in which case the `idle` label describes the node. */
 const promiseOf = ({ promised, idle }: NodeView): string =>
   promised !== undefined ? `promised ${tellBallot(promised)}` : idle ? '' : 'has promised nothing';
 
-/** How a topology calls it that a node plays every role. */
+/** The role name with which a topology gives a node all roles. */
 const ALL_ROLES = '*';
 
-/** What it has promised, and which roles it plays if it does not play all. */
+/** Describes the node's promise and, unless it has all roles, its roles. */
 const tellRoles = (view: NodeView, roles: readonly string[]): string => {
   if (roles.length === 0 || roles.includes(ALL_ROLES)) return promiseOf(view);
   return [...roles, ...(view.promised === undefined ? [] : [promiseOf(view)])].join(', ');
 };
 
+/** A node's card in the diagram: its state, its promise, its newest cells and its client. */
 export const NodeCard = (props: Props) => {
   const { view, roles, place, isChosen, values, client, clashes, isSelected, showsAll, isAbout = false, cellsAbout, choose } = props;
   const { node, state, leading, promised, cells, standing, facts } = view;

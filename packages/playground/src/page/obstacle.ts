@@ -5,14 +5,14 @@ import type { ShownQuorum } from './quorum.js';
 const list = (names: readonly string[]): string =>
   names.length < 2 ? names.join() : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 
-/** Why a node does not vote, for one and for several. */
+/** The reasons why a node cannot vote, with their singular and plural wording. */
 const REASONS: readonly { readonly is: (view: NodeView) => boolean; readonly one: string; readonly many: string }[] = [
   { is: ({ isWiped }) => isWiped, one: 'has lost its data', many: 'have lost their data' },
   { is: ({ state }) => state === 'down', one: 'has no power', many: 'have no power' },
   { is: ({ state }) => state === 'paused', one: 'stands still', many: 'stand still' },
 ];
 
-/** Why nothing can be decided now, in words; undefined if something can. */
+/** Returns a human-readable reason why no quorum is available, or undefined if one is. */
 export const obstacleTo = (
   nodes: readonly NodeView[],
   acceptors: readonly string[],

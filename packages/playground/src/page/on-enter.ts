@@ -1,4 +1,7 @@
-/** A button in a picture is pressed by Enter. What opens then may take the focus: the same key must not press something there, too. */
+/**
+ * Returns a key handler that activates an SVG button on Enter. It prevents the default action, because the panel that opens may take the
+ * focus and be activated by the same key press.
+ */
 export const onEnter =
   (press: () => void) =>
   (event: KeyboardEvent): void => {

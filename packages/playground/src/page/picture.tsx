@@ -20,42 +20,43 @@ import type { Values } from './values.js';
 interface Props {
   readonly moment: Moment;
   readonly time: number;
-  /** Nothing may move: messages stand on their way. */
+  /** True in reduced-motion mode: messages are drawn at fixed positions on their paths. */
   readonly isStill?: boolean;
-  /** Those that are there now. */
+  /** The nodes that are currently present. */
   readonly nodes: readonly string[];
-  /** As it began, with its roles. */
+  /** The initial topology, with the nodes' roles. */
   readonly cluster: Roles;
-  /** Directions that are not well, by `way`. */
+  /** The faulty link directions, keyed by `way`. */
   readonly links: ReadonlyMap<string, LinkState>;
   readonly isChosen?: IsChosen;
-  /** Without them, all is of one colour. */
+  /** The colors of values. Without them everything has one color. */
   readonly values?: Values;
-  /** By node, who asks it for something. */
+  /** The latest request or reply of each node's client. */
   readonly clients?: ReadonlyMap<string, Client> | undefined;
   readonly majorities?: readonly Majority[] | undefined;
-  /** A node, or the two ends of a link with a comma between them. */
+  /** The selected node, or the two ends of the selected link, separated by a comma. */
   readonly selected: string | undefined;
   readonly showsRoutine: boolean;
-  /** What is pointed at. */
+  /** The nodes and cells to highlight. */
   readonly about?: { readonly nodes: ReadonlySet<string>; readonly cells: ReadonlySet<string> };
-  /** What is selected already is no more. */
+  /** Toggles the selection of a node or link. */
   readonly select: (what: string) => void;
-  /** Lets a message arrive that waits. */
+  /** Delivers a held message. */
   readonly deliver?: (message: WaitingView) => void;
-  /** What stands beside that which is selected. */
+  /** The content of the popover next to the selection. */
   readonly children?: ComponentChildren;
 }
 
 const NOTHING: IsChosen = () => false;
 const NONE: readonly Majority[] = [];
 
-/** The cells in which two values are chosen: with all rules in force there are none. */
+/** Returns the cells in which two different values are chosen. With all rules in effect there are none. */
 const clashesIn = (nodes: Moment['nodes'], isChosen: IsChosen): ReadonlySet<string> => {
   const chosen = nodes.flatMap(({ cells }) => cells.filter(isChosen).map(({ at, chosen, vote }) => ({ at, text: chosen ?? vote?.text })));
   return new Set(chosen.filter((one) => chosen.some((other) => other.at === one.at && other.text !== one.text)).map(({ at }) => at));
 };
 
+/** The SVG diagram of a cluster: its nodes, links and messages in flight. */
 export const Picture = (props: Props) => {
   const { moment, time, isStill = false, nodes, cluster, links, isChosen = NOTHING, values, selected, showsRoutine, about, select } = props;
   const { clients, majorities = NONE } = props;
@@ -65,7 +66,7 @@ export const Picture = (props: Props) => {
   const place = (node: string): Point => places.get(node) as Point;
   const pairs = useMemo(() => nodes.flatMap((one, i) => nodes.slice(i + 1).map((other) => [one, other] as const)), [places]);
   const words = useMemo(() => pairs.flatMap((ends) => wordsOn(ends, { places, links })), [pairs, links]);
-  // In most frames only the marks of the messages move.
+  // In most animation frames only the message markers move, so links and cards are memoized.
   const lines = useMemo(
     () =>
       pairs.map((ends) => (
@@ -113,7 +114,7 @@ export const Picture = (props: Props) => {
         </defs>
         <MajorityShapes majorities={majorities} place={place} values={values} />
         {lines}
-        {/* Below the nodes, so that the words of a message never hide those of a node. */}
+        {/* Messages are drawn beneath the cards, so that their labels never hide a node's text. */}
         <Messages marks={marks} nodes={[...places.values()]} size={size} words={words} values={values} deliver={props.deliver} />
         {cards}
       </svg>

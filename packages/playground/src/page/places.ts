@@ -1,17 +1,17 @@
-/** The size of the picture, in its own units. */
+/** The size of the diagram, in SVG units. */
 const WIDTH = 1000;
 const HEIGHT = 660;
 
 export interface Size {
   readonly width: number;
   readonly height: number;
-  /** How much larger names are written, for where the picture is small; 1 by default. */
+  /** Scale factor for labels, used when the diagram is displayed small. Default: 1. */
   readonly text?: number;
 }
 
-/** Nodes that there is room for in that. */
+/** The number of nodes that fit in a diagram of `WIDTH` by `HEIGHT`. */
 const FEW = 6;
-/** On phones, by the number of nodes up to which each is large enough: the smaller, the larger is what one reads. */
+/** Diagram sizes for phones, each with the max number of nodes that it fits. A smaller diagram is scaled up more, so its text is larger. */
 const ON_PHONES: readonly (readonly [nodes: number, size: Size])[] = [
   [3, { width: 540, height: 480 }],
   [4, { width: 540, height: 690 }],
@@ -19,10 +19,10 @@ const ON_PHONES: readonly (readonly [nodes: number, size: Size])[] = [
   [8, { width: 690, height: 1040 }],
 ];
 const ON_PHONE = 1.25;
-/** The media in which the page is as narrow as there. */
+/** The media query for phone-sized screens. */
 export const NARROW = '(max-width: 700px)';
 
-/** Few nodes stand close together, so that they are large; many need more room. */
+/** Returns the diagram size for a number of nodes. Few nodes get a small diagram, so that they appear large. */
 export const sizeFor = (nodes: number, isNarrow: boolean): Size => {
   const small = isNarrow ? ON_PHONES.find(([most]) => nodes <= most)?.[1] : undefined;
   if (small !== undefined) return { ...small, text: ON_PHONE };
@@ -30,7 +30,7 @@ export const sizeFor = (nodes: number, isNarrow: boolean): Size => {
   return nodes > 4 ? { width: WIDTH * more, height: HEIGHT * more } : { width: 800, height: 520 };
 };
 
-/** Of a node. */
+/** The size of a node's card. */
 export const CARD = { width: 196, height: 150 };
 
 export interface Point {
@@ -38,7 +38,7 @@ export interface Point {
   readonly y: number;
 }
 
-/** Nodes stand in a circle, the first at the top, which is drawn out to the edges of the picture. */
+/** Arranges the nodes on a circle, starting at the top, and stretches the circle to the edges of the diagram. */
 export const placesOf = (nodes: readonly string[], { width, height }: Size): ReadonlyMap<string, Point> => {
   const angles = nodes.map((_, i) => (2 * Math.PI * i) / nodes.length - Math.PI / 2);
   const across = drawnOut(angles.map(Math.cos), CARD.width / 2 + EDGE, width - CARD.width / 2 - EDGE);
@@ -46,26 +46,26 @@ export const placesOf = (nodes: readonly string[], { width, height }: Size): Rea
   return new Map(nodes.map((node, i) => [node, { x: across[i] as number, y: down[i] as number }]));
 };
 
-/** Between a node and the edge of the picture. */
+/** Margin between a card and the edge of the diagram. */
 const EDGE = 16;
-/** On a phone the lowest nodes stand close together: the names of the messages between them find room below. */
+/** Extra bottom margin on phones. The lowest nodes are close together there, so the labels of messages between them go below. */
 const BELOW = 34;
 
-/** The same proportions, between these two ends. */
+/** Rescales the values linearly to the range from `from` to `to`. */
 const drawnOut = (values: readonly number[], from: number, to: number): readonly number[] => {
   const [least, most] = [Math.min(...values), Math.max(...values)];
-  // One node, or one above the other.
+  // All values are equal: there is one node, or the nodes are in a column.
   if (most - least < 0.001) return values.map(() => (from + to) / 2);
   return values.map((value) => from + ((to - from) * (value - least)) / (most - least));
 };
 
-/** How far from the line between two nodes the messages of one direction travel, so that both can be seen. */
+/** Sideways offset of messages from the line between two nodes, so that both directions are visible. */
 const ASIDE = 12;
 
-/** Between the edge of a node and the ends of the ways to it: the heads of arrows stand there. */
+/** Gap between a card's edge and the end of a path, where the arrowhead is drawn. */
 export const GAP = 3;
 
-/** A point on the way from one node to another; `part` of it is done. It begins and ends at the edges of the nodes. */
+/** Returns the point at the fraction `part` of the path from one node to another. The path starts and ends at the edges of their cards. */
 export const onTheWay = (from: Point, to: Point, part: number): Point => {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
   const length = Math.hypot(dx, dy) || 1;
@@ -75,7 +75,7 @@ export const onTheWay = (from: Point, to: Point, part: number): Point => {
   return { x: from.x + aside.x + dx * at, y: from.y + aside.y + dy * at };
 };
 
-/** The part of a way that is below the node at which it begins, `aside` of its middle. */
+/** Returns the fraction of a path that is covered by the card at which it starts. `aside` is the path's offset from the card's center. */
 const hidden = (dx: number, dy: number, aside: Point): number =>
   Math.min(
     (CARD.width / 2 + GAP - aside.x * Math.sign(dx)) / Math.max(Math.abs(dx), 1),

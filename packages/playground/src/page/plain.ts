@@ -1,4 +1,4 @@
-/** How phrasebooks tell what only those want to know who run such nodes, and the same in the words of the papers, or in everyday ones. */
+/** Replacements that simplify phrasebook descriptions: operational detail becomes the terms of the papers, or everyday words. */
 const PLAIN: readonly (readonly [told: RegExp, plain: string])[] = [
   [/enrol me(?: in epoch \d+)?/, 'may I vote?'],
   [/enrolled(?: in epoch \d+)?/, 'what I know of your disk'],
@@ -9,7 +9,7 @@ const PLAIN: readonly (readonly [told: RegExp, plain: string])[] = [
   [/the change is not done: .*/, 'the change is not done yet'],
   [/ \((?:chosen below|commit) \d+\)/, ''],
   [/members are settled/, 'settled'],
-  // With this a new leader ends what was open.
+  // The barrier, with which a new leader closes the open slots.
   [/, barrier\b/, ''],
   [/voted at (\S+) for ([^(]+?)(?= \(|$)/, 'voted $2 at $1'],
   // Fast Paxos.
@@ -28,5 +28,5 @@ const PLAIN: readonly (readonly [told: RegExp, plain: string])[] = [
   [/: log \d+/, ''],
 ];
 
-/** What a message or an event says, for people who did not ask for details. */
+/** Simplifies the description of a message or event, for users who have not asked for details. */
 export const plain = (words: string): string => PLAIN.reduce((told, [pattern, simple]) => told.replace(pattern, simple), words);

@@ -4,70 +4,72 @@ import { Recording } from '../history/recording.js';
 import { type Act, nodesOf, type Scene } from '../history/scene.js';
 import type { Answer, Request } from './worker.js';
 
-/** What the player needs of a worker; a test gives it another. */
+/** The part of a worker that the player uses. Tests substitute their own. */
 export interface Port {
   postMessage(request: Request): void;
 }
 
-/** ms of the history that are shown in a second: from one in which single messages can be followed, to that of the real clock. */
+/** Playback speeds in simulated ms per second: from slow enough to follow single messages, up to real time. */
 export const SPEEDS = [5, 10, 30, 100, 300, 1000] as const;
 
-/** ms by which the nodes are ahead of what is shown, so that it never waits. */
+/** Simulated ms by which the simulation runs ahead of playback, so that playback never waits. */
 const AHEAD = 60;
 
-/** ms of real time for which a picture stands, where nothing may move, and of those that are shown as one. */
+/**
+ * For reduced-motion mode, in real ms: how long each still image is shown, and the span of playback whose events are merged into one image.
+ */
 const [STANDS, TOGETHER] = [2000, 500];
 
-/** ms of real time for which it rests once messages have arrived, so that one sees what they have changed; not where it plays faster than this. */
+/** Playback pauses `for` this many real ms when messages have arrived, so that their effects can be seen, at speeds `upTo` this one. */
 const RESTS = { for: 800, upTo: 30 };
 
-/** ms of real time after which nobody waits for the next event any more, and that are left of the wait. */
+/** Idle periods that would take more than `longest` real ms are shortened to `rest` ms. */
 const SILENCE = { longest: 600, rest: 150 };
 
-/** ms that the nodes go ahead where nothing happens. */
+/** Simulated ms by which the simulation runs ahead during an idle period. */
 const FAR_AHEAD = 1_000;
 
 /**
- * Plays a history: what is shown moves through what was recorded, and the nodes go on as it comes near their present. Whoever acts in the past
- * begins another history there, which has the same past.
+ * Playback controller of a simulated history. It moves through the recording, and asks the worker to simulate further as it nears the end.
+ * Acting at an earlier time forks a new history with the same past.
  */
 export class Player {
   scene: Scene;
   recording: Recording;
-  /** ms since the history began. */
+  /** The playback position, in ms since the history started. */
   time = 0;
   speed: number = SPEEDS[1];
   isPlaying = false;
-  /** Whether it plays from event to event, and nothing moves in between. */
+  /** True in reduced-motion mode: playback jumps from event to event, without animation. */
   inSteps = false;
-  /** What comes before this moment is only preparation: no step leads back there. */
+  /** The earliest time that can be shown. Everything before it is setup. */
   startsAt = 0;
-  /** It does not go on by itself after this moment, nor by steps. */
+  /** The time past which neither playing nor stepping advances. */
   stopsAt = Number.POSITIVE_INFINITY;
-  /** The moments at which there is something to read: `goOn` leads to the next one. */
+  /** The times at which there is something to read. `goOn` plays to the next one. */
   marks: readonly number[] = [];
-  /** ms without any event, over which the last step has led, or what has led here. */
+  /** The length in ms of the idle time that the last step, or the last `goOn`, skipped. */
   silence = 0;
   error: string | undefined;
-  /** By the rule that is missing, the ways to two values that were found. */
+  /** The counterexample search results, by removed rule. */
   readonly ways = new Map<string | undefined, Way>();
   #history = 0;
-  /** A step is to be done as soon as it is known what comes next. */
+  /** True if a step is pending until the next event is known. */
   #steps = false;
-  /** Where that step began. */
+  /** The time at which the pending step started. */
   #stepsFrom: number | undefined;
-  /** It plays to the first mark after this moment, and leaves out silences. */
+  /** The time at which `goOn` was called. While it is set, playback skips idle periods and stops at the first mark after this time. */
   #goesOnFrom: number | undefined;
-  /** ms that it has left out on the way. */
+  /** Simulated ms skipped since `goOn` was called. */
   #leftOut = 0;
-  /** ms of real time since what is shown has changed. */
+  /** Real ms since the still image last changed. */
   #stood = 0;
-  /** ms of real time for which it still rests. */
+  /** Real ms that remain of the current pause. */
   #rests = 0;
-  /** The end that the worker was asked for. */
+  /** The time up to which the worker was asked to simulate. */
   #asked = 0;
 
-  /** `changed` is called when there is something new to show, though nothing moves. */
+  /** `changed` is called when there is something new to show, even though playback has not advanced. */
   constructor(
     private readonly port: Port,
     scene: Scene,
@@ -79,7 +81,7 @@ export class Player {
     this.begin(scene, time);
   }
 
-  /** Another history, shown from `time` on. */
+  /** Starts a new history, shown from `time` on. */
   begin(scene: Scene, time: number): void {
     this.scene = scene;
     this.recording = new Recording(nodesOf(scene.nodes));
@@ -97,22 +99,22 @@ export class Player {
     this.port.postMessage({ ask: 'begin', history: this.#history, scene, until: this.#asked });
   }
 
-  /** Something is done at the moment that is shown, or several things in this order. */
+  /** Applies one or more user actions, in order, at the current playback position. */
   act(...acts: readonly DistributiveOmit<Act, 'at'>[]): void {
-    // What comes later has not happened, if one acts now.
+    // Acting discards all later actions.
     const before = this.scene.acts.filter((other) => other.at <= this.time);
     const last = before.at(-1)?.at;
-    // Where messages wait, each step has its effect before the next one, however fast somebody is.
+    // If messages are delivered by hand, each action takes effect before the next, however fast the user clicks.
     const at = this.scene.byHand && last !== undefined ? Math.max(this.time, last + SETTLES) : this.time;
     this.begin({ ...this.scene, acts: [...before, ...acts.map((act) => ({ ...act, at }) as Act)] }, at);
   }
 
-  /** Searches for a way to two values without this rule, if that was not done. */
+  /** Starts the counterexample search with this rule removed, unless its result is already known. */
   search(without: string | undefined): void {
     if (!this.ways.has(without)) this.port.postMessage({ ask: 'search', history: this.#history, without });
   }
 
-  /** Plays to the next mark, and stops there. Where nothing happens for long, that is left out. */
+  /** Plays to the next mark and stops there, skipping long idle periods. */
   goOn(): void {
     this.isPlaying = true;
     this.#rests = 0;
@@ -120,7 +122,7 @@ export class Player {
     this.#leftOut = 0;
   }
 
-  /** `ms` of real time have passed. True if what is shown has changed. */
+  /** Advances playback by `ms` of real time. Returns true if the display has changed. */
   pass(ms: number): boolean {
     if (!this.isPlaying) {
       this.#goesOnFrom = undefined;
@@ -141,7 +143,7 @@ export class Player {
     return this.time > before || !this.isPlaying;
   }
 
-  /** `next`, or a moment shortly before the next event, if that is far away and nobody wants to wait for it. */
+  /** Returns `next` or, during `goOn`, a time shortly before the next event if that event is far away. */
   #withoutSilence(next: number): number {
     if (this.#goesOnFrom === undefined) return next;
     const event = Math.min(this.recording.after(this.time), this.recording.end);
@@ -151,7 +153,7 @@ export class Player {
     return soon;
   }
 
-  /** Not further than to the moment at which messages have arrived: there it rests. */
+  /** Limits `next` to the next arrival of messages, and starts a pause there. */
   #restful(next: number): number {
     if (this.#goesOnFrom === undefined || this.speed > RESTS.upTo) return next;
     const arrival = this.recording.arrival(this.time, Math.min(next, this.recording.end));
@@ -159,7 +161,10 @@ export class Player {
     return arrival ?? next;
   }
 
-  /** The event that is shown next, if it is time for it: the last of those that are as near as the speed says. */
+  /**
+   * Returns the next event to show in reduced-motion mode, once it is due. Of events that are close together at the current speed, returns
+   * the last.
+   */
   #leap(ms: number): number | undefined {
     this.#stood += ms;
     if (this.#stood < STANDS) return undefined;
@@ -170,21 +175,21 @@ export class Player {
     return next;
   }
 
-  /** To the next moment at which something happens that is no routine. */
+  /** Steps to the next non-routine event. */
   step(): void {
     this.isPlaying = false;
     if (this.time >= this.stopsAt) return;
     const from = this.#stepsFrom ?? this.time;
     const next = this.recording.after(this.time);
     const isKnown = next <= this.recording.end;
-    // The worker may not have said anything yet.
+    // The worker may not have replied yet, so never move backwards.
     this.#show(isKnown ? next : Math.max(this.time, this.recording.end));
     this.#steps = !isKnown;
     if (isKnown) this.silence = next - from;
     else this.#stepsFrom = from;
   }
 
-  /** To the moment before the last step. */
+  /** Steps back to the previous non-routine event. */
   back(): void {
     this.isPlaying = false;
     if (this.time > this.startsAt) this.#show(Math.max(this.startsAt, this.recording.before(this.time)));
@@ -211,13 +216,13 @@ export class Player {
     this.port.postMessage({ ask: 'run', history: this.#history, until: wanted });
   }
 
-  /** There is no worker. */
+  /** Reports that the worker could not be started. */
   fail(why: string): void {
     this.error = why;
     this.changed();
   }
 
-  /** An answer of the worker. */
+  /** Handles a response from the worker. */
   hear({ history, update, error, found }: Answer): void {
     if (found !== undefined) {
       this.ways.set(found.without, found.way);
@@ -227,7 +232,7 @@ export class Player {
     this.error = error;
     if (update !== undefined) {
       this.recording.add(update);
-      // The clock of a history has whole µs, so it may stop a little before what was asked for.
+      // The simulated clock counts whole µs, so it may stop slightly before the requested time.
       this.#asked = this.recording.end;
     }
     if (this.#steps) this.step();

@@ -1,9 +1,9 @@
 import type { Title } from '../history/stages.js';
 
-/** What can be shown. Whoever makes the page writes it there, since each protocol is loaded only when somebody wants to see it. */
+/** The available protocols. The build writes this list into the page, because each protocol is loaded only on demand. */
 export const PROTOCOLS = (globalThis as { synodProtocols?: readonly Title[] }).synodProtocols ?? [];
 
-/** The script of its nodes. Links name protocols, so there may be none of that name. */
+/** Returns the name of the script that runs a protocol's nodes. Throws if the protocol is unknown, since the name may come from a link. */
 export const scriptOf = (protocol: string): string => {
   if (PROTOCOLS.some(({ name }) => name === protocol)) return `nodes-${protocol}`;
   throw new Error(`there is no protocol ${JSON.stringify(protocol)}; there are ${PROTOCOLS.map(({ name }) => name).join(', ')}`);

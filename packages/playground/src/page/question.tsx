@@ -1,8 +1,8 @@
 import type { Caption } from '../lessons/index.js';
 
-/** What somebody has answered to a question of a lesson. */
+/** The user's answer to a question in a lesson. */
 export interface Guess {
-  /** The number of the caption that has asked, from 1 on. */
+  /** The 1-based number of the caption that asked the question. */
   readonly of: number;
   readonly said: string;
   readonly isRight: boolean;
@@ -13,13 +13,13 @@ interface Props {
   readonly answer: (said: string, isRight: boolean) => void;
 }
 
-/** The answers from which one chooses. Where the answer is a node, one chooses it on the picture. */
+/** The answer buttons of a question. If the answer is a node, there are none: the user selects it in the diagram. */
 export const Question = ({ caption: { answers }, answer }: Props) => {
   if (answers === undefined || 'node' in answers) return null;
   const [right] = answers;
   return (
     <p class="answers">
-      {/* By the alphabet, so that their order does not tell which one is right. */}
+      {/* Sort alphabetically, so that the order does not reveal the right answer. */}
       {[...answers].sort().map((each) => (
         <button key={each} type="button" onClick={() => answer(each, each === right)}>
           {each}
@@ -29,7 +29,7 @@ export const Question = ({ caption: { answers }, answer }: Props) => {
   );
 };
 
-/** Whether somebody was right: told once the next caption explains it. */
+/** Shows the user's answer and, once the next caption explains it, whether it was right. */
 export const Verdict = ({ guess: { said, isRight }, isOpen }: { readonly guess: Guess; readonly isOpen: boolean }) => (
   <b class={isOpen ? 'guess' : isRight ? 'guess right' : 'guess wrong'}>
     {isOpen ? `You say “${said}”. Watch.` : isRight ? `✓ “${said}” was right.` : `✗ “${said}” was wrong.`}{' '}

@@ -8,11 +8,11 @@ interface Props {
   readonly choose: (quorums: QuorumRule) => void;
 }
 
-/** Which nodes are a quorum. What is not safe is refused, in words. */
+/** The selector of the quorum system. An unsafe choice is rejected with an explanation. */
 export const QuorumChoice = ({ scene, choose }: Props) => {
   const kinds = quorumKindsOf(scene.protocol);
   const acceptors = clusterOf(scene).playing('acceptor');
-  /** What was refused: one number may have to change before another can. */
+  /** The rejected rule stays in the form, because one number may have to change before another can. */
   const [refused, refuse] = useState<{ readonly rule: QuorumRule; readonly scene: Scene; readonly why: string }>();
   const isRefused = refused?.scene === scene;
   const rule = isRefused ? refused.rule : (scene.quorums ?? { kind: 'majority' });

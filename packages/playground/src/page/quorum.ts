@@ -3,14 +3,14 @@ import type { FixedQuorums } from '@synod/core/simulation';
 import { quorumsOf, tellQuorums } from '../history/quorums.js';
 import type { Scene } from '../history/scene.js';
 
-/** Who chooses something, and that in words. */
+/** A quorum system and its human-readable description. */
 export interface ShownQuorum extends Pick<QuorumSystem, 'isPhase1' | 'isPhase2'> {
   readonly told: string;
 }
 
 /**
- * Those of a scene among these acceptors. `fixed`: if its protocol has no others. Undefined if the scene, which may be of a link, cannot have those
- * that it asks for: the worker says why.
+ * Returns a scene's quorum system for these acceptors. `fixed` is given if the protocol has fixed quorums. Returns undefined if the scene,
+ * which may come from a link, asks for invalid quorums; the worker reports the reason.
  */
 export const quorumIn = (scene: Scene, acceptors: readonly string[], fixed?: FixedQuorums): ShownQuorum | undefined => {
   if (fixed !== undefined)
@@ -33,5 +33,5 @@ export const quorumIn = (scene: Scene, acceptors: readonly string[], fixed?: Fix
   }
 };
 
-/** Members change, so each ballot has its own. */
+/** Returns the quorum system of a ballot. It varies by ballot because the members can change. */
 export type QuorumAt = (ballot: string) => Pick<QuorumSystem, 'isPhase2'> | undefined;

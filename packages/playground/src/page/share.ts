@@ -2,14 +2,14 @@ import { BEGINS } from '../broken/laboratory.js';
 import type { Scene } from '../history/scene.js';
 import { linkTo } from './link.js';
 
-/** The page beside this one whose preview shows two values chosen: otherwise it is the same. */
+/** A copy of this page that differs only in its link preview, which shows two values chosen. */
 const PAGE = 'broken.html';
 
-/** Where this page begins, whichever of the two it is. */
+/** Returns the URL of the start page, from either copy of this page. */
 export const home = (): string => (location.pathname.endsWith(`/${PAGE}`) ? 'index.html' : '#');
 
-/** An address that plays how somebody broke Paxos, from the first step on. */
+/** Returns a URL that replays how the user broke Paxos, from the first step on. */
 export const linkToBreak = (scene: Scene): string => `${PAGE}#${linkTo({ scene, time: BEGINS })}`;
 
-/** Whether somebody has come by such a link, to see what another has done. */
+/** True if the page was opened through a link from `linkToBreak`. */
 export const isShared = (): boolean => location.pathname.endsWith(`/${PAGE}`);

@@ -1,7 +1,7 @@
 import type { Moment } from '../history/recording.js';
 import { signOf } from './cell-row.js';
 
-/** What the signs beside values mean, in the order in which they come. */
+/** The meaning of each cell symbol, in the order in which they occur. */
 const MEANINGS: readonly (readonly [sign: string, meaning: string])[] = [
   ['□', 'voted'],
   ['■', 'the vote is on disk'],
@@ -12,7 +12,7 @@ const MEANINGS: readonly (readonly [sign: string, meaning: string])[] = [
   ['✗', 'has forgotten its vote'],
 ];
 
-/** Explains the signs that are to be seen now, and no others. */
+/** The legend of the cell symbols that are currently visible. */
 export const Signs = ({ nodes }: Pick<Moment, 'nodes'>) => {
   const seen = new Set(nodes.flatMap((view) => view.cells).map(signOf));
   return (

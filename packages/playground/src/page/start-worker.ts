@@ -1,7 +1,7 @@
-/** What workers run: each script of the page sets one. */
+/** The registry of worker entry functions. Each worker script of the page adds one. */
 const workers = globalThis as { synodWorkers?: Readonly<Record<string, () => void>> };
 
-/** Loads `NAME.js`, which lies beside the page, unless that was done. */
+/** Loads `NAME.js` from the page's directory, unless it is already loaded. */
 const load = (name: string): Promise<void> =>
   new Promise((loaded, failed) => {
     if (workers.synodWorkers?.[name] !== undefined) return loaded();
@@ -12,7 +12,10 @@ const load = (name: string): Promise<void> =>
     document.head.append(script);
   });
 
-/** A worker that runs what `NAME.js` holds. It is given the text: browsers start none from another file if the page itself is one. */
+/**
+ * Starts a worker that runs the function in `NAME.js`. The source is passed as a blob, because browsers do not start a worker from a file
+ * if the page itself was opened as a file.
+ */
 export const startWorker = async (name: string): Promise<Worker> => {
   await load(name);
   const text = `(${workers.synodWorkers?.[name]})()`;

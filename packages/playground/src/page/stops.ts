@@ -2,13 +2,16 @@ import { SETTLES } from '../broken/settles.js';
 import type { Recording } from '../history/recording.js';
 import type { Scene } from '../history/scene.js';
 
-/** ms after which nobody waits for an answer any more. */
+/** Max simulated time in ms to wait for a reply after a user action. */
 const PATIENCE = 3000;
 
-/** A client is told something. */
+/** Matches a transcript line in which a client receives a reply. */
 const ANSWER = /\bclient at (\w+): (?!wants )/;
 
-/** The moments of a history of one's own at which time stops after an act: somebody is answered, or nobody waits any more. */
+/**
+ * Returns the times at which playback of a free-form history stops after an action: when the client gets a reply, or when the wait times
+ * out.
+ */
 export const stopsIn = ({ byHand, acts }: Scene, recording: Pick<Recording, 'lines'>): readonly number[] => {
   if (byHand) return acts.map(({ at }) => at + SETTLES);
   const last = acts.at(-1);

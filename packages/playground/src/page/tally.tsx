@@ -3,12 +3,15 @@ import { painted, type Values } from './values.js';
 
 interface Props {
   readonly nodes: readonly NodeView[];
-  /** How many votes choose something where everybody may propose. */
+  /** The size of a fast quorum. */
   readonly needed: number;
   readonly values: Values;
 }
 
-/** Of the last cell in which nodes have voted for what reached them first: how many for what. */
+/**
+ * Returns the number of votes per value in the last slot that had a fast round, in which each node votes for the first value that reaches
+ * it.
+ */
 export const talliesIn = (nodes: readonly NodeView[]): readonly (readonly [text: string, votes: number])[] => {
   const open = nodes.flatMap(({ cells }) => cells.filter(({ vote, former }) => isOpen(vote) || isOpen(former)));
   const at = open.reduce((last, cell) => Math.max(last, Number(cell.at)), -1);
@@ -22,7 +25,7 @@ export const talliesIn = (nodes: readonly NodeView[]): readonly (readonly [text:
 
 const isOpen = (vote: CellView['vote']): boolean => (vote?.step ?? 0) < 0;
 
-/** Counts votes where several values may have some. */
+/** Shows the vote count per value in a fast round. */
 export const Tally = ({ nodes, needed, values }: Props) => (
   <span class="tally" role="status">
     {talliesIn(nodes).map(([text, votes]) => (

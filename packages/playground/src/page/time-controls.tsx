@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useRef } from 'preact/hooks';
 
-/** What plays: the nodes themselves, or a recording. */
+/** A playback source: a running simulation or a recording. */
 interface Plays {
   readonly time: number;
   isPlaying: boolean;
@@ -12,34 +12,37 @@ interface Plays {
 
 interface Props {
   readonly of: Plays;
-  /** No step leads back beyond it. */
+  /** The earliest time to which the user can step back. */
   readonly startsAt: number;
   readonly isOver: boolean;
-  /** The ends of what can be shown. */
+  /** The range of the time slider. */
   readonly ends: readonly [from: number, to: number];
-  /** What the button says while nothing plays; "play" unless given. */
+  /** The label of the play button while paused. Default: "play". */
   readonly playing?: string;
-  /** What the button does; absent if there is nothing to play. */
+  /** The action of the play button; undefined if there is nothing to play. */
   readonly play: (() => void) | undefined;
-  /** How fast it may play, and does. */
+  /** The available playback speeds. `pace` is the current one. */
   readonly paces: readonly number[];
   readonly pace: number;
   readonly choosePace: (pace: number) => void;
-  /** Neither the pace nor the clock in numbers. */
+  /** True to hide the numeric speed and clock. */
   readonly isSimple?: boolean;
-  /** The moment that is shown, in words; in ms unless given. */
+  /** The label of the current time. Default: the time in ms. */
   readonly clock?: string | undefined;
-  /** The pace in words. */
+  /** The label of the current speed. */
   readonly told?: string;
   readonly changed: () => void;
-  /** Further buttons. */
+  /** Additional buttons. */
   readonly children?: ComponentChildren;
 }
 
-/** ms of real time between two changes of the slider and the clock while it plays. */
+/** Min interval in real ms between updates of the slider and the clock during playback. */
 const SELDOM = 200;
 
-/** A browser paints all that lies between two changes of a frame, and these are far from the picture. */
+/**
+ * Throttles a value during playback. A browser repaints the whole area between two changes in a frame, and the controls are far from the
+ * diagram.
+ */
 const useSeldom = <T,>(now: T, isPlaying: boolean): T => {
   const last = useRef({ shown: now, at: 0 });
   const at = performance.now();
@@ -47,7 +50,7 @@ const useSeldom = <T,>(now: T, isPlaying: boolean): T => {
   return last.current.shown;
 };
 
-/** Play, one step on or back, and how fast. */
+/** The playback controls: play, step forward, step back, speed and time. */
 export const TimeControls = ({
   of,
   startsAt,
@@ -101,7 +104,7 @@ export const TimeControls = ({
           step="any"
           value={shown.time}
           onInput={({ currentTarget }) => {
-            // It stays where it was dragged to.
+            // Keep the slider where it was dragged, despite the throttling.
             shown.time = Number(currentTarget.value);
             doing(() => of.seek(shown.time))();
           }}

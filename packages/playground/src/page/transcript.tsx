@@ -4,27 +4,27 @@ import { plain } from './plain.js';
 interface Props {
   readonly lines: readonly { readonly at: number; readonly text: string }[];
   readonly time: number;
-  /** Earlier ones are only preparation. */
+  /** Lines before this time are setup, and are hidden. */
   readonly from: number;
-  /** Moments before it are told, and cannot be shown. */
+  /** Lines before this time are listed, but cannot be clicked to seek. */
   readonly reaches?: number;
-  /** Whether to show what is known of later moments; by default it does. */
+  /** True to show lines after the current time too. Default: true. */
   readonly showsFuture?: boolean;
-  /** Also what only those want to know who run such nodes; by default it does. */
+  /** True to show operational detail too. Default: true. */
   readonly showsAll?: boolean;
   readonly seek: (time: number) => void;
 }
 
-/** Lines before and after the present one that are on the page: more would make it slow. */
+/** Number of lines rendered before and after the current one. More would make the page slow. */
 const AROUND = 60;
 
-/** How nodes know each other, and tell the commands of one client from those of another; and what another line says as well. */
+/** Matches the lines that the simple view hides: node discovery, client sessions, and lines that repeat others. */
 const OF_OPERATION = /\bsession\b|= barrier|what have you promised|: promised ⊥| ignores | drops a frame| asks for | learner wants /;
 
-/** Without the time, and in plain words. */
+/** Removes the time from a line, and simplifies its wording. */
 const simple = (line: string): string => plain(line.replace(/^[\d.]+ +/, ''));
 
-/** What happens, in words. A click goes there. */
+/** The transcript of a history. Clicking a line seeks to its time. */
 export const Transcript = ({ lines: all, time, from: begins, reaches = begins, showsFuture = true, showsAll = true, seek }: Props) => {
   const lines = useMemo(
     () => all.filter(({ at, text }) => at >= begins && (showsAll || !OF_OPERATION.test(text))),
@@ -36,7 +36,7 @@ export const Transcript = ({ lines: all, time, from: begins, reaches = begins, s
   useEffect(() => {
     const line = here.current;
     const list = line?.parentElement;
-    // Of the list alone: the page stays where it is.
+    // Scroll only the list, not the page.
     if (line && list) list.scrollTop += line.getBoundingClientRect().top - list.getBoundingClientRect().top - list.clientHeight / 2;
   }, [present]);
   return useMemo(

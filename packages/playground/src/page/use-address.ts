@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
 
 /**
- * What stands after `#` in the address of the page, and what leads to another address: "back" then leads here again. It follows whoever changes the
- * address by hand.
+ * A hook that returns the URL fragment (the part after `#`) and a function that navigates to another, adding a browser history entry. It
+ * also tracks manual changes of the URL.
  */
 export const useAddress = (): readonly [address: string, go: (address: string) => void] => {
   const [address, set] = useState(() => location.hash.slice(1));

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 
-/** Whether a media query of CSS holds, now and later. */
+/** A hook that tracks whether a CSS media query matches. */
 export const useMedia = (query: string): boolean => {
   const [holds, set] = useState(() => matchMedia(query).matches);
   useEffect(() => {

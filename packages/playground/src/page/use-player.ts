@@ -5,13 +5,13 @@ import { scriptOf } from './protocols.js';
 import { startWorker } from './start-worker.js';
 import type { Request } from './worker.js';
 
-/** A player, and what ends its nodes. */
+/** A player, and a function that terminates its worker. */
 interface Played {
   readonly player: Player;
   readonly end: () => void;
 }
 
-/** The nodes of each protocol run in a worker of their own. */
+/** Creates a player. The nodes of each protocol run in a separate worker. */
 const playerOf = ({ scene, time }: Place, changed: () => void): Played => {
   let [protocol, worker]: [string | undefined, Promise<Worker> | undefined] = [undefined, undefined];
   const started = async (name: string): Promise<Worker> => {
@@ -34,7 +34,10 @@ const playerOf = ({ scene, time }: Place, changed: () => void): Played => {
   return { player, end };
 };
 
-/** A player that begins at `place`; its nodes end with the part of the page that shows it. `changed` draws that again. */
+/**
+ * A hook that creates a player starting at `place`, and terminates its worker when the component unmounts. `changed` re-renders the
+ * component.
+ */
 export const usePlayer = (place: Place): { readonly player: Player; readonly changed: () => void } => {
   const [, count] = useReducer((before: number, _: undefined) => before + 1, 0);
   const changed = (): void => count(undefined);

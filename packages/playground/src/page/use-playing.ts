@@ -1,22 +1,22 @@
 import { useEffect, useRef } from 'preact/hooks';
 
-/** Something that plays: a history whose nodes run, or a recording. */
+/** A playback source: a running simulation or a recording. */
 export interface Plays {
   isPlaying: boolean;
-  /** Nothing may move: it goes from event to event. */
+  /** True in reduced-motion mode: playback jumps from event to event. */
   inSteps: boolean;
-  /** `ms` of real time have passed. True if what is shown has changed. */
+  /** Advances playback by `ms` of real time. Returns true if the display has changed. */
   pass(ms: number): boolean;
   step(): void;
   back(): void;
 }
 
-/** ms that one frame may take of a history: after a pause of the browser it goes on where it was. */
+/** Max real time in ms that one animation frame advances playback, so that it resumes where it was after the browser has paused. */
 const LONGEST_FRAME = 100;
 
 /**
- * Lets it go on with each frame, and listens to the keyboard: space plays, by `toggle`, and the arrows step. Whoever wants less motion has it.
- * `changed` draws it again.
+ * A hook that advances playback in each animation frame and handles the keyboard: space calls `toggle`, and the arrow keys step. It
+ * respects `prefers-reduced-motion`. `changed` re-renders the component.
  */
 export const usePlaying = (plays: Plays, toggle: () => void, changed: () => void): void => {
   useEffect(() => {
@@ -42,12 +42,12 @@ export const usePlaying = (plays: Plays, toggle: () => void, changed: () => void
     return () => still.removeEventListener('change', look);
   }, [plays]);
 
-  // The newest `toggle` is called, and the keyboard is listened to once.
+  // The ref lets the key listener be registered once and still call the latest `toggle`.
   const newest = useRef(toggle);
   newest.current = toggle;
   useEffect(() => {
     const press = (event: KeyboardEvent): void => {
-      // Buttons know what to do with the space bar, and have no use for arrows.
+      // Buttons handle the space bar themselves, but not the arrow keys.
       const busy = event.key === ' ' ? 'input, select, textarea, button, summary, a, [role=button]' : 'input, select, textarea';
       if ((event.target as HTMLElement).closest(busy) !== null) return;
       if (event.key === ' ') newest.current();

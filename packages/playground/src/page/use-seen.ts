@@ -11,10 +11,10 @@ import { PROTOCOLS } from './protocols.js';
 import { quorumIn } from './quorum.js';
 import { Values } from './values.js';
 
-/** The protocol in which one value is decided alone: who has chosen it is always to be seen. */
+/** The single-decree protocol, for which the quorum that chose the value is always outlined. */
 const SINGLE = 'synod';
 
-/** While another history of the same cluster is worked out, the nodes stay as they were: one can press them, and they keep the focus. */
+/** Keeps the previous cards while a new history of the same cluster is being simulated, so that they stay clickable and keep the focus. */
 const useUntilKnown = <Cards extends { readonly views: readonly unknown[] }>({ protocol, nodes }: Scene, cards: Cards): Cards => {
   const cluster = `${protocol} ${nodes}`;
   const last = useRef({ cluster, cards });
@@ -22,7 +22,10 @@ const useUntilKnown = <Cards extends { readonly views: readonly unknown[] }>({ p
   return last.current.cards.views.length > 0 ? last.current.cards : cards;
 };
 
-/** All that a picture shows of a history at one moment. What has not changed is the same object, so that nobody has to draw it again. */
+/**
+ * A hook that returns everything that the diagram shows of a history at one time. Unchanged parts keep their identity, to avoid
+ * re-rendering.
+ */
 export const useSeen = (scene: Scene, recording: Recording, time: number) => {
   const cluster = useMemo(() => clusterOf(scene), [scene]);
   const moment = recording.at(time);
@@ -52,11 +55,11 @@ export const useSeen = (scene: Scene, recording: Recording, time: number) => {
   const cards = useUntilKnown(scene, { views: moment.nodes, nodes, isChosen, values, clients, majorities });
   const { views, ...others } = cards;
   return {
-    /** What `Picture` takes. */
+    /** The props for `Picture`. */
     shown: { ...others, moment: views === moment.nodes ? moment : { ...moment, nodes: views }, time, cluster, links },
-    /** All that was chosen until now. */
+    /** All values chosen up to `time`. */
     choices: chosen.until(time),
-    /** Who votes now. */
+    /** The current acceptors. */
     acceptors: members.at(-1) ?? [],
     quorum: quorums.at(-1),
     canChange: protocol?.changesMembers && scene.roles === undefined,

@@ -1,29 +1,29 @@
 import type { Act } from '../history/scene.js';
 
-/** So many colours there are in style.css. */
+/** The number of value colors defined in style.css. */
 export const COLOURS = 6;
 
 const MOST_KEPT = 1000;
 
-/** The colours of what clients ask for, in the order in which they do: boxes, votes and messages have the one of their value. */
+/** Assigns a color to each proposed value, in order of proposal. Cells, votes and messages take the color of their value. */
 export class Values {
   readonly #texts: readonly string[];
-  /** By the words of messages, which are asked for in each frame. */
+  /** Cache of colors by message description, since they are looked up in every animation frame. */
   readonly #colours = new Map<string, string | undefined>();
 
-  /** `asked`: what was done in a history, or the texts themselves. */
+  /** `asked` is the user actions of a history, or the values themselves. */
   constructor(asked: readonly (Act | string)[]) {
     const texts = asked.flatMap((each) => (typeof each === 'string' ? each : each.do === 'propose' ? each.text : []));
     this.#texts = [...new Set(texts)];
   }
 
-  /** As CSS has it; undefined for what nobody asked for, such as a no-op. */
+  /** Returns a value's CSS color, or undefined if no client proposed it, as with a no-op. */
   colourOf(text: string | undefined): string | undefined {
     const i = this.#texts.indexOf(text ?? '');
     return i === -1 ? undefined : `var(--value-${i % COLOURS})`;
   }
 
-  /** Of the value that a message tells of, if any: the last one, if there are several. */
+  /** Returns the color of the value that a message's description mentions, if any. If it mentions several, the last one counts. */
   colourIn(words: string): string | undefined {
     if (this.#colours.size > MOST_KEPT) this.#colours.clear();
     if (!this.#colours.has(words)) this.#colours.set(words, this.#find(words));
@@ -40,6 +40,6 @@ export class Values {
 
 const escaped = (text: string): string => text.replace(/[$()*+.?[\\\]^{|}/]/g, '\\$&');
 
-/** The colour, for the style of an element that `style.css` paints with it. */
+/** Returns the inline style that passes a color to `style.css`. */
 export const painted = (colour: string | undefined): Readonly<Record<string, string>> =>
   colour === undefined ? {} : { '--value': colour };

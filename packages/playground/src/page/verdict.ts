@@ -1,7 +1,7 @@
 import type { Act } from '../history/scene.js';
 import type { Choice } from './chosen.js';
 
-/** What somebody did, in words. */
+/** Returns a human-readable description of a user action. */
 export const tellAct = (act: Act): string => {
   switch (act.do) {
     case 'propose':
@@ -33,7 +33,7 @@ export const tellAct = (act: Act): string => {
   }
 };
 
-/** What somebody did at one moment, in words: what was done both ways is one deed. */
+/** Describes the latest user action. The same action on both directions of a link is described as one. */
 export const tellLast = (acts: readonly Act[]): string | undefined => {
   const last = acts.at(-1);
   if (last === undefined) return undefined;
@@ -42,13 +42,13 @@ export const tellLast = (acts: readonly Act[]): string | undefined => {
   return isBoth ? tellAct(before).replace(/from (\w+) to/, 'between $1 and') : tellAct(last);
 };
 
-/** By which step something came about that happened `at` this time. */
+/** Describes the step that led to an event at time `at`. */
 export const tellStep = (acts: readonly Act[], at: number): string => {
   const before = acts.filter((act) => act.at <= at);
   const last = before.at(-1);
   return last === undefined ? 'before the first step' : `in step ${before.length} (${tellAct(last)})`;
 };
 
-/** What was chosen, and by which steps. */
+/** Describes the chosen values, and the step at which each was chosen. */
 export const tellChoices = (acts: readonly Act[], choices: readonly Choice[]): string =>
   choices.map(({ text, at }) => `${text} ${tellStep(acts, at)}`).join(', and ');

@@ -5,7 +5,7 @@ interface Props {
   readonly deliver: (message: WaitingView) => void;
 }
 
-/** The messages that wait, for those who cannot press them in the picture. */
+/** Lists the held messages as buttons, for users who cannot click them in the diagram. */
 export const Waiting = ({ messages, deliver }: Props) => (
   <section class="messages" aria-label="messages that wait">
     {messages.map((message) => (

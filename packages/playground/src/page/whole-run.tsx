@@ -8,17 +8,17 @@ import { useSeen } from './use-seen.js';
 import { withoutMessages } from './without-messages.js';
 
 interface Props {
-  /** In which a rule is missing. */
+  /** The scene with a rule removed. */
   readonly scene: Scene;
   readonly time: number;
   readonly isStill: boolean;
-  /** Whether two values are chosen without the rule. */
+  /** True if two values were chosen without the rule. */
   readonly isBroken: boolean;
-  /** Does the same with all rules, where one may go on. */
+  /** Replays the same steps with all rules in effect, in a history that the user can continue. */
   readonly repair: () => void;
 }
 
-/** The same steps at the same moment, done by nodes that keep all rules. */
+/** A second diagram that shows the same steps at the same time, on nodes that keep all rules. */
 export const WholeRun = ({ scene, time, isStill, isBroken, repair }: Props) => {
   const whole = useMemo(() => laboratoryOf(undefined, scene.acts), [scene]);
   const { player } = usePlayer({ scene: whole, time });

@@ -4,24 +4,25 @@ import { Play, type Update } from '../history/play.js';
 import { type Act, type Scene, sceneOf } from '../history/scene.js';
 import { STAGES, stageOf } from '../history/stages.js';
 
-/** What the page asks for. `history` names the history that it means: answers about an earlier one are of no use any more. */
+/** A request from the page to the worker. `history` identifies the history, so that responses about an earlier one can be discarded. */
 export type Request =
   | { readonly ask: 'begin'; readonly history: number; readonly scene: Scene; readonly until: number }
   | { readonly ask: 'run'; readonly history: number; readonly until: number }
   | { readonly ask: 'act'; readonly history: number; readonly act: Act }
-  /** For a way to two values without this rule. */
+  /** Searches for a counterexample with two chosen values, with the rule `without` removed. */
   | { readonly ask: 'search'; readonly history: number; readonly without: string | undefined };
 
+/** A response from the worker to the page. */
 export interface Answer {
   readonly history: number;
   readonly update?: Update;
-  /** What was found without this rule. */
+  /** The result of a counterexample search. */
   readonly found?: { readonly without: string | undefined; readonly way: Way };
-  /** The protocol failed in a way that nobody has foreseen. */
+  /** The message of an unexpected error. */
   readonly error?: string;
 }
 
-/** The part of the worker's global scope that is used: the types of the page would give it those of a window. */
+/** The part of the worker's global scope that is used here. The page's type declarations would describe it as a window. */
 const worker = globalThis as unknown as {
   onmessage: (event: { readonly data: Request }) => void;
   postMessage(answer: Answer): void;
@@ -29,7 +30,7 @@ const worker = globalThis as unknown as {
 
 let play: Play | undefined;
 
-// The nodes run here, so that the page never waits for them.
+// The nodes run in this worker, so that they never block the page.
 worker.onmessage = ({ data }) => {
   const { history } = data;
   try {

@@ -10,7 +10,7 @@ import { isWritten } from './situation.js';
 import { SituationForm } from './situation-form.js';
 import { useComparison } from './use-comparison.js';
 
-/** Compares all protocols between the places of a visitor. */
+/** The page that compares the write latency of all protocols across the user's regions. */
 export const Regions = () => {
   const [address, go] = useAddress();
   const linked = useMemo(() => situationIn(address), [address]);

@@ -6,11 +6,11 @@ import type { Situation } from './situation.js';
 interface Props {
   readonly situation: Situation;
   readonly contenders: readonly Contender[];
-  /** The quickest first. */
+  /** The latency results, fastest first. */
   readonly served: readonly Served[];
 }
 
-/** How long a write takes with each protocol, as bars: on average, and in words at each place. */
+/** A bar chart of each protocol's mean write latency, with the median per region as text. */
 export const Bars = ({ situation, contenders, served }: Props) => {
   const longest = Math.max(...served.map((each) => averageOf(each, situation)));
   return (

@@ -4,19 +4,19 @@ import { epaxos } from '@synod/epaxos';
 import { fastPaxos } from '@synod/fast-paxos';
 import { speculativePaxos } from '@synod/speculative-paxos';
 
-/** A number for each key: a command adds one to it. */
+/** A replicated map of counters. Each command increments the counter of one key. */
 export type Counters = Group<ReplicatedClient<string, number, string, number>>;
 
 interface Led {
-  /** Who should lead, the best first; otherwise chance decides. */
+  /** The preferred leaders, best first. Without them the leader is random. */
   readonly leaders?: readonly string[];
 }
 
-/** How the counters are replicated. */
+/** The protocol and options with which the counters are replicated. */
 export type Choice =
   | ({
       readonly protocol: 'multiPaxos';
-      /** Otherwise majorities. */
+      /** The quorum sizes. Default: majorities. */
       readonly quorums?: { readonly phase1: number; readonly phase2: number };
     } & Led)
   | ({ readonly protocol: 'fastPaxos' } & Led)

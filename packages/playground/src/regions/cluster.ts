@@ -3,21 +3,21 @@ import { always, calm, type Delay, quickDisk, simulated, World } from '@synod/co
 import { logStorage } from '@synod/storage-file/log';
 import { type Choice, groupOf } from './choice.js';
 
-/** Where counters are replicated: one node at each place. */
+/** A simulated deployment, with one node per region. */
 export interface Deployment {
   readonly nodes: readonly string[];
-  /** How long a frame takes from one node to another. */
+  /** Returns the one-way latency between two nodes. */
   readonly way: (from: string, to: string) => Delay;
-  /** ms that a disk takes for a sync. */
+  /** The duration of a disk sync, in ms. */
   readonly sync: number;
-  /** How long a broker takes to bring a frame to all nodes, if there is one. */
+  /** The time in which a broker delivers a frame to all nodes, if there is a broker. */
   readonly broker?: Delay;
 }
 
-/** ms from any node to any other where only messages count. */
+/** One-way latency in ms between any two nodes of a deployment made by `evenly`. */
 export const ONE_WAY = 5;
 
-/** The same distance everywhere, and disks that take no time: what counts is how many messages wait for one another. */
+/** Returns a deployment with uniform latency and instant disks, in which only the number of sequential message delays matters. */
 export const evenly = (nodes: readonly string[], hasBroker: boolean): Deployment => ({
   nodes,
   way: () => always(ONE_WAY),
@@ -25,35 +25,36 @@ export const evenly = (nodes: readonly string[], hasBroker: boolean): Deployment
   ...(hasBroker && { broker: always(ONE_WAY) }),
 });
 
-/** Somebody at `node` writes `key` at `at`, ms from the beginning. */
+/** A write of `key` by a client at `node`, `at` ms after the start. */
 export interface Write {
   readonly at: number;
   readonly node: string;
   readonly key: string;
 }
 
-/** ms that writes took, by the node at which they were asked for, in the order of their answers. */
+/** Write latencies in ms, by the node that received the write, in order of completion. */
 export type Waits = ReadonlyMap<string, readonly number[]>;
 
-/** What so large a part of all was at most. */
+/** Returns the quantile `part` (0 to 1) of the values. */
 export const quantile = (of: readonly number[], part: number): number =>
   of.toSorted((a, b) => a - b)[Math.min(of.length - 1, Math.floor(part * of.length))] as number;
 
+/** Numbers of network frames and disk syncs. */
 export interface Cost {
   readonly frames: number;
   readonly syncs: number;
 }
 
-/** Writes of somebody who writes one after the other. */
+/** The number of sequential writes per client in a measurement. */
 const CALLS = 40;
-/** ms after which a write without an answer is given up. */
+/** Timeout in ms of a write. */
 const GIVEN_UP = 15_000;
-/** ms that a cluster serves before anything is measured: by then it leads as it will. */
+/** Warm-up time in ms before anything is measured. By then leadership is stable. */
 const SETTLES = 4000;
-/** ms for which somebody writes before a node is lost, and after it; and the least between two writes, or two attempts. */
+/** In ms: how long clients write before a node is lost, how long after it, and the min pause between two writes or attempts. */
 const [BEFORE, AFTER, PAUSE] = [500, 1000, 10];
 
-/** A cluster of real nodes in virtual time that has served for a while, and those who write there. */
+/** A warmed-up simulated cluster of real nodes in virtual time, with clients that measure write latency. */
 export class Cluster {
   readonly #group;
   readonly #world: World;
@@ -77,11 +78,11 @@ export class Cluster {
       for (const to of nodes) if (from !== to) this.#world.network.worsen([[from, to]], (than) => ({ ...than, delay: way(from, to) }));
     this.#world.boot();
     this.#world.runFor(SETTLES);
-    // The first write of a node takes longer: it opens a session.
+    // A node's first write is slower because it opens a session, so do it before measuring.
     this.ask(nodes, (node) => node, 1);
   }
 
-  /** What all nodes together do for one write, while somebody at `node` writes and nobody else. */
+  /** Returns the cost per write, summed over all nodes, while only a client at `node` writes. */
   costAt(node: string): Cost {
     const before = this.#work;
     this.ask([node], () => node);
@@ -89,7 +90,7 @@ export class Cluster {
     return { frames: (frames - before.frames) / CALLS, syncs: (syncs - before.syncs) / CALLS };
   }
 
-  /** Lets all this be written. */
+  /** Runs the scheduled writes, and returns their latencies. */
   play(writes: readonly Write[]): Waits {
     const waits = this.#nobody();
     let open = writes.length;
@@ -104,7 +105,7 @@ export class Cluster {
     return waits;
   }
 
-  /** Somebody at each of these nodes writes `calls` times, one key after the other. */
+  /** Runs one client at each of these nodes, making `calls` sequential writes, and returns their latencies. */
   ask(nodes: readonly string[], keyOf: (node: string) => string, calls = CALLS): Waits {
     const waits = this.#nobody();
     const call = (node: string): void =>
@@ -117,8 +118,8 @@ export class Cluster {
   }
 
   /**
-   * Somebody writes at every node, nearly without a pause, while the machine of `lost` dies. How long others then wait at most, by their nodes;
-   * infinitely long where nobody can write any more.
+   * Crashes the node `lost` while clients write almost continuously at every node. Returns the longest write latency after the crash at
+   * each other node, or `Infinity` where writes do not succeed again.
    */
   lose(lost: string, keyOf: (node: string) => string): ReadonlyMap<string, number> {
     const { scheduler } = this.#world;
@@ -141,7 +142,7 @@ export class Cluster {
     return longest;
   }
 
-  /** Of all nodes together, since they started. */
+  /** The total frames and syncs of all nodes since they started. */
   get #work(): Cost {
     const syncs = this.#nodes.map((node) => this.#world.host(node).node?.status().durations?.sync.count ?? 0);
     return { frames: this.#world.network.counts.sent, syncs: syncs.reduce((sum, count) => sum + count, 0) };
@@ -155,7 +156,7 @@ export class Cluster {
     if (!this.#world.runUntil(isDone, within, 1)) throw new Error('not all writes were executed');
   }
 
-  /** Tells `done` how many ms it took. If it fails, it is tried again, as people do. */
+  /** Submits a write, retrying on failure as a user would, and calls `done` with its total latency in ms. */
   #write(node: string, key: string, done: (ms: number) => void): void {
     const { scheduler } = this.#world;
     const begun = scheduler.now();

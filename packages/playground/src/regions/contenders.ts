@@ -1,16 +1,16 @@
 import type { Choice } from './choice.js';
 import { nodesOf, roundTrip, type Situation } from './situation.js';
 
-/** A way to replicate that fits a situation. */
+/** A protocol configuration that takes part in the comparison. */
 export interface Contender {
   readonly title: string;
   readonly choice: Choice;
 }
 
-/** ms to a place and back, at most. */
+/** Max round-trip time in ms at which regions count as near. */
 const NEAR = 5;
 
-/** ms that those who write wait on average if `leader` leads, and needs so many votes. */
+/** Estimates the mean write latency in ms if the region `leader` leads and needs `votes` votes. */
 const waitUnder = (situation: Situation, leader: number, votes: number): number => {
   const { places } = situation;
   const away = places.map((_, place) => roundTrip(situation, place, leader));
@@ -21,15 +21,15 @@ const waitUnder = (situation: Situation, leader: number, votes: number): number 
 
 export const longestRoundTrip = ({ roundTrips }: Situation): number => Math.max(...roundTrips.flat());
 
-/** Whether a broker brings all places the same order, most of the time. */
+/** True if the regions are close enough for a broker to deliver writes to all of them in the same order, most of the time. */
 export const isNear = (situation: Situation): boolean => longestRoundTrip(situation) <= NEAR;
 
-/** All that can be compared there. */
+/** Returns all protocol configurations that apply to a situation. */
 export const contendersIn = (situation: Situation): readonly Contender[] => {
   const nodes = nodesOf(situation);
   const most = nodes.length;
   const nameOf = (place: number): string => situation.places[place]?.name ?? '';
-  /** Places, the best first, if a leader needs so many votes. */
+  /** Ranks the regions as leaders, best first, for a quorum of `votes`. */
   const ranked = (votes: number): readonly number[] =>
     nodes.map((_, place) => place).sort((one, other) => waitUnder(situation, one, votes) - waitUnder(situation, other, votes));
   const ledFrom = (first: number, ranking: readonly number[]): readonly string[] =>
@@ -42,7 +42,7 @@ export const contendersIn = (situation: Situation): readonly Contender[] => {
       title: `Multi-Paxos, led from ${nameOf(place)}`,
       choice: { protocol: 'multiPaxos', leaders: ledFrom(place, byMajority) } as const,
     })),
-    // With three places, two votes are a majority.
+    // With three regions two votes are a majority, so this variant would be a duplicate.
     ...(most > 3
       ? [
           {

@@ -2,16 +2,16 @@ import { SeededRandom } from '@synod/core/simulation';
 import type { Write } from './cluster.js';
 import { nodesOf, type Situation } from './situation.js';
 
-/** Writes of a history for each place, on average, and ms that it takes at most. */
+/** The mean number of writes per region in a workload, and the max duration of a workload in ms. */
 const [WRITES, LONGEST] = [100, 40_000];
 
-/** Which key somebody at a node writes next. */
+/** Returns a function that picks the key of a node's next write: the shared key, or the node's own. */
 export const keysOf =
   ({ shared }: Situation, random: SeededRandom): ((node: string) => string) =>
   (node) =>
     random.chance(10 * shared) ? 'everybody' : node;
 
-/** The writes of a history: at random moments, as often as places write. */
+/** Generates the workload: writes at random times, at each region's rate. */
 export const writesIn = (situation: Situation): readonly Write[] => {
   const random = new SeededRandom(1);
   const keyOf = keysOf(situation, random);

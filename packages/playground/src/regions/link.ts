@@ -1,12 +1,15 @@
 import { FEWEST, LIMITS, MOST, type Situation } from './situation.js';
 
-/** What comes after `#` in a link to a situation, such as `Dublin:5,Paris:5;20;10`: places with their writes, the ways, what is shared. */
+/**
+ * Encodes a situation as a URL fragment, such as `Dublin:5,Paris:5;20;10`: the regions with their write rates, the round-trip times, and
+ * the percentage of writes to the shared key.
+ */
 export const linkTo = ({ places, roundTrips, shared }: Situation): string =>
   [places.map(({ name, writes }) => `${encodeURIComponent(name)}:${writes}`), roundTrips.flat(), shared].join(';');
 
 const isWithin = (most: number, ...values: readonly number[]): boolean => values.every((value) => value >= 0 && value <= most);
 
-/** Undefined if the link leads to none that can be compared. */
+/** Decodes a URL fragment. Returns undefined if it is not a valid situation. */
 export const situationIn = (link: string): Situation | undefined => {
   const [listed = '', ways = '', shared = Number.NaN] = link.split(';');
   const roundTrips = ways.split(',').map(Number);
@@ -25,7 +28,7 @@ export const situationIn = (link: string): Situation | undefined => {
       shared: Number(shared),
     };
   } catch {
-    // A text that was cut off in the middle of a letter.
+    // `decodeURIComponent` throws if the link was cut off in the middle of a character.
     return undefined;
   }
 };

@@ -4,35 +4,35 @@ import { type Contender, contendersIn, longestRoundTrip } from './contenders.js'
 import { keysOf, writesIn } from './history.js';
 import { nodesOf, roundTrip, type Situation } from './situation.js';
 
-/** ms that a write took at a place. */
+/** The write latency in one region, in ms. */
 export interface Took {
   readonly median: number;
-  /** Of 100 writes, 99 were as quick. */
+  /** The 99th percentile. */
   readonly p99: number;
 }
 
-/** What a history has shown in which all places were up. Places and contenders are told by their number. */
+/** The result of a run with all regions up. Regions and contenders are identified by index. */
 export interface Served {
   readonly contender: number;
-  /** Undefined where nobody writes. */
+  /** The latency per region; undefined for a region without writes. */
   readonly took: readonly (Took | undefined)[];
-  /** Of a write where nobody leads, while nobody else writes. */
+  /** The cost of one write at a node that does not lead, with no concurrent writes. */
   readonly cost: Cost;
 }
 
-/** What a history has shown in which one place was lost. */
+/** The result of a run in which one region was lost. */
 export interface Losses {
   readonly contender: number;
   readonly lost: number;
-  /** ms that somebody waited at most at each place; infinitely long where nobody can write any more, and undefined at the lost one. */
+  /** The longest write latency per region, in ms. `Infinity` where writes did not succeed again, and undefined for the lost region. */
   readonly longest: readonly (number | undefined)[];
 }
 
 export type Finding = Served | Losses;
 
-/** ms that a disk takes for a sync. */
+/** The duration of a disk sync, in ms. */
 const SYNC = 1;
-/** A frame may take so many times as long as the quickest. */
+/** Max latency of a frame, as a multiple of its min latency. */
 const JITTER = 1.1;
 
 const withJitter = (ms: number): Delay => between(ms, JITTER * ms);
@@ -47,14 +47,16 @@ const deploymentOf = (situation: Situation, { choice }: Contender): Deployment =
   };
 };
 
-/** Not where the places are: on long ways nodes often tell each other meanwhile that they live. */
+/**
+ * Measures the cost of a write on a uniform network. With the real latencies, heartbeats sent during each write would inflate the count.
+ */
 const costOf = (nodes: readonly string[], { choice }: Contender): Cost => {
   const [first] = ('leaders' in choice && choice.leaders) || nodes;
   const caller = nodes.find((node) => node !== first) as string;
   return new Cluster(evenly(nodes, choice.protocol === 'speculativePaxos'), choice).costAt(caller);
 };
 
-/** Runs the same histories with all of them: first while all places are up, then each is lost once. */
+/** Runs the same workloads with every contender: first with all regions up, and then once with each region lost. */
 export function* findingsIn(situation: Situation, contenders = contendersIn(situation)): Generator<Finding> {
   const nodes = nodesOf(situation);
   const writes = writesIn(situation);

@@ -1,8 +1,8 @@
 import type { Situation } from './situation.js';
 
 /**
- * Cloud regions by the place where they are, and ms to those before them and back: medians that Azure has measured between its regions, in round
- * numbers.
+ * Cloud regions by location, each with its round-trip times in ms to the regions listed before it. They are the medians that Azure measured
+ * between its regions, rounded.
  */
 const REGIONS: readonly (readonly [place: string, roundTrips: readonly number[]])[] = [
   ['Dublin', []],
@@ -20,22 +20,22 @@ const REGIONS: readonly (readonly [place: string, roundTrips: readonly number[]]
   ['Sydney', [270, 260, 260, 270, 200, 180, 150, 300, 270, 150, 100, 100]],
 ];
 
-/** The pages on which these medians are, and the times between zones of a region: 0.25 to 3.4 ms. */
+/** The source of the medians. `SOURCE_OF_ZONES` is the source of the times between zones of one region: 0.25 to 3.4 ms. */
 export const SOURCE = 'https://github.com/MicrosoftDocs/azure-docs/blob/main/articles/networking/azure-network-latency.md';
 export const SOURCE_OF_ZONES = 'https://www.xkyle.com/Measuring-AWS-Region-and-AZ-Latency/';
 
 export const KNOWN: readonly string[] = REGIONS.map(([place]) => place);
 
-/** ms from one known place to another and back; undefined if one is not known. */
+/** Returns the round-trip time in ms between two regions, or undefined if either is unknown. */
 const knownRoundTrip = (one: string, other: string): number | undefined => {
   const [first, second] = [KNOWN.indexOf(one), KNOWN.indexOf(other)].sort((a, b) => a - b) as [number, number];
   return first < 0 ? undefined : REGIONS[second]?.[1][first];
 };
 
-/** ms to a place of which nothing is known, and back. */
+/** The assumed round-trip time in ms to an unknown region. */
 const UNKNOWN = 100;
 
-/** The way from a new place to those that are there. */
+/** Returns the round-trip times from a new region to the existing ones. */
 export const roundTripsTo = (place: string, others: readonly string[]): readonly number[] =>
   others.map((other) => knownRoundTrip(place, other) ?? UNKNOWN);
 

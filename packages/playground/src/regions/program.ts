@@ -10,7 +10,7 @@ const PACKAGES = {
 const list = (names: readonly string[]): string => `[${names.map((name) => `'${name}'`).join(', ')}]`;
 const indented = (lines: readonly string[]): string => lines.map((line) => `  ${line}`).join('\n');
 
-/** What `group` is given besides the name: the lines of its arguments, and the modules of what these name. */
+/** Returns the source lines of the arguments that `group` takes after its name, and the module of each identifier that they use. */
 const partsOf = (choice: Choice): { readonly lines: readonly string[]; readonly imported: Readonly<Record<string, string>> } => {
   const imported = { [choice.protocol]: PACKAGES[choice.protocol] };
   switch (choice.protocol) {
@@ -59,7 +59,7 @@ const node = await startNode(
   { self: process.argv[2] as string, cluster: colocated(${list(nodes)}) },
   natsTransport({ servers }),`;
 
-/** The program that each of these nodes runs, to replicate counters as `choice` says. */
+/** Generates the source of the program that each node runs to replicate counters with the configuration `choice`. */
 export const programFor = (choice: Choice, nodes: readonly string[]): string => {
   const parts = partsOf(choice);
   const isOverNats = choice.protocol === 'speculativePaxos';

@@ -2,28 +2,28 @@ import type { Contender } from './contenders.js';
 import type { Finding, Losses, Served } from './measure.js';
 import type { Situation } from './situation.js';
 
-/** A time in ms, in as few digits as tell it. */
+/** Formats a time in ms, with a decimal only below 10 ms. */
 export const msText = (time: number): string => `${time < 10 ? time.toFixed(1) : time.toFixed(0)} ms`;
 
-/** ms that writes take on average, if each takes as long as the median at its place. */
+/** Returns the mean of the regions' median latencies in ms, weighted by write rate. */
 export const averageOf = ({ took }: Served, { places }: Situation): number => {
   const total = places.reduce((sum, { writes }) => sum + writes, 0);
   return places.reduce((sum, { writes }, i) => sum + writes * (took[i]?.median ?? 0), 0) / total;
 };
 
-/** The quickest first. */
+/** Returns the latency results, fastest first. */
 export const ranked = (findings: readonly Finding[], situation: Situation): readonly Served[] =>
   findings
     .filter((finding): finding is Served => 'took' in finding)
     .sort((one, other) => averageOf(one, situation) - averageOf(other, situation));
 
-/** How long the others waited at most when a place was lost, whichever was worst. */
+/** Returns the region whose loss caused the longest wait elsewhere, and that wait. */
 const worstLoss = (losses: readonly Losses[]): { readonly lost: number; readonly ms: number } | undefined =>
   losses
     .map(({ lost, longest }) => ({ lost, ms: Math.max(...longest.filter((ms) => ms !== undefined)) }))
     .sort((one, other) => other.ms - one.ms)[0];
 
-/** What came out, in one sentence; undefined until all protocols were tried. */
+/** Summarizes the comparison in one sentence. Returns undefined until all protocols have been measured. */
 export const resultOf = (findings: readonly Finding[], contenders: readonly Contender[], situation: Situation): string | undefined => {
   const served = ranked(findings, situation);
   const [best] = served;

@@ -13,7 +13,7 @@ interface Props {
 
 const ms = (time: number): string => (time < 10 ? time.toFixed(1) : time.toFixed(0));
 
-/** How the others fared when a place was lost. */
+/** Describes how the other regions fared when one was lost. */
 const toldOf = ({ longest }: Losses, { places }: Situation): string => {
   const others = places.map(({ name }, i) => ({ name, ms: longest[i] })).filter((each) => each.ms !== undefined);
   const writers = others.filter((each) => each.ms !== Number.POSITIVE_INFINITY);
@@ -22,7 +22,7 @@ const toldOf = ({ longest }: Losses, { places }: Situation): string => {
   return ms(Math.max(...writers.map((each) => each.ms as number)));
 };
 
-/** What was found so far, and the lines for what the visitor takes. */
+/** The results so far, and the program for the protocol that the user selects. */
 export const Results = ({ situation, contenders, findings }: Props) => {
   const { places } = situation;
   const [chosen, choose] = useState<number>();

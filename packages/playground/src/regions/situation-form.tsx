@@ -6,7 +6,7 @@ interface Props {
   readonly change: (situation: Situation) => void;
 }
 
-/** What a number field may hold. */
+/** The props of a number field, which accepts values from 0 to `most`. */
 interface Range {
   readonly label: string;
   readonly value: number;
@@ -30,7 +30,7 @@ const ANOTHER = 'another place';
 
 const without = <T,>(list: readonly T[], index: number): readonly T[] => list.filter((_, i) => i !== index);
 
-/** Where the nodes are, and what is written there. */
+/** The form for the regions, their round-trip times and their write load. */
 export const SituationForm = ({ situation, change }: Props) => {
   const { places, roundTrips, shared } = situation;
   const names = places.map(({ name }) => name);

@@ -1,32 +1,33 @@
+/** A region with one node. */
 export interface Place {
-  /** As people call it. */
+  /** The display name. */
   readonly name: string;
-  /** How many writes a second begin there. */
+  /** Writes per second that originate in the region. */
   readonly writes: number;
 }
 
-/** What a visitor enters. */
+/** The input of a comparison, as entered by the user. */
 export interface Situation {
   readonly places: readonly Place[];
-  /** ms to a place and back: of each place, to those before it in the list. */
+  /** Round-trip times in ms: for each region, the times to the regions before it in the list. */
   readonly roundTrips: readonly (readonly number[])[];
-  /** Of 100 writes, how many are of a key that all places write; the others are of keys of their place. */
+  /** The percentage of writes that go to a key shared by all regions. The others go to keys of their own region. */
   readonly shared: number;
 }
 
-/** Whether anybody writes: otherwise there is nothing to compare. */
+/** True if any region has writes. Otherwise there is nothing to compare. */
 export const isWritten = ({ places }: Situation): boolean => places.some(({ writes }) => writes > 0);
 
-/** So many places can be compared. */
+/** Min and max number of regions in a comparison. */
 export const [FEWEST, MOST] = [2, 7];
 
-/** The most that can be entered: writes a second at a place, ms to another and back, and percent for one key. */
+/** Max input values: writes per second in a region, round-trip time in ms, and percentage of writes to the shared key. */
 export const LIMITS = { writes: 50, ms: 1000, shared: 100 } as const;
-/** ms to a place and back. */
+/** Returns the round-trip time in ms between two regions. */
 export const roundTrip = ({ roundTrips }: Situation, one: number, other: number): number =>
   one === other ? 0 : (roundTrips[Math.max(one, other)]?.[Math.min(one, other)] ?? 0);
 
-/** The names of the nodes: those of the places, as far as nodes can be called so. */
+/** Derives valid node names from the names of the regions. */
 export const nodesOf = ({ places }: Situation): readonly string[] => {
   const nodes: string[] = [];
   for (const { name } of places) {

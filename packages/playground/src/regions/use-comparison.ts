@@ -5,24 +5,24 @@ import { isWritten, type Situation } from './situation.js';
 import type { Told } from './worker.js';
 
 export interface Comparison {
-  /** Of this situation, so far. */
+  /** The results for the current situation so far. */
   readonly findings: readonly Finding[];
   readonly runs: boolean;
   readonly problem: string | undefined;
-  /** From the beginning. */
+  /** Restarts the comparison. */
   readonly again: () => void;
-  /** What was found stays. */
+  /** Stops the comparison, keeping the results so far. */
   readonly stop: () => void;
 }
 
 const NOTHING: readonly Finding[] = [];
 
-/** Compares at once whatever somebody has entered: in a worker, so that the page never waits for it. */
+/** A hook that runs the comparison whenever the situation changes. It uses a worker, so that the page is never blocked. */
 export const useComparison = (situation: Situation): Comparison => {
   const [found, set] = useState({ of: situation, findings: NOTHING });
   const [runs, setRuns] = useState(false);
   const [problem, tell] = useState<string>();
-  /** Ends what goes on: nothing more is heard of it. */
+  /** Cancels the running comparison, so that no more results arrive from it. */
   const end = useRef(() => {});
   const stop = (): void => {
     end.current();
@@ -56,6 +56,6 @@ export const useComparison = (situation: Situation): Comparison => {
   const again = (): void => void start();
   useEffect(again, [situation]);
   useEffect(() => () => end.current(), []);
-  // Until it begins anew, what was found is about other places.
+  // Until the comparison restarts, the stored results belong to the previous situation.
   return { findings: found.of === situation ? found.findings : NOTHING, runs, problem, again, stop };
 };

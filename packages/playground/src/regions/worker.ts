@@ -1,7 +1,7 @@
 import { type Finding, findingsIn } from './measure.js';
 import type { Situation } from './situation.js';
 
-/** What the page is told, one after the other. */
+/** A message from the worker to the page: one result, or the end of the comparison. */
 export type Told = { readonly finding: Finding } | { readonly ended: true; readonly problem?: string };
 
 const worker = globalThis as unknown as {

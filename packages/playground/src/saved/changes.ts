@@ -7,7 +7,7 @@ type Seen = { readonly at: number; readonly view: NodeView };
 
 const isLike = (one: unknown, other: unknown): boolean => one === other || JSON.stringify(one) === JSON.stringify(other);
 
-/** What each view of a node differs in from the one before. `keeps`: which cells are told of. */
+/** Delta-encodes a node's views: returns how each differs from the previous one. `keeps` selects the cells to include. */
 export const changesOf = (views: readonly Seen[], keeps: (cell: string) => boolean): readonly ViewChange[] => {
   let last: NodeView | undefined;
   return views.flatMap(({ at, view }) => {
@@ -20,13 +20,13 @@ export const changesOf = (views: readonly Seen[], keeps: (cell: string) => boole
     const there = new Set(cells.map((cell) => cell.at));
     const gone = [...known.keys()].filter((cell) => keeps(cell) && !there.has(cell));
     if (before !== undefined && changed.length + newer.length + gone.length === 0) return [];
-    // JSON knows no `undefined`.
+    // JSON has no `undefined`, so use `null`.
     const told = Object.fromEntries(changed.map(([part, value]) => [part, value ?? null]));
     return { at, node, ...told, ...(newer.length > 0 && { cells: newer }), ...(gone.length > 0 && { gone }) };
   });
 };
 
-/** The views from which these changes were made. */
+/** Decodes the output of `changesOf` into full views. */
 export const viewsOf = (changes: readonly ViewChange[]): readonly Seen[] => {
   const last = new Map<string, NodeView>();
   return changes.map(({ at, cells = [], gone = [], ...change }) => {

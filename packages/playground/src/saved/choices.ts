@@ -2,8 +2,8 @@ import type { NodeView } from '../history/picture.js';
 import type { Choice } from '../page/chosen.js';
 
 /**
- * What some node knows to be chosen in a cell, and those whose votes for it are on disk, at the ballot at which most of them are: a recording does
- * not tell who is a quorum.
+ * Returns the values that any node knows to be chosen in a cell. Each comes with the nodes that have durable votes for it, at the ballot
+ * with the most such votes, because a recording does not contain the quorum system.
  */
 export const choicesIn = (nodes: readonly NodeView[], cell: string): readonly Choice[] => {
   const known = nodes.flatMap(({ node, cells }) =>

@@ -1,18 +1,18 @@
 import type { CellView, NodeView } from '../history/picture.js';
 import type { FlightView, News } from '../history/trace-reader.js';
 
-/** By this a file says what it is. */
+/** The marker that identifies a recording file, in its `kind` field. */
 export const KIND = 'synod recording';
-/** A page reads files of this version and of older ones. */
+/** The version of the recording format. The playground reads this version and older ones. */
 export const VERSION = 1;
 
-/** What became different at a node. */
+/** The difference between a node's view and its previous one. */
 export interface ViewChange extends Partial<Omit<NodeView, 'cells'>> {
   readonly at: number;
   readonly node: string;
-  /** Only those that are new or differ. */
+  /** The cells that are new or changed. */
   readonly cells?: readonly CellView[];
-  /** Cells that it no longer knows of. */
+  /** The names of the cells that were removed. */
   readonly gone?: readonly string[];
 }
 
@@ -20,36 +20,42 @@ export interface SavedFlight extends Omit<FlightView, 'id'> {
   readonly lost?: { readonly at: number; readonly why: string };
 }
 
-/** What was done to links, from one node to another, or to the world. */
+/** A fault event: a change of one link direction, or the start or end of a fault in the simulated world. */
 export type Trouble = { readonly at: number } & (
   | { readonly what: 'cut' | 'mend' | 'worsen' | 'ease'; readonly from: string; readonly to: string }
   | { readonly what: 'begins' | 'ends'; readonly fault: string; readonly number: number }
 );
 
 /**
- * What was to be seen of a history, as a file holds it: in words and pictures, so that a page can show protocols that it does not know. Times are ms
- * since the history began.
+ * The file format of a recorded history. It stores only descriptions and views, so that the playground can display protocols that it does
+ * not know. Times are in ms since the history started.
  */
 export interface SavedRecording {
   readonly kind: typeof KIND;
   readonly version: number;
   readonly protocol: string;
   readonly nodes: readonly string[];
-  /** Of each node, as a topology has them. */
+  /** The roles of each node, as in a topology. */
   readonly roles: Readonly<Record<string, readonly string[]>>;
   readonly seed: number;
-  /** Of real nodes: the time of day when it began, ms since the epoch; and what else is to be said of it, such as why nobody led. */
+  /**
+   * Only for real nodes: the wall-clock time at the start, in ms since the epoch. `findings` are further remarks, such as why there was no
+   * leader.
+   */
   readonly begun?: number;
   readonly findings?: readonly string[];
-  /** What does not hold, or why nobody knows; undefined if all was well. */
+  /** The invariant violation, or the reason why the outcome is unknown; undefined if the run passed. */
   readonly violation?: string;
-  /** What was before is left out if this is not 0; the first changes tell what the nodes were then. */
+  /**
+   * The start of the retained period. If it is not 0, earlier events were dropped, and the first changes give the nodes' state at this
+   * time.
+   */
   readonly from: number;
   readonly to: number;
   readonly views: readonly ViewChange[];
   readonly flights: readonly SavedFlight[];
   readonly lines: News['lines'];
-  /** Only where members change. */
+  /** The membership changes, if there were any. */
   readonly members: News['members'];
   readonly troubles: readonly Trouble[];
 }

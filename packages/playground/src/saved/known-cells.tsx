@@ -1,6 +1,6 @@
 import type { CellView, NodeView } from '../history/picture.js';
 
-/** Of a log, the newest. */
+/** Max number of cells listed, counted from the newest. */
 const MOST = 8;
 
 const tell = ({ vote, chosen, isExecuted, takenBack, isForgotten }: CellView): string => {
@@ -10,7 +10,7 @@ const tell = ({ vote, chosen, isExecuted, takenBack, isForgotten }: CellView): s
   return chosen !== undefined ? 'knows that it is chosen' : vote?.durable ? 'voted for it, on disk' : 'voted for it, not on disk yet';
 };
 
-/** What a node knows at a moment, the newest first: its card has room for little of it. */
+/** Lists a node's promise and cells at one time, newest first. Its card has space for only a few. */
 export const KnownCells = ({ of }: { readonly of: NodeView | undefined }) => (
   <dl>
     {of?.promised !== undefined && (

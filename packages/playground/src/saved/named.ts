@@ -1,21 +1,21 @@
-/** What a message about a violation names. */
+/** The entities that a violation message mentions. */
 export interface Named {
   readonly nodes: ReadonlySet<string>;
   /** Slots or keys. */
   readonly cells: ReadonlySet<string>;
-  /** Of clients, such as `client-0:17`. */
+  /** Client operations, such as `client-0:17`. */
   readonly operations: ReadonlySet<string>;
-  /** Such as `3.a`. */
+  /** Ballots, such as `3.a`. */
   readonly ballots: ReadonlySet<string>;
 }
 
 const BALLOTS = /(?<![\w.:])(?:\d+:)?\d+\.[a-z][\w-]*/g;
 
-/** What a node does in such messages. */
+/** The verbs that follow a node's name in violation messages. */
 const DOES =
   'votes|promises|proposes|stands|leads|executed|told|took|takes|forgot|reads|commits|executes|picks|reports|restored|failed|answered|is|was';
 
-/** The letter is also a word. */
+/** Matches a mention of node `a`, which must be distinguished from the article. */
 const isNodeA = new RegExp(`(?<![.\\w])a(?=[,;:)]|$| (?:${DOES})\\b)|\\b(?:at|on|node) a(?=[\\s,;:)]*(?:$|\\d|and\\b|or\\b))`, 'm');
 
 const isNamed = (node: string, text: string): boolean => {
@@ -24,13 +24,14 @@ const isNamed = (node: string, text: string): boolean => {
   return at.test(text);
 };
 
-/** The slots in a text: `slot 17`, `slots 17-18`, and in Egalitarian Paxos `instance 17`. */
+/** Returns the slots that a string mentions: `slot 17`, `slots 17-18`, or `instance 17` in Egalitarian Paxos. */
 export const slotsNamed = (text: string): readonly string[] =>
   [...text.matchAll(/\b(?:slots?|instance) (\d+)(?:-(\d+))?/g)].flatMap(([, first, last]) => {
     const [from, to] = [Number(first), Number(last ?? first)];
     return Array.from({ length: Math.min(to - from, 1000) + 1 }, (_, i) => String(from + i));
   });
 
+/** Extracts the nodes, cells, operations and ballots that a violation message mentions. */
 export const namedIn = (text: string, nodes: readonly string[]): Named => ({
   nodes: new Set(nodes.filter((node) => isNamed(node, text))),
   cells: new Set([...slotsNamed(text), ...[...text.matchAll(/"([^"\n]+)"/g)].map(([, key]) => key as string)]),
@@ -38,20 +39,20 @@ export const namedIn = (text: string, nodes: readonly string[]): Named => ({
   ballots: new Set(text.match(BALLOTS)),
 });
 
-/** What happens to nodes, and who leads: without it no story of a slot is understood. */
+/** Matches lines about leadership. They, and the node faults in `BEFALLS`, are needed to understand the history of any slot. */
 const TURNS = /\b(stands with|leads with|begins ballot|is preempted|may propose)\b/;
 const BEFALLS = /^[\d.]+ +(\S+) +(CRASH|BOOT|FAILS|PAUSE|wipe|damage)\b/;
 
-/** Whether a line tells who leads, or what happens to nodes, and not what happens in single slots. */
+/** True if a line is about leadership or nodes, not about individual slots. */
 export const isTurn = (line: string): boolean => TURNS.test(line) || slotsNamed(line).length === 0;
 
-/** Whether a node does, sends or is sent something at one of these ballots. */
+/** True if a line is about a named node acting, sending or receiving at one of the named ballots. */
 const isAtBallot = ({ nodes, ballots }: Named, line: string): boolean => {
   const [, who = '', what = ''] = /^[\d.]+ +(\S+(?: \S (?:\S+, )*\S+)?) +(.*)/.exec(line) ?? [];
   return who.split(/\W+/).some((node) => nodes.has(node)) && (what.match(BALLOTS) ?? []).some((ballot) => ballots.has(ballot));
 };
 
-/** Whether a line of the transcript belongs to the story of what is named. Everything does if that is too little to tell. */
+/** True if a transcript line is relevant to the named entities. If too few are named to filter by, every line is relevant. */
 export const isAbout = (named: Named, line: string): boolean => {
   const { nodes, cells, operations, ballots } = named;
   if (cells.size + operations.size === 0 && (nodes.size === 0 || ballots.size === 0)) return true;

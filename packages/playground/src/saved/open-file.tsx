@@ -2,7 +2,7 @@ interface Props {
   readonly open: (files: readonly File[]) => void;
 }
 
-/** For those who do not drop files. */
+/** A file picker, as an alternative to drag and drop. */
 export const OpenFile = ({ open }: Props) => (
   <label class="button">
     open a recording
@@ -12,7 +12,7 @@ export const OpenFile = ({ open }: Props) => (
       multiple
       onChange={({ currentTarget }) => {
         const files = [...(currentTarget.files ?? [])];
-        // The same file may be chosen again.
+        // Reset the input so that the same file can be chosen again.
         currentTarget.value = '';
         if (files.length > 0) open(files);
       }}

@@ -3,10 +3,10 @@ import { Recording } from '../history/recording.js';
 import { viewsOf } from './changes.js';
 import { KIND, type SavedRecording, VERSION } from './format.js';
 
-/** What a file holds at most, in letters: far more than any that is written. */
+/** Max size of a file's contents, in characters. It is far above the size of any real recording. */
 const LARGEST = 200 << 20;
 
-/** ms for which one sees where a frame was lost: simulated networks are quick. */
+/** Time in ms for which a lost frame stays visible. It is short because the simulator's networks are fast. */
 const SEEN_LOST = 2;
 
 const NO_RECORDING =
@@ -17,7 +17,7 @@ const isCompressed = async (file: Blob): Promise<boolean> => {
   return first === 0x1f && second === 0x8b;
 };
 
-/** What is in a file, unpacked. Throws an error in words. */
+/** Reads a file as a string, decompressing it if necessary. Throws a human-readable error. */
 export const textIn = async (file: Blob): Promise<string> => {
   const compressed = await isCompressed(file);
   try {
@@ -27,7 +27,7 @@ export const textIn = async (file: Blob): Promise<string> => {
   }
 };
 
-/** Throws an error in words if there is no recording in it that this version can show. */
+/** Parses a recording. Throws a human-readable error if the string is not a recording that this version can display. */
 export const recordingIn = (text: string): SavedRecording => {
   let found: unknown;
   try {
@@ -78,7 +78,7 @@ const isTopology = (roles: SavedRecording['roles'], nodes: readonly string[]): b
   }
 };
 
-/** The page must be able to draw it. */
+/** True if the recording is well-formed enough for the page to draw it. */
 const isWhole = ({
   protocol,
   nodes,
@@ -126,7 +126,7 @@ const isWhole = ({
   );
 };
 
-/** As if it had just been played. */
+/** Converts a saved recording to a `Recording`, as if it had just been simulated. */
 export const recordingOf = ({ nodes, to, views, flights, lines, members, violation }: SavedRecording): Recording => {
   const recording = new Recording(nodes, SEEN_LOST);
   recording.add({

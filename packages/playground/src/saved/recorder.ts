@@ -7,10 +7,10 @@ import { KIND, type SavedFlight, type SavedRecording, type Trouble, VERSION } fr
 import { namedIn } from './named.js';
 import { lasting, troubleIn } from './troubles.js';
 
-/** ms of a history that are kept or dropped together. */
+/** Duration in ms of a chunk, the unit in which the history is retained or evicted. */
 const PIECE = 100;
 
-/** Views, flights and lines that are kept: some seconds of a busy history, which a browser opens at once. */
+/** Max total number of views, flights and lines retained. That is a few seconds of a busy history, which a browser opens instantly. */
 const MOST = 40_000;
 
 interface Piece {
@@ -21,19 +21,19 @@ interface Piece {
 
 const sizeOf = ({ news: { nodes, flights, lines } }: Piece): number => nodes.length + flights.length + lines.length;
 
-/** Records what is to be seen of a history for a file, while it happens. Of a long one the end is kept. */
+/** Records a running history for saving to a file. Of a long history only the end is retained. */
 export class Recorder {
   readonly #reader: TraceReader;
   #pieces: Piece[] = [];
   #size = 0;
   #begins = 0;
   #troubles: Trouble[] = [];
-  /** What was so when the first piece begins. */
+  /** The state at the start of the first retained chunk. */
   readonly #before = { views: new Map<string, NodeView>(), members: [] as News['members'], troubles: [] as readonly Trouble[] };
 
   constructor(
     private readonly about: Pick<SavedRecording, 'protocol' | 'nodes' | 'roles' | 'seed'>,
-    /** Of its nodes that are not in the cluster, yet or ever. */
+    /** The membership state of the nodes that are not members, yet or ever. */
     standings: ReadonlyMap<string, Standing>,
     reading: Reading & Partial<Pick<Stage, 'idle'>>,
     private readonly most = MOST,
@@ -43,7 +43,7 @@ export class Recorder {
     for (const [node, standing] of standings) this.#reader.join(node, standing);
   }
 
-  /** For `Trace.sink`. */
+  /** Processes a trace event. Assign it to `Trace.sink`. */
   readonly tell = (event: TracedEvent): void => {
     if (event.at >= this.#begins + PIECE) this.#cut(event.at);
     this.#reader.tell(event);
@@ -51,23 +51,23 @@ export class Recorder {
     if (trouble !== undefined) this.#troubles.push(trouble);
   };
 
-  /** An event changes what a node looks like, and is in no line. */
+  /** Applies an event to a node's view without adding it to the transcript. */
   see(event: TracedEvent): void {
     this.#reader.see(event);
   }
 
-  /** A line that is no event. */
+  /** Adds a transcript line that does not come from an event. */
   say(at: number, text: string): void {
     this.#reader.say(at, text);
   }
 
-  /** For `Trace.flights`. */
+  /** Processes a departing frame. Assign it to `Trace.flights`. */
   readonly depart = (flight: Flight): void => {
-    // What goes to a broker has no place in the picture.
+    // Frames to a broker are skipped, because the diagram does not show brokers.
     if (this.about.nodes.includes(flight.to)) this.#reader.depart(flight);
   };
 
-  /** The history has ended. */
+  /** Ends the recording at time `to`, and returns it in the file format. */
   end(to: number, violation?: string): SavedRecording {
     this.#cut(to);
     const from = this.#pieces[0]?.from ?? 0;
@@ -109,7 +109,10 @@ export class Recorder {
     );
   }
 
-  /** A long log has thousands of slots: those in which something happens are kept, the last few before, and those that are spoken of. */
+  /**
+   * Selects the cells to save, since a long log has thousands: the cells that change during the recording, the last few before it, and the
+   * ones that the violation mentions.
+   */
   #cellsThatMatter(told: string): (cell: string) => boolean {
     const { cells } = namedIn(told, this.about.nodes);
     const kept = new Set(cells);
@@ -138,7 +141,7 @@ export class Recorder {
   }
 }
 
-/** Cells of a node that are kept from before. */
+/** Number of cells per node that are kept from before the retained period. */
 const LAST = 4;
-/** A node changes none but its newest. */
+/** Number of a node's newest cells that are checked for changes. Older ones do not change. */
 const WINDOW = 64;

@@ -10,10 +10,10 @@ import { recordingIn, textIn } from './read.js';
 import { SavedApp } from './saved-app.js';
 import './saved.css';
 
-/** The address of the page while it shows a recording. "Back" leads to what was there before, and "forward" here again. */
+/** The URL fragment while a recording is shown, so that the browser's back and forward buttons leave it and return to it. */
 const RECORDING = '#recording';
 
-/** That of a simulation is one file. Nodes may have a file each: these belong together. */
+/** Reads a recording from files: a single file from a simulation, or one or more trace files from real nodes, which are merged. */
 const recordingOf = async (files: readonly File[]): Promise<SavedRecording> => {
   const texts = await Promise.all(files.map(textIn));
   if (texts.every(holdsTraces)) return readApart(texts);
@@ -23,15 +23,15 @@ const recordingOf = async (files: readonly File[]): Promise<SavedRecording> => {
   );
 };
 
-/** The page: the playground, or a recording that was dropped on it. */
+/** The root component: shows the playground, or a recording that was dropped on the page. */
 export const Root = () => {
   const [saved, keep] = useState<SavedRecording>();
   const [isRecording, showRecording] = useState(() => location.hash === RECORDING);
   const [problem, tell] = useState<string>();
   const [isOver, hover] = useState(false);
-  /** Nobody has said yet what to show. */
+  /** True if the URL does not select anything yet, so that the welcome page is shown. */
   const [isNew, setNew] = useState(() => location.hash === '');
-  /** Counts the addresses that somebody went to, also by going back. */
+  /** Counts navigations, including back and forward. Each one remounts the app. */
   const [visit, setVisit] = useState(0);
   useEffect(() => {
     const go = (): void => {

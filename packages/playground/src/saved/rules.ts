@@ -1,4 +1,4 @@
-/** What must hold, for people who know Paxos from a lecture; by the name of the invariant. */
+/** Explanations of the invariants by name, for readers with textbook knowledge of Paxos. */
 export const RULES: Readonly<Record<string, string>> = {
   Agreement: 'Once a value is chosen for a slot, no other is ever taken for chosen there.',
   AsSpecified: 'Every step is one that the protocol, as it is written down, allows at that moment.',
@@ -46,5 +46,5 @@ export const RULES: Readonly<Record<string, string>> = {
   WindowRespected: 'A leader proposes only so many slots ahead of what is decided.',
 };
 
-/** The rule that a message says is broken. */
+/** Returns the explanation of the invariant that a violation message names. */
 export const ruleIn = (violation: string): string | undefined => RULES[/^\w+/.exec(violation)?.[0] ?? ''];

@@ -9,13 +9,13 @@ import { shownOf } from './shown-of.js';
 import { troublesAt } from './troubles.js';
 
 interface Props {
-  /** Undefined if nothing was opened yet, or the page was loaded anew. */
+  /** The recording; undefined if none has been opened yet, or the page was reloaded. */
   readonly saved: SavedRecording | undefined;
-  /** What opens one, and what leads elsewhere. */
+  /** The file picker and navigation links for the header. */
   readonly children: ComponentChildren;
 }
 
-/** Lines before the end at which one begins to look. */
+/** The number of lines before a violation at which playback starts. */
 const BEFORE = 4;
 
 const titleOf = ({ protocol, seed, begun, from }: SavedRecording): string =>
@@ -36,7 +36,7 @@ const Header = ({ title, children }: { readonly title: string; readonly children
   </header>
 );
 
-/** Shows a recording that was opened, or asks for one. */
+/** Shows an opened recording, or prompts for one. */
 export const SavedApp = ({ saved, children }: Props) =>
   saved === undefined ? (
     <>
@@ -50,7 +50,7 @@ export const SavedApp = ({ saved, children }: Props) =>
     <Saved saved={saved}>{children}</Saved>
   );
 
-/** What a simulation or real nodes have recorded, with what went wrong in it. */
+/** The viewer of a recording from a simulation or from real nodes, with its violation, if any. */
 const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) => {
   const [, count] = useReducer((before: number, _: undefined) => before + 1, 0);
   const { shown, replay } = useMemo(() => {
@@ -58,7 +58,7 @@ const Saved = ({ saved, children }: Props & { readonly saved: SavedRecording }) 
     const player = new Replay(made);
     player.follow(made, made.story ?? made.lines);
     if (saved.violation !== undefined) player.nearEnd(BEFORE);
-    // In the beginning nobody has told anything yet.
+    // Start a trace of real nodes at its end, since nothing is known about them at its start.
     else if (saved.begun !== undefined) player.toEnd();
     return { shown: made, replay: player };
   }, [saved]);

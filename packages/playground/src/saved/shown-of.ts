@@ -10,7 +10,10 @@ import { linksOf, votesIn, withNamed } from './shown.js';
 import { allLinesOf, storyOf } from './story.js';
 import { troublesAt } from './troubles.js';
 
-/** The values of the cells that are spoken of, or all, if these are few: a log has thousands, and colours would tell nothing apart. */
+/**
+ * Returns colors for the values of the cells that the violation mentions, or of all cells if it mentions none. Returns undefined if there
+ * are more values than colors, as in a log with thousands.
+ */
 const valuesIn = ({ views }: SavedRecording, { cells: named }: Named): Values | undefined => {
   const texts = new Set<string>();
   for (const { cells = [] } of views)
@@ -28,7 +31,7 @@ const proofOf =
     return { majorities, shared: sharedBy(majorities) };
   };
 
-/** A file as the viewer draws it: what went wrong is pointed at, and told first. */
+/** Prepares a saved recording for the viewer: the violation's nodes and cells are highlighted, and its lines are shown first. */
 export const shownOf = (saved: SavedRecording): Shown => {
   const about = namedIn(saved.violation ?? '', saved.nodes);
   const votes = votesIn(saved.views, about);

@@ -4,10 +4,10 @@ import type { ViewChange } from './format.js';
 import type { Named } from './named.js';
 import type { Troubles } from './troubles.js';
 
-/** A card has room for so many. */
+/** Number of cells that fit on a card. */
 const ROWS = 4;
 
-/** A vote that is spoken of. */
+/** A vote in a cell that the violation mentions. */
 export interface Cast {
   readonly at: number;
   readonly node: string;
@@ -20,7 +20,10 @@ export const votesIn = (views: readonly ViewChange[], { cells: named }: Named): 
     cells.flatMap(({ at: cell, vote }) => (vote !== undefined && named.has(cell) ? [{ at, node, cell, vote }] : [])),
   );
 
-/** The cells that are spoken of, and the newest others; with the votes that a node has forgotten since. */
+/**
+ * Restricts each node's view to the cells that the violation mentions plus the newest others, and adds the votes that the node has since
+ * lost.
+ */
 export const withNamed = (views: readonly NodeView[], time: number, { cells }: Named, votes: readonly Cast[]): readonly NodeView[] =>
   views.map((view) => {
     const known = view.cells.filter(({ at }) => cells.has(at));
@@ -34,6 +37,6 @@ export const withNamed = (views: readonly NodeView[], time: number, { cells }: N
     return { ...view, cells: [...named, ...others].sort((a, b) => Number(a.at) - Number(b.at)) };
   });
 
-/** As the picture wants to know it. */
+/** Converts the active faults to the link states that the diagram takes. */
 export const linksOf = ({ cuts, worse }: Troubles): ReadonlyMap<string, LinkState> =>
   new Map([...cuts, ...worse].map((way) => [way, { isCut: cuts.has(way), slower: 0, losses: 0, isWorse: worse.has(way) }]));

@@ -5,10 +5,10 @@ import { isAbout, isTurn, type Named } from './named.js';
 
 type Lines = SavedRecording['lines'];
 
-/** ms: what is told so late belongs to what went wrong. */
+/** Lines within this many ms of the end of a recording belong to the violation. */
 const LAST = 0.002;
 
-/** Votes in the cells that are spoken of which nodes forgot when they crashed: these had not reached their disks. */
+/** Returns a transcript line for each vote in the violation's cells that a node lost in a crash, because it was not durable yet. */
 const lossesIn = ({ views }: SavedRecording, { cells: named }: Named): Lines => {
   const last = new Map<string, NodeView>();
   return viewsOf(views).flatMap(({ at, view }) => {
@@ -26,7 +26,7 @@ const lossesIn = ({ views }: SavedRecording, { cells: named }: Named): Lines => 
   });
 };
 
-/** All lines of a recording, with the votes that were lost, and at its end what went wrong. */
+/** Returns all transcript lines of a recording. If there is a violation, adds the lost votes and a final line that names it. */
 export const allLinesOf = (saved: SavedRecording, named: Named): Lines => {
   const { to, violation } = saved;
   if (violation === undefined) return saved.lines;
@@ -35,7 +35,10 @@ export const allLinesOf = (saved: SavedRecording, named: Named): Lines => {
   return [...lines, { at: to, text: `${to.toFixed(3)}  ✗ ${what}` }];
 };
 
-/** Those that tell how it came to what went wrong; of real nodes, if no rule is broken, who led. */
+/**
+ * Returns the lines that explain the violation. For a trace of real nodes without a violation, returns the lines about leadership and
+ * nodes.
+ */
 export const storyOf = (saved: SavedRecording, named: Named): Lines =>
   saved.begun !== undefined && saved.violation === undefined
     ? saved.lines.filter(({ text }) => isTurn(text))

@@ -1,7 +1,7 @@
 import type { TracedEvent } from '@synod/core/tracing';
 import type { Trouble } from './format.js';
 
-/** What an event of a world does to links, or which fault it tells of. */
+/** Converts a trace event of the simulated world to a fault event, or returns undefined if it is not one. */
 export const troubleIn = ({ at, node, event, ...more }: TracedEvent): Trouble | undefined => {
   const { to, fault, number } = more as { readonly to?: string; readonly fault?: string; readonly number?: number };
   if (event === 'cut' || event === 'mend' || event === 'worsen' || event === 'ease')
@@ -10,7 +10,7 @@ export const troubleIn = ({ at, node, event, ...more }: TracedEvent): Trouble | 
   return { at, what: event === 'fault begun' ? 'begins' : 'ends', fault: fault as string, number: number as number };
 };
 
-/** Those that have not ended. */
+/** Returns the faults that have started and not ended. */
 export const lasting = (troubles: readonly Trouble[]): readonly Trouble[] => {
   const now = new Map<string, Trouble>();
   for (const trouble of troubles) {
@@ -25,13 +25,13 @@ export const lasting = (troubles: readonly Trouble[]): readonly Trouble[] => {
   return [...now.values()];
 };
 
-/** What is wrong at a moment. */
+/** The faults that are active at one time. */
 export interface Troubles {
-  /** Directions, such as `a→b`. */
+  /** The link directions that are cut, such as `a→b`. */
   readonly cuts: ReadonlySet<string>;
-  /** They lose, delay, double or reorder more than usual. */
+  /** The link directions that lose, delay, duplicate or reorder more than usual. */
   readonly worse: ReadonlySet<string>;
-  /** By name. */
+  /** The names of the active faults. */
   readonly faults: readonly string[];
 }
 

@@ -2,7 +2,7 @@ import type { Ballot } from '@synod/core/consensus';
 import type { TracedEvent } from '@synod/core/tracing';
 import type { Trace } from './trace.js';
 
-/** ms by which what follows from something is later at least, so that it is told later. */
+/** Min time in ms between a cause and its effect, so that they sort in that order. */
 const LATER = 0.001;
 
 interface Step extends TracedEvent {
@@ -14,7 +14,10 @@ interface Step extends TracedEvent {
   readonly by?: readonly string[];
 }
 
-/** What others wait for before they do the next thing, and which that is: a node hears of it by a message alone. */
+/**
+ * Returns the keys of the causes that an event represents: steps to which other nodes react, and of which they can learn only through a
+ * message.
+ */
 const causesIn = (step: Step, node: string): readonly string[] => {
   const { event, ballot, first, session, seq } = step;
   if (event === 'request' && session !== undefined && session > 0) return [`batch ${session} ${seq}`];
@@ -37,8 +40,8 @@ const effectsIn = (step: Step, node: string): readonly string[] => {
 const textOf = ({ round, node }: Ballot): string => `${round}.${node}`;
 
 /**
- * By how many ms the clock of each trace must be changed so that nothing comes before what it follows from: a vote before the proposal, a leader before
- * the promises to it. Clocks that agree with that stay as they are.
+ * Corrects clock skew: returns the offset in ms to add to each trace so that no effect precedes its cause, such as a vote its proposal, or
+ * a leader's election its promises. Clocks that are already consistent get no offset.
  */
 export const clocksOf = (traces: readonly Trace[]): readonly number[] => {
   const caused = new Map<string, { readonly trace: number; readonly at: number }>();
@@ -46,7 +49,7 @@ export const clocksOf = (traces: readonly Trace[]): readonly number[] => {
     for (const event of events)
       for (const cause of causesIn(event, node))
         if (!caused.has(`${event.group} ${cause}`)) caused.set(`${event.group} ${cause}`, { trace, at: event.at });
-  /** How much later the one may be than the other, at most, for each pair of which one has heard of the other. */
+  /** For each causally related pair of traces, the max amount by which the offset of the cause's trace may exceed that of the effect's. */
   const bounds = traces.map(() => new Map<number, number>());
   for (const [trace, { node, events }] of traces.entries())
     for (const event of events)
@@ -57,7 +60,7 @@ export const clocksOf = (traces: readonly Trace[]): readonly number[] => {
         of.set(trace, Math.min(of.get(trace) ?? Number.POSITIVE_INFINITY, event.at - cause.at - LATER));
       }
   const clocks = traces.map(() => 0);
-  // Each round makes one more node right that depends on another (Bellman and Ford).
+  // Bellman-Ford: each round fixes at least one more trace in a chain of dependencies.
   for (const _ of traces)
     for (const [earlier, of] of bounds.entries())
       for (const [later, most] of of) clocks[earlier] = Math.min(clocks[earlier] as number, (clocks[later] as number) + most);

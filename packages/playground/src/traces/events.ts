@@ -3,35 +3,36 @@ import type { SaysEvent } from '../../../operator/src/recorder/format.js';
 import { clocksOf } from './clocks.js';
 import type { Trace } from './trace.js';
 
-/** What all nodes recorded, in the order in which it happened. */
+/** The traces of all nodes, merged in chronological order. */
 export interface Together {
   readonly traces: readonly Trace[];
   readonly events: readonly TracedEvent[];
-  /** The time of day at 0 of the events, ms since the epoch. */
+  /** The wall-clock time at time 0 of the events, in ms since the epoch. */
   readonly begun: number;
 }
 
+/** True if the trace event is a human-readable node event. */
 export const isSaid = (event: TracedEvent): event is TracedEvent & SaysEvent => event.event === 'says';
 
-/** Puts traces together. A node may have written the same several times. */
+/** Merges traces onto one timeline. Events that a node saved more than once are deduplicated. */
 export const together = (given: readonly Trace[]): Together => {
   const traces = withoutRepetition(given);
   const clocks = clocksOf(traces);
   const events = traces.flatMap(({ events }, i) => events.map((event) => ({ ...event, at: event.at + (clocks[i] as number) })));
   events.sort((a, b) => a.at - b.at);
   const begun = events[0]?.at ?? traces[0]?.clock.time ?? 0;
-  // In whole µs, as lines tell it: who goes to the time of a line is to see what it tells.
+  // Round to whole µs, as transcript lines do, so that seeking to a line's time shows its event.
   return { traces, events: events.map((event) => ({ ...event, at: Number((event.at - begun).toFixed(3)) })), begun };
 };
 
-/** One trace for each life of a node. */
+/** Merges overlapping traces into one per incarnation of a node. */
 const withoutRepetition = (traces: readonly Trace[]): readonly Trace[] => {
   const lives = new Map<string, Trace>();
   for (const trace of [...traces].sort((a, b) => a.clock.time - b.clock.time)) {
     const life = `${trace.node} ${trace.life}`;
     const known = lives.get(life);
     const last = known?.events.at(-1)?.at ?? Number.NEGATIVE_INFINITY;
-    // Clocks may have been set since: what is told twice shows by how much.
+    // The wall clock may have been adjusted between the two traces. Their clock offsets show by how much.
     const moved = known === undefined ? 0 : trace.clock.time - trace.clock.at - (known.clock.time - known.clock.at);
     const newer = trace.events.filter(({ at }) => at - moved > last + SAME).map((event) => ({ ...event, at: event.at - moved }));
     lives.set(life, {
@@ -43,5 +44,5 @@ const withoutRepetition = (traces: readonly Trace[]): readonly Trace[] => {
   return [...lives.values()];
 };
 
-/** ms: times are written in µs. */
+/** Tolerance in ms for equal event times, which are written with µs precision. */
 const SAME = 0.002;

@@ -3,8 +3,8 @@ import type { Flight } from '@synod/core/simulation';
 import type { TracedEvent } from '@synod/core/tracing';
 
 /**
- * The messages that must have been on their way, as nodes did what only a message can bring about: who votes has been asked to, and who knows that
- * something is chosen has the votes. In the order in which they left.
+ * Infers the messages that must have been sent, from steps that only a message can cause: a vote implies an `accept`, and a choice implies
+ * the votes. Returns them in order of departure.
  */
 export const flightsIn = (events: readonly TracedEvent[]): readonly Flight[] => {
   const flights: Flight[] = [];

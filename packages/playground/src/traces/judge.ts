@@ -15,10 +15,13 @@ import {
 import type { TracedEvent } from '@synod/core/tracing';
 import { isSaid } from './events.js';
 
-/** Those whose roles trace the steps of `consensus/trace-events.ts`, with slots. */
+/** The protocols that can be checked: their roles trace the steps of `consensus/trace-events.ts`, with slots. */
 const JUDGED = ['multi-paxos', 'fast-paxos', 'synod'];
 
-/** Traces tell what nodes do, and not which messages they receive. What must be known of these is told by `HEARD`. */
+/**
+ * The kind of a synthetic message. Traces record the nodes' actions but not the messages that they receive, so this supplies the ballots
+ * that the invariants need.
+ */
 const HEARD = 'heard';
 const evidence: AcceptorEvidence = {
   acceptor: 'acceptor',
@@ -29,8 +32,9 @@ const evidence: AcceptorEvidence = {
 };
 
 /**
- * The first rule that does not hold in what the nodes of a group recorded, in words. Only rules that can be judged from the middle of a history on: a
- * value that was chosen stays chosen, a ballot has one value, and an acceptor keeps what it has promised, as long as it runs.
+ * Checks a group's recorded events against the Paxos invariants, and describes the first violation. It uses only invariants that can be
+ * checked from the middle of a history: a chosen value stays chosen, a ballot has one value, and an acceptor keeps its promises within one
+ * incarnation.
  */
 export const violationIn = (protocol: string, nodes: readonly string[], events: readonly TracedEvent[]): string | undefined => {
   if (!JUDGED.includes(protocol)) return undefined;
@@ -43,7 +47,7 @@ export const violationIn = (protocol: string, nodes: readonly string[], events: 
   const lives = new Map(nodes.map((node) => [node, ofOneLife()]));
   const chosen = watch(safeAt(quorum, evidence));
   for (const node of nodes) {
-    // Nobody counts as free to vote: what an acceptor promised before is not known.
+    // No acceptor is assumed to be free to vote, because its earlier promises are unknown.
     chosen.received?.({
       from: { node, group: '', role: '' },
       to: { node, group: '', role: '' },
@@ -57,7 +61,7 @@ export const violationIn = (protocol: string, nodes: readonly string[], events: 
     for (const observer of [...ofAll, ...(lives.get(node) ?? [])])
       if (observer.traces?.includes(event.event)) observer.traced?.(node, event);
     if (event.event === 'propose') chosen.traced?.(node, event);
-    // Who takes something for chosen has the votes of a quorum.
+    // A node that treats a value as chosen has the votes of a quorum, so count it as voted for by all.
     if (event.event === 'choose')
       for (const voter of nodes) chosen.traced?.(voter, { ...(event as unknown as ChooseEvent), event: 'vote' });
     if (violation !== undefined) return violation;

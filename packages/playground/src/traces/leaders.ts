@@ -2,21 +2,21 @@ import { type Ballot, compareBallots, formatBallot } from '@synod/core/consensus
 import type { TracedEvent } from '@synod/core/tracing';
 import { isSaid } from './events.js';
 
-/** ms without a leader that are told of: an election after a leader has said good-bye takes less. */
+/** Min length in ms of a leaderless period that is reported. An election after a graceful step-down is shorter. */
 const LEAST = 100;
 
 interface Leaderless {
   readonly from: number;
   readonly why: string;
-  /** Who stood meanwhile, and what became of that. */
+  /** Descriptions of the campaigns during the period, and their outcomes. */
   readonly tries: string[];
-  /** What nodes said of it. */
+  /** The reason that a node gave for the unavailability. */
   obstacle?: string;
 }
 
 const secondsOf = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-/** When nobody led a group, and why, in sentences. */
+/** Describes each period in which a group had no leader, and its cause. */
 export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf: (at: number) => string): readonly string[] => {
   const told: string[] = [];
   let leader: string | undefined;
@@ -26,7 +26,7 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
     now ??= { from: at, why, tries: [] };
     leader = undefined;
   };
-  /** Some nodes hear of it late, when another leads already. */
+  /** Records a new leader. Older ballots are ignored, because some nodes learn of a leader only after another has taken over. */
   const leads = (at: number, ballot: Ballot): void => {
     if (compareBallots(ballot, newest) <= 0) return;
     newest = ballot;
@@ -43,7 +43,7 @@ export const leaderlessIn = (events: readonly TracedEvent[], end: number, timeOf
     const { at, node } = event;
     const { ballot, by } = event as TracedEvent & { readonly ballot?: Ballot; readonly by?: Ballot };
     const name = ballot === undefined ? '' : formatBallot(ballot);
-    // Who votes for what a node proposes says that it leads, also if its own trace is missing.
+    // A vote shows that the ballot's owner leads, even if the owner's own trace is missing.
     if (ballot !== undefined && (event.event === 'lead' || event.event === 'vote')) leads(at, ballot);
     else if (event.event === 'stand') {
       if (leader !== undefined && leader !== node) lost(at, `${leader}, which had led, was not heard any more`);

@@ -2,7 +2,7 @@ import { startWorker } from '../page/start-worker.js';
 import type { SavedRecording } from '../saved/format.js';
 import type { Read } from './worker.js';
 
-/** What nodes recorded, from the texts of their files. Rejects with an error in words. */
+/** Converts the contents of trace files to a recording, in a worker. Rejects with a human-readable error. */
 export const readApart = async (texts: readonly string[]): Promise<SavedRecording> => {
   const worker = await startWorker('traces');
   const read = new Promise<SavedRecording>((resolve, reject) => {

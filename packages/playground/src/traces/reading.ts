@@ -4,7 +4,10 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { STAGES } from '../history/stages.js';
 import { isLeftOut } from './trace.js';
 
-/** How the playground tells what real nodes traced, by the name of their protocol, if it knows it. `events`: all of them. */
+/**
+ * Returns how to display the traces of real nodes for the named protocol, or an empty reading if it is unknown. `events` are all events of
+ * the group.
+ */
 export const readingOf = (protocol: string, events: readonly TracedEvent[]): Reading => {
   const stage = STAGES.find(({ name }) => name === protocol);
   if (stage === undefined) return { phrasebook: {}, cellsIn: () => [] };
@@ -18,14 +21,14 @@ export const readingOf = (protocol: string, events: readonly TracedEvent[]): Rea
   };
 };
 
-/** Nobody knows what is in batches of commands that were left out, but whose they are, and their numbers. */
+/** Returns the cells of an event whose batch payloads were not recorded. They are labeled with their origin and sequence number instead. */
 const leftOutIn = (event: TracedEvent, sessions: ReadonlyMap<number, string>): readonly Cell[] | undefined => {
   const { entry, entries = entry === undefined ? [] : [entry] } = event as { readonly entry?: Entry; readonly entries?: readonly Entry[] };
   const isKnown = entries.length === 0 || entries.some(({ type, payload }) => type !== EntryType.Batch || !isLeftOut(payload));
   return isKnown ? undefined : slotsIn(event, ({ session, seq }) => `${sessions.get(session) ?? session} #${seq}`);
 };
 
-/** By session, the node whose callers have it. */
+/** Maps each session to the node whose callers use it. */
 const sessionsIn = (events: readonly TracedEvent[]): ReadonlyMap<number, string> =>
   new Map(
     events.flatMap(({ event, node, ...more }) =>

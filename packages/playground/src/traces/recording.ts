@@ -11,7 +11,7 @@ import { readingOf } from './reading.js';
 import { statesIn } from './states.js';
 import type { Trace } from './trace.js';
 
-/** What real nodes recorded, as the page shows what a simulation did. Throws an error in words. */
+/** Converts the traces of real nodes to the recording format that simulations use. Throws a human-readable error. */
 export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
   const all = together(given);
   const group = groupIn(all);
@@ -32,7 +32,7 @@ export const recordingOfTraces = (given: readonly Trace[]): SavedRecording => {
   return { ...saved, views, begun: all.begun, findings: [...whyWritten(all), ...findings] };
 };
 
-/** Programs may have many: the one in which most happened is shown. */
+/** Selects the group to display: the one with the most events, since a program may have many. */
 const groupIn = ({ traces, events }: Together): string => {
   const counts = new Map<string, number>();
   for (const { group } of events) if (group !== undefined && !group.startsWith('@')) counts.set(group, (counts.get(group) ?? 0) + 1);
@@ -63,13 +63,13 @@ const whyWritten = ({ traces }: Together): readonly string[] => [
   ),
 ];
 
-/** What nodes say, and trace as well. */
+/** Node events that duplicate a trace event, and get no line of their own. */
 const TOLD_TWICE: readonly string[] = ['leading'];
 
-/** ms within which the same message is ignored again, and nobody wants to read it again. */
+/** A repeated `ignore` event within this many ms of the previous one is omitted. */
 const AGAIN = 1_000;
 
-/** `states` and `flights` are seen, and in no line. */
+/** Feeds the events to the recorder. `states` and `flights` appear in the diagram but not in the transcript. */
 const play = (recorder: Recorder, events: readonly TracedEvent[], states: readonly TracedEvent[], flights: readonly Flight[]): void => {
   let [position, seen, left] = [0, 0, 0];
   const ignored = new Map<string, number>();
@@ -90,7 +90,7 @@ const play = (recorder: Recorder, events: readonly TracedEvent[], states: readon
     }
     recorder.tell(event);
     if (event.event !== 'vote' && event.event !== 'promise') continue;
-    // Nodes do not record when their disks had it: soon after.
+    // Traces do not record when a vote or promise became durable, so assume that it was immediately.
     recorder.see({ at, node, event: 'persist', position } as TracedEvent);
     recorder.see({ at, node, event: 'durable', below: ++position } as TracedEvent);
   }

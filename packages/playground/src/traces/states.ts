@@ -2,7 +2,7 @@ import { type Ballot, compareBallots } from '@synod/core/consensus';
 import type { TracedEvent } from '@synod/core/tracing';
 import { isSaid, type Together } from './events.js';
 
-/** When nodes ran, and led. Of those without a trace the others tell it. */
+/** Infers when each node ran and led. For a node without a trace, uses the events of its peers. */
 export const statesIn = ({ traces, begun }: Together, events: readonly TracedEvent[], nodes: readonly string[]): readonly TracedEvent[] => {
   const spans = traces.map(({ node, events: [first], clock, state }) => ({
     node,

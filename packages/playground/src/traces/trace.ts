@@ -1,17 +1,18 @@
 import type { TracedEvent } from '@synod/core/tracing';
 import { KIND, type TraceHead, VERSION } from '../../../operator/src/recorder/format.js';
 
-/** What a node recorded, from a file. */
+/** A node's trace, parsed from a file. */
 export interface Trace extends TraceHead {
-  /** `at` is the time of day by the clock of the node, ms since the epoch. */
+  /** The events. `at` is on the node's wall clock, in ms since the epoch. */
   readonly events: readonly TracedEvent[];
 }
 
 const BEGINNING = `{"kind":"${KIND}"`;
 
+/** True if the contents of a file are node traces, not a saved recording. */
 export const holdsTraces = (text: string): boolean => text.startsWith(BEGINNING);
 
-/** The traces in a file, one behind the other. Throws an error in words. The last line may be missing, if its node broke off. */
+/** Parses the concatenated traces in a file. Throws a human-readable error. The last line may be incomplete, if its node was cut off. */
 export const tracesIn = (text: string): readonly Trace[] => {
   const traces: { head: TraceHead; events: TracedEvent[] }[] = [];
   const lines = text.split('\n');
@@ -57,13 +58,13 @@ const checked = (head: TraceHead): TraceHead => {
 };
 
 const blanks = new Map<number, Uint8Array>();
-/** Bytes of the longest blank. */
+/** Max size in bytes of a placeholder payload. */
 const MOST = 65_536;
 
-/** Whether a payload was left out when it was recorded. */
+/** True if a payload is a placeholder for one that was not recorded. */
 export const isLeftOut = (payload: Uint8Array): boolean => blanks.get(payload.length) === payload;
 
-/** A payload that was left out is so many zeros: how long it was is told of it, and nothing else. */
+/** A JSON reviver that restores payloads. For one that was not recorded only the length is known, so it becomes that many zeros. */
 const withPayload = (_: string, value: unknown): unknown => {
   const { bytes, base64 } = (value ?? {}) as { readonly bytes?: unknown; readonly base64?: string };
   if (typeof value !== 'object' || typeof bytes !== 'number') return value;

@@ -1,6 +1,6 @@
 const DAY = 86_400_000;
 
-/** A time of day where the reader is, to the ms; with the date, if that is more than half a day before `now`. */
+/** Formats a time in the user's time zone, to the ms. Adds the date if the time is more than half a day before `now`. */
 export const clockText = (time: number, now = time): string => {
   const date = new Date(time);
   const clock = `${date.toLocaleTimeString('en-GB')}.${String(date.getMilliseconds()).padStart(3, '0')}`;

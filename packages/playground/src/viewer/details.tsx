@@ -2,15 +2,15 @@ import type { ComponentChildren } from 'preact';
 import { type LinkState, tellLink, way } from '../page/links.js';
 
 interface Props {
-  /** A node, or the two ends of a line with a comma between them. */
+  /** The selected node, or the two ends of the selected link, separated by a comma. */
   readonly of: string;
   readonly links: ReadonlyMap<string, LinkState>;
   readonly close: () => void;
-  /** What there is to know of a node. */
+  /** The details to show if a node is selected. */
   readonly children: ComponentChildren;
 }
 
-/** What there is to know of that which was chosen in the picture. */
+/** The details panel for the node or link that is selected in the diagram. */
 export const Details = ({ of, links, close, children }: Props) => {
   const [one = '', other] = of.split(',');
   const ways = other === undefined ? [] : ([[one, other] as const, [other, one] as const] as const);

@@ -1,7 +1,10 @@
 import type { NodeView } from '../history/picture.js';
 import type { IsChosen } from '../page/chosen.js';
 
-/** What some node knows to be chosen: a recording does not tell who is a quorum. `about`: the cells that are spoken of, if not all. */
+/**
+ * Returns a predicate for the values that any node knows to be chosen, since a recording does not contain the quorum system. If `about` is
+ * not empty, only its cells count.
+ */
 export const knownIn = (nodes: readonly NodeView[], about: ReadonlySet<string> = new Set()): IsChosen => {
   const known = new Set(nodes.flatMap(({ cells }) => cells.flatMap(({ at, chosen }) => (chosen === undefined ? [] : [`${at} ${chosen}`]))));
   return ({ at, chosen, vote }) => (about.size === 0 || about.has(at)) && known.has(`${at} ${chosen ?? vote?.text}`);

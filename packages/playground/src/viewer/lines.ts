@@ -1,11 +1,11 @@
 import { clockText } from './clock-text.js';
 import type { Lines } from './shown.js';
 
-/** Lines begin with ms. Of real nodes one wants to know when it was. */
+/** Replaces the ms at the start of each line with the wall-clock time, if the lines come from real nodes. */
 export const withTimes = (lines: Lines, begun: number | undefined, now: number): Lines =>
   begun === undefined ? lines : lines.map(({ at, text }) => ({ at, text: text.replace(/^-?[\d.]+/, () => clockText(begun + at, now)) }));
 
-/** Those in which each word stands; a single letter is a node, and no part of a word. */
+/** Returns the lines that contain all the search words. A single letter is taken as a node name, and must match a whole word. */
 export const withWords = (lines: Lines, words: string): Lines => {
   const wanted = words.toLowerCase().split(/\s+/).filter(Boolean);
   if (wanted.length === 0) return lines;

@@ -3,11 +3,12 @@ import { PACES, type Replay } from './replay.js';
 
 interface Props {
   readonly replay: Replay;
-  /** The moment that is shown, in words, if it is known by more than its ms. */
+  /** The label of the current time, if there is a better one than its ms. */
   readonly clock: string | undefined;
   readonly changed: () => void;
 }
 
+/** The playback controls of a recording. */
 export const ReplayControls = ({ replay, clock, changed }: Props) => (
   <TimeControls
     of={replay}

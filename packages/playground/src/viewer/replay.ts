@@ -1,26 +1,27 @@
 import type { Plays } from '../page/use-playing.js';
 import type { Lines, Shown } from './shown.js';
 
-/** How many lines of the transcript are shown in a second. */
+/** Playback speeds, in transcript lines per second. */
 export const PACES = [0.5, 1, 2, 4, 10] as const;
 
-/** The least lines a second by which a single step is shown. */
+/** Min speed in lines per second at which a single step is animated. */
 const STEPS = 2;
 
 /**
- * Shows a recording line by line. In simulated worlds messages take parts of a ms and nothing happens for long, so that time itself is no pace to look
- * at: the way from each line to the next takes as long. A recording may still go on: who looks at its end stays there.
+ * Playback controller that advances through a recording line by line. In a simulation, messages take fractions of a ms between long idle
+ * periods, so a constant time scale would be unwatchable; instead each line takes equally long. The recording may still grow, and a
+ * position at its end follows it.
  */
 export class Replay implements Plays {
   isPlaying = false;
   inSteps = false;
   pace: number = PACES[1];
   #of: Pick<Shown, 'recording' | 'from'>;
-  /** Infinite: the end, wherever that is. */
+  /** The playback position. `Infinity` follows the end of the recording. */
   #time: number;
-  /** A single step goes on until here. */
+  /** The time at which the current single step ends. */
   #goal: number | undefined;
-  /** When the lines are told, in order, each time once. */
+  /** The distinct times of the lines, in order. */
   #stops: readonly number[] = [];
 
   constructor(of: Pick<Shown, 'recording' | 'from'>, time = of.from) {
@@ -30,7 +31,7 @@ export class Replay implements Plays {
 
   get time(): number {
     const now = this.#now;
-    // Where nothing may move, one sees what is so at each line.
+    // In reduced-motion mode, show only the state at each line.
     return this.inSteps && this.isPlaying ? (this.#stops.findLast((at) => at <= now) ?? now) : now;
   }
 
@@ -50,7 +51,7 @@ export class Replay implements Plays {
     return this.time >= this.end;
   }
 
-  /** Goes by these lines from now on. What is known of the recording may be another part of it than before. */
+  /** Sets the lines that pace the playback. The retained range of the recording may have changed too. */
   follow(of: Pick<Shown, 'recording' | 'from'>, lines: Lines): void {
     this.#of = of;
     const { from, end } = this;
@@ -58,7 +59,7 @@ export class Replay implements Plays {
     if (this.#time < from) this.#time = from;
   }
 
-  /** So many lines before the end. */
+  /** Seeks to this many lines before the end. */
   nearEnd(lines: number): void {
     this.seek(this.#stops.at(-lines - 1) ?? this.from);
   }
@@ -86,7 +87,7 @@ export class Replay implements Plays {
       const whole = next - before;
       const part = Math.min(left, (next - time) / whole);
       left -= part;
-      // Sums of parts may miss the stop by a hair.
+      // Snap to the stop, which floating-point sums may narrowly miss.
       this.#time = time + part * whole >= next - whole * 1e-9 ? next : time + part * whole;
       if (this.#goal !== undefined && this.#time >= this.#goal) {
         this.#goal = undefined;
@@ -96,7 +97,7 @@ export class Replay implements Plays {
     return true;
   }
 
-  /** On to the next line. */
+  /** Steps to the next line. */
   step(): void {
     this.isPlaying = false;
     const from = this.#goal ?? this.time;
@@ -106,7 +107,7 @@ export class Replay implements Plays {
     this.#goal = this.inSteps ? undefined : next;
   }
 
-  /** To the line before. */
+  /** Steps back to the previous line. */
   back(): void {
     const { time } = this;
     this.seek(this.#stops.findLast((at) => at < time) ?? this.from);

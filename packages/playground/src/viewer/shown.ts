@@ -7,27 +7,30 @@ import type { Values } from '../page/values.js';
 
 export type Lines = readonly { readonly at: number; readonly text: string }[];
 
-/** A recording as the viewer draws it, whoever made it: a simulation, the recorders of real nodes, or a page that watches a running cluster. */
+/** A recording prepared for the viewer, from any source: a simulation, the flight recorders of real nodes, or the live page. */
 export interface Shown {
   readonly recording: Recording;
-  /** The first moment that can be shown, in ms of the recording. */
+  /** The earliest time that can be shown, in ms of the recording. */
   readonly from: number;
-  /** Of real nodes: the time of day at 0, ms since the epoch. */
+  /** Only for real nodes: the wall-clock time at time 0, in ms since the epoch. */
   readonly begun?: number | undefined;
   readonly cluster: Roles;
-  /** All that happened, in words. A line begins with its time in ms. */
+  /** The full transcript. Each line starts with its time in ms. */
   readonly lines: Lines;
-  /** Those of them that one wants to read first, if not all. */
+  /** The subset of `lines` that is shown by default, if not all. */
   readonly story?: Lines;
-  /** What `story` leaves out, for who wants to see it. */
+  /** The label that describes the lines outside `story`, for the checkbox that shows them. */
   readonly besides?: string;
-  /** Directions between nodes that are not well at a moment, by `way`. */
+  /** Returns the link directions that are faulty at a time, keyed by `way`. */
   readonly linksAt: (time: number) => ReadonlyMap<string, LinkState>;
-  /** The nodes as they are drawn, if not all that is known of them has room. */
+  /** Reduces the node views for drawing, if not all their cells fit on the cards. */
   readonly drawn?: (nodes: readonly NodeView[], time: number) => readonly NodeView[];
-  /** Where one slot is spoken of: who has chosen something there, who promised a higher ballot since, and who is in both. */
+  /**
+   * If the violation is about one slot, returns the quorum that chose a value in it, the quorum that has since promised a higher ballot,
+   * and their intersection.
+   */
   readonly proofIn?: (nodes: readonly NodeView[]) => { readonly majorities: readonly Majority[]; readonly shared: readonly string[] };
   readonly values?: Values | undefined;
-  /** What is pointed at. */
+  /** The nodes and cells to highlight. */
   readonly about?: { readonly nodes: ReadonlySet<string>; readonly cells: ReadonlySet<string> };
 }

@@ -18,17 +18,17 @@ interface Props {
   readonly shown: Shown;
   readonly replay: Replay;
   readonly changed: () => void;
-  /** What there is to say of it first. */
+  /** The summary shown at the top. */
   readonly says: ComponentChildren;
-  /** What else is known of a node than its card tells. */
+  /** Returns the details of a node that its card does not show. */
   readonly detailsOf: (node: string) => ComponentChildren;
-  /** Above what happened, in words. */
+  /** Content shown above the transcript. */
   readonly children?: ComponentChildren;
 }
 
 const NOTHING: NonNullable<Shown['proofIn']> = () => ({ majorities: [], shared: [] });
 
-/** Shows any recording: the nodes and their messages at a moment, and all that happened in words. */
+/** The viewer for any recording: a diagram of the nodes and messages at one time, and the transcript. */
 export const Viewer = ({ shown, replay, changed, says, detailsOf, children }: Props) => {
   const { recording, cluster, from, begun, lines: all, story, about, values, linksAt, proofIn = NOTHING, drawn = (nodes) => nodes } = shown;
   const [selected, select] = useState<string>();
@@ -40,7 +40,7 @@ export const Viewer = ({ shown, replay, changed, says, detailsOf, children }: Pr
     () => withWords(withTimes(story === undefined || showsAll ? all : story, begun, now), words),
     [all, story, showsAll, words, begun],
   );
-  // Before it is asked for the moment that is shown.
+  // This must run before `replay.time` is read.
   useMemo(() => replay.follow(shown, lines), [replay, shown, lines]);
   usePlaying(replay, () => replay.toggle(), changed);
 

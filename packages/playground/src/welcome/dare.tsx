@@ -14,20 +14,20 @@ import { useSeen } from '../page/use-seen.js';
 import { withoutMessages } from '../page/without-messages.js';
 import { ASKS, brokenAt, isForgotten, roundOf } from './rounds.js';
 
-/** ms of the history after a decision, in which all hear of it; then others ask for something else. */
+/** Simulated time in ms after a decision for all nodes to learn it. Then the next round starts. */
 const HEARS = 60;
-/** ms of the history that are shown in a second: a message takes 1 to 2 s. */
+/** Playback speed in simulated ms per second. A message then takes 1 to 2 s. */
 const SPEED = 15;
 
-/** Without this one, two values are chosen as soon as two clients ask. */
+/** The rule that the user can remove. Without it, two values are chosen as soon as two clients ask. */
 const [RULE] = MISSING_RULES;
 
 const list = (names: readonly string[]): string => names.join(' and ');
 
-/** Machines that decide something again and again, and whoever comes may try to make them disagree. */
+/** The welcome page's challenge: three nodes decide one value after another, and the user tries to make them disagree. */
 export const Dare = () => {
   const [round, count] = useState(0);
-  /** How the rounds before have ended. */
+  /** The outcomes of the previous rounds. */
   const [before, remember] = useState({ agreed: 0, disagreed: 0 });
   const [without, takeOut] = useState<string>();
   const { player, changed } = usePlayer({ scene: roundOf(0, { down: [], cut: [] }, undefined), time: ASKS });
@@ -45,9 +45,12 @@ export const Dare = () => {
   const agreed = before.agreed + Number(first !== undefined && !isBroken);
   const disagreed = before.disagreed + Number(isBroken);
 
-  /** The picture keeps its handlers, and an effect runs after the frame: by then `scene` and `time` may be old. */
+  /**
+   * Returns the current faults from the player. The diagram memoizes its handlers, and effects run after the frame, so `scene` and `time`
+   * may be stale there.
+   */
   const brokenNow = () => brokenAt(player.scene, player.time);
-  /** Others ask for something else. */
+  /** Starts the next round, with new proposals. */
   const begin = (rule: string | undefined): void => {
     player.begin(roundOf(round + 1, brokenNow(), rule), ASKS);
     player.isPlaying = true;
@@ -58,7 +61,7 @@ export const Dare = () => {
   };
   useEffect(() => {
     player.speed = SPEED;
-    // Where people want less motion, it waits for them.
+    // If the user prefers reduced motion, do not start playing automatically.
     player.isPlaying = !matchMedia('(prefers-reduced-motion: reduce)').matches;
     changed();
   }, [player]);
@@ -71,7 +74,7 @@ export const Dare = () => {
     player.isPlaying = true;
     changed();
   };
-  /** A machine loses its power or has it again; so does a line. */
+  /** Toggles a fault: crashes or restarts a node, or cuts or repairs a link. */
   const toggle = (what: string): void => {
     const [one = '', other] = what.split(',');
     if (other === undefined) return act({ do: brokenNow().down.includes(one) ? 'start' : 'kill', node: one });

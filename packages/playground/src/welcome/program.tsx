@@ -5,7 +5,7 @@ import type { Told } from './worker.js';
 
 const linesIn = (text: string): number => text.split('\n').length;
 
-/** A program that can be changed, and runs in the page: three nodes, and what callers ask of them. */
+/** An editable program that runs in the page: three nodes, and the calls made to them. */
 export const Program = () => {
   const [before, setBefore] = useState(QUICKSTART.before);
   const [calls, setCalls] = useState(QUICKSTART.calls);

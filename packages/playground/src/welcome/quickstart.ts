@@ -1,12 +1,13 @@
 import source from '../../../../examples/quickstart/src/main.ts?raw';
 
-/** The program of the quickstart, as browsers run it: without types. */
+/** The source of the quickstart, with type annotations stripped so that browsers can run it. */
 const whole = source.replace(/(\w): (?:number|string)\b/g, '$1');
 
-/** What callers do, and what comes before and after it. */
+/** The offsets of the first and last calls, at which the source is split. */
 const [first, last] = [whole.indexOf('console.log'), whole.lastIndexOf('console.log')];
 const end = whole.indexOf('\n', last);
 
+/** The source of the quickstart in three parts: the setup, the calls, and the rest. */
 export const QUICKSTART = {
   before: whole.slice(0, first).trim(),
   calls: whole.slice(first, end).trim(),

@@ -1,24 +1,24 @@
 import type { Act, Scene } from '../history/scene.js';
 import { linksAt, way } from '../page/links.js';
 
-/** ms at which clients ask: by then the nodes know each other. */
+/** Simulated time in ms at which clients propose. By then the nodes have found each other. */
 export const ASKS = 500;
-/** ms before that, in which what was broken in the round before breaks again. */
+/** Simulated time in ms, just before `ASKS`, at which the faults of the previous round are applied again. */
 const BREAKS = 480;
-/** ms between two clients who ask at once. */
+/** Time in ms between the proposals of two concurrent clients. */
 const BETWEEN = 4;
 
 const NODES = ['a', 'b', 'c'] as const;
 const WISHES = ['tea', 'coffee', 'milk', 'mint', 'water', 'juice'] as const;
 
-/** What people have broken, which lasts. */
+/** The faults that the user has injected. They carry over to the next round. */
 export interface Broken {
   readonly down: readonly string[];
-  /** Directions, as pairs. */
+  /** The link directions that are cut. */
   readonly cut: readonly (readonly [from: string, to: string])[];
 }
 
-/** What is broken at a moment. */
+/** Returns the faults that are active at `time`. */
 export const brokenAt = (scene: Scene, time: number): Broken => {
   const links = linksAt(scene, time);
   const lastOf = (node: string): string | undefined =>
@@ -29,14 +29,17 @@ export const brokenAt = (scene: Scene, time: number): Broken => {
   };
 };
 
-/** Most machines have power, but all that were asked have lost it since, and forgotten their clients: nothing would happen any more. */
+/** True if the round is stuck: a majority is up, but every node that got a proposal has crashed since and lost its client. */
 export const isForgotten = (scene: Scene, time: number): boolean =>
   brokenAt(scene, time).down.length < NODES.length / 2 &&
   scene.acts.every(
     (ask, i) => ask.do !== 'propose' || scene.acts.slice(i).some((act) => act.do === 'kill' && act.node === ask.node && act.at <= time),
   );
 
-/** Two clients ask two of the machines that are there for different things at the same time; who and for what, the number of the round says. */
+/**
+ * Returns the scene of a round: two clients concurrently propose different values at two running nodes. The round number selects the nodes
+ * and values.
+ */
 export const roundOf = (round: number, { down, cut }: Broken, without: string | undefined): Scene => {
   const there = NODES.filter((node) => !down.includes(node));
   const asked = there.length > 0 ? [there[round % there.length], there[(round + 1) % there.length]] : [];

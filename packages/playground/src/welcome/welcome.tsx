@@ -4,7 +4,7 @@ import { Program } from './program.js';
 
 const TITLE = 'Paxos that you can see, and break';
 
-/** For those who come from a link: a dare, before anything is explained. */
+/** The landing page: a challenge to make the nodes disagree, before any explanation. */
 export const Welcome = () => {
   useEffect(() => {
     document.title = TITLE;

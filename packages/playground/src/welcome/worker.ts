@@ -1,6 +1,6 @@
 import * as core from '@synod/core';
 
-/** What the program wrote, or how it ended. */
+/** A message from the worker: a line of the program's output, or its end. */
 export type Told = { readonly line: string } | { readonly ended: true; readonly problem?: string };
 
 const worker = globalThis as unknown as {
@@ -10,7 +10,7 @@ const worker = globalThis as unknown as {
 
 const shown = (value: unknown): string => (typeof value === 'string' ? value : (JSON.stringify(value) ?? String(value)));
 
-/** Browsers find no packages: what a program imports of this one is handed to it. */
+/** Replaces the program's imports of Synod with destructuring of an argument, because browsers cannot resolve packages. */
 const withoutImports = (program: string): string =>
   program.replace(
     /import\s*\{([^}]*)\}\s*from\s*['"](?:@synod\/core|synod)['"];?/g,
