@@ -3,8 +3,8 @@ import { oneLine } from '@synod/core/text';
 import { spanText, withCommands } from './command/words.js';
 
 /**
- * What node `self` tells of itself, as a sentence that follows its name: `node a follows b`. Events of others than Synod are told as they are.
- * Always one line, whatever callers have put into a reason.
+ * Formats an event of node `self` as the rest of a sentence that starts with its name: `node a follows b`. Events that do not come from
+ * Synod are printed as they are. The result is always one line, even if callers put line breaks into a reason.
  */
 export const eventText = (event: NodeEvent, self?: string): string => oneLine(textOfEvent(event, self));
 

@@ -1,16 +1,17 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 import { oneLine } from '@synod/core/text';
 
-/** Entries that a node may be behind the others, and still answer callers as they expect. */
+/** Max lag in log entries at which a node still serves callers as they expect, and counts as ready. */
 const CLOSE = 10_000;
-/** The most groups whose troubles are told in one answer. */
+/** Max number of groups whose problems are listed in one response. */
 const MOST_TOLD = 5;
 
 /**
- * Why this node should not be sent callers now, in words; undefined if it should. Asks nobody: it goes by what the node knows.
+ * Readiness check: returns a human-readable reason why this node should not receive callers, or undefined if it is ready. Uses only the
+ * node's local status.
  *
- * A group that other nodes do not have yet, or have no more, is no reason: it can serve only when they are replaced as well, and whoever does that
- * one by one waits until each is ready.
+ * Groups that other nodes do not have yet, or have dropped, are ignored. Such a group can serve only once those nodes are redeployed too,
+ * and a rolling deployment waits for each node to become ready.
  */
 export const whyNotReady = ({ state, groups, identity }: Pick<NodeStatus, 'state' | 'groups' | 'identity'>): string | undefined => {
   if (state !== 'running') return `the node is ${state}`;

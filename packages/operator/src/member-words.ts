@@ -1,7 +1,10 @@
-/** What may be done to members by a word. */
+/** The kinds of membership change, as named on the command line. */
 export type MemberChange = 'add' | 'replace' | 'remove' | 'change';
 
-/** What is said at the end of a change of members. It is true, too, if it was made before, or a healthy node was to be replaced. */
+/**
+ * Returns the message printed when a membership change completes. Its wording also holds if the change had already been made, or if the
+ * replaced node was healthy.
+ */
 export const changeDone = (change: MemberChange, nodes: readonly string[]): string => {
   const one = nodes.length === 1;
   const done = {
@@ -15,14 +18,14 @@ export const changeDone = (change: MemberChange, nodes: readonly string[]): stri
   return `done: ${nodes.join(', ')} ${done[change]}`;
 };
 
-/** Says which of these nodes are no members. Undefined if all are. */
+/** Returns a message that lists the given nodes that are not members, or undefined if all are. */
 export const noMembers = (nodes: readonly string[], members: readonly string[]): string | undefined => {
   const strangers = nodes.filter((node) => !members.includes(node));
   if (strangers.length === 0) return undefined;
   return `${strangers.join(', ')} ${strangers.length === 1 ? 'is no member' : 'are no members'} now; the members are ${members.join(', ')}`;
 };
 
-/** What a cluster may lose once these nodes vote, each as much as another. */
+/** Describes the fault tolerance of a cluster with these voters, all of equal weight. */
 export const mayLose = (voters: readonly string[]): string => {
   const [first, second] = voters;
   if (second === undefined) return `Then ${first} alone votes: while it is down nobody is served, and with its disk all data are lost.`;

@@ -8,24 +8,33 @@ import { Warnings } from './door/warnings.js';
 import { Feed } from './live/feed.js';
 import { prometheus } from './metrics/prometheus.js';
 
-/** What `operator` takes. */
+/** Options of `operator`. */
 export interface OperatorOptions {
-  /** Where the node answers operators, `HOST:PORT`. Port 0 takes any that is free. By default `127.0.0.1:7300`. */
+  /** The address of the admin HTTP port, as `HOST:PORT`. Port 0 picks a free port. Default: `127.0.0.1:7300`. */
   readonly listen?: string;
-  /** Whoever gives it may change members, move the lead and read the data. Without one, only programs on the same machine may. */
+  /**
+   * The token that a client must present to change members, transfer leadership or read the data. Without one, only programs on the same
+   * machine may do so.
+   */
   readonly token?: string;
-  /** Called with the address, such as `http://127.0.0.1:7300`, once the node answers there. */
+  /** Called with the URL, such as `http://127.0.0.1:7300`, once the port is listening. */
   readonly listening?: (url: string) => void;
-  /** Asked at each `/readyz`: why no callers should be sent here though the node could serve them, such as that the program is about to stop. */
+  /**
+   * Called for each `/readyz` request. Returns a reason why the node should not receive callers although it could serve them, such as an
+   * imminent shutdown, or undefined.
+   */
   readonly notReady?: () => string | undefined;
   /**
-   * Where all nodes answer operators, `HOST:PORT` by name, so that the page of each shows them all; this one may be among them. Otherwise it
-   * shows of the others what this node knows.
+   * The admin addresses of all nodes, as `HOST:PORT` by node name; may include this node. With them the live page shows every node's own
+   * status. Without them it shows only this node's view of its peers.
    */
   readonly nodes?: Readonly<Record<string, string>>;
 }
 
-/** An HTTP port for operators, as a part of a node: health, metrics, status, events, and actions. Throws `ConfigurationError` (`BAD_OPTION`). */
+/**
+ * A node part that serves an admin HTTP port: health checks, metrics, status, events and operator actions. Throws `ConfigurationError`
+ * (`BAD_OPTION`).
+ */
 export const operator = ({
   listen = '127.0.0.1:7300',
   token,

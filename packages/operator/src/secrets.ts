@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { textOfFile } from '@synod/core/text';
 
-/** As `process.env` has it. */
+/** Environment variables, as in `process.env`. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /**
- * What the variable holds, or else the file whose path stands in the variable of that name with `_FILE`, as containers get their secrets.
- * Surrounding whitespace is removed, because editors, `echo` and files of variables add it unnoticed.
- * `refuse` throws what it is told, which never has the secret in it.
+ * Reads a secret from the environment variable `name`, or else from the file whose path is in the variable with the suffix `_FILE`, as is
+ * usual for containers. Surrounding whitespace is removed, because editors, `echo` and env files add it unnoticed. `refuse` must throw; the
+ * message that it gets never contains the secret.
  */
 export const secretIn = (env: Environment, name: string, refuse: (message: string) => never): string | undefined => {
   const [said, path] = [env[name], env[`${name}_FILE`]?.trim()];
@@ -16,7 +16,7 @@ export const secretIn = (env: Environment, name: string, refuse: (message: strin
   try {
     return textOfFile(readFileSync(path)).trim();
   } catch (error) {
-    // Otherwise it may be the secret itself.
+    // Print the value only if it looks like a path. Otherwise it may be the secret itself.
     const isPath = /^(\.{0,2}|[A-Za-z]:)[\\/]/.test(path);
     const { code, message } = error as NodeJS.ErrnoException;
     return refuse(

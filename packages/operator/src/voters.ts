@@ -3,7 +3,7 @@ import type { MemberChange } from './member-words.js';
 
 const votes = (roles: readonly string[]): boolean => roles.includes('acceptor') || roles.includes('*');
 
-/** Who votes, and who will once this is done. `roles`: what these nodes are to play, if that is said. */
+/** Returns the voters before and after a membership change. `roles` are the new roles of `nodes`, if given. */
 export const votersOf = (
   members: readonly Pick<Member, 'node' | 'roles'>[],
   change: MemberChange,

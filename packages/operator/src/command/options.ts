@@ -2,7 +2,7 @@ import { type ParseArgsConfig, parseArgs } from 'node:util';
 import { nearest } from './nearest.js';
 import { calledWrongly } from './problem.js';
 
-/** All options of all commands; each command names its own. */
+/** The options of all commands. Each command lists the ones that it accepts. */
 export const OPTIONS = {
   at: { type: 'string', value: 'HOST:PORT[,…]', help: 'where nodes answer operators; otherwise SYNOD_AT, or 127.0.0.1:7300' },
   token: {
@@ -29,12 +29,16 @@ export const OPTIONS = {
 
 export type OptionName = keyof typeof OPTIONS;
 
+/** The parsed command line: option values and positional arguments (`words`). */
 export interface Given {
   readonly values: ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>['values'];
   readonly words: readonly string[];
 }
 
-/** Options may stand before and behind the words. Throws `Problem` at one that there is not, or without its value. */
+/**
+ * Parses the command line. Options may come before or after positional arguments. Throws `Problem` for an unknown option or a missing
+ * value.
+ */
 export const read = (args: readonly string[]): Given => {
   const { values, positionals, tokens } = parseArgs({
     args: [...args],
@@ -60,13 +64,16 @@ const noOption = (name: string, rawName: string): string => {
   return `there is no option ${rawName}; ${meant === undefined ? '' : `did you mean --${meant}? `}"synod --help" tells which there are`;
 };
 
-/** Throws `Problem` at an option that the command does not know. `silently`: allowed, too, and not told of. */
+/**
+ * Throws `Problem` if an option was given that the command does not accept. Options in `silently` are accepted but not listed in the error.
+ */
 export const allowOnly = (command: string, { values }: Given, allowed: readonly OptionName[], silently: readonly OptionName[]): void => {
   const other = Object.keys(values).find((name) => ![...allowed, ...silently].includes(name as OptionName));
   if (other !== undefined)
     throw calledWrongly(`"synod ${command}" has no option --${other}; it has ${allowed.map((name) => `--${name}`).join(', ')}`);
 };
 
+/** Formats the help text of the named options, one aligned line each. */
 export const optionLines = (names: readonly OptionName[]): string => {
   const shown = names.map((name) => {
     const option: { readonly value?: string; readonly help: string } = OPTIONS[name];

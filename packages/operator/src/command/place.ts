@@ -1,18 +1,18 @@
 import { calledWrongly } from './problem.js';
 
-/** Where a node answers operators. */
+/** The address of a node's admin HTTP port. */
 export interface Place {
   readonly host: string;
   readonly port: number;
-  /** As it was given. */
+  /** The address as the user wrote it, in the form `host:port`. */
   readonly text: string;
-  /** Whether its answers are for programs, which get them as they are. */
+  /** True if the output is for programs (`--json`), so responses from this address are not sanitized for the terminal. */
   readonly forPrograms?: boolean;
 }
 
 const USUAL = '127.0.0.1:7300';
 
-/** Throws `Problem`. */
+/** Parses the comma-separated addresses from `--at` or `SYNOD_AT`, or returns the default address. Throws `Problem` if one is malformed. */
 export const placesFrom = (given: string | undefined, { SYNOD_AT }: NodeJS.ProcessEnv, forPrograms = false): readonly Place[] =>
   (given ?? (SYNOD_AT || USUAL))
     .split(',')

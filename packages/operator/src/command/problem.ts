@@ -1,8 +1,8 @@
-/** What the command ends with. */
+/** The exit codes of the CLI. */
 export const EXIT = {
-  /** All is well, or what was asked for is done. */
+  /** The cluster is healthy, or the requested operation succeeded. */
   well: 0,
-  /** Something is wrong with the cluster, or it refused what was asked for. */
+  /** The cluster has a problem, or it refused the request. */
   wrong: 1,
   calledWrongly: 2,
   nobodyAnswers: 3,
@@ -10,7 +10,7 @@ export const EXIT = {
 
 export type Exit = (typeof EXIT)[keyof typeof EXIT];
 
-/** Why the command ends, in a sentence that says what to do. */
+/** An error that ends the command with an exit code. Its message includes the remedy. */
 export class Problem extends Error {
   constructor(
     readonly exit: Exit,
@@ -21,13 +21,16 @@ export class Problem extends Error {
   }
 }
 
-/** A node was gone before it had said all. */
+/** The connection to a node was lost in the middle of its response. */
 export class BrokenOff extends Problem {}
 
 const STOPPING: readonly string[] = ['STOPPED', 'NOT_RUNNING'];
 
-/** Whether another node may do what this one did not: it does not answer, or not for long, and nothing is wrong with what was asked for. */
+/**
+ * True if the failure is transient, so that another node may succeed: this one is unreachable or stopping, and the request itself is valid.
+ */
 export const isPassing = (problem: Problem): boolean =>
   problem instanceof BrokenOff || problem.exit === EXIT.nobodyAnswers || STOPPING.includes(problem.code);
 
+/** Creates a usage error (exit code 2). */
 export const calledWrongly = (message: string): Problem => new Problem(EXIT.calledWrongly, message);

@@ -7,9 +7,10 @@ import { EXIT, Problem } from './problem.js';
 import { ask, jsonFrom } from './request.js';
 import { bytesText, listed, table } from './words.js';
 
-/** ms without a byte after which the node counts as gone. */
+/** Idle timeout in ms while downloading a node's traces. */
 const SILENCE = 30_000;
 
+/** `synod record`: downloads the traces that all nodes have recorded, into files that the playground can open. */
 export const record: Command = {
   usage: 'record [FOLDER]',
   summary: 'collects what all nodes have recorded, to see in the playground what happened',

@@ -4,23 +4,27 @@ import type { Place } from './place.js';
 import { BrokenOff, EXIT, Problem } from './problem.js';
 import { HANGS, NOTHING_LISTENS } from './words.js';
 
-/** ms within which a node must begin to answer what it knows at once. */
+/** Max time in ms to wait for a node to start responding to a request that it can answer immediately. */
 const PATIENCE = 3_000;
 
-/** Node gives up each address of a host but the last after 250 ms: too soon for one that is far away. */
+/** By default Node.js abandons each address of a host, except the last, after 250 ms. That is too short for a distant host. */
 const FAR = { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 1_500 } as const;
 
+/** Options of an HTTP request to a node. */
 export interface Asked {
   readonly method?: 'GET' | 'POST';
   readonly body?: unknown;
   readonly token?: string | undefined;
-  /** ms until the answer begins; by default 3,000. */
+  /** Max time in ms to wait for the response to start. Default: 3,000. */
   readonly within?: number;
-  /** Ends the question. */
+  /** Aborts the request. */
   readonly signal?: AbortSignal;
 }
 
-/** Resolves with the answer as it begins. Throws `Problem` if nobody answers. */
+/**
+ * Sends an HTTP request to a node's admin port, and resolves when the response headers arrive. Throws `Problem` if the node is unreachable
+ * or rejects the token.
+ */
 export const ask = (
   place: Place,
   path: string,
@@ -71,7 +75,7 @@ const WORDS: Readonly<Record<string, string>> = {
   ETIMEDOUT: 'no answer came',
 };
 
-/** Rejects if there are more than `most` characters. */
+/** Reads a response body as a string. Rejects if it is longer than `most` characters. */
 export const textOf = async (answer: IncomingMessage, most = Number.POSITIVE_INFINITY): Promise<string> => {
   let text = '';
   answer.setEncoding('utf8');
@@ -82,7 +86,7 @@ export const textOf = async (answer: IncomingMessage, most = Number.POSITIVE_INF
   return text;
 };
 
-/** The lines of an answer as they come, each JSON. */
+/** Yields the values of a newline-delimited JSON response as they arrive. */
 export async function* linesOf(place: Place, answer: IncomingMessage): AsyncGenerator<unknown> {
   let rest = '';
   answer.setEncoding('utf8');
@@ -93,7 +97,10 @@ export async function* linesOf(place: Place, answer: IncomingMessage): AsyncGene
   }
 }
 
-/** The answer as JSON. Throws `Problem` with what the node says, if it refuses. `silence`: ms in which more of it must come. */
+/**
+ * Parses a response body as JSON. If the node refused the request, throws `Problem` with the node's error. `silence` is the idle timeout in
+ * ms.
+ */
 export const jsonFrom = async <Answer>(place: Place, answer: IncomingMessage, silence = PATIENCE): Promise<Answer> => {
   answer.setTimeout(silence, () => answer.destroy(new Error(HANGS)));
   const text = await textOf(answer).catch((error: NodeJS.ErrnoException) => {
@@ -113,13 +120,16 @@ export const jsonFrom = async <Answer>(place: Place, answer: IncomingMessage, si
   return value as Answer;
 };
 
-/** Throws `Problem` if this is what a node says when it refuses. */
+/** Throws `Problem` if `value` is a node's error response. */
 export const refuseError = (value: unknown): void => {
   const { error } = value as { readonly error?: { readonly code: string; readonly message: string } };
   if (error !== undefined) throw new Problem(EXIT.wrong, error.message, error.code);
 };
 
-/** What a node says may have text of its callers in it, or may be no node's. It is shown on a terminal, and each part of it stays one line. */
+/**
+ * Parses JSON and, for terminal output, reduces every string in it to one line. A response is untrusted: it may contain strings from the
+ * node's callers, or not come from a node at all.
+ */
 const valueIn = ({ forPrograms }: Place, json: string): unknown => {
   const value: unknown = JSON.parse(json);
   return forPrograms ? value : inLines(value);

@@ -29,7 +29,10 @@ The store that speaks Redis does it by --restore:
 
 It says what may be missing. docs/backup.md tells all of it.`;
 
-/** What takes the groups of the deployment, which this command cannot know: it tells how, and does not end well, so that no script goes on. */
+/**
+ * Creates a command that only prints instructions, because the operation needs the deployment's group definitions, which the CLI does not
+ * have. It exits with an error so that a script does not continue.
+ */
 const told = (name: string, summary: string, how: string): Command => ({
   usage: name,
   summary,
@@ -44,9 +47,13 @@ const told = (name: string, summary: string, how: string): Command => ({
   },
 });
 
+/** `synod restore`: explains how to restore a cluster from a backup. */
 export const restore = told('restore', 'says how a backup becomes a cluster again', BACKUP);
 
-/** Printing the steps is all that it promises. Arguments ask for more, so they end as `restore` does. */
+/**
+ * `synod recover`: prints the steps for recovering from the loss of a majority, and succeeds. With arguments the user expects an actual
+ * recovery, so it fails as `restore` does.
+ */
 export const recover: Command = {
   ...told('recover', 'says what to do when a majority of the nodes is lost', MAJORITY),
   run: async ({ values, words, say }) => {

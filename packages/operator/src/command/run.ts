@@ -20,15 +20,16 @@ import { withCommands } from './words.js';
 
 const COMMANDS: Readonly<Record<string, Command>> = { status, why, transfer, members, clocks, skip, backup, restore, recover, record, log };
 
+/** The CLI's output streams and confirmation prompt. */
 export interface Streams {
-  /** Both write a line. */
+  /** `say` writes a line to standard output, and `complain` a line to standard error. */
   say(line: string): void;
   complain(line: string): void;
-  /** By default at the terminal. */
+  /** Asks the user for confirmation. Default: a prompt at the terminal. */
   readonly confirm?: Call['confirm'];
 }
 
-/** Runs the command, and resolves with what the process is to end with. */
+/** Runs the `synod` CLI with the given arguments, and resolves with the exit code. */
 export const run = async (
   args: readonly string[],
   env: NodeJS.ProcessEnv,
@@ -38,7 +39,7 @@ export const run = async (
     const given = read(args);
     const { values } = given;
     const [name, ...words] = given.words;
-    // Only this needs the library itself, which takes longer to load than most answers.
+    // Only `--version` needs the core library. It is imported lazily because loading it takes longer than most commands do.
     if (values.version) return tell(say, (await import('@synod/core')).VERSION);
     if (name === undefined) {
       if (values.help) return tell(say, generalHelp(Object.values(COMMANDS)));

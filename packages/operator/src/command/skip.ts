@@ -7,9 +7,10 @@ import type { Place } from './place.js';
 import { calledWrongly, EXIT, Problem } from './problem.js';
 import { ask, jsonFrom } from './request.js';
 
-/** The node itself gives up after 10 s. */
+/** Request timeout in ms. It exceeds the node's own timeout of 10 s. */
 const TIMEOUT_MS = 15_000;
 
+/** `synod skip`: cancels the commands of a quarantined slot. */
 export const skip: Command = {
   usage: 'skip SLOT [--group NAME] [--command N]',
   summary: 'cancels a command that never finishes, once the nodes have quarantined it',
@@ -42,7 +43,7 @@ them is at fault: nothing was skipped, so restart it and name that command too.
     const all = threw === undefined || batch === undefined ? commands : `those of ${commands} that throw`;
     const cancelled = chosen?.map((position) => batch?.[position] ?? `number ${position}`).join(', ') ?? all;
     if (!values.yes) await confirm(`These commands in slot ${slot} of group ${group} will have no effect: ${cancelled}.`);
-    // A node that has reported its status has a place.
+    // A node that has reported its status has a known address.
     const place = view.nodes.find(({ name }) => name === nodes[0])?.place as Place;
     const body = { group, slot, commands: chosen, force: values.force === true };
     await jsonFrom(place, await ask(place, '/skip', { method: 'POST', body, token, within: TIMEOUT_MS }));

@@ -3,10 +3,10 @@ import { isBlocked, isThere, notAsked, type SeenGroup, type SeenNode, type View 
 import type { Finding } from './why/finding.js';
 import { bytesText, countText, groupsText, listed, msText, table } from './words.js';
 
-/** The most groups of which each has a line. */
+/** Max number of groups that are listed one per line. More are summarized. */
 const FEW = 12;
 
-/** The cluster as a person wants to see it, in lines. */
+/** Formats the cluster's status as human-readable lines. */
 export const statusText = (view: View, findings: readonly Finding[]): readonly string[] => {
   const asked = view.nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
   const others = notAsked(view);
@@ -53,7 +53,7 @@ const groupCells = (group: SeenGroup): readonly string[] => [
   stateOf(group),
 ];
 
-/** Some protocols have no leader. */
+/** Returns the STATE column of a group. A missing leader is not enough to report it as blocked, because some protocols have none. */
 const stateOf = (group: SeenGroup): string => {
   const { told } = group;
   const isFull = [...told.values()].some(({ fullDisks = [] }) => (fullDisks as readonly string[]).length > 0);

@@ -7,9 +7,10 @@ import { EXIT, type Exit, Problem } from './problem.js';
 import { statusText } from './status-text.js';
 import { findingsOf, isWrong } from './why/diagnosis.js';
 
-/** ms between two looks. */
+/** Polling interval of `--watch`, in ms. */
 const AGAIN = 1_000;
 
+/** `synod status`: prints the nodes, the groups and their problems. */
 export const status: Command = {
   usage: 'status [--watch]',
   summary: 'the nodes and groups, and what is wrong with them',
@@ -38,7 +39,7 @@ const shown = (answers: readonly Answer[]) => {
   return { view, findings, lines: statusText(view, findings) };
 };
 
-/** The same in place until somebody interrupts it; where no terminal reads it, one after the other. */
+/** Polls and prints the status until interrupted. On a terminal it redraws in place; otherwise it appends each report. */
 const watch = async ({ places, values, say }: Call, interrupted: AbortSignal): Promise<Exit> => {
   const { isTTY } = process.stdout;
   while (!interrupted.aborted) {

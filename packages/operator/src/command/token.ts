@@ -3,7 +3,10 @@ import { calledWrongly } from './problem.js';
 
 const TOKEN = 'SYNOD_TOKEN';
 
-/** The token that the nodes want, if one is given: by option, or as the nodes themselves find it. Throws `Problem`, which does not tell it. */
+/**
+ * Returns the admin token, if any: from `--token`, or from the environment in the same way as the nodes read it. Throws `Problem` if the
+ * token is invalid, without revealing it.
+ */
 export const tokenFrom = (given: string | undefined, env: NodeJS.ProcessEnv): string | undefined => {
   const refuse = (message: string): never => {
     throw calledWrongly(message);

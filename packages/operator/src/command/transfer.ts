@@ -8,11 +8,12 @@ import { calledWrongly, EXIT, isPassing, Problem } from './problem.js';
 import { ask, jsonFrom } from './request.js';
 import { groupsText, listed } from './words.js';
 
-/** ms until other nodes lead, or the node gives up: it waits for 5 s itself. */
+/** Max time in ms to wait for the leadership transfer. The node itself times out after 5 s. */
 const WITHIN = 10_000;
-/** ms between two looks who leads. */
+/** Interval in ms at which the current leaders are polled. */
 const AGAIN = 500;
 
+/** `synod transfer`: transfers leadership to another node, without waiting for an election timeout. */
 export const transfer: Command = {
   usage: 'transfer [--to NODE] [--group NAME]',
   summary: 'another node leads from now on, and nobody waits for an election',
@@ -59,8 +60,8 @@ lacks much catches up first, while the old leader goes on. If that takes more th
 };
 
 /**
- * Has the nodes leave the lead that were seen to have it and can be asked. Resolves with who leads now, by group. One that is gone, or led no
- * longer when it was asked, leaves a new leader to be found: that one is asked in turn, if it is not the one that is wanted.
+ * Asks the current leaders that are reachable to transfer leadership, and resolves with the new leader of each group. If a leader is gone
+ * or no longer leads when asked, polls for its successor and asks that one in turn, unless it is already the target.
  */
 const move = async (call: Call, first: View, wanted: View['groups']): Promise<Readonly<Record<string, string>>> => {
   const { places, values } = call;
@@ -84,7 +85,7 @@ const move = async (call: Call, first: View, wanted: View['groups']): Promise<Re
       if (groups.length === 0 || place === undefined) continue;
       try {
         for (const [group, leader] of Object.entries(await leave(call, place, groups))) {
-          // Nodes of older versions are content with any other leader. That one is asked next.
+          // Nodes of older versions accept any successor, not only the target. In that case the successor is asked next.
           if (to !== undefined && leader !== to) continue;
           leaders[group] = leader;
           left.delete(group);
@@ -114,7 +115,7 @@ const leave = async ({ token, values: { to } }: Call, place: Place, groups: read
   return (await jsonFrom<{ readonly leaders: Record<string, string> }>(place, answer)).leaders;
 };
 
-/** Throws unless the node that is to lead does so already. */
+/** Throws a `Problem` that explains why nothing was transferred, unless the target already leads all the groups. */
 const refuse = ({ nodes }: View, groups: View['groups'], to: string | undefined): void => {
   if (to !== undefined && groups.every(({ leader }) => leader === to)) return;
   const leaders = [...new Set(groups.flatMap(({ leader }) => leader ?? []))].filter((leader) => leader !== to);

@@ -8,6 +8,7 @@ import { findingsOf, isWrong } from './why/diagnosis.js';
 import type { Finding } from './why/finding.js';
 import { groupsText, listed } from './words.js';
 
+/** `synod why`: diagnoses the cluster and prints its problems, most severe first, with remedies. */
 export const why: Command = {
   usage: 'why',
   summary: 'why nothing commits, a node has no vote, or all is slow; and what to do',
@@ -36,9 +37,9 @@ export const why: Command = {
   },
 };
 
-/** What nodes say of each other while one of them has just ended, or gone on: some notice it seconds after others. */
+/** Finding codes that can be transient: when a node has just stopped or resumed, some peers notice seconds later than others. */
 const PASSING = ['CUT_OFF', 'NOBODY_ANSWERS'];
-/** ms between two looks, and after which it counts. */
+/** Polling interval in ms. A transient finding is reported once it has persisted for `LASTS` ms. */
 const AGAIN = 1_000;
 const LASTS = 4_000;
 

@@ -1,14 +1,14 @@
-/** Why nobody answers at an address of a machine that is there. */
+/** The reason given for a refused connection: the host is up, but nothing listens on the port. */
 export const NOTHING_LISTENS = 'nothing listens there';
 
-/** Why nobody answers where connections are taken. */
+/** The reason given when an address accepts connections but does not respond. */
 export const HANGS = 'a program listens there, and does not answer: it is suspended, or has too much to do';
 
-/** What to do about a process that hangs. */
+/** Advice for a hung process. */
 export const IF_IT_STAYS_BUSY =
   'If it stays busy, a command may never finish: kill it and start it again. After it has hung twice at that command, it quarantines it';
 
-/** "a", "a and b", "a, b and c"; of many, the first and how many more there are. */
+/** Formats a list: "a", "a and b", "a, b and c". A long list is cut to its first `most` names, followed by the number of the rest. */
 export const listed = (names: readonly string[], most = 5): string => {
   const shown = names.length > most + 1 ? [...names.slice(0, most), `${names.length - most} more`] : names;
   return [shown.slice(0, -1).join(', '), ...shown.slice(-1)].filter(Boolean).join(' and ');
@@ -16,6 +16,7 @@ export const listed = (names: readonly string[], most = 5): string => {
 
 export const groupsText = (names: readonly string[]): string => `${names.length === 1 ? 'group' : 'groups'} ${listed(names)}`;
 
+/** Formats a size in decimal units, such as "1.5 GB". */
 export const bytesText = (bytes: number): string => {
   const units = ['bytes', 'KB', 'MB', 'GB', 'TB'];
   const unit = Math.min(units.length - 1, Math.max(0, Math.floor(Math.log10(Math.max(1, bytes)) / 3)));
@@ -26,6 +27,7 @@ export const bytesText = (bytes: number): string => {
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 
+/** Formats a duration in one unit, such as "12 ms" or "1.5 s". */
 export const msText = (ms: number): string =>
   ms >= 2 * DAY
     ? `${Math.round(ms / DAY)} days`
@@ -37,7 +39,7 @@ export const msText = (ms: number): string =>
           ? `${Math.round(ms)} ms`
           : `${ms.toFixed(1)} ms`;
 
-/** Two units at most: "59 min 50 s", "2 h", "3 days 4 h". */
+/** Formats a duration in at most two units: "59 min 50 s", "2 h", "3 days 4 h". */
 export const spanText = (ms: number): string => {
   const seconds = Math.round(ms / 1000);
   const [days, hours, minutes] = [Math.floor(seconds / 86_400), Math.floor(seconds / 3600) % 24, Math.floor(seconds / 60) % 60];
@@ -58,7 +60,7 @@ export const spanText = (ms: number): string => {
 
 export const countText = (count: number): string => count.toLocaleString('en-US');
 
-/** Where the node names a call of its programs, the command that does the same, and no option that commands do not have. */
+/** Adapts a node's message to the CLI: replaces API calls with the equivalent `synod` commands, and removes options that the CLI lacks. */
 export const withCommands = (text: string): string =>
   text
     .replace('call node.believeClocks() at the node that leads', '"synod clocks believe" sets it right at once')
@@ -68,11 +70,14 @@ export const withCommands = (text: string): string =>
       (_, change, nodes: string) => `"synod members ${change} ${nodes.replace(/[',]/g, '')}"`,
     );
 
-/** A sentence that ends with one full stop. Names of nodes, which are short or have digits, stay as they are. */
+/**
+ * Capitalizes a string and ends it with exactly one period. A leading node name, recognized by being short or containing digits, keeps its
+ * case.
+ */
 export const sentence = (text: string): string =>
   `${/^[a-z]{2,}\b(?!-)/.test(text) ? text.charAt(0).toUpperCase() : text.charAt(0)}${text.slice(1).replace(/\.$/, '')}.`;
 
-/** Columns as wide as their widest cell. Rows end where their last words do. */
+/** Formats rows as a table, each column as wide as its widest cell, without trailing whitespace. */
 export const table = (rows: readonly (readonly string[])[]): readonly string[] => {
   const widths = (rows[0] ?? []).map((_, i) => Math.max(...rows.map((row) => (row[i] ?? '').length)));
   return rows.map((row) =>

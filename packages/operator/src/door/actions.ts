@@ -5,7 +5,7 @@ import { fieldsOf, json, line, listsIn, numberIn, problemOf, textIn, textsIn } f
 
 type Action = (node: Node, request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
-/** `POST /transfer`: this node leaves the lead to another. */
+/** `POST /transfer`: transfers leadership from this node to another. */
 export const transfer: Action = async (node, request, response) => {
   const fields = await fieldsOf(request, ['to', 'groups', 'deadline']);
   const to = textIn(fields, 'to');
@@ -15,7 +15,7 @@ export const transfer: Action = async (node, request, response) => {
   json(response, 200, { leaders: Object.fromEntries(leaders) });
 };
 
-/** `POST /clocks`: the clocks are right, and log time goes forward to them where this node leads. */
+/** `POST /clocks`: confirms that the wall clocks are right, and steps log time forward to them in the groups that this node leads. */
 export const believeClocks: Action = async (node, request, response) => {
   const fields = await fieldsOf(request, ['groups', 'deadline']);
   const groups = textsIn(fields, 'groups');
@@ -25,12 +25,12 @@ export const believeClocks: Action = async (node, request, response) => {
 };
 
 /**
- * `POST /members`: other members. It takes as long as it takes, so the answer is a line of JSON for each thing that is waited for, and a last
- * one that says how it ended. Who ends the connection gives up the answer, not the change.
+ * `POST /members`: changes the membership. This can take arbitrarily long, so the response streams one JSON line for each thing that the
+ * change waits for, and a final line with the outcome. Closing the connection does not cancel the change.
  */
 export const changeMembers: Action = async (node, request, response) => {
   const fields = await fieldsOf(request, ['add', 'remove', 'replace', 'roles', 'force', 'deadline']);
-  // The node refuses what is no role.
+  // The cast is safe because the node validates the role names.
   const roles = listsIn(fields, 'roles') as MemberChanges['roles'];
   const changes: MemberChanges = {
     ...Object.fromEntries(['add', 'remove', 'replace'].map((what) => [what, textsIn(fields, what) ?? []])),
@@ -39,7 +39,7 @@ export const changeMembers: Action = async (node, request, response) => {
   };
   const deadline = numberIn(fields, 'deadline');
   response.writeHead(200, { 'content-type': 'application/x-ndjson', 'cache-control': 'no-store' });
-  // What it waits for first may take long.
+  // Send the headers now, because the first progress line may take long.
   response.flushHeaders();
   await new Promise<void>((resolve) => {
     const told = node.members

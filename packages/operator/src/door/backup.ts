@@ -3,8 +3,8 @@ import { pipeline } from 'node:stream/promises';
 import type { Node } from '@synod/core';
 
 /**
- * `GET /backup`: all that the groups hold, or those that `?group=NAME&group=NAME` names, as fast as the reader takes it. What the node refuses is refused before the first byte. If it fails
- * later, the answer breaks off, and has no end.
+ * `GET /backup`: streams the state of all groups, or of the ones named by `?group=NAME&group=NAME`, with backpressure from the reader. A
+ * refusal by the node is reported before the first byte. After a later failure the response is cut off, and lacks its end.
  */
 export const backup = async (node: Node, request: IncomingMessage, response: ServerResponse): Promise<void> => {
   const { searchParams } = new URL(request.url ?? '/', 'http://node');
@@ -17,7 +17,7 @@ export const backup = async (node: Node, request: IncomingMessage, response: Ser
       yield* { [Symbol.asyncIterator]: () => bytes };
     }, response);
   } finally {
-    // The reader may have gone before anything was sent.
+    // Release the backup even if the reader disconnected before anything was sent.
     await bytes.return?.();
   }
 };

@@ -3,15 +3,15 @@ import type { Node } from '@synod/core';
 import { MOST_GUESTS } from './guests.js';
 import { line, text } from './replies.js';
 
-/** ms between two comments that keep proxies from closing a silent connection. */
+/** Interval in ms of the keep-alive comments that stop proxies from closing an idle connection. */
 const ALIVE_EVERY = 15_000;
-/** Bytes that a listener may be behind before it is sent away: it must not cost the node its memory. */
+/** Max bytes buffered for a slow listener before it is disconnected, so that it cannot exhaust the node's memory. */
 const MOST_BEHIND = 1024 * 1024;
 
-/** Listeners at a time: others find room beside them. */
+/** Max concurrent listeners. It is below the connection limit, to leave capacity for other requests. */
 const MOST_LISTENERS = 0.8 * MOST_GUESTS;
 
-/** `GET /events`: what happens on the node, as server-sent events; first its status. `listeners`: all that there are. */
+/** `GET /events`: streams the node's status and then its events, as server-sent events. `listeners` is the set of all open streams. */
 export const events = (node: Node, response: ServerResponse, listeners: Set<ServerResponse>): void => {
   if (listeners.size >= MOST_LISTENERS) return text(response, 503, `${MOST_LISTENERS} others listen already; listen to another node`);
   listeners.add(response);

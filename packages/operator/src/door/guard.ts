@@ -2,15 +2,16 @@ import { timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { isIPv4, isIPv6 } from 'node:net';
 
-/** Why a request may not do what only operators may. */
+/** The reason why a request is not authorized for an admin action. */
 export interface Refusal {
   readonly status: 401 | 403;
   readonly reason: string;
 }
 
 /**
- * Who may act, and read the data: who knows the token, or, if there is none, a program on this machine. A web page that is open here is not
- * one, whatever name it has for this machine: browsers say where a request comes from, and to which name it goes.
+ * Authorizes a request to perform admin actions or read data; returns undefined if it is allowed. It must carry the token or, if the node
+ * has none, come from a program on this machine. Web pages in a local browser are refused, whichever host name they use for this machine:
+ * browsers send the request's origin and target host in its headers.
  */
 export const refusalOf = (request: IncomingMessage, token: string | undefined): Refusal | undefined => {
   const { authorization, host, origin } = request.headers;
@@ -33,7 +34,7 @@ const isSame = (given: string, wanted: string): boolean => {
   return a.length === b.length && timingSafeEqual(a, b);
 };
 
-/** Of a `Host` header, without the port. */
+/** Returns the host name in a `Host` header, without the port. */
 const nameIn = (host: string): string => host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 
 const isLoopback = (address: string): boolean => {

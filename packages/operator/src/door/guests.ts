@@ -1,17 +1,17 @@
 import type { Socket } from 'node:net';
 
-/** Connections at a time: a flood must not take the node's files. */
+/** Max concurrent connections, so that a flood cannot exhaust the node's file descriptors. */
 export const MOST_GUESTS = 100;
 
-/** What a connection is there for: nothing yet or any more, an answer, or something that only operators may do. */
+/** The current use of a connection: idle, waiting for a response, or performing an admin action. */
 export type Errand = 'none' | 'answer' | 'action';
 
 /**
- * The connections of a port that always takes another one, so that health checks get through whoever else is there: one that asks for nothing
- * makes room for it, or else one that has waited longest for its answer.
+ * Connection limiter of the admin port. It always accepts a new connection, so that health checks get through under any load. At the limit
+ * it evicts an idle connection, or else the oldest one that is waiting for a response.
  */
 export class Guests {
-  /** In the order in which they came. */
+  /** The current use of each connection, oldest connection first. */
   readonly #errands = new Map<Socket, Errand>();
 
   enter(socket: Socket): void {
@@ -20,7 +20,7 @@ export class Guests {
     socket.once('close', () => this.#errands.delete(socket));
   }
 
-  /** A request has come, or its answer is out. */
+  /** Records the use of a connection, when a request arrives or its response is complete. */
   isHereFor(socket: Socket, errand: Errand): void {
     if (this.#errands.has(socket)) this.#errands.set(socket, errand);
   }

@@ -1,10 +1,10 @@
-/** ms by which timers are late on average in a process that has little to do. */
+/** Typical mean event-loop lag in ms of a lightly loaded process. */
 const USUAL = 10;
-/** A record is durable after a few steps, and the process may be late for each. */
+/** Number of asynchronous steps until a record is durable. Event-loop lag can delay each of them. */
 const STEPS = 4;
 
 /**
- * Whether the process was so late with its work that the time until records were durable tells nothing of the disk: it is measured by the
- * process, which notices late that the disk is done. Both are ms on average.
+ * True if event-loop lag is so high that the measured sync time does not reflect the disk: a busy process notices late that the disk has
+ * finished. Both arguments are means in ms.
  */
 export const isHeldUp = (sync: number, lag: number): boolean => lag > USUAL && STEPS * lag > sync;

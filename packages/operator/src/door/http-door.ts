@@ -16,6 +16,7 @@ import { skip } from './skip.js';
 import type { OperatorStatus } from './status.js';
 import { traces } from './traces.js';
 
+/** Options of the admin HTTP server. */
 export interface DoorOptions {
   readonly host: string;
   readonly port: number;
@@ -27,15 +28,15 @@ type Answer = (request: IncomingMessage, response: ServerResponse) => void | Pro
 
 interface Path {
   readonly method: 'GET' | 'POST';
-  /** What it does may only be asked for by operators. */
+  /** True if the endpoint requires operator authorization. */
   readonly guarded?: boolean;
   readonly answer: Answer;
 }
 
-/** ms that answers have to end when the node stops. */
+/** Grace period in ms for responses in flight when the node stops. */
 const PATIENCE = 200;
 
-/** The HTTP server of one node. */
+/** The admin HTTP server of a node: health checks, metrics, status, events and operator actions. */
 export class HttpDoor {
   readonly #paths: Readonly<Record<string, Path>>;
   readonly #guests = new Guests();
@@ -77,7 +78,7 @@ export class HttpDoor {
     };
   }
 
-  /** Resolves with the address at which it answers. */
+  /** Starts listening, and resolves with the server's URL. */
   async open(): Promise<string> {
     const server = createServer((request, response) => void this.#answer(request, response));
     server.on('connection', (socket) => this.#guests.enter(socket));

@@ -1,33 +1,36 @@
 import type { Durations, Node } from '@synod/core';
 import { quantile, together } from './quantiles.js';
 
-/** ms between two points, and how many are kept: an hour. */
+/** Sampling interval in ms. `KEPT` samples cover one hour. */
 const EVERY = 30_000;
 const KEPT = 120;
 
-/** What a node measured at the end of each half minute. `null`: nothing, or nothing that tells. */
+/** One sample of a node's metrics, taken every 30 s. A field is `null` if there was no meaningful measurement. */
 export interface Point {
-  /** Commands of its callers that were done, each second. */
+  /** Commands of this node's callers that completed, per second. */
   readonly commands: number;
-  /** ms in which half of them were done, and 99 of 100. */
+  /** Command latency in ms: `median` is the 50th percentile, `slow` the 99th. */
   readonly median: number | null;
   readonly slow: number | null;
-  /** ms until records were durable: half of them, and 99 of 100. */
+  /** Time in ms until records were durable: `sync` is the 50th percentile, `slowSync` the 99th. */
   readonly sync: number | null;
   readonly slowSync: number | null;
-  /** Bytes that its process takes. */
+  /** Resident set size of the process, in bytes. */
   readonly memory: number;
-  /** Bytes that its newest snapshots take, if its storage can tell. */
+  /** Size in bytes of the node's newest snapshots, if its storage reports it. */
   readonly state: number | null;
 }
 
-/** The answer to `GET /hour`. */
+/** The response to `GET /hour`. */
 export interface Hour {
-  /** ms between two points. */
+  /** Sampling interval in ms. */
   readonly every: number;
-  /** ms since the newest. */
+  /** Time in ms since the newest sample. */
   readonly age: number;
-  /** The newest last. A page leaves out what it does not know: it may be of a newer version. */
+  /**
+   * One time series per metric, oldest sample first. The page ignores series that it does not know, since they may come from a newer
+   * version.
+   */
   readonly curves: Readonly<Record<keyof Point, readonly (number | null)[]>>;
 }
 
@@ -35,7 +38,10 @@ const NAMES: readonly (keyof Point)[] = ['commands', 'median', 'slow', 'sync', '
 
 type Sums = Record<'command' | 'sync', Pick<Durations, 'count' | 'ranges'>> & { readonly at: number };
 
-/** Looks at a node twice a minute, and remembers the last hour: a few KB, and as little work with a thousand groups as a scrape of its metrics. */
+/**
+ * Metrics history: samples a node twice a minute and retains the last hour. It takes a few KB, and even with a thousand groups a sample
+ * costs no more than a metrics scrape.
+ */
 export class LastHour {
   #points: readonly Point[] = [];
   #before: Sums;
@@ -84,5 +90,5 @@ export class LastHour {
   }
 }
 
-/** Three digits are enough. */
+/** Rounds to three significant digits. */
 const rounded = (value: number): number => Number(value.toPrecision(3));

@@ -1,42 +1,43 @@
 import { DURATION_BOUNDS, type Durations, type Measures, type Node } from '@synod/core';
 import { isHeldUp } from './held-up.js';
 
-/** ms between two looks, and how many are kept: so it tells of about the last minute. */
+/** Sampling interval in ms. `KEPT` samples cover about the last minute. */
 const LOOK_EVERY = 5_000;
 const KEPT = 12;
-/** ms between two ticks, which show whether the process stood still; and by how much a tick is late at least if it did. */
+/** Interval in ms of the tick that detects process stalls. A tick that is at least `STOOD` ms late counts as a stall. */
 const TICK = 1_000;
 const STOOD = 2_000;
-/** ms that a node which has started, and those that wait for it, may need to find each other. */
+/** Time in ms that a node and its peers may need to connect after it has started. */
 const FINDING = 3_000;
-/** Fewer measurements do not tell that a process is no longer busy. */
+/** Min number of lag samples needed to conclude that a process has recovered from overload. */
 const ENOUGH = 20;
 
+/** Summary statistics of measured durations. */
 export interface Times {
   readonly count: number;
-  /** ms. */
+  /** Mean duration in ms. */
   readonly mean: number;
-  /** ms that none of them took longer than; absent if there were none. */
+  /** Upper bound in ms of the longest duration; absent if there were none. */
   readonly atMost?: number;
 }
 
-/** What happened on a node within about the last minute. */
+/** A node's statistics for about the last minute. */
 export interface Lately {
   readonly seconds: number;
-  /** How long it took until records were durable, without the times at which the process was too busy to tell. */
+  /** Time until records were durable, excluding periods in which the process was too busy to measure it reliably. */
   readonly syncs: Times;
-  /** By how much timers came late: what holds up the event loop shows here. Only of the last seconds, if it is better by now. */
+  /** Event-loop lag: how late timers fired. Covers only the last few seconds if the lag has dropped since. */
   readonly lag: Times;
-  /** The most changes of the leader that it heard of in any one group. */
+  /** The highest number of leader changes that the node observed in any one group. */
   readonly leaderChanges: number;
-  /** It has run for a few seconds at most: the others may not have found it yet, nor it them. */
+  /** True if the node has been running for only a few seconds, so that it may not be connected to its peers yet. */
   readonly justStarted?: true;
   /**
-   * ms for which its process stood still, if it went on only within the last seconds: suspended, or held up by its machine. So it and the others
-   * may have to find each other.
+   * Duration in ms of a process stall (suspended, or starved by its machine) that ended within the last few seconds. The node and its peers
+   * may still have to reconnect.
    */
   readonly stoodStill?: number;
-  /** How many commands of its callers were done since it started, by group. Absent: the node runs an older version. */
+  /** Number of commands of this node's callers that completed since it started, by group. Absent if the node runs an older version. */
   readonly commands?: Readonly<Record<string, number>>;
 }
 
@@ -45,21 +46,27 @@ interface Sample {
   readonly sync: Durations;
   readonly lag: Durations;
   readonly leaderChanges: ReadonlyMap<string, number>;
-  /** The process has just gone on: what was under way meanwhile took that long, and is measured before this or after it. */
+  /**
+   * True if the process has just resumed from a stall. Operations in flight include the stall in their duration, and may be recorded before
+   * or after this sample.
+   */
   readonly isWaking: boolean;
 }
 
 const NONE: Durations = { count: 0, sum: 0, longest: 0, ranges: [] };
 
-/** What a node has measured is summed up since its start, which hides what has changed an hour ago. This remembers what the sums were. */
+/**
+ * Sliding-window statistics of a node. Its measurements are cumulative since it started, which hides recent changes, so this class keeps
+ * earlier totals to subtract.
+ */
 export class Recent {
   #samples: Sample[] = [{ at: performance.now(), sync: NONE, lag: NONE, leaderChanges: new Map(), isWaking: false }];
   #timer: NodeJS.Timeout | undefined;
-  /** When it was seen to run first. */
+  /** When the node was first seen in the state `running`. */
   #runsSince: number | undefined;
   #tickedAt = performance.now();
   #ticks = 0;
-  /** When the process went on that had stood still, and for how long it had. */
+  /** When the process last resumed from a stall (`at`), and how long the stall lasted (`after`). */
   #woke = { at: Number.NEGATIVE_INFINITY, after: 0 };
 
   constructor(private readonly node: Pick<Node, 'measures' | 'status'>) {}
@@ -83,7 +90,7 @@ export class Recent {
     if (this.#samples.length > KEPT) this.#samples.shift();
   }
 
-  /** Whether the process has just gone on. Somebody who asks then may come before the timer. */
+  /** Records a tick, and returns true if the process has just resumed from a stall. A status request may get here before the timer does. */
   #noteWaking(): boolean {
     const now = performance.now();
     const after = now - this.#tickedAt - TICK;
@@ -127,7 +134,7 @@ const sampleOf = ({ counts, durations }: Measures): Omit<Sample, 'isWaking'> => 
 const sumsOf = ({ counts }: Pick<Measures, 'counts'>, wanted: string): readonly [string, number][] =>
   counts.filter(({ name }) => name === wanted).map(({ group = '', value }) => [group, value]);
 
-/** Of each time between two looks at which they tell of the disk. */
+/** Summarizes the sync times of the sampling intervals in which they reflect the disk, and not a stalled or overloaded process. */
 const syncsIn = (samples: readonly Sample[]): Times => {
   const all = samples.slice(1).flatMap((now, i) => {
     const before = samples[i] as Sample;
@@ -140,7 +147,7 @@ const syncsIn = (samples: readonly Sample[]): Times => {
   return { count, mean: sum / count, atMost: Math.max(...all.map(({ atMost = 0 }) => atMost)) };
 };
 
-/** A process that was busy and is no more has no need of help. */
+/** Summarizes the event-loop lag. Prefers the newest samples if they are lower, because a process that has recovered needs no attention. */
 const lagIn = (samples: readonly Sample[]): Times => {
   const now = samples.at(-1) as Sample;
   const [all, newest] = [samples[0], samples.at(-3) ?? samples[0]].map((before) => between((before as Sample).lag, now.lag)) as [

@@ -1,24 +1,25 @@
 import type { Node, NodeEvent } from '@synod/core';
 import type { Subscription } from 'rxjs';
 
-/** The most that are kept: the oldest go first. */
+/** Max number of events retained. The oldest are evicted first. */
 const MOST = 40;
-/** ms within which the same happens to many groups for one reason. */
+/** Equal events of different groups within this many ms are assumed to have one cause, and are merged. */
 const TOGETHER = 2_000;
-/** States of a connection that are told again and again while they last; `lately` and the warnings have them. */
+/** Transport statuses that are reported repeatedly while they last. The status field `lately` and the warnings cover them. */
 const LASTING: readonly unknown[] = ['dropped', 'refused', 'slow'];
 
+/** True if the event is a transport status that is reported repeatedly while it lasts. */
 export const isLasting = ({ event, status }: NodeEvent): boolean => event === 'transport' && LASTING.includes(status);
 
-/** Something that happened on a node. */
+/** A recorded node event. */
 export interface PastEvent extends NodeEvent {
-  /** ms since the epoch. */
+  /** When the event occurred, in ms since the epoch. */
   readonly time: number;
-  /** To how many groups, if to several at once; `group` is the first. */
+  /** Number of groups affected, if the event occurred in several at once. `group` is the first of them. */
   readonly groups?: number;
 }
 
-/** Remembers the last events, for whoever comes later. */
+/** Bounded buffer of a node's recent events, for operators who connect later. */
 export class Newest {
   #events: PastEvent[] = [];
 
@@ -40,6 +41,6 @@ export class Newest {
   }
 }
 
-/** The same, but for the group. */
+/** True if two events are equal except that they belong to different groups. */
 const isSame = (a: NodeEvent, b: NodeEvent): boolean =>
   b.group !== undefined && a.group !== b.group && ['event', 'leader', 'node', 'from'].every((field) => a[field] === b[field]);

@@ -1,6 +1,6 @@
 import { DURATION_BOUNDS, type Durations } from '@synod/core';
 
-/** The same durations summed up over all groups. */
+/** Merges the histograms of one duration over all groups. */
 export const together = (all: readonly Pick<Durations, 'count' | 'ranges'>[]): Pick<Durations, 'count' | 'ranges'> => {
   const ranges: number[] = new Array(DURATION_BOUNDS.length + 1).fill(0);
   let count = 0;
@@ -12,8 +12,8 @@ export const together = (all: readonly Pick<Durations, 'count' | 'ranges'>[]): P
 };
 
 /**
- * ms that this part of what was measured between two moments took at most, as near as the ranges tell it; undefined if there was nothing. Above the
- * last bound it is that bound.
+ * Estimates the quantile `part` (0 to 1), in ms, of the durations recorded between two snapshots of a histogram, by interpolating within a
+ * bucket. Returns undefined if none were recorded. The result is capped at the last bucket bound.
  */
 export const quantile = (before: Pick<Durations, 'ranges'>, now: Pick<Durations, 'ranges'>, part: number): number | undefined => {
   const counts = now.ranges.map((count, i) => count - (before.ranges[i] ?? 0));

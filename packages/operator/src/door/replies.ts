@@ -1,10 +1,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { SynodError } from '@synod/core';
 
-/** The largest body of a request, in bytes. */
+/** Max length of a request body, in characters. */
 const MOST = 64 * 1024;
 
-/** A request that cannot be answered as it is. */
+/** An invalid request, with the HTTP status to respond with. */
 export class BadRequest extends Error {
   constructor(
     readonly status: number,
@@ -14,20 +14,23 @@ export class BadRequest extends Error {
   }
 }
 
+/** Sends a plain-text response. */
 export const text = (response: ServerResponse, status: number, body: string): void => {
   response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8', 'cache-control': 'no-store' }).end(`${body}\n`);
 };
 
+/** Sends a JSON response. */
 export const json = (response: ServerResponse, status: number, value: unknown): void => {
   response.writeHead(status, { 'content-type': 'application/json', 'cache-control': 'no-store' }).end(`${line(value)}\n`);
 };
 
-/** Numbers without an end, such as a deadline that never comes, are words in JSON. */
+/** Serializes a value as one line of JSON. Non-finite numbers, such as an infinite deadline, become strings. */
 export const line = (value: unknown): string =>
   JSON.stringify(value, (_, each: unknown) =>
     typeof each === 'number' && !Number.isFinite(each) ? String(each) : each instanceof Error ? problemOf(each) : each,
   );
 
+/** The JSON form of an error. */
 export interface Problem {
   readonly code: string;
   readonly message: string;
@@ -38,7 +41,7 @@ export const problemOf = (error: unknown): Problem =>
     ? { code: error.code, message: error.message }
     : { code: 'FAILED', message: error instanceof Error ? error.message : String(error) };
 
-/** The fields of a JSON object in the body. Only `known` ones are allowed, so that a misspelt one is not left out in silence. */
+/** Parses the request body as a JSON object. Rejects fields that are not in `known`, so that a misspelled one is not silently ignored. */
 export const fieldsOf = async (request: IncomingMessage, known: readonly string[]): Promise<Readonly<Record<string, unknown>>> => {
   let body = '';
   request.setEncoding('utf8');
@@ -58,12 +61,14 @@ export const fieldsOf = async (request: IncomingMessage, known: readonly string[
   return value as Readonly<Record<string, unknown>>;
 };
 
+/** Returns an optional string field. Throws `BadRequest` if it has another type. */
 export const textIn = (fields: Readonly<Record<string, unknown>>, name: string): string | undefined => {
   const value = fields[name];
   if (value === undefined || typeof value === 'string') return value;
   throw new BadRequest(400, `${name} must be a text`);
 };
 
+/** Returns an optional string array field. Throws `BadRequest` if it has another type. */
 export const textsIn = (fields: Readonly<Record<string, unknown>>, name: string): readonly string[] | undefined => {
   const value = fields[name];
   if (value === undefined || (Array.isArray(value) && value.every((each) => typeof each === 'string')))
@@ -71,7 +76,7 @@ export const textsIn = (fields: Readonly<Record<string, unknown>>, name: string)
   throw new BadRequest(400, `${name} must be a list of texts`);
 };
 
-/** Lists of texts by name. */
+/** Returns an optional field that maps names to string arrays. Throws `BadRequest` if it has another type. */
 export const listsIn = (
   fields: Readonly<Record<string, unknown>>,
   name: string,
@@ -83,6 +88,7 @@ export const listsIn = (
   return Object.fromEntries(Object.keys(lists).map((key) => [key, textsIn(lists, key) ?? []]));
 };
 
+/** Returns an optional positive number field. Throws `BadRequest` for any other value. */
 export const numberIn = (fields: Readonly<Record<string, unknown>>, name: string): number | undefined => {
   const value = fields[name];
   if (value === undefined || (typeof value === 'number' && value > 0)) return value;

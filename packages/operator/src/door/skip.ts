@@ -2,10 +2,10 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Node } from '@synod/core';
 import { fieldsOf, json, numberIn, textIn } from './replies.js';
 
-/** `POST /skip`: the log records that a batch which this node has quarantined has no effect. */
+/** `POST /skip`: records in the log that a batch which this node has quarantined has no effect. */
 export const skip = async (node: Node, request: IncomingMessage, response: ServerResponse): Promise<void> => {
   const fields = await fieldsOf(request, ['group', 'slot', 'commands', 'force']);
-  // The node refuses what is missing or malformed.
+  // The casts are safe because the node rejects missing or malformed values.
   const [group, slot] = [textIn(fields, 'group') as string, numberIn(fields, 'slot') as number];
   const commands = fields.commands as readonly number[] | undefined;
   await node.skip({ group, slot, ...(commands !== undefined && { commands }), force: fields.force === true });

@@ -4,31 +4,31 @@ import type { Lately, Recent } from './lately.js';
 import type { Newest, PastEvent } from './newest.js';
 import type { Warning, Warnings } from './warnings.js';
 
-/** The answer to `GET /status`. */
+/** The response to `GET /status`. */
 export interface OperatorStatus extends NodeStatus {
-  /** The clock of the node, ms since the epoch. */
+  /** The node's wall-clock time, in ms since the epoch. */
   readonly time: number;
-  /** Absent as long as the node does not run: only then it knows them. */
+  /** The cluster's members. Present only while the node is running, since it does not know them before. */
   readonly members?: { readonly list: readonly Member[]; readonly leaving: readonly string[] };
-  /** Why `/readyz` says no; absent if it says yes. */
+  /** The reason why `/readyz` fails; absent if the node is ready. */
   readonly notReady?: string;
   readonly lately: Lately;
   readonly warnings: readonly Warning[];
-  /** The last events, the newest last. Absent: the node runs an older version. */
+  /** The most recent events, oldest first. Absent if the node runs an older version. */
   readonly events?: readonly PastEvent[];
 }
 
-/** What the port remembers of a node. */
+/** The history that the admin server keeps of its node. */
 export interface Memory {
   readonly recent: Recent;
   readonly warnings: Warnings;
   readonly newest: Newest;
 }
 
-/** `notReady`: what the program says, if it has something against callers. */
+/** Builds the response to `GET /status`. `notReady` is the application's reason for not accepting callers, if it has one. */
 export const statusOf = (node: Node, { recent, warnings, newest }: Memory, notReady: string | undefined): OperatorStatus => {
   const status = node.status();
-  // Until its data are read it knows those that its program names: by now they may be others.
+  // Until the node has read its data, it knows only the configured members, which may be out of date.
   const members = status.state === 'running' ? { list: node.members.list(), leaving: node.members.leaving() } : undefined;
   const why = notReady ?? whyNotReady(status);
   return {

@@ -7,8 +7,8 @@ import { QUICK } from '../recorder/trace-files.js';
 import { json } from './replies.js';
 
 /**
- * `GET /traces`: what the part `recorder()` of the node has written down when something went wrong, the oldest first, and what it has in memory.
- * Each is packed by itself, one behind the other.
+ * `GET /traces`: streams the traces that the node's `recorder()` part saved at incidents, oldest first, followed by the trace in memory.
+ * Each is gzipped separately, and they are concatenated.
  */
 export const traces = async (node: Node, response: ServerResponse): Promise<void> => {
   const recorder = recorderOf(node);
@@ -24,7 +24,7 @@ async function* packed(recorder: Recorder): AsyncGenerator<Uint8Array> {
   for (const saved of recorder.saved) yield* saved();
   const now = createGzip(QUICK);
   const packing = pipeline(recorder.now(), now);
-  // Whoever asked may have gone.
+  // Avoid an unhandled rejection if the client has disconnected.
   packing.catch(() => {});
   try {
     yield* now;

@@ -2,17 +2,17 @@ import type { Node, NodeEvent } from '@synod/core';
 import type { Subscription } from 'rxjs';
 import { eventText } from '../event-text.js';
 
-/** The most that are kept: the oldest go first. */
+/** Max number of warnings retained. The oldest are evicted first. */
 const MOST = 50;
 
-/** What a node has warned of and not taken back. */
+/** A warning that a node has raised and not cleared. */
 export interface Warning extends NodeEvent {
   readonly reason: string;
-  /** When it was told last, ms since the epoch. */
+  /** When the warning was last raised, in ms since the epoch. */
   readonly at: number;
 }
 
-/** Events that say that it is over, and which ones they end. */
+/** Maps each recovery event to the warning events that it clears. */
 const ENDS: Readonly<Record<string, readonly string[]>> = {
   'clock right again': ['clock off'],
   'disks have room': ['disks full'],
@@ -20,7 +20,10 @@ const ENDS: Readonly<Record<string, readonly string[]>> = {
   'log time right again': ['log time ahead', 'log time behind'],
 };
 
-/** Remembers events that give a reason, for operators who come later. Many groups say the same at once: that counts as one. */
+/**
+ * Tracks a node's active warnings (events that have a `reason`), for operators who connect later. The same warning from many groups counts
+ * as one.
+ */
 export class Warnings {
   readonly #known = new Map<string, Warning>();
 
@@ -36,9 +39,9 @@ export class Warnings {
     const { status } = event;
     const reason = reasonOf(event);
     for (const [key, known] of this.#known) if (isEnded(known, event)) this.#known.delete(key);
-    // The broker is there again.
+    // The broker is reachable again.
     if (status === 'listening') for (const before of ['unreachable', 'slow']) this.#known.delete(keyOf({ ...event, status: before }));
-    // Who is connected is told by the status, and lost groups by their obstacles.
+    // The status already reports connection state, and unavailable groups through their obstacles.
     if (typeof reason !== 'string' || status === 'disconnected' || event.event === 'unavailable') return;
     const key = keyOf(event);
     this.#known.delete(key);
@@ -47,17 +50,20 @@ export class Warnings {
   }
 }
 
-/** Not all events that something is over name the node that the warning named. */
+/** True if the event clears the warning. A recovery event that names no node clears the warning for any node. */
 const isEnded = (warning: Warning, { event, node, group, leader }: NodeEvent): boolean => {
   if (ENDS[event]?.includes(warning.event)) return node === undefined || warning.node === node;
-  // Whoever leads from then on warns of it.
+  // The next leader takes over warning about log time.
   if (event === 'stepped down' && warning.event.startsWith('log time')) return warning.group === group;
-  // That a leader does not answer matters no more once another leads. A node without callers would not notice.
+  // An unresponsive leader stops mattering once another node leads. A node without callers would not otherwise notice.
   const leads = event === 'leading' || (event === 'following' && leader !== warning.leader);
   return leads && warning.event === 'served through another' && warning.group === group;
 };
 
-/** What was lost says nothing without the node that it was meant for. That a node is not connected is told by the status. */
+/**
+ * Returns the reason to record for an event. A drop is formatted in full, because it is meaningless without its destination. "not
+ * connected" stays as it is, since the status reports connection state.
+ */
 const reasonOf = (event: NodeEvent): unknown =>
   event.status === 'dropped' && event.reason !== 'not connected' ? eventText(event) : event.reason;
 

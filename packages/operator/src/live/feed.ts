@@ -3,33 +3,36 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { line, problemOf, text } from '../door/replies.js';
 import { type NamedPlace, statusTextAt } from './others.js';
 
-/** ms between two samples, and at least between two questions: many nodes are each asked less often. */
+/** Min sampling interval in ms. The interval grows to `APART` ms per peer, so that in a large cluster each node is polled less often. */
 const EVERY = 1_000;
 const APART = 250;
-/** ms between two questions for what a node has measured in the last hour: it has another point twice a minute. */
+/** Polling interval in ms for a node's one-hour history, which gains a sample twice a minute. */
 const HOUR_EVERY = 30_000;
-/** A node with many groups has much to tell: it is asked so seldom that telling takes at most this part of its time. */
+/**
+ * Max fraction of its time that a node spends on producing its status. A node with many groups has a large status, and is sampled less
+ * often.
+ */
 const MOST_TIME = 0.01;
-/** Viewers at a time. */
+/** Max concurrent viewers. */
 const MOST_VIEWERS = 10;
 
 export interface FeedOptions {
   readonly self: string;
-  /** The status of this node, to be sent as JSON. */
+  /** Returns the status of this node, to be sent as JSON. */
   readonly status: () => unknown;
-  /** What this node has measured in the last hour. */
+  /** Returns this node's metrics history of the last hour. */
   readonly hour?: () => unknown;
-  /** Where the other nodes answer operators. */
+  /** The admin addresses of the other nodes. */
   readonly others: readonly NamedPlace[];
 }
 
 /**
- * `GET /live`: what this node and the others tell of themselves, once a second, as server-sent events. Everything is asked for once,
- * however many look, and nothing when nobody does.
+ * `GET /live`: streams the status of this node and its peers once a second, as server-sent events. All viewers share one polling loop,
+ * which stops when there are none.
  */
 export class Feed {
   readonly #viewers = new Set<ServerResponse>();
-  /** What was last told of each node. */
+  /** The latest message about each node, replayed to new viewers. */
   readonly #latest = new Map<string, string>();
   #looking: AbortController | undefined;
   #pause = EVERY;
@@ -63,7 +66,7 @@ export class Feed {
 
   #look(): void {
     const { signal } = (this.#looking = new AbortController());
-    // Samples may be far apart. Without this nobody could tell a node that has much to tell from one that is suspended.
+    // Samples may be far apart. The keep-alive lets viewers distinguish a node with a large status from a suspended one.
     const alive = setInterval(() => this.#send(ALIVE), EVERY);
     signal.addEventListener('abort', () => clearInterval(alive));
     const { self, hour, others } = this.options;
@@ -75,7 +78,10 @@ export class Feed {
     }
   }
 
-  /** A node that cannot tell its status now lets the viewers go: they come again. */
+  /**
+   * Calls `tell` periodically until aborted. If it throws, as when the node cannot produce its status, all viewers are disconnected, and
+   * will reconnect.
+   */
   async #again(signal: AbortSignal, tell: () => void | Promise<void>, every = 0): Promise<void> {
     try {
       while (!signal.aborted) {
@@ -97,14 +103,14 @@ export class Feed {
   async #tellOf({ name }: NamedPlace, answer: Promise<string>, signal: AbortSignal): Promise<void> {
     const asked = Date.now();
     const told = await answer.then(
-      // Not read here, only passed on: a line break would end the event.
+      // The status is forwarded without parsing. Line breaks are removed because they would end the event.
       (status) => `"asked":${asked},"answered":${Date.now()},"status":${status.replace(/[\r\n]+/g, ' ')}`,
       (error) => `"problem":${line(problemOf(error))}`,
     );
     if (!signal.aborted) this.#tell(name, told);
   }
 
-  /** An older node has nothing to tell, and one that is silent tells nothing now. */
+  /** Fetches and forwards a peer's one-hour history. Failures are ignored: the peer may run an older version or be unreachable. */
   async #tellHourOf(place: NamedPlace, signal: AbortSignal): Promise<void> {
     const told = await statusTextAt(place, signal, '/hour').catch(() => undefined);
     if (told !== undefined && !signal.aborted) this.#tellHour(place.name, told.replace(/[\r\n]+/g, ' '));
@@ -123,7 +129,7 @@ export class Feed {
   }
 
   #send(message: string): void {
-    // Who reads slowly misses samples: none wait here.
+    // A slow viewer misses samples, so that nothing is buffered here.
     for (const viewer of this.#viewers) if (!viewer.writableNeedDrain) viewer.write(message);
   }
 }

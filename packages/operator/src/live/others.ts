@@ -1,19 +1,19 @@
 import type { Place } from '../command/place.js';
 import { ask, textOf } from '../command/request.js';
 
-/** ms until the answer of another node begins, and as many until it ends. */
+/** Timeout in ms for a peer's response to start, and again for it to complete. */
 const PATIENCE = 2_000;
-/** Characters of an answer. */
+/** Max length of a response, in characters. */
 const MOST = 16 * 1024 * 1024;
 
-/** Where a node answers operators. */
+/** A node's name and admin address. */
 export interface NamedPlace extends Place {
   readonly name: string;
 }
 
 /**
- * What a node answers to `GET /status`, or at another path, as it came. Rejects with why there is none, in words. Each question has a connection of its own: what
- * listens to a connection that is used again and again would add up.
+ * Fetches the raw response body of `GET /status`, or of another path, from a node. Rejects with a human-readable reason. Each request uses
+ * its own connection, because listeners would accumulate on a reused one.
  */
 export const statusTextAt = async (place: NamedPlace, signal: AbortSignal, path: '/status' | '/hour' = '/status'): Promise<string> => {
   const answer = await ask(place, path, { signal, within: PATIENCE });

@@ -3,10 +3,10 @@ import { readFile } from 'node:fs/promises';
 import type { ServerResponse } from 'node:http';
 import { text } from '../door/replies.js';
 
-/** `npm run build` makes it. It lies there for the sources as well as for what is compiled of them. */
+/** The live page, built by `npm run build`. The relative path is valid from both the sources and the compiled output. */
 const PAGE = new URL('../../page/live.html', import.meta.url);
 
-/** `GET /`: the page that shows what `GET /live` tells. */
+/** `GET /`: serves the page that displays the `GET /live` stream. */
 export const page = async (response: ServerResponse): Promise<void> => {
   let html: string;
   try {
@@ -25,7 +25,7 @@ export const page = async (response: ServerResponse): Promise<void> => {
       'content-type': 'text/html; charset=utf-8',
       'cache-control': 'no-store',
       'x-content-type-options': 'nosniff',
-      // It runs its own script alone, and asks other nodes only whether they are there.
+      // The page may run only its own script. It contacts other nodes only to check whether they are up.
       'content-security-policy': `default-src 'none'; style-src 'unsafe-inline'; script-src 'sha256-${hash}'; connect-src 'self' http:; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`,
     })
     .end(html);

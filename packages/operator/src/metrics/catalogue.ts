@@ -1,6 +1,6 @@
 import type { Durations, GroupStatus, Measures, NodeStatus } from '@synod/core';
 
-/** What a node knows of itself at one moment. */
+/** A snapshot of a node's status and measurements, from which metrics are read. */
 export interface View {
   readonly status: NodeStatus;
   readonly measures: Measures;
@@ -24,20 +24,20 @@ interface Described {
   readonly labels: readonly string[];
 }
 
-/** `counter`: only grows while the node runs. */
+/** A counter or a gauge. A `counter` only increases while the node runs. */
 export interface Single extends Described {
   readonly type: 'counter' | 'gauge';
   read(view: View): readonly Value[];
 }
 
-/** `unit`: durations are kept in ms and shown in seconds; sizes are shown as they are. */
+/** A histogram. With the `unit` `seconds`, durations are stored in ms and exported in seconds; sizes are exported unchanged. */
 export interface Spread extends Described {
   readonly type: 'histogram';
   readonly unit: 'seconds' | 'items';
   read(view: View): readonly Distribution[];
 }
 
-/** A metric: one number, or a distribution. */
+/** A metric: a single value or a histogram. */
 export type Metric = Single | Spread;
 
 const ofGroups =
@@ -50,7 +50,7 @@ const ofGroups =
 
 const number = (value: unknown): number | undefined => (typeof value === 'number' ? value : undefined);
 
-/** Of counts whose names begin with `prefix.`; the rest of the name is the label. */
+/** Reads the counts whose names start with `prefix.`, using the rest of each name as the value of `label`. */
 const counted =
   (prefix: string, label: string) =>
   ({ measures }: View): readonly Value[] =>
@@ -100,7 +100,7 @@ const seconds = (name: string, help: string, labels: readonly string[], measure:
   read: spread('durations', measure),
 });
 
-/** Every metric that a node of Synod tells, by whichever way. The names stay: dashboards and alerts depend on them. */
+/** All metrics that a Synod node exports, through any exporter. The names are stable, because dashboards and alerts depend on them. */
 export const METRICS: readonly Metric[] = [
   gauge('synod_node_running', '1 while the node runs, 0 while it starts or after it has ended', [], ({ status }) => [
     { labels: {}, value: status.state === 'running' ? 1 : 0 },

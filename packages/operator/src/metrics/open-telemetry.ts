@@ -3,13 +3,14 @@ import { type Node, service } from '@synod/core';
 import { EMPTY } from 'rxjs';
 import { METRICS, type Metric, type View } from './catalogue.js';
 
-/** ms between two looks for a provider that the program registers after its node was started. */
+/** Polling interval in ms for a meter provider that the program registers after its node has started. */
 const LOOK_AGAIN = 1_000;
 
 /**
- * Hands the metrics of a node to OpenTelemetry, as a part of the node. `meter`: by default that of the provider that the program registers, before the
- * node starts or later. Of durations and sizes it tells number and sum, as `…_count` and `…_sum`: the interface of OpenTelemetry takes no finished
- * histograms.
+ * A node part that exports the node's metrics to OpenTelemetry. `meter` defaults to a meter of the global provider, which the program may
+ * register before or after the node starts.
+ *
+ * Durations and sizes are exported only as `…_count` and `…_sum`, because the OpenTelemetry API does not accept pre-aggregated histograms.
  */
 export const openTelemetry = (meter?: Meter): ReturnType<typeof service> =>
   service((node) => {
@@ -67,7 +68,10 @@ const instrumentsOf = (meter: Meter, { type, name, help: description }: Metric):
   return { count: partOf(meter, `${name}_count`, description), sum: partOf(meter, `${name}_sum`, description) };
 };
 
-/** For Prometheus, exporters add `_total` to the name of each counter. So this is none, and the name that they made before is there beside it. */
+/**
+ * Creates the instruments for a histogram's count or sum. Prometheus exporters append `_total` to the name of every counter, so the main
+ * instrument is an up-down counter. The `_total` name is exported too, as a deprecated alias.
+ */
 const partOf = (meter: Meter, name: string, description: string): Instruments => [
   meter.createObservableUpDownCounter(name, { description }),
   meter.createObservableCounter(`${name}_total`, { description: `Deprecated: use ${name}. ${description}` }),

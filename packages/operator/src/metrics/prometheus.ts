@@ -2,12 +2,12 @@ import { DURATION_BOUNDS, type Durations } from '@synod/core';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 import { type Distribution, type Labels, METRICS, type Single, type Spread, type View } from './catalogue.js';
 
-/** All metrics of a node, and those of its process, in the registry of prom-client, which writes them as Prometheus wants them. */
+/** Creates a prom-client registry with all metrics of a node and its process, for export in the Prometheus format. */
 export const prometheus = (view: () => View): Registry => {
   const registers = [new Registry()] as const;
   const [registry] = registers;
   collectDefaultMetrics({ register: registry });
-  // One look at the node for all metrics of a scrape.
+  // All metrics of one scrape share a single snapshot of the node.
   let seen: View | undefined;
   const look = (): View => {
     if (seen === undefined) {
@@ -44,7 +44,10 @@ const single = ({ type, name, help, labels, read }: Single, look: () => View, re
     });
 };
 
-/** Those of prom-client count by themselves, at a cost that is felt with each command. This one shows what the node has counted. */
+/**
+ * A histogram that exposes the buckets that the node has already counted. prom-client's own histograms do their own counting, at a
+ * noticeable cost per command.
+ */
 class Shown extends Histogram {
   constructor(
     private readonly metric: Spread,
@@ -56,17 +59,17 @@ class Shown extends Histogram {
   override async get(): ReturnType<Histogram['get']> {
     const { name, help, unit } = this.metric;
     const values = this.metric.read(this.look()).flatMap((distribution) => bucketsOf(name, distribution, unit === 'seconds' ? 1000 : 1));
-    // The types of prom-client know the type of a metric as a number, and its code writes it as a word.
+    // prom-client declares the metric type as a number, but its code uses a string.
     return { name, help, type: 'histogram' as never, values, aggregator: 'sum', collect: () => undefined };
   }
 
-  /** The registry asks for this first. */
+  /** Returns the same as `get`. The registry prefers this method. */
   getForPromString(): ReturnType<Histogram['get']> {
     return this.get();
   }
 }
 
-/** Each bucket holds those below it as well. */
+/** Converts a distribution to Prometheus samples. Buckets are cumulative. */
 const bucketsOf = (name: string, { labels, durations }: Distribution, divisor: number) => {
   const { count, sum, ranges }: Durations = durations;
   let below = 0;

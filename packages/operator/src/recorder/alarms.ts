@@ -1,11 +1,11 @@
 import type { NodeEvent } from '@synod/core';
 
-/** ms for which a node may be away before that counts: a restart takes less. */
+/** Time in ms for which a peer may be disconnected before an alarm is raised. A restart takes less. */
 const AWAY = 15_000;
 
-/** Notices when something goes wrong that somebody will ask about later, and tells what, once. */
+/** Detects incidents that are worth saving a trace for, and calls `raise` once for each, with a description. */
 export class Alarms {
-  /** Groups that nobody serves. */
+  /** The groups that are currently unavailable. */
   readonly #unserved = new Set<unknown>();
   readonly #away = new Map<unknown, NodeJS.Timeout>();
 

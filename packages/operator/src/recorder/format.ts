@@ -1,37 +1,37 @@
 import type { GroupStatus, NodeStatus } from '@synod/core';
 
-/** By this a trace says what it is. */
+/** The marker that identifies a trace, in the `kind` field of its header. */
 export const KIND = 'synod trace';
-/** A page reads traces of this version and of older ones. */
+/** The version of the trace format. The playground reads this version and older ones. */
 export const VERSION = 1;
 
 /**
- * The first line of what a node has recorded. The others are what it traced (`TracedEvent`), each as JSON; `node` may be missing. Payloads
- * are `{ bytes }`, their length, or `{ bytes, base64 }`. A file may hold several traces, of one node or of many.
+ * The header of a node's trace: its first line. Each further line is a `TracedEvent` as JSON, in which `node` may be missing. A payload is
+ * written as `{ bytes }`, its length, or as `{ bytes, base64 }`. A file may hold several traces, from one node or many.
  */
 export interface TraceHead {
   readonly kind: typeof KIND;
   readonly version: number;
   readonly node: string;
   readonly cluster?: string;
-  /** Of Synod. */
+  /** The Synod version. */
   readonly synod?: string;
-  /** When the node began to record, ms since the epoch: after a restart it is another. */
+  /** When the node started recording, in ms since the epoch. It identifies the incarnation, since it changes with each restart. */
   readonly life: number;
-  /** Why it was written: what went wrong, or undefined if somebody has asked for it. */
+  /** The incident that caused the trace to be written; undefined if it was requested. */
   readonly why?: string;
   readonly state: NodeStatus['state'];
-  /** The clock of the events, in ms, and the time of day, in ms since the epoch, when it was written. */
+  /** When the trace was written: `at` on the events' clock, in ms, and `time` on the wall clock, in ms since the epoch. */
   readonly clock: { readonly at: number; readonly time: number };
   readonly groups: Readonly<Record<string, GroupStatus>>;
 }
 
-/** What a node told of itself, in words; among the events of a trace. */
+/** A node event in human-readable form, stored among the events of a trace. */
 export interface SaysEvent {
   readonly event: 'says';
   /** The name of the event in `node.events$`. */
   readonly of: string;
-  /** Of a connection to another node. */
+  /** For a transport event, the status of the connection to the node `other`. */
   readonly status?: string;
   readonly other?: string;
   readonly text: string;

@@ -3,12 +3,12 @@ import type { Line, Piece } from './piece.js';
 import { SlotsPiece } from './slots-piece.js';
 import { TextPiece } from './text-piece.js';
 
-/** Under which the events lie that come by the thousand. */
+/** The name of the kind that holds the high-volume slot events. */
 const SLOTS = 'slots';
 
 /**
- * Events of one kind that are kept as text, in a ms and at once. That costs a node µs for each, and protocols without slots have nothing else: of
- * theirs some are left out while a node is busy.
+ * Rate limit for the events of one kind that are stored as text: `PACE` per ms, in bursts of up to `BURST`. Serializing an event costs
+ * microseconds, and protocols without slots have only text events, so some of theirs are dropped under load.
  */
 const PACE = 0.002;
 const BURST = 200;
@@ -19,7 +19,7 @@ class Kind {
   #left = BURST;
   #seen = 0;
 
-  /** Whether there is time for one more. */
+  /** Takes a token from this kind's token bucket. Returns false if the event must be dropped. */
   hasTime(now: number): boolean {
     this.#left = Math.min(BURST, this.#left + (now - this.#seen) * PACE);
     this.#seen = now;
@@ -30,11 +30,11 @@ class Kind {
 }
 
 /**
- * The last events of a node, in so many bytes. Those of one kind lie together, and if room is short, the kind that takes most loses its oldest. So
- * the elections of an hour are there, though votes come by the thousand.
+ * In-memory buffer of a node's most recent trace events, bounded in bytes. Events are stored by kind, and when the buffer is full, the
+ * largest kind loses its oldest events. So an hour of elections is retained even though votes arrive by the thousand.
  */
 export class TraceMemory {
-  /** Is given each event that is kept as text, as JSON. */
+  /** Called with the JSON of each event that is stored as text. */
   told: ((json: string) => void) | undefined;
   readonly #kinds = new Map<string, Kind>();
   #slots = new SlotsPiece();
@@ -48,7 +48,7 @@ export class TraceMemory {
     this.#begin(this.#kindOf(SLOTS), this.#slots);
   }
 
-  /** What it takes, in bytes. */
+  /** Memory in use, in bytes. */
   get size(): number {
     return this.#size;
   }
@@ -64,7 +64,7 @@ export class TraceMemory {
     this.#begin(kind, piece);
   }
 
-  /** Adds it to what commands do in slots, if it is of that kind. */
+  /** Stores a slot event in compact form. Returns false if the event is of another kind. */
   #isInSlots(number: number, event: TracedEvent): boolean {
     const added = this.#slots.add(number, event);
     if (added !== 'no room') return added === 'added';
@@ -72,7 +72,7 @@ export class TraceMemory {
     return this.#slots.add(number, event) === 'added';
   }
 
-  /** All events as JSON, in the order in which they came, up to now. What comes while somebody reads is not among them. */
+  /** Yields all events as JSON, in arrival order. Events that are added during the iteration are not included. */
   *lines(): Generator<string> {
     const sources = [...this.#kinds.values()].map(({ pieces }) => all(pieces.map((piece) => ({ piece, end: piece.end }))));
     const heads = sources.flatMap((source) => headOf(source));

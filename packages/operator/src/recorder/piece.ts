@@ -1,19 +1,19 @@
 import type { TracedEvent } from '@synod/core/tracing';
 
-/** An event as it is written out, and its number. */
+/** A serialized event and its sequence number. */
 export interface Line {
   readonly number: number;
   readonly json: string;
 }
 
-/** What became of an event that was to be added to a piece. */
+/** The result of adding an event to a chunk. */
 export type Added = 'added' | 'no room' | 'not its kind';
 
-/** Some events, one after the other. */
+/** A chunk of the trace buffer: a sequence of events that is evicted as a unit. */
 export interface Piece {
-  /** What it takes, in bytes. */
+  /** Memory in use, in bytes. */
   readonly size: number;
-  /** How far it is written: what comes later may be left out when it is read. */
+  /** The current write position. Pass it to `read` to exclude events that are added later. */
   readonly end: number;
   add(number: number, event: TracedEvent): Added;
   read(end: number): Generator<Line>;

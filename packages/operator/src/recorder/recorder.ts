@@ -11,28 +11,32 @@ import { RunningFile } from './running-file.js';
 import { TraceFiles } from './trace-files.js';
 import { headOf, textMeanwhile, textOf } from './trace-lines.js';
 
-/** What `recorder` takes. */
+/** Options of `recorder`. */
 export interface RecorderOptions {
-  /** Where the trace is written if something goes wrong: a folder of its own. Without one it is only in memory, where `synod record` finds it. */
+  /**
+   * A dedicated directory to which the trace is written at an incident. Without one the trace stays in memory, from where `synod record`
+   * can fetch it.
+   */
   readonly directory?: string;
-  /** Bytes of memory that it may take; by default 4 MB, which is minutes of most stores. */
+  /** Max size of the trace in memory, in bytes. Default: 4 MB, which holds minutes of activity for most stores. */
   readonly memory?: number;
-  /** Whether what callers have written is recorded, too, if it is short. */
+  /** True to record the payloads of callers' commands too, if they are short. */
   readonly payloads?: boolean;
 }
 
 const USUAL_MEMORY = 4 << 20;
 const LEAST_MEMORY = 1 << 20;
-/** ms between two files: what goes wrong often is in the first. */
+/** Min time in ms between two trace files. A recurring problem is already captured in the first. */
 const APART = 120_000;
 
-/** By node, so that its port for operators finds it. */
+/** The recorder of each node, so that the node's admin server can find it. */
 const recorders = new WeakMap<Node, Recorder>();
 
 export const recorderOf = (node: Node): Recorder | undefined => recorders.get(node);
 
 /**
- * The flight recorder of a node, as a part of it: the last minutes of its trace, in so much memory. Throws `ConfigurationError` (`BAD_OPTION`).
+ * A node part that adds a flight recorder: it retains the last minutes of the node's trace in bounded memory. Throws `ConfigurationError`
+ * (`BAD_OPTION`).
  */
 export const recorder = ({ directory, memory = USUAL_MEMORY, payloads = false }: RecorderOptions = {}): ContainerModule => {
   if (!(memory >= LEAST_MEMORY))
@@ -60,7 +64,7 @@ const saidBy = (self: string, told: NodeEvent): TracedEvent & SaysEvent => {
   };
 };
 
-/** Remembers what a node does, and writes it down if something goes wrong. */
+/** A node's flight recorder: buffers its trace in memory, and writes it to a file at an incident. */
 export class Recorder {
   readonly #life = Date.now();
   readonly #alarms = new Alarms((why) => void this.#write(why));
@@ -76,7 +80,7 @@ export class Recorder {
     private readonly memory: TraceMemory,
     private readonly files: TraceFiles | undefined,
   ) {
-    // With payloads all events are text.
+    // With payloads every event is stored as text, which would be too much for the running file.
     if (files !== undefined && !memory.keepsPayloads)
       this.#running = new RunningFile(files.running, () => headOf(this.node, this.#life, undefined));
   }
@@ -92,7 +96,7 @@ export class Recorder {
         memory.add(saidBy(node.id, told));
         this.#alarms.hear(told);
       }),
-      // Programs end their process at once when their node has failed.
+      // Write synchronously, because programs exit immediately when their node has failed.
       node.failure$.subscribe(({ message }) => this.#writeAtOnce(`node ${node.id} failed: ${message}`)),
     ];
   }
@@ -106,7 +110,7 @@ export class Recorder {
     await this.#writing;
   }
 
-  /** The process before this one was killed: what it has left becomes a file like others. */
+  /** If the previous process was killed, saves the running file that it left as a regular trace file. */
   #keepLeft(): void {
     const left = this.#running?.takeLeft();
     if (left === undefined) return;
@@ -117,13 +121,13 @@ export class Recorder {
     }
   }
 
-  /** The files that were written, packed; the oldest first. */
+  /** Readers of the saved, gzipped trace files, oldest first. */
   get saved(): readonly (() => AsyncIterable<Uint8Array>)[] {
     const { files } = this;
     return files?.names.map((name) => () => files.read(name)) ?? [];
   }
 
-  /** What is in memory. */
+  /** Streams the trace that is currently in memory. */
   now(): AsyncIterable<string> {
     return textMeanwhile(headOf(this.node, this.#life, undefined), this.memory);
   }

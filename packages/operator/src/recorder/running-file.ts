@@ -2,15 +2,15 @@ import { appendFileSync, mkdirSync, readFileSync, renameSync, rmSync } from 'nod
 import { dirname } from 'node:path';
 import type { TraceHead } from './format.js';
 
-/** ms after which a line is in the file: what comes together is written together. */
+/** Max time in ms for which a line is buffered, so that lines that arrive together are written together. */
 const SOON = 500;
-/** Characters after which another file begins. The one before is kept beside it. */
+/** Size in characters at which the file is rotated. The previous file is kept. */
 const MOST = 1 << 20;
 const BEFORE = '.before';
 
 /**
- * What is rare in a trace, such as elections and what the node says, in a file while the node runs: a process that is killed can write down nothing
- * more, and this is left of it. Votes are not in it: they come by the thousand, and the log has them.
+ * Continuously appends the rare events of a trace, such as elections and node events, to a file. A killed process cannot save its trace, so
+ * this file is all that remains of it. Votes are excluded: they arrive by the thousand, and the log has them.
  */
 export class RunningFile {
   #lines = '';
@@ -23,21 +23,23 @@ export class RunningFile {
     private readonly head: () => TraceHead,
   ) {}
 
-  /** `line`: an event as JSON. */
+  /** Appends an event, given as one line of JSON. */
   add(line: string): void {
     if (this.#hasEnded) return;
     this.#lines += `${line}\n`;
     this.#timer ??= setTimeout(() => this.#write(), SOON).unref();
   }
 
-  /** The node has ended in order, or all was written down: nothing is to be left. */
+  /** Stops writing and deletes the file. Called after a clean shutdown, or once the full trace has been saved. */
   end(): void {
     this.#hasEnded = true;
     clearTimeout(this.#timer);
     this.#remove();
   }
 
-  /** What the last process has left if it was killed, as a trace of its own. To be called before anything is added. */
+  /**
+   * If the previous process was killed, removes the files that it left and returns their contents as a trace. Must be called before `add`.
+   */
   takeLeft(): string | undefined {
     const texts = [this.path + BEFORE, this.path].map(textOf);
     this.#remove();
@@ -54,12 +56,15 @@ export class RunningFile {
       const whole: TraceHead = { ...head, why, clock: { at: last, time: clock.time - clock.at + last } };
       return `${[JSON.stringify(whole), ...events].join('\n')}\n`;
     } catch {
-      // A machine that failed may have left a part of a file.
+      // A machine crash may have left a truncated file.
       return undefined;
     }
   }
 
-  /** A few lines a second at most, which the system keeps in memory first: that takes less time than to do it in the background. */
+  /**
+   * Writes the buffered lines synchronously. There are at most a few per second, and they go to the page cache, which is cheaper than an
+   * asynchronous write.
+   */
   #write(): void {
     this.#timer = undefined;
     try {
@@ -67,7 +72,7 @@ export class RunningFile {
       appendFileSync(this.path, this.#lines, { mode: 0o600 });
       this.#size += this.#lines.length;
     } catch {
-      // The disk is full, or gone: the node itself says so.
+      // The disk is full or gone. The node reports that itself.
     }
     this.#lines = '';
   }

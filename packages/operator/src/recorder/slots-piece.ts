@@ -2,9 +2,9 @@ import { type ApplyEvent, type Entry, EntryType, type RequestEvent, type Step } 
 import type { TracedEvent } from '@synod/core/tracing';
 import type { Added, Line, Piece } from './piece.js';
 
-/** Numbers that a piece has room for: 32 KB. */
+/** Capacity of a chunk, in numbers (32 KB). */
 const ROOM = 4096;
-/** Those that an event takes without its entries, and an entry. */
+/** Size in numbers of an event without its entries. `ENTRY` is the size of each entry. */
 const HEAD = 10;
 const ENTRY = 5;
 
@@ -24,7 +24,7 @@ interface InSlots extends TracedEvent {
   readonly commit?: number;
 }
 
-/** Of Fast Paxos: a fast quorum has chosen a slot. */
+/** A Fast Paxos event: a fast quorum has chosen a slot. */
 interface FastChoose {
   readonly ballot: Step;
   readonly slot: number;
@@ -32,13 +32,13 @@ interface FastChoose {
 }
 
 /**
- * What commands of callers do in the slots of a log: nearly all that a busy node traces. Their fields are known, so an event costs little more than
- * its numbers. Of an entry there is what tells it from others, and how long it is.
+ * A chunk that stores slot events of callers' commands, which are nearly all that a busy node traces. Their fields are known, so they are
+ * packed into an array of numbers. Of each entry only the identifying fields and the payload length are stored.
  */
 export class SlotsPiece implements Piece {
   readonly size = 8 * ROOM;
   readonly #numbers = new Float64Array(ROOM);
-  /** Of groups, and of nodes that lead. */
+  /** Interned names of groups and of ballot owners. */
   readonly #names: string[] = [];
   #group = 0;
   #owner = 0;
@@ -48,7 +48,7 @@ export class SlotsPiece implements Piece {
     return this.#used;
   }
 
-  /** One pass, and few calls: a busy node does this thousands of times a second. */
+  /** Packs an event in one pass with few calls, because a busy node does this thousands of times a second. */
   add(number: number, event: TracedEvent): Added {
     switch (event.event) {
       case 'propose':
@@ -76,7 +76,10 @@ export class SlotsPiece implements Piece {
     }
   }
 
-  /** Written by hand: a file has tens of thousands, and the node has other work. */
+  /**
+   * Serializes the event at offset `from`. The JSON is concatenated directly for speed: a file has tens of thousands of events, and the
+   * node is also serving.
+   */
   #jsonAt(from: number): string {
     const numbers = this.#numbers;
     const [event, role] = KINDS[numbers[from + 2] as number] as (typeof KINDS)[number];
@@ -175,7 +178,7 @@ export class SlotsPiece implements Piece {
     return 'added';
   }
 
-  /** `last`: where the name was that came before, which is nearly always the same. */
+  /** Returns the index of an interned name, adding it if necessary. `last` is the previous result, which nearly always matches. */
   #placeOf(name: string, last: number): number {
     if (this.#names[last] === name) return last;
     const known = this.#names.indexOf(name);

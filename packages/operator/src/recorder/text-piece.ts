@@ -2,19 +2,19 @@ import { type Entry, EntryType } from '@synod/core/consensus';
 import { type TracedEvent, traceLine } from '@synod/core/tracing';
 import type { Added, Line, Piece } from './piece.js';
 
-/** Letters that a piece has room for. */
+/** Capacity of a chunk, in characters. */
 const ROOM = 32_768;
-/** What a line takes besides, in bytes. */
+/** Memory overhead per line, in bytes. */
 const LINE = 64;
-/** Payloads that are longer are never kept. */
+/** Max size in bytes of a payload that is recorded. */
 const MOST_BYTES = 1024;
 
-/** Events as text, for all that is rare: elections, who the members are, and what the node says. */
+/** A chunk that stores events as JSON strings. Used for the rare ones: elections, membership changes and node events. */
 export class TextPiece implements Piece {
   readonly #lines: Line[] = [];
   #size = 0;
 
-  /** `told` is given each line. */
+  /** `told` is called with each line that is added. */
   constructor(
     private readonly keepsPayloads: boolean,
     private readonly told: (json: string) => void = () => {},
@@ -42,7 +42,10 @@ export class TextPiece implements Piece {
   }
 }
 
-/** `traceLine` leaves payloads out. What no caller has written, such as who the members are, is always kept. */
+/**
+ * Converts the payloads to be recorded to base64, since `traceLine` omits raw ones. Payloads that do not come from callers, such as
+ * membership entries, are recorded even if `keeps` is false.
+ */
 const withPayloads = (value: unknown, keeps: boolean): unknown => {
   if (value instanceof Uint8Array)
     return keeps && value.length <= MOST_BYTES ? { bytes: value.length, base64: Buffer.from(value).toString('base64') } : value;

@@ -5,16 +5,16 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip, gzipSync } from 'node:zlib';
 import { blockBytes } from '@synod/storage-file';
 
-/** Files that are kept: the newest. */
+/** Max number of trace files. The oldest are deleted. */
 const KEPT = 8;
-/** Bytes that must stay free: the data of the node need the room more. */
+/** Min free disk space in bytes for writing a trace. The node's data has priority. */
 const LEFT_FREE = 512 << 20;
 const ENDING = '.trace.gz';
 const UNFINISHED = '.part';
-/** For gzip: the node has other work. */
+/** gzip options: the fastest level, because the node is also serving. */
 export const QUICK = { level: 1 };
 
-/** The traces of a node on its disk: few, and none where there is little room. */
+/** A node's trace files on disk. Only the newest few are kept, and none is written when disk space is low. */
 export class TraceFiles {
   readonly #own: string;
 
@@ -25,12 +25,12 @@ export class TraceFiles {
     this.#own = `${encodeURIComponent(node)}-`;
   }
 
-  /** Where the node writes while it runs. */
+  /** The path of the file that the node appends to while it runs. */
   get running(): string {
     return join(this.directory, `${this.#own}running.trace`);
   }
 
-  /** The oldest first. */
+  /** The names of the saved trace files, oldest first. */
   get names(): readonly string[] {
     return this.#namesWith(ENDING);
   }
@@ -39,7 +39,7 @@ export class TraceFiles {
     return createReadStream(join(this.directory, name));
   }
 
-  /** Resolves with the path of the file. Rejects if there is too little room. */
+  /** Writes a trace file, and resolves with its path. Rejects if disk space is low. */
   async write(text: AsyncIterable<string>, signal: AbortSignal): Promise<string> {
     const path = this.#next();
     try {
@@ -52,7 +52,7 @@ export class TraceFiles {
     }
   }
 
-  /** The same before it returns, for a process that is about to end. */
+  /** Writes a trace file synchronously, for a process that is about to exit. Returns its path. */
   writeAtOnce(text: Iterable<string>): string {
     const path = this.#next();
     try {
@@ -65,7 +65,7 @@ export class TraceFiles {
     }
   }
 
-  /** Makes room for another. */
+  /** Deletes old and unfinished files, and returns the path for a new one. Throws if disk space is low. */
   #next(): string {
     mkdirSync(this.directory, { recursive: true });
     for (const name of [...this.names.slice(0, 1 - KEPT), ...this.#namesWith(UNFINISHED)])

@@ -3,12 +3,12 @@ import type { Node } from '@synod/core';
 import { KIND, type TraceHead, VERSION } from './format.js';
 import type { TraceMemory } from './memory.js';
 
-/** Letters that are handed on together. */
+/** Min size in characters of a chunk of output. */
 const TOGETHER = 65_536;
-/** ms of work after which the node has its turn. */
+/** Time in ms after which serialization yields to the event loop. */
 const LONGEST = 4;
 
-/** Of a node that runs or has just ended. */
+/** Builds the trace header for a node that is running or has just stopped. */
 export const headOf = (node: Pick<Node, 'id' | 'status'>, life: number, why: string | undefined): TraceHead => {
   const { cluster, version, state, groups } = node.status();
   return {
@@ -22,7 +22,7 @@ export const headOf = (node: Pick<Node, 'id' | 'status'>, life: number, why: str
   };
 };
 
-/** The text of a trace, in parts. */
+/** Serializes a trace, in chunks. */
 export function* textOf(head: TraceHead, memory: TraceMemory): Generator<string> {
   let text = `${JSON.stringify(head)}\n`;
   for (const line of memory.lines()) {
@@ -34,7 +34,7 @@ export function* textOf(head: TraceHead, memory: TraceMemory): Generator<string>
   yield text;
 }
 
-/** The same while the node goes on with its work. */
+/** Serializes a trace like `textOf`, but yields to the event loop regularly so that the node keeps serving. */
 export async function* textMeanwhile(head: TraceHead, memory: TraceMemory): AsyncGenerator<string> {
   let begun = performance.now();
   for (const text of textOf(head, memory)) {

@@ -8,29 +8,29 @@ import { createGunzip, createGzip, type Gzip } from 'node:zlib';
 import { KIND, type TraceHead } from '../../recorder/format.js';
 import { EXIT, Problem } from '../problem.js';
 
-/** ms within which nodes write down the same: some notice it later than others. */
+/** Traces written within this many ms of each other belong to the same incident, since some nodes notice it later than others. */
 const TOGETHER = 60_000;
 
-/** A file with what several nodes recorded of the same time. */
+/** An output file with the traces that several nodes recorded of the same incident. */
 interface Moment {
   readonly file: string;
-  /** ms since the epoch; undefined if it is now. */
+  /** Time of the incident in ms since the epoch; undefined for the file of current traces. */
   readonly time: number | undefined;
   readonly why: string;
   readonly nodes: Set<string>;
   readonly text: Gzip;
   readonly written: WriteStream;
-  /** Resolves when the file is whole. */
+  /** Resolves when the file is completely written. */
   readonly done: Promise<void>;
 }
 
-/** Sorts the traces of nodes into files: one for each time at which something went wrong, and one for now. */
+/** Sorts the traces of nodes into files: one per incident, and one for the current traces. */
 export class Moments {
   readonly #all: Moment[] = [];
 
   constructor(private readonly folder: string) {}
 
-  /** `packed`: what a node has, one trace behind the other. Rejects with `Problem`. */
+  /** Adds a node's traces. `packed` is their gzipped concatenation. Rejects with `Problem`. */
   async take(node: string, packed: AsyncIterable<Uint8Array>): Promise<void> {
     let moment: Moment | undefined;
     const sort = async (lines: AsyncIterable<string>): Promise<void> => {
@@ -46,7 +46,7 @@ export class Moments {
     });
   }
 
-  /** Resolves when all is on the disk, the newest last. */
+  /** Closes all files, and resolves with their descriptions, oldest first, once they are written. */
   async end(): Promise<
     readonly { readonly file: string; readonly nodes: readonly string[]; readonly why: string; readonly bytes: number }[]
   > {
@@ -71,7 +71,7 @@ export class Moments {
     await mkdir(this.folder, { recursive: true });
     const [text, written] = [createGzip(), createWriteStream(file, { mode: 0o600 })];
     const done = pipeline(text, written);
-    // Whoever writes to it hears of it, too.
+    // Avoid an unhandled rejection. Writers await `done` too, and report the error.
     done.catch(() => {});
     const moment = { file, time: why === undefined ? undefined : time, why: why ?? 'now', nodes: new Set([node]), text, written, done };
     this.#all.push(moment);

@@ -2,23 +2,24 @@ import type { SeenNode } from '../cluster/view.js';
 import { listed } from '../words.js';
 import { type Check, together } from './finding.js';
 
-/** How nodes refuse another that has the name of one which they hear. */
+/** Matches the warning with which a node refuses a peer that has the same name as a connected one. */
 const ALREADY_RUNS = /node (\S+) already runs at (\S+), and goes on/;
-/** ms for which that counts: whoever is refused tries again within seconds. */
+/** Max age in ms of a duplicate-node warning that still counts. A refused node retries within seconds, which renews the warning. */
 const REPEATED = 15_000;
 
-/** A name under which two nodes run. */
+/** A node name that two running processes use. */
 interface Copied {
   readonly name: string;
-  /** Where the one is that the others listen to. */
+  /** The address of the process that the other nodes accept. */
   readonly at: string;
-  /** Who refuses the other, of those that were asked. */
+  /** The queried nodes that refuse the duplicate. */
   readonly by: readonly string[];
 }
 
-/** Whether a warning says that somebody was refused because a node of his name runs. */
+/** True if a warning reports that a peer was refused because a node of the same name is already running. */
 export const isOfCopy = (reason: string): boolean => ALREADY_RUNS.test(reason);
 
+/** Returns the duplicated node names that recent warnings report. */
 export const copied = (nodes: readonly SeenNode[]): readonly Copied[] => {
   const told = nodes.flatMap(({ name: by, status }) =>
     (status?.warnings ?? []).flatMap(({ reason, at }): [string, string][] => {
@@ -32,7 +33,7 @@ export const copied = (nodes: readonly SeenNode[]): readonly Copied[] => {
   });
 };
 
-/** Nodes that were started a second time, somewhere else. */
+/** Reports duplicate nodes: nodes that were started a second time at another address. */
 export const copies: Check = ({ nodes }) =>
   copied(nodes).map(({ name, at, by }) => ({
     code: 'DUPLICATE_NODE',

@@ -6,7 +6,7 @@ import { beginsFirst, obstacleOf, waitsForLostData } from './obstacle.js';
 import { missedBy, somebodyAnswers } from './presence.js';
 import { haveSeveralTransports } from './transports.js';
 
-/** Groups in which nothing is decided, because nobody leads. */
+/** Reports groups that cannot decide because they have no leader. */
 export const withoutLeader: Check = (view) => {
   const blocked = view.groups.flatMap((group): [string, string][] => {
     const why = obstacleOf(group);
@@ -35,7 +35,7 @@ export const withoutLeader: Check = (view) => {
   }));
 };
 
-/** What is to be done with nodes that are away. */
+/** Returns advice on how to bring unreachable nodes back. */
 const bringBack = ({ nodes, silent }: View, away: readonly string[]): string => {
   const still = nodes.filter(({ name, hangs }) => hangs && away.includes(name)).map(({ name }) => name);
   const answered = nodes.filter(({ name, missedBy }) => away.includes(name) && somebodyAnswers(missedBy)).map(({ name }) => name);
@@ -44,7 +44,10 @@ const bringBack = ({ nodes, silent }: View, away: readonly string[]): string => 
   return `Start ${silent.some(isHanging) ? `those of ${listed(away)} that do not run` : listed(away)}, or mend the network between the nodes`;
 };
 
-/** Nodes whose callers get nothing, while others are served, for another reason than that they begin, or that nobody hears them. */
+/**
+ * Reports nodes that cannot serve their callers in a group that has a leader. Skips nodes that other checks cover: those that are starting,
+ * duplicated or unreachable by all peers.
+ */
 export const cutOffFromLeader: Check = ({ nodes, groups }) => {
   const isExplained = (name: string): boolean =>
     copied(nodes).some((copy) => copy.name === name) ||
@@ -70,14 +73,14 @@ export const cutOffFromLeader: Check = ({ nodes, groups }) => {
   });
 };
 
-/** Below that a disk is called nearly full, in bytes: logs and snapshots need some of it. */
+/** A disk with fewer free bytes than this is reported as nearly full. Logs and snapshots need some headroom. */
 const LITTLE_ROOM = 1_000_000_000;
 
 const KEEP = 'Delete nothing in the directory of a node.';
 
 const MAKE_ROOM = `Make room there until ${bytesText(LITTLE_ROOM)} are free, or give the node a larger disk. It goes on by itself. ${KEEP}`;
 
-/** Disks that are so full that nothing new is taken, or soon will be. */
+/** Reports disks that are so full that new commands are refused, or soon will be. */
 export const fullDisks: Check = ({ nodes, groups }) => {
   const refusing = together(
     groups.flatMap(({ name, told }) =>
@@ -110,7 +113,10 @@ export const fullDisks: Check = ({ nodes, groups }) => {
   ];
 };
 
-/** What the status calls free leaves out what the log and the next snapshot need. */
+/**
+ * Returns the finding for a node without free space. The free space in a status excludes the reserve for the log and the next snapshot, so
+ * the node can still write for a while.
+ */
 const noRoom = (name: string): Finding => ({
   code: 'LITTLE_ROOM',
   weight: 'may soon',

@@ -12,7 +12,7 @@ import { certificates, changes, longLogs, pastCertificates, refusals, warnings }
 import { transports } from './transports.js';
 import { versions } from './versions.js';
 
-/** Those of the same weight are told in this order. */
+/** All checks of `synod why`. Findings of equal severity are reported in this order. */
 const CHECKS: readonly Check[] = [
   quarantined,
   withoutLeader,
@@ -43,9 +43,9 @@ const CHECKS: readonly Check[] = [
   programs,
 ];
 
-/** All that is wrong, the most important first. */
+/** Runs all checks and returns their findings, most severe first. */
 export const findingsOf = (view: View): readonly Finding[] =>
   CHECKS.flatMap((check) => check(view)).sort((a, b) => WEIGHTS.indexOf(a.weight) - WEIGHTS.indexOf(b.weight));
 
-/** Notes alone are nothing that is wrong. */
+/** True if any finding is more severe than a note. */
 export const isWrong = (findings: readonly Finding[]): boolean => findings.some(({ weight }) => weight !== 'note');

@@ -7,7 +7,10 @@ interface Digest {
   readonly digest: string;
 }
 
-/** Nodes that have executed the same slots, and hold another state than most of the others, or gave other answers. No protocol mends that, since none sees it. */
+/**
+ * Reports replica divergence: nodes that executed the same slots as the majority but have a different state, or returned different results.
+ * The protocols cannot see divergence, so they do not repair it.
+ */
 export const differing: Check = ({ nodes, groups }) => {
   const found = groups.flatMap((group): [string, string][] => {
     const apart = partsOf(group, nodes);
@@ -29,14 +32,17 @@ export const differing: Check = ({ nodes, groups }) => {
   });
 };
 
-/** Whoever is replaced takes over the state of any of the others, and two of three that are emptied are a majority lost: only a backup is sure. */
+/**
+ * Returns the advice for divergence without a clear majority. Only a backup is safe then: a replaced node may copy the state of any peer,
+ * and wiping two of three nodes loses the majority.
+ */
 const undecided = (areSomeMissing: boolean): string =>
   `${areSomeMissing ? 'Once the other nodes have executed as much, this command says which state most hold: wait for that, and empty no directory before. If it does not, decide' : 'Empty no directory. Decide'} whose state is to stay, and make a new cluster of its backup: "synod restore" says how.`;
 
-/** The nodes by what they hold, the most first; undefined if all hold the same, as far as they were equally far. */
+/** Partitions the nodes by state digest, largest set first. Returns undefined if all digests taken at the same position agree. */
 const partsOf = ({ told }: SeenGroup, nodes: View['nodes']): readonly (readonly string[])[] | undefined => {
   const known = [...told].flatMap(([node, { digests = [] }]) => {
-    // Builds of one version have the same digests.
+    // Digests are comparable only within one version. Different builds of a version have the same digests.
     const version = nodes.find(({ name }) => name === node)?.status?.version?.replace(/\+.*/, '');
     return (digests as readonly Digest[]).map(({ at, digest }) => ({ node, digest, when: `${version} ${at}` }));
   });

@@ -1,7 +1,7 @@
 import { groupsText, listed } from '../words.js';
 import { type Check, type Finding, together } from './finding.js';
 
-/** Groups whose commands are executed by several versions of something that is no part of the program, such as a database. */
+/** Reports groups whose replicas run different versions of an engine that is external to the program, such as a database. */
 export const engines: Check = ({ groups }) => {
   const found = groups.flatMap(({ name, told }): [string, string][] => {
     const known = together([...told].flatMap(([node, { engine }]) => (typeof engine === 'string' ? [[node, engine] as const] : [])));

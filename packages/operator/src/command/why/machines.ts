@@ -3,20 +3,20 @@ import type { SeenNode } from '../cluster/view.js';
 import { listed, msText } from '../words.js';
 import type { Check, Finding } from './finding.js';
 
-/** A disk is slow if it takes this many ms on average, and so many times as long as those of the others. */
+/** A disk is slow if its mean sync time is at least this many ms and at least `TIMES` times the median of the other nodes. */
 const SLOW_SYNC = 5;
 const TIMES = 4;
-/** Slow whatever the others do, ms. */
+/** Mean sync time in ms from which a disk is slow regardless of the other nodes. */
 const VERY_SLOW_SYNC = 50;
-/** ms by which timers are late on average where a process has too much to do. */
+/** Mean event-loop lag in ms above which a process counts as overloaded. */
 const LATE = 200;
-/** Fewer measurements say nothing: any of them may have been held up once. */
+/** Min number of samples for a meaningful mean. With fewer, a single stall could dominate it. */
 const ENOUGH = 20;
-/** ms by which a clock may differ. */
+/** Clock skew in ms from which a clock is reported. */
 const CLOCK_OFF = 2_000;
-/** ms from which on that is no small thing any more: certificates and deadlines of callers are judged by it, too. */
+/** Clock skew in ms from which the finding is more than a note: certificates and callers' deadlines are also checked against the clock. */
 const CLOCK_WRONG = 60_000;
-/** Changes of the leader within a minute that are no accident. */
+/** Number of leader changes within a minute from which leadership counts as unstable. */
 const RESTLESS = 4;
 
 interface Syncs {
@@ -24,7 +24,7 @@ interface Syncs {
   readonly mean: number;
 }
 
-/** Each command waits until the disks of a majority have it, and each disk makes the commands wait that its node leads. */
+/** Reports slow disks. Every command waits for the disks of a majority, and a leader's disk delays the commands that it leads. */
 export const slowDisks: Check = ({ nodes, groups }) => {
   const syncs = nodes.flatMap(({ name, status }): Syncs[] => {
     const mean = usual(status?.lately?.syncs);
@@ -59,11 +59,14 @@ const fastestOf = (syncs: readonly Syncs[]): string | undefined => [...syncs].so
 
 const medianOf = (values: readonly number[]): number | undefined => [...values].sort((a, b) => a - b)[values.length >> 1];
 
-/** The average without the longest, which may be that of a process that was suspended once. Undefined if there are too few to tell. */
+/**
+ * Returns the mean without the longest sample, which may come from a single suspension of the process. Returns undefined if there are too
+ * few samples.
+ */
 const usual = ({ count = 0, mean = 0, atMost = mean }: Partial<Times> = {}): number | undefined =>
   count < ENOUGH ? undefined : Math.max(0, (mean * count - atMost) / (count - 1));
 
-/** Processes that have more to do than they can. */
+/** Reports overloaded processes, as measured by event-loop lag. */
 export const busy: Check = ({ nodes }) =>
   nodes.flatMap(({ name, status }): Finding[] => {
     const late = usual(status?.lately?.lag) ?? 0;
@@ -81,7 +84,7 @@ export const busy: Check = ({ nodes }) =>
     ];
   });
 
-/** Clocks that differ, as far as the time tells that the answers took. */
+/** Reports clock skew between nodes, allowing for the round-trip time of the status requests. */
 export const clocks: Check = ({ nodes }) => {
   const known = nodes.filter((node): node is SeenNode & Required<Pick<SeenNode, 'clock'>> => node.clock !== undefined);
   const middle = medianOf(known.map(({ clock }) => (clock.least + clock.most) / 2));
@@ -94,7 +97,7 @@ export const clocks: Check = ({ nodes }) => {
       {
         code: 'CLOCK_OFF',
         weight: Math.abs(by) < CLOCK_WRONG ? 'note' : 'may soon',
-        // Of two that differ either may be the right one.
+        // With only two clocks, there is no way to know which one is right.
         text: `${known.length === 2 ? `The clocks of ${one} and ${other} are ${msText(Math.abs(by))} apart` : `The clock of ${name} is ${msText(Math.abs(by))} ${by > 0 ? 'ahead of' : 'behind'} those of the others`}. Nothing is lost by that, but what expires may do so at a wrong time.`,
         advice: 'Compare them with the right time first, then set what is wrong, and have all kept right (NTP).',
         short: 'wrong clock',
@@ -104,7 +107,7 @@ export const clocks: Check = ({ nodes }) => {
   });
 };
 
-/** Leads that pass from node to node. */
+/** Reports frequent leader changes. */
 export const elections: Check = ({ nodes }) => {
   const seen = nodes.map(({ name, status }) => ({
     name,
@@ -125,7 +128,7 @@ export const elections: Check = ({ nodes }) => {
   ];
 };
 
-/** State machines that stay at a version, since some programs know no newer one. */
+/** Reports state machines that stay at an old version because the program on some nodes does not support the newer one. */
 export const programs: Check = ({ groups }) =>
   groups.flatMap(({ name, told }): readonly Finding[] => {
     const known = [...told].flatMap(([node, { version, newestVersion }]) =>

@@ -1,25 +1,28 @@
 import type { SeenGroup, View } from '../cluster/view.js';
 
-/** What an acceptor says of others whose data it does not know. */
+/** The phrase in an acceptor's obstacle that means that it does not recognize the data generation of other nodes. */
 const LOST = 'because of lost data';
 
-/** Of frames that it refuses a node says the same words, and means that somebody has just started with an empty disk. */
+/**
+ * Matches the part of an obstacle about refused frames. It can contain `LOST` too, but there it only means that a node has just started
+ * with an empty disk.
+ */
 const REFUSED_FRAMES = /; this node refuses frames: .*/;
 
-/** Whether a group waits for data that voting nodes had. */
+/** True if the obstacle means that the group is waiting for data that voting nodes have lost. */
 export const waitsForLostData = (obstacle: string): boolean => obstacle.replace(REFUSED_FRAMES, '').includes(LOST);
 
-/** What nodes say while their cluster has not begun. */
+/** The phrase in the obstacle of a node whose cluster has not bootstrapped yet. */
 const FIRST_START = 'the first start';
 
-/** Undefined if a node leads, or nobody knows why none does. */
+/** Returns the reason why a group has no leader. Returns undefined if it has one, or if no node reports a reason. */
 export const obstacleOf = ({ leader, told }: SeenGroup): string | undefined => {
   if (leader !== undefined) return undefined;
   const reasons = [...told.values()].flatMap(({ obstacle }) => obstacle ?? []);
-  // A node without data believes that the cluster is new: those that have some know better.
+  // A node without data assumes that the cluster is new, so prefer the reasons of nodes that have data.
   return reasons.find(waitsForLostData) ?? reasons.find((reason) => !reason.includes(FIRST_START)) ?? reasons[0];
 };
 
-/** Whether all wait for the first start: then no data can be lost, and a majority is not enough. */
+/** True if all groups are waiting for bootstrap. In that case there is no data to lose, and a majority of nodes is not enough. */
 export const beginsFirst = ({ groups }: View): boolean =>
   groups.length > 0 && groups.every((group) => (group.chosen ?? 0) === 0 && obstacleOf(group)?.includes(FIRST_START) === true);

@@ -6,7 +6,7 @@ import { beginsFirst } from './obstacle.js';
 import { hasRunOut, LOOK_AT_CERTIFICATES } from './told.js';
 import { cannotMeet } from './transports.js';
 
-/** Members that nobody hears; in one sentence if the same is known of them. */
+/** Reports members that no node can reach. Members with the same symptoms share one finding. */
 export const away: Check = (view) => {
   const known = view.nodes
     .filter((node) => !isThere(node) && !node.hangs && node.missedBy.length > 0)
@@ -39,7 +39,10 @@ export const away: Check = (view) => {
   });
 };
 
-/** Where a node executed something else than one that answers: if it holds another state than most, it has stopped for that. */
+/**
+ * Returns the slots and group in which node `name` diverged from a responding node, or null. A node that diverges from the majority stops
+ * itself.
+ */
 const aloneIn = ({ groups }: View, name: string): string | null => {
   for (const group of groups)
     for (const { alone } of group.told.values()) {
@@ -57,15 +60,15 @@ const executedAlone = (found: Finding, where: string): Finding => ({
   short: 'executed something else, and stopped',
 });
 
-/** How a transport says that an address is silent. */
+/** The prefix with which a transport reports that an address does not respond. */
 const NOBODY = 'nobody answers at ';
 
 const whysOf = (missedBy: SeenNode['missedBy']): readonly string[] => missedBy.flatMap(({ why }) => why ?? []);
 
-/** Whether a node that is missed cannot be reached though its address is taken: to start it would help nobody. */
+/** True if an unreachable node's address accepts connections, so that starting the node would not help. */
 export const somebodyAnswers = (missedBy: SeenNode['missedBy']): boolean => missedBy.some(({ why }) => adviceFor(why) !== undefined);
 
-/** What to do where somebody takes connections, and is not believed to be the node. */
+/** Returns advice for the case that an address accepts connections, but the peer there is not accepted as the expected node. */
 const adviceFor = (why = ''): string | undefined =>
   why.includes('of another cluster')
     ? 'A node of another cluster runs at that address. Correct the address where it is wrong; or stop that node, and start the right one there.'
@@ -75,15 +78,15 @@ const adviceFor = (why = ''): string | undefined =>
         ? LOOK_AT_CERTIFICATES
         : undefined;
 
-/** Whether members can ever be replaced: groups without a log keep those that they began with. */
+/** True if the cluster can replace members. Groups without a log keep their initial members. */
 const canReplace = ({ groups }: View): boolean =>
   groups.some(({ told }) => [...told.values()].some(({ members }) => members !== undefined));
 
-/** Without a majority nobody can decide who the members are. */
+/** Advice for when no majority is available, which a membership change requires. */
 const START_THEM =
   'start the other nodes first: without a majority nothing can be replaced. If their disks are lost, too, "synod recover" says what to do';
 
-/** Where all the others are there already, and too few. */
+/** Advice for when all other nodes are already running, and are still not a majority. */
 const LOST_MAJORITY = 'so is a majority: "synod recover" says what to do then';
 
 const STAYS_OUT = 'If its data are lost for good, it serves callers and never votes again: these groups keep their members.';
@@ -93,7 +96,7 @@ const awayNodes = (
   by: string,
   hadOldData: boolean,
   groups: readonly string[],
-  /** What to do if their data are lost, where no majority is left to replace them. */
+  /** The advice for lost data if no majority is left to replace the nodes; otherwise undefined. */
   withoutMajority: string | undefined,
   mayReplace: boolean,
   mayRun: boolean,
@@ -123,20 +126,20 @@ const awayNodes = (
   };
 };
 
-/** What acceptors that answered have against the data of a node. */
+/** True if a responding acceptor refuses the data of node `name` for the reason `why`. */
 const refusedIn = ({ groups }: View, name: string, why: string): boolean =>
   groups.some(({ told }) =>
     [...told.values()].some(({ refuses }) => (refuses as Readonly<Record<string, string>> | undefined)?.[name] === why),
   );
 
-/** Who misses a node that runs, though both have had the time to find each other. */
+/** Returns the peers that cannot reach a running node, although both sides have had time to connect. */
 export const missedBy = (node: SeenNode, nodes: readonly SeenNode[]): SeenNode['missedBy'] => {
   if (!isThere(node) || node.hangs || isBeginning(node) || (node.status !== undefined && node.status.state !== 'running')) return [];
   const beginning = nodes.filter(isBeginning).map(({ name }) => name);
   return node.missedBy.filter(({ node: other }) => !beginning.includes(other));
 };
 
-/** Pairs of nodes that both run, of which one does not hear the other. */
+/** Reports network partitions: pairs of running nodes of which one cannot reach the other. */
 export const cutOff: Check = ({ nodes }) =>
   nodes
     .map((node) => ({ ...node, missedBy: missedBy(node, nodes).filter((other) => !cannotMeet(nodes, node.name, other.node)) }))
@@ -160,7 +163,7 @@ export const cutOff: Check = ({ nodes }) =>
       };
     });
 
-/** Nodes that run and have no vote, or do not serve yet. */
+/** Reports running nodes that have no vote. */
 export const withoutVote: Check = ({ nodes, groups, ...view }) => [
   ...[
     ...together(
@@ -172,7 +175,7 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
     ),
   ].map(([key, names]): Finding => {
     const [node, why] = JSON.parse(key) as [string, string];
-    // Others have no vote because somebody wanted it so.
+    // Any other reason for having no vote is a deliberate configuration.
     const hasLostData = why.includes('other data');
     const isStuck = groups.some((group) => names.includes(group.name) && isBlocked(group));
     const known = isStuck ? why.replace(/: node\.members\.change.*/, '') : why;
@@ -191,7 +194,7 @@ export const withoutVote: Check = ({ nodes, groups, ...view }) => [
   }),
 ];
 
-/** Nodes that answer operators, and do not serve yet, or any more. */
+/** Reports nodes whose admin port responds, but which are not serving yet or have stopped serving. */
 export const notRunning: Check = ({ nodes, groups }) =>
   nodes.flatMap((node): Finding[] => {
     const { name, status, missedBy } = node;
@@ -215,10 +218,10 @@ export const notRunning: Check = ({ nodes, groups }) =>
     return isBeginning(node) && isAlone ? [{ ...wait, text: `Node ${name} has just started, and is about to find the others.` }] : [];
   });
 
-/** Entries that a node may be behind without a word. */
+/** Max lag in log entries that is not reported. */
 const FAR = 10_000;
 
-/** Nodes that have not executed what others have. */
+/** Reports nodes that lag behind the others in executing the log. */
 export const behind: Check = (view) => {
   const most = new Map<string, { readonly group: string; readonly entries: number }>();
   const told = fetching(view);
@@ -240,7 +243,9 @@ export const behind: Check = (view) => {
   ];
 };
 
-/** Nodes that say themselves what they lack: few entries may be many megabytes. */
+/**
+ * Reports nodes whose own status shows that they are catching up. The entry count is not enough, since a few entries can be many megabytes.
+ */
 const fetching = ({ nodes, groups }: View): readonly Finding[] =>
   nodes.flatMap(({ name: node, status }): readonly Finding[] => {
     const of = groups.filter(({ told }) => status?.state === 'running' && told.get(node)?.catchingUp !== undefined);
@@ -259,9 +264,9 @@ const fetching = ({ nodes, groups }: View): readonly Finding[] =>
     ];
   });
 
-/** Addresses at which nobody answers operators: they tell a process that hangs from one that is gone. */
+/** Reports admin addresses that do not respond. The way in which they fail distinguishes a hung process from one that has exited. */
 export const silentPlaces: Check = ({ silent, nodes }) => {
-  // That nothing listens there is what is to be expected of nodes that are said to be away.
+  // A refused connection is expected for nodes that are already reported as unreachable.
   const areAway = nodes.filter((node) => !isThere(node)).length >= silent.length;
   const others = silent.filter((each) => !isHanging(each) && !(areAway && each.problem.message.endsWith(NOTHING_LISTENS)));
   return silentText(others).map((text) => ({

@@ -29,7 +29,10 @@ const adviceFor = ({ group, slot, batch, threw, retryInMs, executedBy }: SeenQua
   ].join(' ');
 };
 
-/** Nodes that have stopped executing a group's log at a batch that killed or hung them, or that throws since a crash. */
+/**
+ * Reports nodes that have quarantined a slot: they stopped executing a group's log at a batch that killed or hung them, or that has thrown
+ * since a crash.
+ */
 export const quarantined: Check = ({ groups }) =>
   quarantinesOf(groups).map((found): Finding => {
     const { group, slot, threw, nodes, executedBy } = found;

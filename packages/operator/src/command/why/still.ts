@@ -2,7 +2,7 @@ import { isHanging } from '../cluster/view.js';
 import { IF_IT_STAYS_BUSY, listed } from '../words.js';
 import type { Check } from './finding.js';
 
-/** Nodes whose processes are there, and do nothing. To start them would be wrong. */
+/** Reports hung nodes: their processes accept connections but do not respond. They must not be started a second time. */
 export const standingStill: Check = ({ nodes, silent }) => {
   const places = silent.filter(isHanging).map(({ place }) => place.text);
   if (places.length === 0) return [];

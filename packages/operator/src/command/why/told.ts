@@ -4,22 +4,24 @@ import { isOfCopy } from './copies.js';
 import { type Check, type Finding, together } from './finding.js';
 import { haveSeveralTransports } from './transports.js';
 
-/** ms for which something counts that a node has said once, and may say again. */
+/** Max age in ms of a one-off warning that is still reported. The node repeats the warning if the problem recurs. */
 const LATELY = 60_000;
-/** The same of what is told again within seconds as long as it lasts: whoever is refused tries again. */
+/**
+ * Max age in ms of a warning about a refused peer. Such a peer retries within seconds, which renews the warning while the problem lasts.
+ */
 const REPEATED = 15_000;
-/** Bytes of a log that waits for a node. */
+/** Size in bytes from which a log that is retained for a lagging node is reported. */
 const LONG_LOG = 256_000_000;
 
-/** What lasts until the node says that it is over. */
+/** Warning events that stay in effect until the node reports that they have ended. */
 const LASTING = ['clock off', 'disks full', 'log time ahead', 'log time behind', 'served through another'];
 
 const LOST = 'connection lost';
 
-/** Told by the status in another way. */
+/** Warning events that are skipped here, because other status fields cover them. */
 const KNOWN_OTHERWISE = ['disks full', 'generation refused', 'change waits', 'stepped down', 'failed', 'certificate runs out'];
 
-/** What nodes have warned of, and not taken back. */
+/** Reports the warnings that nodes have raised and not cleared. */
 export const warnings: Check = ({ nodes }) => {
   const hasStrangers = haveSeveralTransports(nodes);
   const away = nodes.filter((node) => !isThere(node)).map(({ name }) => name);
@@ -27,16 +29,16 @@ export const warnings: Check = ({ nodes }) => {
   const told = nodes.flatMap(({ name, status }) =>
     (status?.warnings ?? [])
       .filter(({ node }) => !away.includes(String(node)))
-      // Nodes with another transport are told of once.
+      // A transport mismatch is reported once, by its own check.
       .filter(({ status: kind }) => !hasStrangers || (kind !== 'refused' && kind !== 'dropped'))
-      // Who is connected to whom is told by the status, too, and as it is now.
+      // The status has the current connection state, so past "not connected" drops add nothing.
       .filter(({ status: kind, reason }) => kind !== 'dropped' || reason !== 'not connected')
       .filter(({ reason }) => !isOfCopy(reason))
-      // The same is told of frames that it refuses now.
+      // Frames that the node still refuses are reported by `refusals`.
       .filter(({ event, reason }) => event !== 'frame refused' || status?.refusal === undefined || !reason.endsWith(status.refusal))
-      // Where several clocks are known, they are compared as they are now.
+      // If several clocks are known, `clocks` compares their current values instead.
       .filter(({ event }) => event !== 'clock off' || nodes.filter(({ clock }) => clock !== undefined).length < 2)
-      // Whoever was started again, stood still, or is no member any more took along what was on its way.
+      // Frames in flight are expected to be lost when a peer restarts, stalls or leaves the cluster.
       .filter(
         ({ status: kind, reason, node }) =>
           kind !== 'dropped' ||
@@ -70,7 +72,7 @@ export const warnings: Check = ({ nodes }) => {
   });
 };
 
-/** Where one end does not believe the other. */
+/** Advice for when one end of a TLS connection does not trust the other. */
 export const LOOK_AT_CERTIFICATES =
   'Look at the certificates of both ends: until when they hold, for whom they are, and who has signed them.';
 
@@ -82,7 +84,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   dropped: 'Look for a network that is too slow for what is written, or a node that has too much to do.',
 };
 
-/** Frames that a node did not take lately, whoever sends them. */
+/** Reports nodes that have recently refused frames, from any sender. */
 export const refusals: Check = ({ nodes }) =>
   nodes.flatMap(({ name, status }): Finding[] =>
     status?.refusal === undefined
@@ -100,13 +102,13 @@ export const refusals: Check = ({ nodes }) =>
         ],
   );
 
-/** Whether a node has a certificate that has run out by its own clock. */
+/** True if one of the node's certificates has expired, according to the node's own clock. */
 export const hasRunOut = ({ status }: SeenNode): boolean => (status?.certificates ?? []).some(({ until }) => until <= (status?.time ?? 0));
 
-/** Certificates that have run out: they may be why nodes do not hear each other. */
+/** Reports expired certificates, which may be why nodes cannot connect. */
 export const pastCertificates: Check = ({ nodes }) => certificatesOf(nodes, (until, now) => until <= now);
 
-/** Certificates that will run out within days. */
+/** Reports certificates that expire within days. */
 export const certificates: Check = ({ nodes }) => certificatesOf(nodes, (until, now) => until > now);
 
 const certificatesOf = (nodes: readonly SeenNode[], isMeant: (until: number, now: number) => boolean): readonly Finding[] =>
@@ -139,7 +141,7 @@ const certificatesOf = (nodes: readonly SeenNode[], isMeant: (until: number, now
     ),
   );
 
-/** Changes of members that are not done. */
+/** Reports membership changes that are still in progress. */
 export const changes: Check = ({ groups }) =>
   [
     ...together(
@@ -159,7 +161,7 @@ export const changes: Check = ({ groups }) =>
     }),
   );
 
-/** Logs that grow because a node does not execute them. */
+/** Reports logs that cannot be truncated, and keep growing, because a node has not executed them. */
 export const longLogs: Check = ({ groups }) =>
   groups.flatMap(({ name, told, behind }): Finding[] => {
     const bytes = Math.max(0, ...[...told.values()].map(({ unforgettableBytes }) => Number(unforgettableBytes ?? 0)));

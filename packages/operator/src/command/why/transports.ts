@@ -2,7 +2,7 @@ import type { SeenNode } from '../cluster/view.js';
 import { listed } from '../words.js';
 import { type Check, together } from './finding.js';
 
-/** The nodes by what carries their messages, those of the most first, as far as they tell. */
+/** Groups the nodes that report a transport by that transport, largest group first. */
 const byTransport = (nodes: readonly SeenNode[]): readonly (readonly [transport: string, names: readonly string[]])[] =>
   [...together(nodes.flatMap(({ name, status }) => (status?.transport === undefined ? [] : [[name, status.transport] as const])))].sort(
     ([, a], [, b]) => b.length - a.length,
@@ -10,13 +10,15 @@ const byTransport = (nodes: readonly SeenNode[]): readonly (readonly [transport:
 
 export const haveSeveralTransports = (nodes: readonly SeenNode[]): boolean => byTransport(nodes).length > 1;
 
-/** Whether both tell what carries their messages, and that is not the same: no look at addresses will help. */
+/** True if the two nodes report different transports, so that checking their addresses would not help. */
 export const cannotMeet = (nodes: readonly SeenNode[], one: string, other: string): boolean => {
   const of = (wanted: string): string | undefined => nodes.find(({ name }) => name === wanted)?.status?.transport;
   return of(one) !== undefined && of(other) !== undefined && of(one) !== of(other);
 };
 
-/** Nodes that hear nobody, since they were started with another transport, or with one that encrypts where others do not. */
+/**
+ * Reports a transport mismatch: nodes that cannot reach their peers because they use another transport, or differ in whether they encrypt.
+ */
 export const transports: Check = ({ nodes }) => {
   const known = byTransport(nodes);
   const [[usual, most] = ['', []], ...others] = known;

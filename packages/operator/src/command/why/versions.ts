@@ -1,22 +1,25 @@
 import { listed } from '../words.js';
 import type { Check } from './finding.js';
 
-/** As in `0.1.0+20261222T1430.ab12cd3`: the version, the time of the commit, if git could tell it, and the digest of the sources. */
+/**
+ * Matches a build string such as `0.1.0+20261222T1430.ab12cd3`: the version, the commit time if git provided it, and the digest of the
+ * sources.
+ */
 const BUILD = /^(\d+)\.(\d+)\.(\d+)[^+]*(?:\+(?:(\d{8}T\d{4})\.)?([0-9a-f]{7}))?$/;
 
 interface Build {
   readonly name: string;
   readonly version: string;
-  /** The same for the same sources. */
+  /** Identifies the source code: equal for builds of the same sources. */
   readonly sources: string;
-  /** Sorts as time goes; undefined if that is not known. */
+  /** A key that sorts builds chronologically; undefined if the order is unknown. */
   readonly made: string | undefined;
 }
 
 const buildOf = (name: string, version: string): Build => {
   const [, major = '0', minor = '0', patch = '0', time, digest] = BUILD.exec(version) ?? [];
   const number = [major, minor, patch].map((part) => part.padStart(6, '0')).join('.');
-  // Before builds told more than their version, none had a digest.
+  // Older builds report only a version, without a digest, and sort by that.
   return {
     name,
     version,
@@ -25,7 +28,7 @@ const buildOf = (name: string, version: string): Build => {
   };
 };
 
-/** Nodes that run different versions: right while they are exchanged one by one, and not for longer. */
+/** Reports version skew between nodes, which is expected only during a rolling upgrade. */
 export const versions: Check = ({ nodes }) => {
   const known = nodes.flatMap(({ name, status }) => (status === undefined ? [] : [buildOf(name, status.version ?? 'an older version')]));
   if (new Set(known.map(({ sources }) => sources)).size < 2) return [];
