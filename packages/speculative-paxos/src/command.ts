@@ -1,14 +1,14 @@
 import { fields, type LoggedEntry } from '@synod/core/consensus';
 
-/** What a proposer was given together. */
+/** A log entry: one batch of calls from a proposer. */
 export interface Command extends LoggedEntry {
   /** The node of the proposer. */
   readonly origin: string;
 }
 
 /**
- * Switches a replicated value to format 8. All acceptors propose it under one name, so their logs have the same hash. Earlier releases cannot
- * decode its type, so they never execute what follows it.
+ * The command that switches a replicated value to format 8. All acceptors propose it under one name, so their logs have the same hash.
+ * Earlier releases cannot decode its type, so they never execute the commands after it.
  */
 export const UPGRADE: Command = { type: 'upgrade', life: 0, number: 0, floor: 0, since: 0, origin: '', time: 0, payloads: [] };
 
@@ -24,10 +24,11 @@ export const commandField = fields.structure<Command>({
 });
 export const commandsField = fields.list(commandField, 46);
 
-/** By which a log knows it. */
+/** Returns the name that identifies a command in a log. */
 export const nameOf = ({ life, number }: Pick<Command, 'life' | 'number'>): string => `${life}:${number}`;
 
-/** With payloads of its own: what came in a frame are views of it, and would keep all of it in memory. */
+/** Returns the command with copied payloads. Decoded payloads are views of their frame, and would keep all of it in memory. */
 export const kept = (command: Command): Command => ({ ...command, payloads: command.payloads.map((payload) => payload.slice()) });
 
+/** Estimates the encoded size of a command in bytes. */
 export const sizeOf = ({ payloads }: Command): number => payloads.reduce((size, { length }) => size + 4 + length, 64);

@@ -2,11 +2,14 @@ import type { Hash } from './acceptor/history.js';
 import type { Order } from './acceptor/pick.js';
 import type { Command } from './command.js';
 
-/** What roles trace, for people and for the invariants. Logs are told by their hashes, and the commands that are spoken of stand beside them. */
+/**
+ * The trace events of Speculative Paxos, for transcripts and invariants. Logs are identified by their hashes, accompanied by the commands
+ * concerned.
+ */
 export type SpeculativeEvent =
-  /** An acceptor starts, as one of these. */
+  /** An acceptor starts, in a group with these members. */
   | { readonly event: 'start'; readonly members: readonly string[] }
-  /** An acceptor wants to lead this view. */
+  /** An acceptor campaigns to lead this view. */
   | { readonly event: 'stand'; readonly view: number }
   | { readonly event: 'promise'; readonly view: number }
   | {
@@ -14,11 +17,11 @@ export type SpeculativeEvent =
       readonly view: number;
       readonly order: Order;
       readonly length: number;
-      /** Its log from slot `from` on. */
+      /** The slot at which `commands`, the rest of the acceptor's log, start. */
       readonly from: number;
       readonly commands: readonly Command[];
     }
-  /** A leader begins a view, after the reports of these nodes: its log has these commands from slot `from` on. */
+  /** A leader starts a view, based on the reports of the nodes in `by`. Its log has these commands from slot `from` on. */
   | {
       readonly event: 'begin';
       readonly view: number;
@@ -35,13 +38,16 @@ export type SpeculativeEvent =
       readonly hash: Hash;
       readonly command: Command;
     }
-  /** Commands were executed that the log does not have any more. */
+  /** An acceptor rolls back executed commands that were removed from its log. */
   | { readonly event: 'take back'; readonly from: number; readonly length: number; readonly commands: readonly Command[] }
-  /** It knows that the commands from slot `from` on are chosen; the hash of the log after each. */
+  /** An acceptor learns that the commands from slot `from` on are chosen. `hashes` has the log's hash after each. */
   | { readonly event: 'choose'; readonly from: number; readonly hashes: readonly Hash[]; readonly commands: readonly Command[] }
-  /** The leader of a view takes others to have more of its own log than is chosen: up to the hash of that, which its log has if all is well. */
+  /**
+   * A leader counts other acceptors as sharing its log beyond the chosen prefix. Each comes with the hash of the shared prefix, which its
+   * log must contain.
+   */
   | { readonly event: 'count'; readonly view: number; readonly same: readonly Counted[] }
-  /** These acceptors told a proposer the same of a view. */
+  /** A proposer has received matching replies for one view from the acceptors in `by`. */
   | {
       readonly event: 'told';
       readonly view: number;
@@ -52,6 +58,7 @@ export type SpeculativeEvent =
     }
   | { readonly event: 'install'; readonly length: number; readonly hash: Hash };
 
+/** An acceptor that a leader counts, with the hash of the log prefix that they share. */
 export interface Counted {
   readonly node: string;
   readonly hash: Hash | undefined;

@@ -17,24 +17,25 @@ import type { Command } from './command.js';
 
 // ── from proposers to acceptors ────────────────────────────────────────────────────────────────────────────────────────
 
-/** Pass it on to all acceptors. */
+/** Asks an acceptor to relay a command to all acceptors. */
 export interface Request {
   readonly kind: 'request';
   readonly command: Command;
 }
 /**
- * What the network delivers, so that most often all have it in one order: sent to all at once through a broker, or passed on by one acceptor.
+ * Delivers a command to an acceptor. It is broadcast through a broker or relayed by one acceptor, so that all usually receive commands in
+ * the same order.
  */
 export interface Deliver {
   readonly kind: 'deliver';
   readonly command: Command;
 }
-/** From a proposer whose life begins, and again in time: how long is the log, and what does your clock show? */
+/** Asks an acceptor for the length of its log and its clock. A proposer sends it when it starts, and periodically afterwards. */
 export interface Hello {
   readonly kind: 'hello';
 }
 
-/** To all at once: who hears that? */
+/** A broadcast that tests which acceptors receive broadcasts. */
 export interface Probe {
   readonly kind: 'probe';
   readonly number: number;
@@ -42,20 +43,20 @@ export interface Probe {
 
 // ── from acceptors to proposers ────────────────────────────────────────────────────────────────────────────────────────
 
-/** Just before `greeted`: the clock of the sender, ms since 1970. */
+/** The sender's clock, in ms since 1970. Sent just before `greeted`. */
 export interface TimeIs {
   readonly kind: 'timeIs';
   readonly time: number;
 }
-/** `chosen`: so long the log is at least. */
+/** The reply to `hello`. `chosen` is a lower bound on the length of the log. */
 export interface Greeted {
   readonly kind: 'greeted';
   readonly view: number;
   readonly chosen: number;
 }
 /**
- * The command was executed in `slot` of a log with this hash, which is chosen if enough acceptors say the same: `needs` tells how many. One is
- * enough if it is known to be chosen.
+ * Reports that a command was executed in `slot` of a log with this hash. That log is chosen once the quorum named by `needs` has sent
+ * matching replies. One reply is enough if the log is known to be chosen.
  */
 export interface Executed {
   readonly kind: 'executed';
@@ -67,16 +68,17 @@ export interface Executed {
   readonly needs: (typeof NEEDS)[number];
   readonly outcomes: readonly CallOutcome[];
 }
-/** The sender hears what is sent to all at once, such as the probe with this number. */
+/** The reply to the probe with this number: the sender receives broadcasts. */
 export interface Heard {
   readonly kind: 'heard';
   readonly number: number;
 }
+/** The quorums of matching replies that an `Executed` can require. */
 export const NEEDS = ['fast quorum', 'majority', 'nobody else'] as const;
 
 // ── between acceptors ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** From the leader of a view: how long its log is, and how much of that is chosen. */
+/** The leader's periodic poll, with the length of its log and of its chosen prefix. */
 export interface Sync {
   readonly kind: 'sync';
   readonly view: number;
@@ -84,25 +86,25 @@ export interface Sync {
   readonly chosen: number;
   readonly hash: Hash;
 }
-/** The hash of the first `length` commands. */
+/** The reply to `sync`: the hash of the sender's first `length` commands. */
 export interface Synced {
   readonly kind: 'synced';
   readonly view: number;
   readonly length: number;
   readonly hash: Hash;
 }
-/** A higher view was promised. */
+/** Rejects a message because the sender has promised a higher view. */
 export interface Outdated {
   readonly kind: 'outdated';
   readonly promised: number;
 }
-/** The sender lacks what follows its first `chosen` commands. `view`: in which it is. */
+/** A catch-up request: the sender lacks the commands after its first `chosen`. `view` is the sender's view. */
 export interface Lack {
   readonly kind: 'lack';
   readonly view: number;
   readonly chosen: number;
 }
-/** All of these are chosen, from slot `first` on. `before`: the hash of the log before them. */
+/** A catch-up reply: chosen commands from slot `first` on. `before` is the hash of the log before them. */
 export interface Facts {
   readonly kind: 'facts';
   readonly first: number;
@@ -116,7 +118,7 @@ export interface Enter extends Omit<Facts, 'kind'> {
   readonly order: Order;
   readonly began: number;
 }
-/** The leader of the view orders this next. */
+/** The next command in the leader's order, in a view that the leader orders. */
 export interface Follow {
   readonly kind: 'follow';
   readonly view: number;
@@ -124,17 +126,21 @@ export interface Follow {
   readonly before: Hash;
   readonly command: Command;
 }
-/** Promise this view, and report the log from slot `first` on: all before it is chosen. */
+/**
+ * Starts a view change (phase 1a): asks an acceptor to promise this view and report its log from slot `first` on. All earlier slots are
+ * chosen.
+ */
 export interface Begin {
   readonly kind: 'begin';
   readonly view: number;
   readonly first: number;
 }
+/** The reply to `begin` (phase 1b): a promise, with the sender's log. */
 export interface Reported extends Report {
   readonly kind: 'reported';
   readonly view: number;
 }
-/** The sender has forgotten what follows `first`: who is so far behind cannot lead. */
+/** Rejects `begin` because the sender has truncated its log past `first`. A candidate that lags this far cannot lead. */
 export interface TooFar {
   readonly kind: 'tooFar';
   readonly view: number;

@@ -1,31 +1,31 @@
 import { SettingsCheck } from '@synod/core/consensus';
 
-/** Every option of `speculativePaxos()`, as it is in force. */
+/** The effective options of `speculativePaxos()`, with defaults applied. */
 export interface SpeculativePaxosOptions {
-  /** ms after which what was not answered is sent again. */
+  /** Time in ms after which an unanswered message is sent again. */
   readonly retry: number;
-  /** ms between two questions of a leader, how far the others are. */
+  /** Interval in ms at which a leader polls the other acceptors' progress. */
   readonly sync: number;
-  /** ms for which a leader may be silent, or a command executed but not chosen, before another view begins. */
+  /** Timeout in ms for a silent leader, or for a command that is executed but not chosen, after which a view change starts. */
   readonly patience: number;
-  /** ms for which a leader orders the commands after the network has failed to; longer each time. */
+  /** Time in ms for which a leader orders the commands after network order has failed. It grows with repeated failures. */
   readonly calm: number;
-  /** Calls of a node that may wait for an outcome. */
+  /** Max number of calls per node that may wait for an outcome. */
   readonly callers: number;
-  /** Calls of a turn that become one command, at most. */
+  /** Max number of calls of one turn that are batched into one command. */
   readonly batch: number;
-  /** The largest command or query, encoded, in bytes. At most an eighth of what the transport carries. */
+  /** Max encoded size of a command or query, in bytes. At most an eighth of the transport's max frame size. */
   readonly commandBytes: number;
-  /** Of all results of a command, in bytes. At most half of what the transport carries. */
+  /** Max total size of a command's results, in bytes. At most half of the transport's max frame size. */
   readonly resultBytes: number;
-  /** Commands that may be executed before they are chosen: their number, and their bytes. */
+  /** Max number of commands that may be executed before they are chosen. `windowBytes` limits their total size. */
   readonly window: number;
   readonly windowBytes: number;
-  /** Chosen commands that are kept for acceptors that are behind. */
+  /** Number of chosen commands that are kept for lagging acceptors. */
   readonly tail: number;
   /** Bytes that an acceptor persists between two checkpoints. */
   readonly logBytes: number;
-  /** What a node does if replaying its log gives other results than the first execution. */
+  /** Whether a node refuses or accepts a replay of its log that gives different results from the first execution. */
   readonly changedReplay: 'refuse' | 'accept';
   /**
    * `never` keeps a replicated value in format 7, which earlier releases can run, unless it has been upgraded already. It is the default
@@ -59,13 +59,16 @@ const check = new SettingsCheck('speculativePaxos', ['retry', 'sync', 'patience'
   upgrade: ['automatic', 'never'],
 });
 
-/** Throws `ConfigurationError` (`BAD_OPTION`). */
+/** Validates the settings and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`). */
 export const withDefaults = (settings: SpeculativePaxosSettings): SpeculativePaxosOptions => check.merged(settings, DEFAULTS);
 
-/** What a message holds besides commands, at most. */
+/** Max bytes of a message in addition to its commands. */
 const ENVELOPE_BYTES = 4096;
 
-/** The options on a transport that carries frames of so many bytes: whoever begins a view must send all that `members` have not chosen. */
+/**
+ * Caps the options for a transport with frames of at most `maxFrameBytes`. The leader of a new view must be able to send the unchosen
+ * commands of all `members`.
+ */
 export const fitted = (options: SpeculativePaxosOptions, maxFrameBytes: number, members: number): SpeculativePaxosOptions => {
   const room = Math.max(8, maxFrameBytes - ENVELOPE_BYTES);
   const windowBytes = Math.min(options.windowBytes, Math.floor(room / (2 * members)));

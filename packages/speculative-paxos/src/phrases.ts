@@ -4,7 +4,7 @@ import type { Counted } from './events.js';
 
 const count = (commands: unknown): number => (commands as readonly unknown[]).length;
 
-/** Speculative Paxos in the words of the paper, in which commands are told like this. */
+/** Returns the transcript phrases for Speculative Paxos, in the terms of the paper. `tell` describes a command. */
 export const phrasesWith = (tell: (command: Command) => string): Phrasebook => {
   const tellCommand = ({ command }: Fields): string => tell(command as Command);
   return {
@@ -46,7 +46,7 @@ export const phrasesWith = (tell: (command: Command) => string): Phrasebook => {
   };
 };
 
-/** For transcripts. */
+/** The default phrases for transcripts of Speculative Paxos. */
 export const speculativePaxosPhrases: Phrasebook = phrasesWith(
   ({ type, number, origin, payloads }) => `${type} ${number} of ${origin}${payloads.length > 1 ? `, ${payloads.length} together` : ''}`,
 );

@@ -18,27 +18,27 @@ import type { Execution } from './execution.js';
 import { History } from './history.js';
 import { ORDERS, type Order } from './pick.js';
 
-/** Where an acceptor is. */
+/** An acceptor's view state: its promise, and its current view. */
 export interface Place {
-  /** It enters no view below it. */
+  /** The highest view promised. The acceptor enters no lower view. */
   readonly promised: number;
   readonly view: number;
   readonly order: Order;
-  /** How long the log was with which the view began. */
+  /** Length of the log with which the view started. */
   readonly began: number;
 }
 
-/** The first view begins with nothing. */
+/** The initial view, which starts with an empty log. */
 const FIRST: Place = { promised: 0, view: 0, order: 'network', began: 0 };
 
-/** What an acceptor must never forget. */
+/** The durable state of an acceptor. */
 export interface Memory {
   place: Place;
   readonly history: History;
   readonly admission: AdmissionState;
 }
 
-/** The first byte of a record. Those of its admission have 3, 4, 7 and 8. */
+/** Record types, stored in the first byte. Admission records use 3, 4, 7 and 8. */
 const Kind = { Append: 1, Head: 2, Promise: 5, Replace: 6 } as const;
 
 const placeField = fields.structure<Place>({
@@ -64,10 +64,10 @@ const recordOf = <T>(kind: number, field: fields.Field<T>, value: T): Uint8Array
 
 export const appendRecord = (command: Command): Uint8Array => recordOf(Kind.Append, commandField, command);
 export const promiseRecord = (view: number): Uint8Array => recordOf(Kind.Promise, fields.index, view);
-/** The log keeps its first `keep` commands, and goes on with these. */
+/** Encodes a record that truncates the log to its first `keep` commands, and appends `commands`. */
 export const replaceRecord = (replaced: Replaced): Uint8Array => recordOf(Kind.Replace, replacedField, replaced);
 
-/** All of it as it is now, with a state that is chosen. */
+/** Encodes a checkpoint of the acceptor's current durable state, with a frozen state machine whose log is chosen. */
 export const checkpointOf = ({ place, history, admission }: Memory, { length, pieces }: FrozenLog): Iterable<Uint8Array> => {
   const later = history.from(length);
   const head = new ByteWriter(1 + placeField.size(place) + sizeOfAdmission(admission) + commandsField.size(later));
@@ -81,8 +81,10 @@ export const checkpointOf = ({ place, history, admission }: Memory, { length, pi
   })();
 };
 
-/** Puts together what was persisted, and brings the state to it. Throws `MalformedError` on what no acceptor wrote, and `StorageError` (`UNKNOWN_FORMAT`)
- * on what a newer one did; both stop the node. */
+/**
+ * Rebuilds the durable state from the checkpoint and records, and restores the state machine from the checkpoint. Throws `MalformedError`
+ * for data that no acceptor wrote, and `StorageError` (`UNKNOWN_FORMAT`) for data from a newer version; both stop the node.
+ */
 export const recovered = ({ checkpoint = [], records }: RecoveredRole, execution: Pick<Execution, 'restore'>): Memory => {
   const memory: Memory = { place: FIRST, history: new History(), admission: noAdmission() };
   const pieces = checkpoint[Symbol.iterator]();

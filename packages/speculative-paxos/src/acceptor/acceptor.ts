@@ -40,9 +40,9 @@ import { show, showSilence } from './shown.js';
 import { type Beginning, ViewChange } from './view-change.js';
 
 /**
- * Executes the commands that the network delivers, in the order in which they come, and tells their proposers what its log is then. Where
- * logs come to differ, it takes back what was not chosen; and when nothing more can be chosen, it sees to the next view.
- * (`RULES.md`)
+ * The replica of Speculative Paxos. It executes commands speculatively in the order in which the network delivers them, and sends each
+ * proposer the result with the hash of its log. If logs diverge, it rolls back the commands that were not chosen. If nothing more can be
+ * chosen, it starts a view change. See `RULES.md`.
  */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly admission: UpgradingAdmission;
@@ -52,9 +52,9 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #catchUp: CatchUp;
   readonly #change: ViewChange;
   readonly #others: readonly Address[];
-  /** Of the view that it is in, if it leads that. */
+  /** The leader state of the current view, if this acceptor leads it. */
   #led: Leadership | undefined;
-  /** How long its log was when the leader asked last. */
+  /** Length of the log when the leader's last `sync` arrived. */
   #hadAtSync = 0;
 
   constructor(
@@ -80,7 +80,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (this.context.tracing) this.effects.trace({ event: 'start', members: this.placement.members });
     this.#log.start();
     this.#change.entered();
-    // Who led before it restarted does not know the others' logs any more, and goes on with them.
+    // A leader that restarts has lost its knowledge of the other logs, but continues to lead its view.
     if (leaderOf(this.placement, this.#log.place.view) === this.context.self.node) this.#lead();
     this.#change.heard();
     this.tell();
@@ -130,7 +130,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.admission.announced(message, from);
   }
 
-  /** Also by timer: a view change may take the upgrade back, or the message may be lost. */
+  /**
+   * Proposes the format upgrade if it is due. Also called on a timer, because a view change may roll the upgrade back, or the message may
+   * be lost.
+   */
   #proposeUpgrade(): void {
     if (!this.#log.isUpgraded && this.admission.mayUpgrade) this.request({ kind: 'request', command: UPGRADE });
   }
@@ -151,24 +154,25 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#show();
   }
 
-  // ── what is chosen ─────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── chosen entries ─────────────────────────────────────────────────────────────────────────────────────────────────
 
   sync({ view, length, chosen, hash }: Sync, leader: Address): void {
     const { history, place } = this.#log;
     if (view < place.promised) return this.effects.send(leader, { kind: 'outdated', promised: place.promised });
     this.#change.heard();
     if (this.#log.isInstalling) return;
-    // A fact, whatever the view.
+    // A chosen prefix is valid regardless of the view.
     if (history.hashAt(chosen) === hash) this.#learn(chosen);
     const { mayVote } = this.admission;
-    // Who may not vote enters no view, and takes what is chosen.
+    // An acceptor that may not vote enters no view, and only fetches chosen commands.
     if (view > place.view && (mayVote || chosen > this.#log.chosen)) return this.#catchUp.ask(leader, mayVote ? place.view : view);
     if (chosen > this.#log.chosen) this.#catchUp.ask(leader);
     const asked = Math.min(length, history.length);
     const own = history.hashAt(asked);
     if (own === undefined || !mayVote) return;
     this.effects.send(leader, { kind: 'synced', view, length: asked, hash: own });
-    // The leader has missed what was here at its last question, and nothing shows it: all that it has is chosen.
+    // The leader lacks commands that were already here at its last `sync`. It cannot notice that, because its whole log is chosen, so send
+    // them.
     if (length < Math.min(this.#hadAtSync, history.length)) this.effects.send(leader, this.#log.enterFrom(length));
     this.#hadAtSync = history.length;
   }
@@ -192,7 +196,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#hearOfChosen(() => this.#catchUp.part(message, from));
   }
 
-  /** Others know of more: that was chosen in a later view, and what it knows of their logs was about another log. */
+  /**
+   * Handles catch-up data. If more commands become chosen, that happened in a later view, so the leader state is dropped: it describes
+   * another log.
+   */
   #hearOfChosen(hear: () => void): void {
     const { chosen } = this.#log;
     hear();
@@ -214,14 +221,14 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   digestsSynced(): void {}
 
-  /** An orderly stop: it executes nothing more, and writes a snapshot once what it has executed is known to be chosen. */
+  /** Starts a graceful stop: executes no more commands, and writes a snapshot once all executed commands are known to be chosen. */
   saveState(): void {
     this.#log.stop();
     this.effects.startTimer('stop', this.options.patience + 2 * this.options.sync, { kind: 'saveNow' });
     if (this.#leadership !== undefined) this.tell();
   }
 
-  /** By timer: the rest of the log is not confirmed, and the next start replays it. */
+  /** Timeout of a graceful stop: saves without waiting for the unconfirmed rest of the log, which the next start replays. */
   saveNow(): void {
     this.#log.stopWaiting();
   }
@@ -236,13 +243,13 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (leadership === undefined || leadership.chosen <= this.#log.chosen) return;
     leadership.progressed(this.context.now());
     this.#learn(leadership.chosen);
-    // The others may be stopping too, and this node may be gone before its next round.
+    // Send `sync` at once: the others may be stopping too, and this node may be gone before its next round.
     if (this.#log.isStopping) this.tell();
   }
 
   // ── views ──────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** By timer: the leader asks how far the others are, and sees whether the view should go on. */
+  /** Periodic tick. The leader polls the other acceptors' logs, and decides whether to start a view change. */
   tell(): void {
     this.effects.startTimer('tell', this.options.sync, { kind: 'tell' });
     this.#showSilence();
@@ -266,7 +273,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (leadership.isStuck(now, this.options.patience) || ordersLong) this.#begins(this.#change.stand());
   }
 
-  /** By timer: the leader was silent for too long. */
+  /** Election timeout: campaigns for the next view, because the leader was silent for too long. */
   watch(): void {
     this.#change.heard();
     if (this.#leadership === undefined) this.#begins(this.#change.stand());
@@ -295,16 +302,17 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (isInstalling || !this.admission.mayVote) return;
     this.#change.heard();
     if (history.hashAt(first) !== before) {
-      // What is chosen was only forgotten here: the message is late. The answer might be late too, and so on without end.
+      // If `first` is within the chosen prefix, the message is stale and that part was only truncated here. Do not ask again: the reply
+      // might be stale too, in an endless loop.
       if (first > chosen) this.#catchUp.ask(leader);
       return;
     }
     if (view > place.view) {
-      // Late: the view has gone on since, or it has lost, and another one has chosen.
+      // The message is stale: either its view has advanced since, or it was superseded by another view that has chosen commands.
       if (!this.#log.keepsChosen(first, commands)) return this.#catchUp.ask(leader);
       return this.#enter({ promised: view, view, order, began }, first, commands);
     }
-    // Of the same view it only takes what continues its own log.
+    // Within the same view, accept only commands that extend this acceptor's own log.
     const hashes = hashesFrom(before, commands);
     const known = history.length - first;
     if (hashes[known] === history.hash) for (const command of commands.slice(known)) this.#execute(command);
@@ -335,7 +343,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#led = new Leadership(this.placement, this.#log, this.context.self.node, this.context.now());
   }
 
-  /** None as soon as it has promised another view, and while it may not vote: if its disk was lost, that is for good, and others must not wait for it. */
+  /**
+   * The leader state, or undefined once this acceptor has promised another view or while it may not vote. After the loss of its disk that
+   * is permanent, and the others must not wait for it.
+   */
   get #leadership(): Leadership | undefined {
     const { promised, view } = this.#log.place;
     return promised === view && this.admission.mayVote ? this.#led : undefined;

@@ -4,7 +4,7 @@ import type { SpeculativeMessage } from '../messages.js';
 import type { Hash } from './history.js';
 import type { Log } from './log.js';
 
-/** Tells proposers what came of their commands, and how many acceptors must say the same. */
+/** Sends proposers the outcomes of their commands, with the quorum of matching replies that each needs. */
 export class Answers {
   constructor(
     private readonly context: ActorContext,
@@ -12,7 +12,7 @@ export class Answers {
     private readonly log: Log,
   ) {}
 
-  /** `slot`: of a command that is executed. */
+  /** Sends the outcome of the executed command in `slot` to its proposer. */
   tell(slot: number): void {
     const { history, place, chosen } = this.log;
     const command = history.at(slot);
@@ -26,7 +26,7 @@ export class Answers {
     this.effects.send(proposer, { kind: 'executed', life, number, view: place.view, slot, hash, needs, outcomes });
   }
 
-  /** It was chosen so long ago that its slot is forgotten. */
+  /** Sends the outcome of a command that was chosen so long ago that its slot has been truncated. */
   tellForgotten({ life, number, origin }: Command): void {
     const outcomes = this.log.outcomesOf({ life, number }) ?? [];
     const proposer = this.context.address('proposer', origin);

@@ -1,12 +1,12 @@
 import type { Report } from './pick.js';
 
-/** An acceptor that wants to lead a view, and what the others reported to it. */
+/** An acceptor's campaign to lead a view, with the reports that it has collected. */
 export class Candidacy {
   readonly reports = new Map<string, Report>();
-  /** Who has reported, or refused to. */
+  /** The nodes that have reported or refused. */
   readonly answered = new Set<string>();
 
-  /** `first`: all before it is chosen. `begunAt`: ms. */
+  /** All slots before `first` are chosen. `begunAt` is the start of the campaign, in ms. */
   constructor(
     readonly view: number,
     readonly first: number,

@@ -5,7 +5,7 @@ import type { SpeculativePaxosOptions } from '../options.js';
 import { hashesFrom } from './history.js';
 import type { Log } from './log.js';
 
-/** Brings acceptors that are behind to what is chosen: by the commands that they lack, or by the state where these are forgotten. */
+/** Catch-up for lagging acceptors: sends the chosen commands that they lack, or a snapshot if these commands have been truncated. */
 export class CatchUp {
   readonly #transfers: StateTransfers;
 
@@ -18,12 +18,12 @@ export class CatchUp {
     this.#transfers = new StateTransfers(context, effects, options.retry);
   }
 
-  /** Asks for what follows the commands that are chosen here. `view`: in which it is, as far as the other should know. */
+  /** Requests the commands after the local chosen prefix. `view` is the view that this acceptor reports being in. */
   ask(of: Address, view = this.log.place.view): void {
     this.effects.send(of, { kind: 'lack', view, chosen: this.log.chosen });
   }
 
-  /** `leads`: whether this acceptor leads its view, and so may tell more than what is chosen. */
+  /** Answers a catch-up request. If this acceptor `leads` its view, it may also send commands that are not chosen yet. */
   help({ view, chosen: first }: Lack, asker: Address, leads: boolean): void {
     const { history, place, chosen } = this.log;
     if (first < history.first) return this.#transfers.help(asker, () => this.log.freeze().pieces);
@@ -40,7 +40,7 @@ export class CatchUp {
     const { history, place, isInstalling } = this.log;
     if (isInstalling || history.hashAt(first) !== before) return;
     const end = first + commands.length;
-    // Late: the rest was asked for already. With two questions under way, all of it would come twice.
+    // Ignore a stale reply, since the rest was already requested. With two requests in flight, everything would arrive twice.
     if (end <= this.log.chosen) return;
     if (history.hashAt(end) !== hashesFrom(before, commands).at(-1)) this.log.replace(place, first, commands);
     this.log.learn(end);
@@ -57,7 +57,7 @@ export class CatchUp {
   }
 }
 
-/** The first of them, that fit into a message; at least one. */
+/** Returns the leading commands that fit in `bytes`, but at least one. */
 const someOf = (commands: readonly Command[], bytes: number): readonly Command[] => {
   let left = bytes;
   const end = commands.findIndex((command) => (left -= sizeOf(command)) < 0);

@@ -2,12 +2,12 @@ import type { FrozenLog, LogExecutor } from '@synod/core/consensus';
 import type { Hash, History } from './history.js';
 import { noWayBack, type WayBack } from './way-back.js';
 
-/** Commands between two copies of the state. */
+/** Number of commands between two snapshots of the state. */
 const EVERY = 64;
 
-/** Goes back to a copy of the state, and executes again from there: for state machines without `undo`. */
+/** Rollback by snapshot, for state machines without `undo`: restores an earlier copy of the state, and replays the log from there. */
 export class Copies implements WayBack {
-  /** Of the state as it was, oldest first: the first is chosen, and so is all before it. */
+  /** Snapshots of earlier states, oldest first. The log of the first one is chosen. */
   #copies: FrozenLog[] = [];
 
   constructor(private readonly executor: LogExecutor) {}
@@ -44,7 +44,7 @@ export class Copies implements WayBack {
     const { length } = executor;
     executor.restore(copy.pieces);
     this.forget();
-    // One for the others, and one to go back to.
+    // Take two snapshots: one to return, and one to keep for rollback.
     const frozen = executor.freeze(copy.hash);
     this.#copies = [executor.freeze(copy.hash)];
     while (executor.length < length) executor.run(history.at(executor.length));

@@ -6,7 +6,7 @@ import type { Hash, History } from './history.js';
 import { Undoing } from './undoing.js';
 import type { WayBack } from './way-back.js';
 
-/** Executes a log before it is chosen, and takes back what turns out to be otherwise. */
+/** Speculative execution: executes a log before it is chosen, and rolls back the commands that turn out to differ. */
 export class Execution {
   readonly #executor: LogExecutor;
   readonly #way: WayBack;
@@ -16,7 +16,7 @@ export class Execution {
     this.#way = machine.undo === undefined ? new Copies(this.#executor) : new Undoing(this.#executor);
   }
 
-  /** The least length to which it can go back. */
+  /** The min log length to which the state can be rolled back. */
   get first(): number {
     return this.#way.first;
   }
@@ -29,43 +29,43 @@ export class Execution {
     return this.#executor.sessions.outcomesOf(command);
   }
 
-  /** What its proposer is told, once it is executed; undefined if that does not ask any more. */
+  /** Returns the outcomes to send to the proposer of an executed command, or undefined if the proposer is not waiting for them. */
   answerTo(command: Command): readonly CallOutcome[] | undefined {
     return command.type === 'upgrade' ? undefined : this.#executor.sessions.answerTo(command);
   }
 
-  /** Whether it is a late copy that nobody waits for. */
+  /** True if the command is a late duplicate that no proposer waits for. */
   isStale(command: Command): boolean {
     return command.type === 'upgrade' ? this.isUpgraded : this.#executor.sessions.isStale(command);
   }
 
-  /** Executes all of the log that is not yet. Throws `ExecutionError`. */
+  /** Executes all remaining commands of the log. Throws `ExecutionError`. */
   goOn(history: History): void {
     while (this.#executor.length < history.length) this.#way.step(history);
   }
 
-  /** Takes back what the log no longer begins with: all from `length` on. */
+  /** Rolls back all commands from slot `length` on, which have been removed from the log. */
   back(length: number, history: History): void {
     if (length < this.#executor.length) this.#way.back(length, history);
   }
 
-  /** The first `length` commands are chosen: nobody goes back behind them. */
+  /** Records that the first `length` commands are chosen, and will never be rolled back. */
   chosen(length: number): void {
     this.#way.chosen(length);
   }
 
-  /** A state for others: of a beginning of the log that is chosen, as the first `chosen` commands are. */
+  /** Returns a snapshot of a chosen prefix of the log, for other acceptors. `chosen` is the number of chosen commands. */
   freezeChosen(chosen: number, history: History): FrozenLog {
     const { length } = this.#executor;
     return length <= chosen ? this.freeze(history.hashAt(length) as Hash) : this.#way.freeze(chosen, history);
   }
 
-  /** The present state, as a view that later commands do not change. `hash`: of its log. */
+  /** Returns a view of the current state that later commands do not change. `hash` is the hash of its log. */
   freeze(hash: Hash): FrozenLog {
     return this.#executor.freeze(hash);
   }
 
-  /** Replaces the state by a frozen one, from which there is no way back. Throws `MalformedError`. */
+  /** Replaces the state with a snapshot, before which no rollback is possible. Throws `MalformedError`. */
   restore(frozen: Iterable<Uint8Array>): { readonly length: number; readonly hash: Hash } {
     this.#way.forget();
     return this.#executor.restore(frozen);

@@ -1,8 +1,9 @@
 import { type Command, nameOf, sizeOf } from '../command.js';
 
-/** Of a log and all of its commands in order, 53 bits: two logs with the same hash are taken for one. */
+/** A 53-bit hash chain over all commands of a log, in order. Two logs with the same hash are considered equal. */
 export type Hash = number;
 
+/** The hash of the empty log. */
 export const NO_COMMANDS: Hash = 0;
 
 const mixed = (a: number, b: number): number => {
@@ -11,7 +12,10 @@ const mixed = (a: number, b: number): number => {
   return (bits ^ (bits >>> 16)) >>> 0;
 };
 
-/** The hash of a log that is continued by a command. Commands are told apart by the lives that they come from, which are random. */
+/**
+ * Returns the hash of a log after a command is appended. A command is identified by its number and its proposer's incarnation (`life`),
+ * which is random.
+ */
 const continued = (hash: Hash, { life, number }: Command): Hash => {
   let low = hash >>> 0;
   let high = Math.floor(hash / 2 ** 32);
@@ -22,27 +26,27 @@ const continued = (hash: Hash, { life, number }: Command): Hash => {
   return (high & 0x1fffff) * 2 ** 32 + low;
 };
 
-/** The hashes of a log with hash `before`, and then after each of these commands. */
+/** Returns `before`, followed by the log's hash after each of the commands is appended. */
 export const hashesFrom = (before: Hash, commands: readonly Command[]): readonly Hash[] => {
   const hashes = [before];
   for (const command of commands) hashes.push(continued(hashes.at(-1) as Hash, command));
   return hashes;
 };
 
-/** The log of a replica from slot `first` on; what is below is only in its state. */
+/** The in-memory log of a replica from slot `first` on. Earlier commands are truncated, and only reflected in the state. */
 export class History {
   #first = 0;
   #commands: Command[] = [];
-  /** Up to each command, and before them that of what is forgotten. */
+  /** The hash of the truncated prefix, followed by the log's hash after each command. */
   #hashes: Hash[] = [NO_COMMANDS];
   readonly #slots = new Map<string, number>();
 
-  /** The first slot whose command is known. */
+  /** The first slot that is not truncated. */
   get first(): number {
     return this.#first;
   }
 
-  /** How many commands there are, with those that are forgotten. */
+  /** Number of commands, including truncated ones. */
   get length(): number {
     return this.#first + this.#commands.length;
   }
@@ -51,7 +55,7 @@ export class History {
     return this.#hashes.at(-1) as Hash;
   }
 
-  /** Of the first `length` commands; undefined if that is not known here. */
+  /** Returns the hash of the first `length` commands, or undefined if it is not known here. */
   hashAt(length: number): Hash | undefined {
     return this.#hashes[length - this.#first];
   }
@@ -68,7 +72,7 @@ export class History {
     return this.#commands.slice(slot - this.#first);
   }
 
-  /** Bytes of the commands from `slot` on. */
+  /** Returns the total bytes of the commands from `slot` on. */
   bytesFrom(slot: number): number {
     return this.from(slot).reduce((bytes, command) => bytes + sizeOf(command), 0);
   }
@@ -79,13 +83,13 @@ export class History {
     this.#commands.push(command);
   }
 
-  /** Removes all from `length` on. */
+  /** Removes all commands from slot `length` on. */
   cut(length: number): void {
     this.#leave(this.#commands.splice(length - this.#first));
     this.#hashes.length = this.#commands.length + 1;
   }
 
-  /** What is below `slot` is no longer needed. */
+  /** Truncates the commands below `slot`. */
   forget(slot: number): void {
     if (slot <= this.#first) return;
     this.#leave(this.#commands.splice(0, slot - this.#first));
@@ -93,7 +97,7 @@ export class History {
     this.#first = slot;
   }
 
-  /** Begins anew after what is only known as a state. */
+  /** Empties the log and continues at slot `first`, after a snapshot whose log has this hash. */
   reset(first: number, hash: Hash): void {
     this.#first = first;
     this.#commands = [];

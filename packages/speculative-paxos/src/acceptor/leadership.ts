@@ -2,17 +2,17 @@ import type { Counted } from '../events.js';
 import type { Placement } from '../placement.js';
 import type { Log } from './log.js';
 
-/** What the leader of a view knows of the logs of the others. */
+/** The leader's progress tracker: how far each acceptor's log matches its own in the current view. */
 export class Leadership {
-  /** By node, how many commands of this log it has too. */
+  /** For each node, the length of the prefix that it shares with the leader's log. */
   readonly #same = new Map<string, number>();
-  /** Nodes that executed something else. */
+  /** Nodes whose logs have diverged from the leader's. */
   readonly #other = new Set<string>();
-  /** By node, when it answered last, ms. */
+  /** For each node, the time of its last reply, in ms. */
   readonly #heardAt = new Map<string, number>();
-  /** How long the log was at the last question. */
+  /** Length of the log at the last `sync`. */
   #asked = 0;
-  /** When more was chosen last, or nothing waited, ms. */
+  /** The last time at which more commands were chosen or none were pending, in ms. */
   #progressAt: number;
 
   constructor(
@@ -24,7 +24,7 @@ export class Leadership {
     this.#progressAt = begunAt;
   }
 
-  /** `length`: of the log of the node, as far as it was asked; `hash`: of that. `now`: ms. */
+  /** Records a node's reply to `sync`: its first `length` commands have this `hash`. `now` is in ms. */
   heard(node: string, length: number, hash: number, now: number): void {
     this.#heardAt.set(node, now);
     const own = this.log.history.hashAt(length);
@@ -35,24 +35,25 @@ export class Leadership {
     } else this.#other.add(node);
   }
 
-  /** So many commands are chosen, as their logs show. */
+  /** Number of commands that are chosen, according to the reported logs. */
   get chosen(): number {
     const { majority, fast } = this.placement;
     const { place, history } = this.log;
-    // Also what is not durable here yet: whatever it says waits for that, and so does the question that others have answered.
+    // The local log counts even where it is not durable yet: all messages wait for durability, including the `sync` that the others have
+    // answered.
     const lengths = [history.length, ...this.#same.values()].sort((a, b) => b - a);
     const byMajority = lengths[majority - 1] ?? 0;
     const byNetwork = lengths[fast - 1] ?? 0;
     return Math.max(Math.min(byMajority, place.began), place.order === 'leader' ? byMajority : byNetwork);
   }
 
-  /** Who has more of this log than is known to be chosen. */
+  /** The nodes that share more of this log than is known to be chosen. */
   get counted(): readonly Counted[] {
     const { chosen, history } = this.log;
     return [...this.#same].flatMap(([node, length]) => (length > chosen ? [{ node, hash: history.hashAt(length) }] : []));
   }
 
-  /** Nodes that lack commands which they were asked about before. */
+  /** Yields the nodes that still lack commands that the previous `sync` covered. */
   *behind(): Iterable<string> {
     for (const [node, length] of this.#same) if (length < this.#asked && !this.#other.has(node)) yield node;
     this.#asked = this.log.history.length;
@@ -62,15 +63,16 @@ export class Leadership {
     return 1 + new Set([...this.#same.keys(), ...this.#other]).size;
   }
 
-  /** Who has not answered since then, ms. */
+  /** Returns the nodes that have not replied since the given time, in ms. */
   silentSince(since: number): readonly string[] {
     const { members } = this.placement;
     return members.filter((node) => node !== this.self && (this.#heardAt.get(node) ?? this.begunAt) < since);
   }
 
   /**
-   * Whether something waits that cannot be chosen in this view, or was not for `patience` ms; or no majority has answered for so long. They may
-   * hear this leader, and follow it though it hears nothing of their commands.
+   * True if a view change is needed: pending commands cannot be chosen in this view or made no progress for `patience` ms, or no majority
+   * has replied for that long. In the last case the others may still receive this leader's messages and follow it, although it gets none of
+   * their commands.
    */
   isStuck(now: number, patience: number): boolean {
     const { members, majority } = this.placement;

@@ -10,26 +10,26 @@ import { type Hash, type History, hashesFrom } from './history.js';
 import type { Report } from './pick.js';
 
 /**
- * The log of an acceptor and the state that it leads to. What changes is persisted, so that the gate holds back every answer until that is
- * durable. It is executed at once, and taken back where something else turns out to be chosen.
+ * An acceptor's durable log, and the state that results from it. Every change is persisted, so the durability gate holds back replies until
+ * it is on disk. Commands are executed at once, and rolled back if different ones are chosen.
  */
 export class Log {
   readonly digests: ExecutionDigests;
   readonly #memory: Memory;
   readonly #execution: Execution;
-  /** All below it is chosen. */
+  /** Length of the chosen prefix. */
   #chosen: number;
   #takenBack = 0;
   /** Bytes persisted since the last checkpoint. */
   #written = 0;
-  /** A state to be written once it is chosen. */
+  /** A snapshot to be written once its log is chosen. */
   #toSave: FrozenLog | undefined;
   #saving = false;
-  /** A state that came from another acceptor is not durable yet: until then nothing else may be persisted. */
+  /** True while a snapshot from another acceptor is not durable yet. Until then nothing else may be persisted. */
   #installing = false;
   /** The length of the log whose state is in the newest checkpoint, durable or not. */
   #savedLength: number;
-  /** In an orderly stop, the final snapshot is due once this many commands are chosen. */
+  /** In a graceful stop, the number of commands that must be chosen before the final snapshot is written. */
   #finalLength: number | undefined;
 
   constructor(
@@ -61,16 +61,16 @@ export class Log {
   get chosen(): number {
     return this.#chosen;
   }
-  /** Commands that were executed, in this life, and then taken back. */
+  /** Number of commands that this incarnation has executed and then rolled back. */
   get takenBack(): number {
     return this.#takenBack;
   }
-  /** Whether it takes over the state of another acceptor, and may do nothing else. */
+  /** True while a snapshot from another acceptor is being installed. The acceptor may do nothing else meanwhile. */
   get isInstalling(): boolean {
     return this.#installing;
   }
 
-  /** Whether the log has an `UPGRADE`, chosen or not. */
+  /** True if the log contains an `UPGRADE`, chosen or not. */
   get isUpgraded(): boolean {
     return this.#execution.isUpgraded;
   }
@@ -84,7 +84,7 @@ export class Log {
     this.#saveSoon();
   }
 
-  /** The final snapshot has only what is chosen by now. */
+  /** Stops waiting for pending commands, so that the final snapshot covers only the commands chosen so far. */
   stopWaiting(): void {
     this.#finalLength = Math.min(this.#finalLength ?? 0, this.#chosen);
     this.#saveSoon();
@@ -107,14 +107,14 @@ export class Log {
     return this.#execution.isStale(command);
   }
 
-  /** From slot `first` on, for whoever begins a view. */
+  /** Returns the report of the log from slot `first` on, for a candidate in a view change. */
   reportFrom(first: number): Report {
     const { history, place, chosen } = this;
     const { view: last, order, began } = place;
     return { last, order, began, chosen, before: history.hashAt(first) ?? 0, commands: history.from(first) };
   }
 
-  /** From slot `first` on, for those whom this acceptor leads. */
+  /** Returns an `enter` message with the log from slot `first` on, for this leader's followers. */
   enterFrom(first: number): Enter {
     const { history, place } = this;
     const { view, order, began } = place;
@@ -134,13 +134,13 @@ export class Log {
     this.#saveSoon();
   }
 
-  /** Whether a log that goes on with these commands from slot `first` on has all that is known to be chosen. Its beginning is the same. */
+  /** True if replacing the log from slot `first` on with `commands` would keep every command that is known to be chosen. */
   keepsChosen(first: number, commands: readonly Command[]): boolean {
     const { history, chosen } = this;
     return first >= chosen || hashesFrom(history.hashAt(first) as Hash, commands)[chosen - first] === history.hashAt(chosen);
   }
 
-  /** From slot `first` on the log has these commands, and no others. Nothing changes as far as it has them already. */
+  /** Replaces the log from slot `first` on with `commands`. A common prefix is kept, and only the rest is rolled back and executed. */
   replace(place: Place, first: number, commands: readonly Command[]): void {
     const { history } = this;
     const hashes = hashesFrom(history.hashAt(first) as Hash, commands);
@@ -162,10 +162,10 @@ export class Log {
     this.#saveSoon();
   }
 
-  /** The first `length` commands are chosen. */
+  /** Records that the first `length` commands are chosen. */
   learn(length: number): void {
     if (length <= this.#chosen) return;
-    // Alone it knows that before it is durable.
+    // A single acceptor does not trace this, because it learns that a command is chosen before the command is durable.
     if (this.context.tracing && this.isOneOfMany) {
       const hashes = Array.from({ length: length - this.#chosen }, (_, i) => this.history.hashAt(this.#chosen + i + 1) as Hash);
       const commands = this.history.from(this.#chosen).slice(0, hashes.length);
@@ -177,20 +177,20 @@ export class Log {
     this.#forget();
   }
 
-  /** A state that is chosen, for another acceptor. */
+  /** Returns a snapshot of a chosen state, for another acceptor. */
   freeze(): FrozenLog {
     // In format 8 a pending snapshot shares dates and bytes with the value, and does not notice when an undo writes to them.
     if (this.isUpgraded) this.#toSave = undefined;
     return this.#execution.freezeChosen(this.#chosen, this.history);
   }
 
-  /** Takes over the state of another acceptor, of a log that is chosen, unless this one knows as much. */
+  /** Installs another acceptor's snapshot of a chosen log, unless as many commands are already chosen here. */
   installIfAhead(pieces: readonly Uint8Array[]): void {
     const { length, hash } = placeOfLog(pieces[0] as Uint8Array);
     if (length <= this.#chosen) return;
-    // It has all of that, and has voted for more.
+    // The local log already has this prefix, and may have votes beyond it, so only mark it as chosen.
     if (this.history.hashAt(length) === hash) return this.learn(length);
-    // One checkpoint at a time: it will be sent again.
+    // Only one checkpoint is written at a time. The snapshot will be sent again.
     if (this.#saving) return;
     this.#execution.restore(pieces);
     this.history.reset(length, hash);
@@ -223,7 +223,7 @@ export class Log {
 
   #saveFinal(length: number): void {
     if (this.#chosen < length) return;
-    // Once only: the chosen state that a machine without `undo` can give may be an older one.
+    // Save only once: for a machine without `undo`, the available chosen snapshot may be older than `length`.
     this.#finalLength = 0;
     if (this.#savedLength < length) this.#save(this.freeze());
     else this.context.gauges.saving = false;

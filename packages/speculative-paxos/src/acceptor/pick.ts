@@ -1,27 +1,32 @@
 import type { Command } from '../command.js';
 import { type Hash, hashesFrom } from './history.js';
 
-/** How a view continues its log: as the network delivers commands, or as its leader says. */
+/** The sources of a view's command order: network delivery, or the view's leader. */
 export const ORDERS = ['network', 'leader'] as const;
 export type Order = (typeof ORDERS)[number];
 
-/** The log of a replica, as it reports it to whoever begins a view. */
+/** A replica's log, as it reports it to the candidate in a view change. */
 export interface Report {
-  /** The view in which it is, how that orders, and how long the log was with which it began. */
+  /** The view that the replica is in. `order` is that view's order, and `began` the length of its initial log. */
   readonly last: number;
   readonly order: Order;
   readonly began: number;
-  /** All below it is chosen, as far as the replica knows. */
+  /** Length of the prefix that the replica knows to be chosen. */
   readonly chosen: number;
-  /** The hash of its log before slot `first` of the view that begins, and its commands from there on; none if its log does not reach there. */
+  /**
+   * The hash of the replica's log before the candidate's slot `first`. `commands` are its commands from there on, and are empty if the log
+   * is shorter.
+   */
   readonly before: Hash;
   readonly commands: readonly Command[];
 }
 
 /**
- * What a new view begins with, from slot `first` on: all that may have been chosen, and nothing else. Whoever still wants another command sends it again.
- * Everything below `first` is chosen; `before` is the hash of that. `least`: so many of the newest logs continue alike where something may have been
- * chosen. (`begin` in the specification)
+ * Merges the reported logs in a view change (`begin` in the specification). Returns the commands with which the new view starts from slot
+ * `first` on: all that may have been chosen, and nothing else. Proposers resend any other commands that they still need.
+ *
+ * All slots below `first` are chosen, and `before` is their hash. `least` is the min number of logs of the newest view that must agree on a
+ * command for it to be possibly chosen.
  */
 export const pick = (first: number, before: Hash, reports: readonly Report[], least: number): readonly Command[] => {
   const newest = Math.max(...reports.map(({ last }) => last));

@@ -3,7 +3,7 @@ import type { Log } from './log.js';
 
 type Gauges = Record<string, unknown>;
 
-/** Shows how far the log is, and who leads the view. */
+/** Updates the gauges for the log's progress and the view's leader. */
 export const show = (gauges: Gauges, placement: Placement, { history, place, chosen, takenBack }: Log): void => {
   gauges.leader = leaderOf(placement, place.view);
   gauges.view = place.view;
@@ -15,7 +15,7 @@ export const show = (gauges: Gauges, placement: Placement, { history, place, cho
   gauges.takenBack = takenBack;
 };
 
-/** Shows why nothing can be chosen, if too many are silent: without a majority none is, in whichever view. */
+/** Sets the `silence` gauge if too many members are silent: without a majority, nothing can be chosen in any view. */
 export const showSilence = (gauges: Gauges, { members, majority }: Placement, silent: readonly string[]): void => {
   const isMajority = members.length - silent.length >= majority;
   gauges.silence = isMajority

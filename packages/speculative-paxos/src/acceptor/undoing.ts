@@ -2,9 +2,9 @@ import type { FrozenLog, LogExecutor } from '@synod/core/consensus';
 import type { Hash, History } from './history.js';
 import { noWayBack, type WayBack } from './way-back.js';
 
-/** Takes back one command after the other, the last one first: for state machines with `undo`. */
+/** Rollback by undo log, for state machines with `undo`: reverts commands one by one, the last one first. */
 export class Undoing implements WayBack {
-  /** What takes back each command that may have to be, in the order of the log. */
+  /** The undo function of each command that may still be rolled back, in log order. */
   #undos: (() => void)[] = [];
 
   constructor(private readonly executor: LogExecutor) {}

@@ -9,10 +9,10 @@ import type { Hash } from './history.js';
 import type { Log } from './log.js';
 import { type Order, pick } from './pick.js';
 
-/** The longest time for which the leader orders, as a multiple of the first. */
+/** Max time for which a leader orders commands, as a multiple of `options.calm`. */
 const CALMEST = 32;
 
-/** What a view begins with: its log has these commands from slot `first` on. */
+/** The start of a new view: its log has these commands from slot `first` on. */
 export interface Beginning {
   readonly place: Place;
   readonly first: number;
@@ -20,19 +20,19 @@ export interface Beginning {
 }
 
 /**
- * Brings about the next view when this one does not go on: has the others promise it, gathers their logs, and picks what it begins with and
- * who orders in it. (`RULES.md`, rules 4, 5 and 7)
+ * The view change protocol, which runs when the current view stalls. It collects promises and logs from the other acceptors, and picks the
+ * new view's initial log and its order. See rules 4, 5 and 7 in `RULES.md`.
  */
 export class ViewChange {
   readonly #timeout: ElectionTimeout;
   readonly #others: readonly Address[];
   #candidacy: Candidacy | undefined;
-  /** The highest view that anybody has promised, as far as it heard. */
+  /** The highest view that another acceptor is known to have promised. */
   #seen = 0;
-  /** When its acceptor entered its view, ms. */
+  /** The time at which this acceptor entered its view, in ms. */
   #enteredAt = 0;
   #calm: number;
-  /** Since when it has tried to begin a view, ms; undefined while one goes on. */
+  /** The time in ms since which this acceptor has been campaigning; undefined while a view is running. */
   #triesSince: number | undefined;
 
   constructor(
@@ -48,7 +48,7 @@ export class ViewChange {
     this.#calm = options.calm;
   }
 
-  /** ms for which a leader orders, before it is left to the network again. */
+  /** Time in ms for which a leader orders commands before the order returns to the network. */
   get calm(): number {
     return this.#calm;
   }
@@ -57,7 +57,7 @@ export class ViewChange {
     return this.#candidacy !== undefined;
   }
 
-  /** Whether somebody has promised a view above that of this acceptor. */
+  /** True if any acceptor is known to have promised a view above this acceptor's current one. */
   get isOutdated(): boolean {
     const { promised, view } = this.log.place;
     return this.#seen > view || promised > view;
@@ -69,7 +69,10 @@ export class ViewChange {
     this.#enteredAt = this.context.now();
   }
 
-  /** Who does not answer, while it has long tried to begin a view: undefined if it cannot tell yet, nobody if none is missing. */
+  /**
+   * The members that have not reported during a long campaign. Empty if there is no such campaign or none is missing; undefined if it is
+   * too early to know.
+   */
   get silent(): readonly string[] | undefined {
     const now = this.context.now();
     const { patience, sync } = this.options;
@@ -78,7 +81,7 @@ export class ViewChange {
     return this.placement.members.filter((node) => !this.#candidacy?.reports.has(node));
   }
 
-  /** Of a leader, or of somebody who wants to be one: it gets time. */
+  /** Restarts the election timeout, after a message from a leader or a candidate. */
   heard(): void {
     this.effects.startTimer('watch', this.#timeout.jittered(), { kind: 'watch' });
   }
@@ -99,13 +102,13 @@ export class ViewChange {
     if (first < history.first) return this.effects.send(candidate, { kind: 'tooFar', view });
     if (view > place.promised) {
       this.#promise(view);
-      // Not when it asks again: it may hear no answers, and would keep the others from a view for as long as it asks.
+      // Do not restart the timeout for a repeated request: a candidate that receives no replies would keep the others from starting a view.
       this.heard();
     }
     this.effects.send(candidate, { kind: 'reported', view, ...this.log.reportFrom(first) });
   }
 
-  /** Tells what the view begins with, once all have reported. */
+  /** Records a report. Returns the start of the new view once all members have reported. */
   reported({ view, kind: _, ...report }: Reported, { node }: Address): Beginning | undefined {
     if (this.#candidacy?.view !== view) return undefined;
     this.#candidacy.reports.set(node, report);
@@ -113,10 +116,11 @@ export class ViewChange {
     return this.#candidacy.reports.size === this.placement.members.length ? this.#conclude(this.#candidacy) : undefined;
   }
 
-  /** Wants to lead the next view. */
+  /** Campaigns to lead the next view. */
   stand(): Beginning | undefined {
     if (!this.admission.mayVote || this.log.isInstalling) return undefined;
-    // Others may hear it though it does not hear them: then each higher view would end one that goes on without it.
+    // Without replies from a majority, retry the same view. If only this node's outgoing links work, each higher view would disrupt one
+    // that runs without it.
     if (this.#candidacy !== undefined && this.#candidacy.answered.size < this.placement.majority) return this.goOn();
     const view = nextViewOf(this.placement, this.context.self.node, Math.max(this.#seen, this.log.place.promised));
     if (this.context.tracing) this.effects.trace({ event: 'stand', view });
@@ -131,7 +135,7 @@ export class ViewChange {
     return this.goOn();
   }
 
-  /** While a view change is under way: asks who has not reported, or begins without them after a while. */
+  /** Continues a view change: asks the members that have not reported, or starts the view with a majority after a short wait. */
   goOn(): Beginning | undefined {
     const candidacy = this.#candidacy as Candidacy;
     const { view, first, reports, begunAt } = candidacy;
@@ -144,7 +148,7 @@ export class ViewChange {
   #conclude({ view, first, reports }: Candidacy): Beginning | undefined {
     const { place, history, chosen } = this.log;
     this.#candidacy = undefined;
-    // It has heard meanwhile that more is chosen. That may have been in a later view, and then this one has lost.
+    // More commands were chosen meanwhile. That may have happened in a later view, which would supersede this one.
     if (chosen > first) return undefined;
     const { fast, members } = this.placement;
     const commands = pick(first, history.hashAt(first) as Hash, [...reports.values()], fast + reports.size - members.length);
@@ -153,7 +157,9 @@ export class ViewChange {
     return { place: { promised: view, view, order, began: first + commands.length }, first, commands };
   }
 
-  /** Where the network has failed soon, the leader orders for longer. */
+  /**
+   * Picks the order of the new view. If network order failed quickly, the leader orders, with exponential backoff before the next attempt.
+   */
   #orderAfter(before: Order, reports: number): Order {
     const { calm } = this.options;
     const lasted = this.context.now() - this.#enteredAt;

@@ -1,23 +1,23 @@
 import { ExecutionError, type FrozenLog } from '@synod/core/consensus';
 import type { History } from './history.js';
 
-/** How a replica executes a log, and goes back where the log turns out to be another. */
+/** A rollback strategy: how a replica executes its log so that it can roll back if the log changes. */
 export interface WayBack {
-  /** The least length to which it can go back. */
+  /** The min log length to which the state can be rolled back. */
   readonly first: number;
   /** Executes the next command of the log. Throws `ExecutionError`. */
   step(history: History): void;
-  /** Takes back all from `length` on, which is less than there is. The log begins as before. */
+  /** Rolls back all commands from slot `length` on. `length` must be less than the number executed, and the log before it unchanged. */
   back(length: number, history: History): void;
-  /** The first `length` commands are chosen: nobody goes back behind them. */
+  /** Records that the first `length` commands are chosen, and will never be rolled back. */
   chosen(length: number): void;
-  /** The state after the first `chosen` commands, or fewer; there are more now, and they are executed still. */
+  /** Returns a snapshot of the state after at most `chosen` commands. More than that have been executed, and remain so afterwards. */
   freeze(chosen: number, history: History): FrozenLog;
-  /** The state was replaced. */
+  /** Discards all rollback data, because the state was replaced. */
   forget(): void;
 }
 
-/** The state machine has no way to where it must go: the node stops. */
+/** Returns the error for a failed rollback, which stops the node. */
 export const noWayBack = (length: number, cause?: unknown): ExecutionError =>
   new ExecutionError('NO_WAY_BACK', `the state cannot go back to slot ${length}${cause === undefined ? '' : `: ${String(cause)}`}`, {
     cause,

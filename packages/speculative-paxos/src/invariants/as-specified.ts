@@ -9,8 +9,8 @@ import { append, begins, first, type Log } from '../specification/log.js';
 import { type Replica, type Steps, speculativePaxosSpecification, type View } from '../specification/specification.js';
 
 /**
- * AsSpecified: every step that the roles take is one that the specification of Speculative Paxos allows in that state. A history fails at the
- * first wrong step, whether anything comes of it or not.
+ * AsSpecified: every step that the roles take is allowed by the specification of Speculative Paxos in that state. A history fails at the
+ * first invalid step, whether or not it has consequences.
  */
 export const asSpecified: Invariant = { name: 'AsSpecified', recalls: ['acceptor'], watch: (report) => new AsSpecified(report) };
 
@@ -18,13 +18,13 @@ class AsSpecified implements Observer {
   readonly traces = ['start', 'promise', 'begin', 'enter', 'execute', 'choose', 'count', 'told', 'install'];
   #members: readonly string[] = [];
   #follower = new Follower(speculativePaxosSpecification([]));
-  /** Roles tell of logs by their hashes. */
+  /** The specification's logs by hash, since trace events identify logs by their hashes. */
   readonly #logs = new Map<Hash, Log>();
   readonly #hashes = new Map<Log, Hash>();
 
   constructor(private readonly report: Report) {}
 
-  /** What an acceptor has lost in a crash, nobody has heard of. */
+  /** Resets an acceptor in the specification to its recovered state. Anything that it lost in a crash was never visible to others. */
   recovered({ node }: Address, role: RecoveredRole): void {
     const { replicas, views } = this.#follower.state;
     if (replicas[node] === undefined) return;
@@ -32,7 +32,7 @@ class AsSpecified implements Observer {
     const known = this.#logOf(history.hashAt(history.first) as Hash);
     const log = this.#longer(known, history.from(history.first));
     replicas[node] = { promised: place.promised, view: place.view, log, known };
-    // It goes on with what it has.
+    // A restarted leader continues ordering from the log that it recovered.
     const view = views[place.view];
     if (view?.order === 'leader' && this.#leads(node, place.view)) views[place.view] = { ...view, ordered: log };
   }
@@ -67,7 +67,7 @@ class AsSpecified implements Observer {
             this.report(`${node} counts ${of} in view ${event.view} for a log that ${of} does not have there`);
         return;
       case 'told':
-        // One that knows it to be chosen is enough, and may have forgotten the slot.
+        // A single acceptor that knows the command to be chosen is enough, and it may have truncated the slot.
         if (event.needs !== 'nobody else') this.#choose(node, event.view, this.#logOf(event.hash), event.by);
         return;
       case 'install':
@@ -89,7 +89,7 @@ class AsSpecified implements Observer {
     this.#take(node, 'execute', { at: node, command: nameOf(command) });
   }
 
-  /** By those of them who have said that they have this log. */
+  /** Takes the specification's `choose` step, with the nodes in `by` that have reported having this log. */
   #choose(node: string, view: number, log: Log, by: readonly string[]): void {
     const same = by.filter((at) => this.#hasSaid(at, view, log));
     this.#take(node, 'choose', { view, log, by: Object.fromEntries(same.map((at) => [at, { view, log }])) });

@@ -4,8 +4,8 @@ import type { Hash } from '../acceptor/history.js';
 import type { SpeculativeEvent } from '../events.js';
 
 /**
- * ChosenSame: whatever an acceptor knows to be chosen, or a caller was told, is a beginning of one log, and no acceptor
- * takes it back.
+ * ChosenSame: every log that an acceptor knows to be chosen, or whose result a caller has received, is a prefix of one log, and no acceptor
+ * rolls it back.
  */
 export const chosenSame: Invariant = { name: 'ChosenSame', watch: (report) => new ChosenSame(report) };
 
@@ -13,7 +13,7 @@ class ChosenSame implements Observer {
   readonly traces = ['choose', 'told', 'install', 'take back'];
   /** The hash of the log after each slot. */
   readonly #hashes = new Map<number, Hash>();
-  /** How many commands each acceptor knows to be chosen, in its present life. */
+  /** Number of commands that each acceptor knows to be chosen, in its current incarnation. */
   readonly #known = new Map<string, number>();
 
   constructor(private readonly report: Report) {}
@@ -34,7 +34,7 @@ class ChosenSame implements Observer {
         this.#known.set(node, told.length);
         break;
       case 'told':
-        // Of what was chosen long ago the slot is forgotten.
+        // A hash of 0 marks a command that was chosen so long ago that its slot is truncated.
         if (told.hash !== 0) this.#check(node, told.slot, told.hash);
         break;
       case 'take back':

@@ -4,12 +4,12 @@ import type { SpeculativeEvent } from '../events.js';
 import { asSpecified } from './as-specified.js';
 import { chosenSame } from './chosen-same.js';
 
-/** What must hold of Speculative Paxos, whatever it replicates. */
+/** The invariants of Speculative Paxos, for any state machine. */
 export const speculativePaxosInvariants: readonly Invariant[] = [asSpecified, chosenSame];
 
 type Event<Name extends SpeculativeEvent['event']> = TraceEvent & Extract<SpeculativeEvent, { readonly event: Name }>;
 
-/** What histories should contain. */
+/** Coverage goals: the situations that simulated histories should contain. */
 export const speculativePaxosCoverage: readonly Coverage[] = [
   eventCoverage<Event<'told'>>('told by a fast quorum', 'told', ({ needs }) => needs === 'fast quorum'),
   eventCoverage<Event<'told'>>('told by a majority', 'told', ({ needs }) => needs === 'majority'),
