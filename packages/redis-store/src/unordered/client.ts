@@ -15,13 +15,13 @@ export class UnorderedClient implements StoreClient {
   async query(requests: Requests, options?: QueryOptions): Promise<readonly Reply[]> {
     const replies = await this.replicated.query(requests, options);
     if (replies.length > 0 || requests.length === 0) return replies;
-    // The first request came to a key that has expired, and is to be removed before anybody is told so.
+    // The first request found an expired key, which must be removed by a command before a client may see it as absent.
     return this.submit(requests, options).catch((error) => {
       throw error instanceof UnknownOutcomeError ? new RefusedError('UNAVAILABLE', 'no answer in time; nothing happened') : error;
     });
   }
 
-  /** There is only one format, which has all commands. */
+  /** Returns the fixed format: a store without a log has only one, so there is nothing to upgrade. */
   async upgrade(): Promise<number> {
     return NEW;
   }

@@ -3,14 +3,17 @@ import type { StoreClient } from '../server/backend.js';
 import { STORE_COMMANDS } from '../store/commands.js';
 import type { StampedMachine } from '../store/stamped-machine.js';
 
-/** ms between two looks. */
+/** Interval in ms between two checks for expired keys. */
 const PERIOD = 500;
-/** ms that each node leaves to the one before it: as long as the first is there, the others find nothing. */
+/** Delay in ms by which each node defers to the one before it. While the first node is up, the others find nothing to remove. */
 const TURN = 5_000;
-/** Keys that one command names. */
+/** Max number of keys per command. */
 const MOST = 256;
 
-/** Removes keys that have expired and that nobody asks for, for as long as the node runs: by commands that name them. */
+/**
+ * Starts active expiry for a store without a log. While the node runs, it removes expired keys that no client accesses, by submitting
+ * commands that touch them.
+ */
 export const removeExpired = (node: RunningNode, machine: StampedMachine, client: StoreClient): void => {
   const members = node.members.list().map((member) => member.node);
   if (!members.includes(node.id)) return;
