@@ -66,7 +66,7 @@ export const runTransfer = async (direction: 'import' | 'export'): Promise<void>
     redis.close();
     store.close();
   } catch (error) {
-    // A long list of keys may still wait for the pipe.
+    // Flush stdout before exiting, because a long list of keys may still be buffered for the pipe.
     await new Promise((resolve) => process.stdout.write('', resolve));
     endWith(error);
   }

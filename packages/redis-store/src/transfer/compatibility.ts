@@ -6,10 +6,10 @@ import { commandsFor, type KeyData } from './keys.js';
 import { hasSafeIds } from './streams.js';
 
 const FIELDS_PER_CALL = 1_000;
-/** An upper bound of what the encoding of a command adds to each word. */
+/** Upper bound on the bytes that the encoding of a command adds to each word. */
 const WORD_OVERHEAD_BYTES = 16;
 
-/** Decides which keys of a source a target can take. */
+/** Decides which keys of a source server the target supports. */
 export class Compatibility {
   private constructor(
     private readonly source: Endpoint,
@@ -28,7 +28,7 @@ export class Compatibility {
     });
   }
 
-  /** Why the key cannot be copied; undefined if it can. */
+  /** Returns the reason why the key cannot be copied, or undefined if it can. */
   async obstacle(key: string, data: KeyData): Promise<string | undefined> {
     const { isStore, hasCollections, hasWideIds, hasStreamCounters } = this.facts;
     if (data.type === 'unknown') return `has the type ${data.value} of a Redis module`;

@@ -5,20 +5,20 @@ import { type Endpoint, isTooLarge, type Value } from './endpoint.js';
 import { commandsFor, differenceOf, readKey } from './keys.js';
 
 export interface CopyOptions {
-  /** Only this database; by default all. */
+  /** The only database to copy. Default: all. */
   readonly database?: number | undefined;
-  /** Overwrite keys that exist in the target. */
+  /** True to overwrite keys that exist in the target. */
   readonly replace?: boolean;
-  /** Leave out what the target cannot take, and copy the rest. */
+  /** True to skip data that the target does not support, and copy the rest. */
   readonly skipUnsupported?: boolean;
-  /** Only check. */
+  /** True to only check the keys, without writing. */
   readonly dryRun?: boolean;
   readonly log: (line: string) => void;
 }
 
 export type CopyErrorCode = 'SAME_SERVER' | 'REDIS_CLUSTER' | 'UNSUPPORTED_DATA' | 'KEYS_EXIST' | 'INCOMPLETE' | 'DIFFERENT';
 
-/** Only after `INCOMPLETE` and `DIFFERENT` has the target been written to. */
+/** A refused or failed copy. The target has been written to only if the code is `INCOMPLETE` or `DIFFERENT`. */
 export class CopyError extends Error {
   constructor(
     readonly code: CopyErrorCode,
@@ -28,7 +28,7 @@ export class CopyError extends Error {
   }
 }
 
-/** So many keys are in memory and in flight at a time. */
+/** Max number of keys in memory and in flight at a time. */
 const CONCURRENT_KEYS = 64;
 const CONCURRENT_COMMANDS_PER_KEY = 64;
 const PROGRESS_INTERVAL_MS = 2_000;
@@ -41,9 +41,9 @@ const counted = (count: number, noun: string): string => `${count} ${noun}${coun
 
 /** Copies keys between two servers in three passes: it checks everything without writing, copies, and compares. */
 export class Copy {
-  /** By database, the keys to copy. */
+  /** The keys to copy, by database. */
   readonly #keys = new Map<number, Set<string>>();
-  /** By database, the keys that the target cannot take. */
+  /** The keys that the target does not support, by database. */
   readonly #skipped = new Map<number, Set<string>>();
 
   constructor(
@@ -52,7 +52,7 @@ export class Copy {
     private readonly options: CopyOptions,
   ) {}
 
-  /** Rejects with `CopyError`, or with the error of a connection. */
+  /** Runs the copy. Rejects with `CopyError`, or with a connection error. */
   async run(): Promise<void> {
     const { source, target, options } = this;
     await this.#check();
@@ -111,7 +111,7 @@ export class Copy {
     for (const [database, keys] of this.#skipped) for (const key of keys) this.#keys.get(database)!.delete(key);
   }
 
-  /** INFO alone is not enough: that of a busy node of the store may omit databases. */
+  /** Returns the databases to copy. INFO is not enough to find them, because a busy node of the store may omit databases from it. */
   async #sourceDatabases(): Promise<readonly number[]> {
     if (this.options.database !== undefined) return [this.options.database];
     const listed = [...(await this.source.info()).keys()].filter((name) => /^db\d+$/.test(name)).map((name) => Number(name.slice(2)));
@@ -143,7 +143,7 @@ export class Copy {
 
   async #compare(): Promise<void> {
     const { source, target, options } = this;
-    // Keys that the source has gained meanwhile are differences too.
+    // Keys that were added to the source meanwhile also count as differences.
     for (const [database, keys] of this.#keys)
       for (const key of await this.#scanSource(database)) if (!this.#skipped.get(database)!.has(key)) keys.add(key);
     let different = 0;
@@ -175,7 +175,7 @@ export class Copy {
           for (const [place, result] of results.entries()) {
             if (result.status === 'fulfilled') continue;
             if (!isTooLarge(result.reason)) throw result.reason;
-            // The store fails pipelined reads together if their replies are too large in total.
+            // Retry the key by itself: the store fails pipelined reads together if their replies are too large in total.
             await work(database, batch[place]!);
           }
           done += batch.length;

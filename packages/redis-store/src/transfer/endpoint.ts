@@ -10,14 +10,14 @@ const decode = (reply: unknown): Value => {
   return Array.isArray(reply) ? reply.map(decode) : (reply as Value);
 };
 
-/** Whether the server answered with an error, as opposed to a failed connection. */
+/** True if the server replied with an error that matches `pattern`, as opposed to a failed connection. */
 export const isReplyError = (error: unknown, pattern = /^/): error is Error =>
   error instanceof ReplyError && pattern.test((error as Error).message);
 
-/** The store limits the size of a reply. */
+/** True if the error means that a reply exceeded the store's size limit. */
 export const isTooLarge = (error: unknown): boolean => isReplyError(error, /^ERR (reply too large|the answer is larger)/);
 
-/** The server lacks the command, the option or the database, or this user may not use it. */
+/** Matches the errors for a command, option or database that the server lacks, or that this user may not use. */
 const NOT_AVAILABLE = /^(ERR|NOPERM)/;
 
 const PAGE_SIZE = 1_000;
@@ -37,7 +37,7 @@ export class Endpoint {
     return this.send(command);
   }
 
-  /** As `call`, for commands that may have more words than a function takes arguments. */
+  /** Like `call`, for commands that may have more words than a function can take as arguments. */
   async send<T extends Value = Value>([name, ...args]: Command): Promise<T> {
     try {
       const words = args.map((arg) => Buffer.from(arg, 'latin1'));
@@ -47,7 +47,7 @@ export class Endpoint {
     }
   }
 
-  /** Undefined if the command is not available there. */
+  /** Like `call`, but resolves with undefined if the command is not available on this server. */
   tryCall<T extends Value = Value>(...command: Command): Promise<T | undefined> {
     return this.call<T>(...command).catch((error) => {
       if (!isReplyError(error, NOT_AVAILABLE)) throw error;
@@ -65,7 +65,7 @@ export class Endpoint {
       }
   }
 
-  /** The pages of SCAN, HSCAN, SSCAN or ZSCAN. An element may come more than once. */
+  /** Yields the pages of SCAN, HSCAN, SSCAN or ZSCAN. An element may appear more than once. */
   async *scan(...command: Command): AsyncIterable<readonly string[]> {
     let cursor = '0';
     do {
@@ -80,7 +80,7 @@ export class Endpoint {
     return new Map(Array.from(text.matchAll(/^(\w+):(.*)$/gm), ([, name, value]) => [name!, value!]));
   }
 
-  /** Also true for two nodes of one store, because their CLIENT LIST covers the cluster. */
+  /** True if both endpoints are the same server, or two nodes of one store, whose CLIENT LIST covers the cluster. */
   async isSameAs(other: Endpoint): Promise<boolean> {
     const name = `redis-store-${randomUUID()}`;
     await this.tryCall('CLIENT', 'SETNAME', name);

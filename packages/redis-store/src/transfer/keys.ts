@@ -11,15 +11,18 @@ type Content =
   /** A type of a Redis module. `value` is its name. */
   | { readonly type: 'unknown'; readonly value: string };
 
-/** One key, read completely. `expiresAt` is in ms since the epoch, as text because it may exceed 2^53. */
+/** One key, read completely. `expiresAt` is in ms since the Unix epoch, as a string because it may exceed 2^53. */
 export type KeyData = Content & { readonly expiresAt: string | undefined };
 
-/** A command that adds elements ends before it exceeds this size, unless it has only one. */
+/** Max bytes of a command that adds elements. Only a command with a single element may be larger. */
 const COMMAND_BYTES = 256 << 10;
-/** The clocks of two servers differ, and old servers report only the time left. */
+/**
+ * Max difference between expiry times that count as equal. It allows for clock skew, and for old servers that report only the remaining
+ * time.
+ */
 const EXPIRY_TOLERANCE_MS = 2_000;
 
-/** Undefined if the key does not exist, or is removed or replaced while it is read. */
+/** Reads a key completely. Returns undefined if it does not exist, or is removed or replaced while it is read. */
 export const readKey = async (from: Endpoint, key: string): Promise<KeyData | undefined> => {
   try {
     const type = await from.call<string>('TYPE', key);
@@ -60,7 +63,7 @@ const readContent = async (from: Endpoint, key: string, type: string): Promise<C
   }
 };
 
-/** `start` is the number of words that were read before. */
+/** Reads a collection in pages by index. `start` is the number of words read so far. */
 const readByIndex = async (from: Endpoint, command: (start: number, count: number) => Command): Promise<readonly string[]> => {
   const words: string[] = [];
   for (;;) {
@@ -70,7 +73,10 @@ const readByIndex = async (from: Endpoint, command: (start: number, count: numbe
   }
 };
 
-/** Even with COUNT 1 a scan may return several elements, which together can exceed the store's limit. Then `fallback` reads the key. */
+/**
+ * Reads a collection with a scan, or with `fallback` if a reply is too large. Even with COUNT 1, a scan may return several elements that
+ * together exceed the store's limit.
+ */
 const scanOr = async (from: Endpoint, scan: Command, fallback: () => Promise<readonly string[]>): Promise<readonly string[]> => {
   const pages: (readonly string[])[] = [];
   try {
@@ -94,10 +100,10 @@ const readFieldByField = async (from: Endpoint, key: string): Promise<readonly s
 const pairsOf = (words: readonly string[]): readonly (readonly [string, string])[] =>
   Array.from({ length: words.length / 2 }, (_, i) => [words[2 * i]!, words[2 * i + 1]!]);
 
-/** Versions of Redis print the same double differently. */
+/** Normalizes a score, because Redis versions print the same double differently. */
 const canonicalScore = (score: string): string => (score.endsWith('inf') ? score : String(Number(score)));
 
-/** As PEXPIRETIME, which Redis has since version 7. */
+/** Returns a key's PEXPIRETIME, emulating that command for Redis before version 7. */
 const readExpiry = async (from: Endpoint, key: string): Promise<string> => {
   const at = await from.tryCall<string>('PEXPIRETIME', key);
   if (at !== undefined) return at;
@@ -105,7 +111,7 @@ const readExpiry = async (from: Endpoint, key: string): Promise<string> => {
   return Number(left) < 0 ? left : String(BigInt(seconds) * 1000n + BigInt(micros) / 1000n + BigInt(left));
 };
 
-/** The commands that create the key, where it does not exist. */
+/** Yields the commands that create the key on a server where it does not exist. */
 export function* commandsFor(key: string, data: KeyData): Iterable<Command> {
   if (data.type === 'string') yield ['SET', key, data.value];
   else if (data.type === 'list') yield* batched('RPUSH', key, data.value, (item) => [item]);
@@ -132,7 +138,7 @@ function* batched<T>(name: string, key: string, elements: Iterable<T>, wordsOf: 
   if (words.length > 0) yield [name, key, ...words];
 }
 
-/** How the copy of a key differs from the original; undefined if it does not. */
+/** Describes how the copy of a key differs from the original. Returns undefined if they are equal. */
 export const differenceOf = (source: KeyData | undefined, target: KeyData | undefined, now: number): string | undefined => {
   if (source === undefined || target === undefined) {
     const found = source ?? target;

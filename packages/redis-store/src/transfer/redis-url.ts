@@ -9,7 +9,7 @@ export interface RedisUrl extends ListenAt, Pick<Access, 'username' | 'password'
   readonly database: number | undefined;
 }
 
-/** Throws `UsageError`, whose message does not repeat the URL: it may contain a password. */
+/** Parses a `redis://` or `rediss://` URL. Throws a `UsageError` that does not quote the URL, since it may contain a password. */
 export const parseRedisUrl = (text: string): RedisUrl => {
   const invalid = new UsageError('the Redis URL is invalid: write redis://[USER:PASSWORD@]HOST[:PORT][/DB], or rediss:// for TLS');
   try {
@@ -28,7 +28,7 @@ export const parseRedisUrl = (text: string): RedisUrl => {
   }
 };
 
-/** `ca`: the authority of the server's certificate, if the system does not trust it. */
+/** Connects to a Redis server. `ca` is the authority of the server's certificate, if the system does not trust it. */
 export const connectToUrl = async ({ host, port, isTls, database: _, ...login }: RedisUrl, ca?: Buffer): Promise<Endpoint> => {
   const name = `Redis at ${host}:${port}`;
   const tls = { ...(ca && { ca }), ...(isIP(host) === 0 && { servername: host }) };

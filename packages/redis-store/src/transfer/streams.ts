@@ -14,7 +14,7 @@ interface Group {
 export interface StreamValue {
   readonly entries: readonly Entry[];
   readonly lastId: string;
-  /** Redis has these two since version 7. */
+  /** `entriesAdded` and `maxDeletedId` are undefined for Redis before version 7. */
   readonly entriesAdded: string | undefined;
   readonly maxDeletedId: string | undefined;
   readonly groups: readonly Group[];
@@ -29,14 +29,14 @@ const compareIds = (a: string, b: string): number => {
   return Number(aTime - bTime || aSequence - bSequence);
 };
 
-/** Exclusive ranges would need Redis 6.2. */
+/** Returns the next possible id. It replaces exclusive ranges, which need Redis 6.2. */
 const idAfter = (id: string): string | undefined => {
   const [time, sequence] = partsOf(id);
   if (sequence < MAX_ID_PART) return `${time}-${sequence + 1n}`;
   return time < MAX_ID_PART ? `${time + 1n}-0` : undefined;
 };
 
-/** XINFO replies with names and values in turn. */
+/** Converts the alternating names and values of an XINFO reply to an object. */
 const fieldsOf = (reply: readonly Value[]): Readonly<Record<string, Value>> =>
   Object.fromEntries(Array.from({ length: reply.length / 2 }, (_, i) => [reply[2 * i], reply[2 * i + 1]]));
 
@@ -64,7 +64,7 @@ const readGroup = async (from: Endpoint, key: string, info: Readonly<Record<stri
 };
 
 export const readStream = async (from: Endpoint, key: string): Promise<StreamValue> => {
-  // The stream may grow meanwhile. In this order, its last id is not below any id that was read.
+  // The stream may grow while it is read. Reading in this order ensures that its last id is not below any id that was read.
   const groupInfos = await from.call<Value[][]>('XINFO', 'GROUPS', key);
   const groups = await Promise.all(groupInfos.map((group) => readGroup(from, key, fieldsOf(group))));
   const entries = await readRange<Entry>(from, (start, count) => ['XRANGE', key, start, '+', 'COUNT', count]);
@@ -78,13 +78,13 @@ export const readStream = async (from: Endpoint, key: string): Promise<StreamVal
   };
 };
 
-/** The commands that create the stream. */
+/** Yields the commands that recreate a stream. */
 export function* streamCommands(key: string, stream: StreamValue): Iterable<Command> {
   const { entries, groups } = stream;
-  // The only way to create a stream without an entry.
+  // Creating and destroying a group is the only way to create a stream without entries.
   yield ['XGROUP', 'CREATE', key, '', '0', 'MKSTREAM'];
   yield ['XGROUP', 'DESTROY', key, ''];
-  // An entry can be pending although it was deleted or trimmed. XCLAIM needs it to exist, so a placeholder stands in for a moment.
+  // An entry can be pending although it was deleted or trimmed. XCLAIM needs it to exist, so add a temporary placeholder.
   const removed = new Set(groups.flatMap(({ pending }) => pending.map(([id]) => id)));
   for (const [id] of entries) removed.delete(id);
   const placeholders = Array.from(removed, (id): Entry => [id, ['', '']]);
@@ -96,14 +96,14 @@ export function* streamCommands(key: string, stream: StreamValue): Iterable<Comm
     for (const [id, consumer, idleMs, deliveries] of pending)
       yield ['XCLAIM', key, name, consumer, '0', id, 'IDLE', idleMs, 'RETRYCOUNT', deliveries, 'FORCE', 'JUSTID'];
   }
-  // XDEL raises the highest deleted id, which XSETID cannot lower to 0-0. XTRIM does not.
+  // Use XTRIM for leading placeholders: unlike XDEL, it does not raise the highest deleted id, which XSETID cannot lower to 0-0.
   for (const id of removed) if (entries.length > 0 && compareIds(id, entries[0]![0]) > 0) yield ['XDEL', key, id];
   if (removed.size > 0) yield ['XTRIM', key, 'MAXLEN', String(entries.length)];
   const added = stream.entriesAdded ?? String(all.length);
   yield ['XSETID', key, stream.lastId, 'ENTRIESADDED', added, 'MAXDELETEDID', stream.maxDeletedId ?? '0-0'];
 }
 
-/** What a copy must preserve exactly: everything except idle times, and counters that older servers lack. */
+/** Returns the data that a copy must preserve exactly: everything except idle times, and counters that older servers lack. */
 export const comparableStream = ({ entries, lastId, groups }: StreamValue): unknown => ({
   entries,
   lastId,
@@ -113,7 +113,7 @@ export const comparableStream = ({ entries, lastId, groups }: StreamValue): unkn
   })),
 });
 
-/** Whether both numbers of every id are below 2^53. */
+/** True if both numbers of every id are below 2^53. */
 export const hasSafeIds = ({ entries, lastId, maxDeletedId = '0-0', groups }: StreamValue): boolean =>
   [
     ...[lastId, maxDeletedId, ...entries.map(([id]) => id)],
