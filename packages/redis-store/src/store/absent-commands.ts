@@ -7,8 +7,8 @@ const ALWAYS: Absent = [
 ];
 
 /**
- * What Redis has and scripts of the first two editions do not find, by the names of its commands. A script may go by the text of the error, so
- * this stays as it was released.
+ * The Redis commands that are unavailable to scripts of the first two editions, by feature. A script may depend on the text of the error,
+ * so this list must stay as released.
  */
 const RELEASED: Absent = [
   ['lists', /^(B?(L|R)(POP|PUSH|PUSHX|MOVE|MPOP|POPLPUSH)|BRPOPLPUSH|L(INDEX|INSERT|LEN|POS|RANGE|REM|SET|TRIM))$/],
@@ -23,7 +23,7 @@ const RELEASED: Absent = [
   ...ALWAYS,
 ];
 
-/** What the store has not. */
+/** The Redis commands that the store does not support, by feature. */
 const ABSENT: Absent = [['sorting', /^SORT(_RO)?$/], ['sharded channels', /^S((UN)?SUBSCRIBE|PUBLISH)$/], ...ALWAYS];
 
 const explaining =
@@ -33,6 +33,10 @@ const explaining =
     return what === undefined ? '' : ` (the store has no ${what}: see the table of commands)`;
   };
 
-/** What to add to the error for a command that nobody knows: that it is no typing error, if it is none. */
+/**
+ * Returns a suffix for the "unknown command" error if the command exists in Redis but is unsupported, and so is not a typo. Otherwise
+ * returns an empty string.
+ */
 export const whyAbsent = explaining(ABSENT);
+/** Like `whyAbsent`, with the fixed wording for scripts of the first two editions. */
 export const releasedWhyAbsent = explaining(RELEASED);

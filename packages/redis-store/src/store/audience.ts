@@ -1,11 +1,11 @@
 import { Awaited } from './awaited.js';
 
-/** Is told what is published, in the order of the log. */
+/** A listener that receives published messages in log order. */
 export type Hearer = (channel: string, message: string) => void;
 
-/** Those at this node who are told what the replica does. They are no part of the state. */
+/** The blocked clients and pub/sub listeners that the local replica notifies. They are not part of the replicated state. */
 export class Audience {
-  /** Who waits for what comes to keys. */
+  /** The clients that are blocked on keys. */
   readonly awaited = new Awaited();
   readonly hearers = new Set<Hearer>();
 }

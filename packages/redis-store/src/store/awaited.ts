@@ -1,32 +1,32 @@
 const OF_GROUP = 'group ';
 
-/** What the consumers of a group take from. */
+/** Returns the `Waiter.share` of a consumer group, whose consumers compete for the same entries. */
 export const groupShare = (name: string): string => `${OF_GROUP}${name}`;
 
-/** Somebody who waits until there is something in a key. */
+/** A client that is blocked until a key has data. */
 export interface Waiter {
-  /** Of those who take from the same share, one is woken: what comes is for the first of them. Undefined for those who take nothing. */
+  /** Identifies the waiters that compete for the same data; only the first of them is woken. Undefined for waiters that consume nothing. */
   readonly share: string | undefined;
   readonly wake: () => void;
-  /** A command that may bring something is on its way to the store, and not done yet. */
+  /** Called when a write that may supply data has been submitted, but not yet executed. */
   readonly foretell?: () => void;
 }
 
 /**
- * Who waits for what at this replica. It is no part of the state. A waiter is told when a collection was written, and looks for himself whether there is
- * something for him.
+ * The registry of blocked clients at this replica, by key. It is not part of the replicated state. A waiter is woken when a collection is
+ * written, and checks for itself whether there is data for it.
  */
 export class Awaited {
   readonly #waiters = new Map<string, Set<Waiter>>();
-  /** Whether this node executes commands at all: else nobody is woken. */
+  /** True if this node executes commands. Otherwise no waiter is ever woken. */
   isFed = false;
 
-  /** Keys that somebody waits for. */
+  /** Number of keys that clients are blocked on. */
   get size(): number {
     return this.#waiters.size;
   }
 
-  /** Those of them that somebody waits for as one of a group. */
+  /** Number of keys that at least one member of a consumer group is blocked on. */
   get grouped(): number {
     return [...this.#waiters.values()].filter((waiters) => [...waiters].some(({ share }) => share?.startsWith(OF_GROUP))).length;
   }
@@ -47,22 +47,22 @@ export class Awaited {
     }
   }
 
-  /** A key of this name was written, in any database. */
+  /** Wakes the waiters of a key that was written, in any database. */
   written(key: string): void {
     if (this.size > 0) for (const { wake } of this.#next(key)) wake();
   }
 
-  /** Somebody at this node has sent a command that names the key. */
+  /** Notifies the waiters of a key that a client of this node has submitted a write to it. */
   named(key: string): void {
     for (const { foretell } of this.#next(key)) foretell?.();
   }
 
-  /** Keys may have come that nobody has written. */
+  /** Wakes the waiters of all keys, after a bulk change that may have created or removed keys without individual writes. */
   replaced(): void {
     for (const key of this.#waiters.keys()) this.written(key);
   }
 
-  /** Of those who wait for a key, the first of each share, and all who take nothing. */
+  /** Returns the waiters to wake for a key: the first of each share, and all that consume nothing. */
   #next(key: string): readonly Waiter[] {
     const waiters = this.#waiters.get(key);
     if (waiters === undefined) return [];

@@ -8,7 +8,7 @@ export class Writer {
     this.bytes[this.#at++] = value;
   }
 
-  /** Seven bits a byte, the lowest first. */
+  /** Writes a varint: seven bits per byte, least significant first. */
   varint(value: number): void {
     let rest = value;
     while (rest >= 128) {
@@ -30,7 +30,7 @@ export class Writer {
   }
 }
 
-/** Latin1, from `at` on, where there must be room. */
+/** Writes `text` as latin1 at offset `at`. The buffer must be large enough. */
 export const writeLatin1 = (bytes: Buffer, at: number, text: string): void => {
   // A call into C++ costs more than a loop over a short key.
   if (text.length < 24) for (let i = 0; i < text.length; i++) bytes[at + i] = text.charCodeAt(i);
@@ -43,9 +43,10 @@ export const varintSize = (value: number): number => {
   return size;
 };
 
+/** Returns the number of bytes that `Writer.text` writes for a string. */
 export const textSize = (text: string): number => varintSize(text.length) + text.length;
 
-/** Reads what `Writer` wrote; throws on anything else. What it returns shares nothing with the bytes. */
+/** Decodes the output of `Writer`, and throws on malformed input. Returned values share no memory with the buffer. */
 export class Reader {
   #at = 0;
   readonly #bytes: Buffer;
@@ -70,7 +71,7 @@ export class Reader {
     }
   }
 
-  /** A number of things that take at least a byte each: bounded by the bytes left. */
+  /** Reads a count of items that take at least one byte each. Throws if it exceeds the remaining bytes. */
   count(): number {
     const count = this.varint();
     if (count > this.#bytes.length - this.#at)
@@ -90,7 +91,7 @@ export class Reader {
   }
 }
 
-/** Reads all of the bytes; throws if something is left. */
+/** Decodes an entire buffer with `read`. Throws if any bytes are left over. */
 export const whole = <T>(bytes: Uint8Array, read: (reader: Reader) => T): T => {
   const reader = new Reader(bytes);
   const value = read(reader);
@@ -98,14 +99,16 @@ export const whole = <T>(bytes: Uint8Array, read: (reader: Reader) => T): T => {
   return value;
 };
 
-/** Reads a count, and that many. Sized beforehand: an array that grows by itself begins with room for seventeen. */
+/**
+ * Reads a count, and then that many items. The array is preallocated, because an empty array grows to a capacity of 17 on its first write.
+ */
 export const list = <T>(reader: Reader, read: (reader: Reader) => T): T[] => {
   const items = new Array<T>(reader.count());
   for (let i = 0; i < items.length; i++) items[i] = read(reader);
   return items;
 };
 
-/** A count, then one after the other: for things that tell where they end. */
+/** Concatenates self-delimiting encodings, prefixed with their count. */
 export const counted = (parts: readonly Uint8Array[]): Buffer => {
   const writer = new Writer(Buffer.allocUnsafe(parts.reduce((size, { length }) => size + length, varintSize(parts.length))));
   writer.varint(parts.length);

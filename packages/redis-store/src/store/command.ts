@@ -6,13 +6,14 @@ import type { Rules } from './rules.js';
 import { TOO_MUCH_WORK, TooMuchWork } from './work-limit.js';
 
 /**
- * - `write`: goes through the log, and every replica executes it. TTL and PTTL do too: only the log knows what time it is;
- * - `read`: sees every write that was acknowledged before it;
- * - `local`: tells of this replica as it is now.
+ * How a command is executed:
+ * - `write`: goes through the log, and every replica executes it. This includes TTL and PTTL, because only the log has the current time.
+ * - `read`: a linearizable read, which sees every write that was acknowledged before it.
+ * - `local`: reads the current state of this replica.
  */
 export type Access = 'write' | 'read' | 'local';
 
-/** Where the keys stand among a command's words, its name being word 0: the first, the last (-1: that of the command), the step. */
+/** The positions of a command's keys, counting its name as word 0: the first, the last (-1 for the last word), and the step. */
 export type KeyPlaces = readonly [first: number, last: number, step: number];
 
 export const NO_KEYS: KeyPlaces = [0, 0, 0];
@@ -21,38 +22,38 @@ export const TWO_KEYS: KeyPlaces = [1, 2, 1];
 export const ALL_KEYS: KeyPlaces = [1, -1, 1];
 export const KEYS_AND_VALUES: KeyPlaces = [1, -1, 2];
 
-/** The keys among the words behind a command's name; none if it has no places for them. */
+/** Returns the keys among a command's arguments, or none if it has no fixed key positions. */
 export const keysAt = ([first, last, step]: KeyPlaces, args: readonly string[]): readonly string[] => {
   if (first === 0) return [];
   const end = last < 0 ? args.length + 1 + last : last;
   return args.filter((_word, i) => i + 1 >= first && i + 1 <= end && (i + 1 - first) % step === 0);
 };
 
-/** What COMMAND INFO, COMMAND DOCS and the README tell of a command, whoever executes it. */
+/** The metadata of a store or server command, as COMMAND INFO, COMMAND DOCS and the README show it. */
 export interface CommandFacts {
   readonly name: string;
-  /** As Redis counts: the name too; -n is n or more. */
+  /** The Redis arity: the number of words including the name; -n means n or more. */
   readonly arity: number;
-  /** Redis's group: `string`, `generic`, `server`. */
+  /** The Redis command group, such as `string`, `generic` or `server`. */
   readonly group: string;
   readonly keys: KeyPlaces;
-  /** Half a sentence. */
+  /** A short phrase that describes the command. */
   readonly summary: string;
-  /** Redis's words for what it does: `write`, `readonly`, `fast`. */
+  /** The Redis command flags, such as `write`, `readonly` and `fast`. */
   readonly flags: readonly string[];
 }
 
 /** A command that the state machine executes. */
 export interface StoreCommand extends CommandFacts {
-  /** Its number in the log and on the wire: never another's, and never for another behaviour. */
+  /** The opcode in the log and on the wire. It is never reused for another command or for different behaviour. */
   readonly op: number;
   readonly rules: Rules;
   readonly access: Access;
-  /** `keys` are those of the database that the client has selected. */
+  /** Executes the command. `keys` is the keyspace of the client's selected database. */
   readonly run: (keys: Keyspace, args: readonly string[], databases: Databases) => Reply;
 }
 
-/** Makes the rows of a group in the table of commands. */
+/** Returns a factory for the command table rows of one group. */
 export const storeCommandsOf =
   (group: string) =>
   (
@@ -66,7 +67,7 @@ export const storeCommandsOf =
     flags: readonly string[] = [access === 'write' ? 'write' : 'readonly'],
   ): StoreCommand => ({ op, rules: 1, name, arity, access, run, keys, group, summary, flags });
 
-/** What a command answers. It is an error, and no reason to stop, if the key holds something that the command is not for. */
+/** Runs a command and returns its reply. A key of the wrong type, or too much work, gives an error reply instead of stopping the node. */
 export const perform = ({ run }: StoreCommand, args: readonly string[], keys: Keyspace, databases: Databases): Reply => {
   try {
     return run(keys, args, databases);
@@ -77,7 +78,7 @@ export const perform = ({ run }: StoreCommand, args: readonly string[], keys: Ke
   }
 };
 
-/** Whether a command takes that many words behind its name. Pairs must be whole, which Redis calls arity too. */
+/** True if a command accepts `args` arguments. An incomplete key-value pair also counts as an arity error, as in Redis. */
 export const takes = ({ name, arity }: Pick<CommandFacts, 'name' | 'arity'>, args: number): boolean =>
   (arity < 0 ? args + 1 >= -arity : args + 1 === arity) && hasWholePairs(name, args);
 

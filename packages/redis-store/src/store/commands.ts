@@ -20,7 +20,7 @@ import * as strings from './strings.js';
 import { PEER_MESSAGE } from './subscribers.js';
 import { CHECK_KEYS, WATCH_KEYS } from './watch-commands.js';
 
-/** Whether the reply may hold values, and so be large. */
+/** True if the reply may contain values, and can therefore be large. */
 export const answersValues = (command: StoreCommand, args: readonly string[]): boolean =>
   /^(GET|MGET|GETDEL|SCAN|GETEX|GETSET|GETRANGE|SUBSTR|HGET|HMGET|HGETALL|HKEYS|HVALS|HSCAN|HRANDFIELD|KEYS|SORT|SORT_RO|LCS|EVAL|EVALSHA|EVAL_RO|EVALSHA_RO)$/.test(
     command.name,
@@ -28,7 +28,7 @@ export const answersValues = (command: StoreCommand, args: readonly string[]): b
   /^(list|set|sorted-set|stream)$/.test(command.group) ||
   (command.name === 'SET' && args.length > 2);
 
-/** Goes through the log for its time alone. */
+/** Flags of read-only commands that go through the log only to get the log time. */
 const READONLY = ['readonly', 'fast'];
 
 const string = storeCommandsOf('string');
@@ -43,23 +43,24 @@ const [first, second] = [FIRST, SECOND].map((edition) => scriptCommands(() => RE
 ];
 const scripts = scriptCommands(() => STORE_COMMANDS, THIRD);
 const fourth = scriptCommands(() => STORE_COMMANDS, FOURTH);
-/** Keys stand behind their number. */
+/** Flags of script commands. Their keys are movable, because they follow a key count. */
 const SCRIPT = ['noscript', 'movablekeys'];
 
-/** One list of all: the log's numbers, the door's dispatch, COMMAND and the README come from it. */
+/** The command table, with version 1 of the rules. Opcodes, the server's dispatch, COMMAND and the README all derive from it. */
 const VERSION_1: readonly StoreCommand[] = [
-  // What the first release did by these numbers. New calls take it wherever it is what the command of this name does today (`oldOp`).
+  // These opcodes keep the behaviour of the first release. New calls use them whenever the result equals that of the current command
+  // (`oldOp`).
   string(2, 'SET', -3, 'write', ONE_KEY, strings.releasedSet, 'sets a value, and when it expires'),
   generic(16, 'EXPIRE', -3, 'write', ONE_KEY, expiry.releasedExpire, 'sets when it expires, in seconds'),
   generic(17, 'PEXPIRE', -3, 'write', ONE_KEY, expiry.releasedPexpire, 'sets when it expires, in milliseconds'),
   generic(20, 'SCAN', -2, 'read', NO_KEYS, keys.scan, 'keys, page by page'),
-  // What the second release did by these, until the log has a format that it does not know (`SCRIPTS_FORMAT`).
+  // These opcodes keep the scripts of the second release, and are used until the log has a format that it lacks (`SCRIPTS_FORMAT`).
   scripting(54, 'EVAL', -3, 'write', NO_KEYS, first.evaluate, 'runs a script', SCRIPT),
   scripting(55, 'EVAL_RO', -3, 'write', NO_KEYS, first.evaluateReadonly, 'runs a script that writes nothing', [...SCRIPT, 'readonly']),
   scripting(56, 'EVALSHA', -3, 'write', NO_KEYS, first.evaluateHash, 'runs a script that is known by its hash', SCRIPT),
   scripting(57, 'EVALSHA_RO', -3, 'write', NO_KEYS, first.evaluateHashReadonly, 'the same, writing nothing', [...SCRIPT, 'readonly']),
 
-  // The same with what the third release did.
+  // These opcodes keep the scripts of the third release.
   scripting(78, 'EVAL', -3, 'write', NO_KEYS, second.evaluate, 'runs a script', SCRIPT),
   scripting(79, 'EVAL_RO', -3, 'write', NO_KEYS, second.evaluateReadonly, 'runs a script that writes nothing', [...SCRIPT, 'readonly']),
   scripting(80, 'EVALSHA', -3, 'write', NO_KEYS, second.evaluateHash, 'runs a script that is known by its hash', SCRIPT),
@@ -160,7 +161,10 @@ const SCRIPTS_OF_VERSION_2: Readonly<Record<string, StoreCommand['run']>> = {
   SCRIPT: fourth.script,
 };
 
-/** The commands whose behaviour may depend on `hasLegacyRules`, or whose work counts towards the limit of a transaction. All others are the same in both versions, and keep their opcodes. */
+/**
+ * True if a command's behaviour may depend on `hasLegacyRules`, or its work counts towards the limit of a transaction. All other commands
+ * are identical in both versions of the rules, and keep their opcodes.
+ */
 const isRevised = ({ name, group }: StoreCommand): boolean =>
   /^(list|set|sorted-set|stream|bitmap|scripting)$/.test(group) ||
   /^(APPEND|SETRANGE|LCS|H(GETALL|KEYS|VALS|SCAN|RANDFIELD)|KEYS|SCAN|SORT|SORT_RO|RENAME|RENAMENX|MOVE|COPY|SWAPDB|MEMORY)$/.test(name);
@@ -177,24 +181,31 @@ const VERSION_2 = [...NEWEST_OF_VERSION_1.values()].filter(isRevised).map(
   }),
 );
 
-/** The commands of Redis that the store has, by name, each in its newest version. */
+/** The supported Redis commands by name, each in its newest version. */
 export const STORE_COMMANDS = byName([...VERSION_1, ...VERSION_2]);
 
-/** The first number of a command that only logs have whose format is `TYPES_FORMAT`. */
+/** The first opcode that requires a log format of at least `TYPES_FORMAT`. */
 const FIRST_NEW_OP = 82;
 
+/** True if the command requires a log format of at least `TYPES_FORMAT`. */
 export const needsNewFormat = ({ op }: StoreCommand): boolean => op >= FIRST_NEW_OP;
 
-/** What scripts of earlier editions find. */
+/** The commands that are available to scripts of the first two editions. */
 const RELEASED_COMMANDS: ReadonlyMap<string, StoreCommand> = byName(VERSION_1.filter((each) => !needsNewFormat(each)));
 
-/** Scripts by name as earlier releases run them: what a log must have that their nodes may still execute. */
+/**
+ * Returns the four script commands of an earlier release, starting at opcode `op`. They are needed while nodes of that release may still
+ * execute the log.
+ */
 const scriptsFrom = (op: number): ReadonlyMap<string, StoreCommand> =>
   byName(VERSION_1.filter((each) => each.op >= op && each.op < op + 4));
 export const FIRST_SCRIPTS = scriptsFrom(54);
 export const SECOND_SCRIPTS = scriptsFrom(78);
 
-/** The newest version of a command that every node of a log with this format executes; undefined if some nodes may not know the command. */
+/**
+ * Returns the newest version of a command that every node of a log with this format executes, or undefined if some nodes may not support
+ * it.
+ */
 export const commandForFormat = (command: StoreCommand, format: number): StoreCommand | undefined => {
   if (format >= RULES_2_FORMAT) return command;
   const older = command.rules === 1 ? command : NEWEST_OF_VERSION_1.get(command.name)!;
@@ -202,7 +213,7 @@ export const commandForFormat = (command: StoreCommand, format: number): StoreCo
   return (format >= SCRIPTS_FORMAT ? SECOND_SCRIPTS : FIRST_SCRIPTS).get(command.name);
 };
 
-/** Those too that no client sends. */
+/** All commands by opcode, including internal ones that clients cannot send. */
 export const COMMAND_OF_OP: readonly (StoreCommand | undefined)[] = [
   ...VERSION_1,
   ...VERSION_2,

@@ -4,20 +4,20 @@ import { textOf } from './paged-string.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR } from './reply.js';
 import { chargeBytes } from './work.js';
 
-/** Pairs of chars that are compared: about 50 ms. */
+/** Max number of character pairs that LCS compares: about 50 ms of work. */
 const MOST = 1 << 24;
 
-/** A part that both texts have: where it begins in each, and how long it is. */
+/** A substring common to both strings: its offset in each, and its length. */
 interface Match {
   readonly one: number;
   readonly other: number;
   readonly length: number;
 }
 
-/** The longest text that both have chars of, in this order, with the parts of it that stand together, the last first. */
+/** Returns the longest common subsequence of two strings, and its contiguous runs in reverse order. */
 const common = (one: string, other: string): { readonly text: string; readonly matches: readonly Match[] } => {
   const width = other.length + 1;
-  // How long it is for the first `i` chars of one and the first `j` of the other.
+  // Entry (`i`, `j`) is the LCS length for the first `i` chars of `one` and the first `j` chars of `other`.
   const lengths = new Uint32Array((one.length + 1) * width);
   for (let i = 1; i <= one.length; i++)
     for (let j = 1; j <= other.length; j++) {
@@ -49,7 +49,7 @@ const common = (one: string, other: string): { readonly text: string; readonly m
   return { text: chars.reverse().join(''), matches };
 };
 
-/** `LCS key key [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]`. */
+/** `LCS key key [LEN] [IDX] [MINMATCHLEN n] [WITHMATCHLEN]`: the longest common subsequence of two values. */
 export const lcs = (keys: Keyspace, [first, second, ...words]: readonly string[]): Reply => {
   const [one, other] = [first, second].map((key) => textOf(keys.get(key!)?.value ?? ''));
   if (one === undefined || other === undefined) return new Failure('ERR The specified keys must contain string values');

@@ -8,7 +8,7 @@ import { Subscribers } from './subscribers.js';
 import { Tally } from './tally.js';
 import { Versions, type WatchedKey } from './watches.js';
 
-/** Redis's databases, by number: keyspaces that share the log's time. One that was never used costs nothing. */
+/** The store's numbered Redis databases: keyspaces that share one log time. A database is allocated on first use. */
 export class Databases {
   #time = 0;
   #seed = 0;
@@ -18,32 +18,32 @@ export class Databases {
   readonly overdue: OverdueKeys = { action: 'ignore' };
   readonly tally = new Tally();
 
-  /** Who is told what this replica does. */
+  /** The blocked clients and pub/sub listeners that this replica notifies. */
   audience = new Audience();
-  /** What the command under way has published. */
+  /** Messages that the current command has published, which are not delivered yet. */
   #published: (readonly [channel: string, message: string])[] = [];
 
   readonly subscribers = new Subscribers();
-  /** What EVALSHA knows. */
+  /** The scripts that EVALSHA can run. */
   readonly scripts = new ScriptCache();
-  /** Steps that scripts have taken in the request under way. */
+  /** Steps used by scripts in the current request. */
   scriptSteps = 0;
-  /** The same of its other commands, if they have version 2 of the rules. */
+  /** Steps used by the other commands of the current request, if they have version 2 of the rules. */
   commandSteps = 0;
-  /** How to take back what has been written since `tentatively` began. */
+  /** The undo log: functions that roll back the writes since `tentatively` started. */
   #undo: (() => void)[] | undefined;
 
-  /** Log time, ms: that of the last command or tick. */
+  /** The log time of the last command or tick, in ms. */
   get time(): number {
     return this.#time;
   }
 
-  /** The keyspace of a database, of which there must be one with this number. */
+  /** Returns the keyspace of a database. The number must be valid. */
   at(number: number): Keyspace {
     return (this.#all[number] ??= this.#empty());
   }
 
-  /** Those that hold keys. */
+  /** Yields the non-empty databases. */
   *used(): Iterable<readonly [number: number, keys: Keyspace]> {
     for (const [number, keys] of this.#all.entries()) if (keys !== undefined && keys.size > 0) yield [number, keys];
   }
@@ -57,30 +57,30 @@ export class Databases {
     return next;
   }
 
-  /** 16 hex digits, the same wherever the same keys are in the same databases. */
+  /** The digest of the state, as 16 hex digits. It is equal wherever the same entries are in the same databases. */
   get digest(): string {
     let [a, b] = [0, 0];
     for (const [number, { lanes }] of this.used()) {
-      // What is in database 0 alone has its keyspace's digest.
+      // Database 0 is not mixed, so that a store that uses only that database has the digest of its keyspace.
       a = (a + (number === 0 ? lanes[0] : mixed(lanes[0] ^ number))) | 0;
       b = (b + (number === 0 ? lanes[1] : mixed(lanes[1] ^ number))) | 0;
     }
     return [a, b].map((lane) => (lane >>> 0).toString(16).padStart(8, '0')).join('');
   }
 
-  /** Log time is now `time`; sweeps up keys that are due, some at a time. */
+  /** Advances log time to `time`, and removes a limited number of expired keys. */
   advance(time: number): void {
     this.#time = Math.max(this.#time, time);
     for (const keys of this.#all) keys?.advance(this.#time);
   }
 
-  /** What comes next is in this slot of the log. */
+  /** Sets the log slot of the commands that follow, which determines watch versions and the random seed. */
   enter(slot: number): void {
     this.#versions.at(slot);
     this.seed(slot);
   }
 
-  /** Keys that are watched, with the number of their database. */
+  /** Returns the watched keys, each with the number of its database. */
   watched(): readonly (readonly [number: number, watched: WatchedKey])[] {
     return this.#all.flatMap((keys, number) => {
       const watched = keys?.watches.all().filter(({ until }) => until > this.#time) ?? [];
@@ -88,12 +88,12 @@ export class Databases {
     });
   }
 
-  /** What `chance` goes by from here on. In the log it must be the same everywhere. */
+  /** Seeds the RNG that `chance` uses. For commands in the log, the seed must be identical at every replica. */
   seed(seed: number): void {
     this.#seed = seed;
   }
 
-  /** A number from 0 up to 2^32. */
+  /** Returns the next number from the deterministic RNG, in [0, 2^32). */
   chance(): number {
     this.#seed = (this.#seed + 0x9e3779b9) | 0;
     return mixed(this.#seed) >>> 0;
@@ -105,7 +105,7 @@ export class Databases {
     this.#undo?.push(() => this.#published.splice(length));
   }
 
-  /** What is done is done: tells what it has published. */
+  /** Delivers the published messages to the listeners. Call it once the command cannot be rolled back. */
   tell(): void {
     if (this.#published.length === 0) return;
     const published = this.#published;
@@ -123,7 +123,7 @@ export class Databases {
     for (const keys of this.#all) keys?.clear();
   }
 
-  /** Does `work`, which may take back all that it has written, also by other such work within it. */
+  /** Runs `work`, passing it a function that rolls back all its writes, including writes of nested `tentatively` calls. */
   tentatively<T>(work: (undo: () => void) => T): T {
     const around = this.#undo;
     const undo = around ?? [];
@@ -145,7 +145,7 @@ export class Databases {
     }
   }
 
-  /** Time is now `time`, and may have been later before. Keys that are due and not swept up are as they were. */
+  /** Sets log time, even backwards. Does not remove any expired keys. */
   setTime(time: number): void {
     this.#time = time;
     for (const keys of this.#all) keys?.setTime(time);

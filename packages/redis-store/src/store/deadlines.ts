@@ -1,13 +1,16 @@
-/** What the heap must know of what it holds. */
+/** The ordering and index bookkeeping that the heap needs for its items. */
 export interface Order<T> {
-  /** A total order, so that all replicas sweep up the same keys first. */
+  /** A total order, so that all replicas expire keys in the same order. */
   before(x: T, y: T): boolean;
-  /** Where it stands in the heap, as it was told last. */
+  /** Returns the item's index in the heap, as last passed to `setPlace`. */
   placeOf(item: T): number;
   setPlace(item: T, place: number): void;
 }
 
-/** What has a deadline: a binary heap that knows where each stands, so that what no longer counts leaves at once. */
+/**
+ * An indexed binary min-heap of items with expiry deadlines. Each item tracks its index, so that it can be removed as soon as it is
+ * obsolete.
+ */
 export class Deadlines<T> {
   readonly #heap: T[] = [];
 
@@ -17,12 +20,12 @@ export class Deadlines<T> {
     return this.#heap.length;
   }
 
-  /** The next to come. */
+  /** The item with the earliest deadline. */
   get first(): T | undefined {
     return this.#heap[0];
   }
 
-  /** Up to `most` that are due, in any order. Whatever comes before one that `isDue` must be too. */
+  /** Returns up to `most` due items, in any order. If an item satisfies `isDue`, all earlier items must too. */
   due(isDue: (item: T) => boolean, most: number): readonly T[] {
     const found: T[] = [];
     const places = [0];
@@ -48,7 +51,7 @@ export class Deadlines<T> {
     else this.#down(last, hole);
   }
 
-  /** Another item, with the same deadline and the same place, for the one that stands there. */
+  /** Replaces the item at a heap index. The new item must have the same deadline and index. */
   exchange(place: number, item: T): void {
     this.#heap[place] = item;
   }

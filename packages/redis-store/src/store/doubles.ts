@@ -1,4 +1,4 @@
-/** Doubles as Redis 7.2 reads and writes them. */
+/** The syntax of a decimal double. This file parses and formats doubles as Redis 7.2 does. */
 
 const DECIMAL = /^[+-]?([0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:e[+-]?[0-9]+)?$/i;
 const HEXADECIMAL = /^([+-]?)0x(?=\.?[0-9a-f])([0-9a-f]*)(?:\.([0-9a-f]*))?(?:p([+-]?[0-9]+))?$/i;
@@ -18,7 +18,7 @@ const rounded = (value: number, digits: string): Parsed => ({
   isInRange: Number.isFinite(value) && (value !== 0 || !/[^0.]/.test(digits)),
 });
 
-/** C's `strtod` on the whole text, without leading whitespace and NaN. */
+/** Parses the whole string like C's `strtod`, but rejects leading whitespace and NaN. */
 export const readDouble = (text: string): Parsed | undefined => {
   const decimal = DECIMAL.exec(text);
   if (decimal !== null) return rounded(Number(text), decimal[1]!);
@@ -30,12 +30,12 @@ export const readDouble = (text: string): Parsed | undefined => {
   const digits = (whole + fraction).replace(/^0+/, '');
   const kept = digits.slice(0, MAX_HEX_DIGITS);
   const power = Math.max(-2000, Math.min(2000, Number(exponent) + 4 * (digits.length - kept.length - fraction.length)));
-  // In two steps, because 2 ** power alone may be out of range.
+  // Scale in two steps, because `2 ** power` itself may be out of range.
   const size = Number(BigInt(`0x0${kept}`)) * 2 ** (power >> 1) * 2 ** (power - (power >> 1));
   return rounded(sign === '-' ? -size : size, digits);
 };
 
-/** Integers up to 2^62 with all their digits, other numbers with the fewest digits that identify them. */
+/** Formats a double: integers up to 2^62 with all their digits, other numbers with the fewest digits that identify them. */
 export const doubleText = (value: number): string => {
   if (Number.isSafeInteger(value)) return Object.is(value, -0) ? '-0' : String(value);
   if (!Number.isFinite(value)) return Number.isNaN(value) ? 'nan' : value > 0 ? 'inf' : '-inf';

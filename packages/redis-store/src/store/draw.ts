@@ -14,13 +14,13 @@ interface Ranked<T> {
 
 const MAX_REPEATED_PICKS = 100_000;
 
-/** The error for a count that asks for too many `what`, if it does. `withValues`: the reply has two items for each pick. */
+/** Returns an error if `count` asks for too many fields or members. `withValues` means that the reply has two items per pick. */
 export const checkPickCount = (count: Integer, what: 'fields' | 'members', withValues: boolean): Failure | undefined => {
   if (count < -MAX_REPEATED_PICKS) return new Failure(`ERR value is out of range: at most ${MAX_REPEATED_PICKS} ${what}`);
   return withValues && count >= 2 ** 62 && !hasLegacyRules() ? new Failure('ERR value is out of range') : undefined;
 };
 
-/** Steps of one draw, in element reads. */
+/** The cost of one random pick, in element reads. */
 const DRAW_READS = 10;
 
 /**
@@ -38,7 +38,7 @@ export const draw = <T>(from: Ranked<T>, count: number, random: Random): T[] => 
 
 /** The ranks that were not drawn yet: a sparse Fenwick tree, in which node `i` covers the `i & -i` ranks below `i`. */
 class RemainingRanks {
-  /** By node, how many of its ranks were taken. */
+  /** For each tree node, the number of its ranks that were taken. */
   readonly #taken = new Map<number, number>();
 
   constructor(private readonly size: number) {}

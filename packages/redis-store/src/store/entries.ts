@@ -5,7 +5,7 @@ import { Packed } from './packed.js';
 import type { PackedText } from './records.js';
 import { type Page, Trie } from './trie.js';
 
-/** What there was at one moment. Each may be gone through once or more. */
+/** An immutable view of the entries at one point in time. Both collections can be iterated repeatedly. */
 export interface Frozen {
   readonly packed: Iterable<PackedText>;
   readonly others: Iterable<Entry>;
@@ -18,7 +18,7 @@ class Other implements Entry {
   readonly a: number;
   readonly b: number;
   readonly deadline: number | undefined;
-  /** Among the deadlines. */
+  /** The entry's index in the deadline heap. */
   place = -1;
 
   constructor({ key, hash, value, a, b, deadline }: Entry) {
@@ -31,7 +31,10 @@ class Other implements Entry {
   }
 }
 
-/** The entries of a database by key, and their deadlines: most strings packed, outside of V8's heap; long strings and collections in a trie. */
+/**
+ * The entries of a database by key, and their deadlines. Most strings are packed outside V8's heap; long strings and collections are in a
+ * trie.
+ */
 export class Entries {
   readonly #packed = new Packed();
   readonly #others = new Trie<Other>();
@@ -48,29 +51,29 @@ export class Entries {
     return this.#packed.size + this.#others.size;
   }
 
-  /** Those that hold more than a string. */
+  /** Number of entries that hold a collection. */
   get collections(): number {
     return this.#collections;
   }
 
-  /** Those with a deadline. */
+  /** Number of entries that have a deadline. */
   get expiring(): number {
     return this.#packed.expiring + this.#deadlines.size;
   }
 
-  /** The deadline that comes first. */
+  /** The earliest deadline. */
   get nextDeadline(): number | undefined {
     const [one, other] = [this.#packed.nextDeadline, this.#deadlines.first?.deadline];
     return one === undefined || other === undefined ? (one ?? other) : Math.min(one, other);
   }
 
-  /** The entry with the deadline that comes first: of two, the one with the lesser key. */
+  /** The entry with the earliest deadline. Ties go to the smaller key. */
   get nextToExpire(): Entry | undefined {
     const [one, other] = [this.#packed.nextToExpire, this.#deadlines.first];
     return one === undefined || (other !== undefined && before(other, one)) ? other : one;
   }
 
-  /** Up to `most` whose deadline is `time` or before. */
+  /** Returns up to `most` entries whose deadline is at or before `time`. */
   due(time: number, most: number): readonly Entry[] {
     const packed = this.#packed.due(time, most);
     return [...packed, ...this.#deadlines.due(({ deadline }) => deadline! <= time, most - packed.length)];
@@ -80,7 +83,7 @@ export class Entries {
     return this.#packed.get(key, hash) ?? this.#others.get(key, hash);
   }
 
-  /** Puts the entry in its key's place; returns what was there. */
+  /** Inserts or replaces an entry. Returns the previous entry of its key. */
   set(entry: Entry): Entry | undefined {
     const packed = this.#packed.take(entry.key, entry.hash);
     if (this.#packed.add(entry)) return packed ?? this.#deleteOther(entry.key, entry.hash);
@@ -91,25 +94,28 @@ export class Entries {
     return packed ?? previous;
   }
 
-  /** Adds the entry of a key that is not there; false if it must be set as an entry. */
+  /** Adds a packed string for a key that does not exist yet. Returns false if it cannot be packed, and must be added with `set`. */
   addText(text: PackedText, hash: number, a: number, b: number): boolean {
     return this.#packed.addText(text, hash, a, b);
   }
 
-  /** Returns what was there. */
+  /** Deletes a key, and returns its entry. */
   delete(key: string, hash: number): Entry | undefined {
     return this.#packed.take(key, hash) ?? this.#deleteOther(key, hash);
   }
 
-  /** All entries as they are now, whatever is written later. */
+  /** Returns a view of all entries that later writes do not affect. */
   freeze(): Frozen {
     return { packed: this.#packed.freeze(), others: this.#others.freeze() };
   }
 
-  /** Entries from hash `from` on, in pages in the order of hashes, until there are about `count` or their keys make `bytes`. */
+  /**
+   * Returns a page of entries, starting at hash `from`; successive pages are in hash order. A page ends after about `count` entries, or
+   * when its keys total `bytes`.
+   */
   page(from: number, count: number, bytes: number): Page<Entry> {
     const pages = [this.#packed.page(from, count, bytes), this.#others.page(from, count, bytes)];
-    // Both are whole as far as the shorter one goes.
+    // Both pages are complete only up to the hash at which the shorter one ends.
     const end = Math.min(...pages.map(({ next }) => next || 2 ** 32));
     const entries = pages.flatMap((page) => page.entries.filter(({ hash }) => hash >>> 0 < end));
     return { entries, next: end % 2 ** 32 };
@@ -130,5 +136,5 @@ export class Entries {
   }
 }
 
-/** Of entries with a deadline. */
+/** Orders entries by deadline, then by key. Both entries must have a deadline. */
 const before = (x: Entry, y: Entry): boolean => x.deadline! < y.deadline! || (x.deadline === y.deadline && x.key < y.key);

@@ -1,14 +1,14 @@
 import { parseInteger } from './integers.js';
 import { type Failure, NOT_AN_INTEGER } from './reply.js';
 
-/** How a command states a time. */
+/** The unit and origin of a command's time argument. */
 export interface TimeUnit {
-  /** ms. */
+  /** Milliseconds per unit. */
   readonly scale: 1 | 1000;
   readonly from: 'now' | 'epoch';
 }
 
-/** The log time (ms) that `amount` means, as the first release had it: undefined if it is too far away to be counted in ms exactly. */
+/** Converts `amount` to log time (ms) as the first release did. Returns undefined if the result is not a safe integer. */
 export const deadlineFrom = (amount: string, { scale, from }: TimeUnit, now: number): number | undefined | Failure => {
   const count = parseInteger(amount);
   if (count === undefined) return NOT_AN_INTEGER;
@@ -19,8 +19,8 @@ export const deadlineFrom = (amount: string, { scale, from }: TimeUnit, now: num
 const MAX = 2n ** 63n - 1n;
 
 /**
- * The log time (ms) that `amount` means; undefined beyond 64 bits, where Redis ends too. Deadlines are counted exactly for 285,000
- * years; what is further away comes then.
+ * Converts `amount` to log time (ms). Returns undefined beyond 64 bits, which is also Redis's limit. Deadlines are exact for 285,000 years,
+ * and later ones are clamped to that.
  */
 export const farDeadlineFrom = (amount: string, { scale, from }: TimeUnit, now: number): number | undefined | Failure => {
   const count = parseInteger(amount);

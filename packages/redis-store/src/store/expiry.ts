@@ -10,7 +10,7 @@ const UNIX_MILLISECONDS: TimeUnit = { scale: 1, from: 'epoch' };
 
 type Run = (keys: Keyspace, args: readonly string[]) => Reply;
 
-/** EXPIRE and its kin: `key time [NX|XX|GT|LT]`. */
+/** Builds EXPIRE and its variants: `key time [NX|XX|GT|LT]`. */
 const expiring =
   (command: string, unit: TimeUnit, deadline: typeof farDeadlineFrom): Run =>
   (keys, [key, amount, ...words]) => {
@@ -25,7 +25,9 @@ const expiring =
     return 1;
   };
 
+/** EXPIRE as the first release executed it. */
 export const releasedExpire = expiring('expire', SECONDS, deadlineFrom);
+/** PEXPIRE as the first release executed it. */
 export const releasedPexpire = expiring('pexpire', MILLISECONDS, deadlineFrom);
 export const expire = expiring('expire', SECONDS, farDeadlineFrom);
 export const pexpire = expiring('pexpire', MILLISECONDS, farDeadlineFrom);
@@ -39,7 +41,7 @@ export const persist = (keys: Keyspace, [key]: readonly string[]): Reply => {
   return 1;
 };
 
-/** Whole seconds, rounded as Redis does. */
+/** `TTL key`: the remaining time in whole seconds, rounded as Redis does. */
 export const ttl = (keys: Keyspace, [key]: readonly string[]): Reply => {
   const left = remaining(keys, key!);
   return left < 0 ? left : Math.floor((left + 500) / 1000);
@@ -47,7 +49,7 @@ export const ttl = (keys: Keyspace, [key]: readonly string[]): Reply => {
 
 export const pttl = (keys: Keyspace, [key]: readonly string[]): Reply => remaining(keys, key!);
 
-/** Whole seconds, rounded as Redis does. */
+/** `EXPIRETIME key`: the deadline in whole seconds of Unix time, rounded as Redis does. */
 export const expiretime = (keys: Keyspace, [key]: readonly string[]): Reply => {
   const at = unixDeadline(keys, key!);
   return at < 0 ? at : Math.floor((at + 500) / 1000);
@@ -55,13 +57,13 @@ export const expiretime = (keys: Keyspace, [key]: readonly string[]): Reply => {
 
 export const pexpiretime = (keys: Keyspace, [key]: readonly string[]): Reply => unixDeadline(keys, key!);
 
-/** ms since the epoch; -2 without the key, -1 without a deadline. */
+/** Returns a key's deadline in ms since the Unix epoch; -2 if the key does not exist, -1 if it has no deadline. */
 const unixDeadline = (keys: Keyspace, key: string): number => {
   const entry = keys.get(key);
   return entry === undefined ? -2 : (entry.deadline ?? -1);
 };
 
-/** ms; -2 without the key, -1 without a deadline. */
+/** Returns a key's remaining time in ms; -2 if the key does not exist, -1 if it has no deadline. */
 const remaining = (keys: Keyspace, key: string): number => {
   const entry = keys.get(key);
   if (entry === undefined) return -2;
@@ -70,7 +72,7 @@ const remaining = (keys: Keyspace, key: string): number => {
 
 type Condition = (current: number | undefined, next: number) => boolean;
 
-/** A key without a deadline lives for ever: no deadline is greater. */
+/** Parses the options NX, XX, GT and LT. For GT and LT, a key without a deadline counts as having an infinite one. */
 const parseCondition = (words: readonly string[]): Condition | Failure => {
   const options = new Set<string>();
   for (const word of words) {

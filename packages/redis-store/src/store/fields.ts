@@ -3,15 +3,15 @@ import { Fingerprint, mixed } from './fingerprint.js';
 import { type Item, ordered, type Page, pageOfFew, Trie } from './trie.js';
 import { chargeBytes, chargeReads, chargeWrite } from './work.js';
 
-/** A field of a hash. Never changed: a write makes a new one. */
+/** A field of a hash. It is immutable: a write creates a new one. */
 export interface Field extends Item {
   readonly value: string;
-  /** The lanes of the fingerprint over name and value. */
+  /** The first of the two lanes of the fingerprint over name and value. */
   readonly a: number;
   readonly b: number;
 }
 
-/** Up to so many fields are a list in the order in which they came, as clients show it; more are a trie, in the order of their hashes. */
+/** Max number of fields that are kept as a list in insertion order, which clients display. Larger hashes use a trie, in hash order. */
 const MAX_LIST = 64;
 
 const fingerprint = new Fingerprint();
@@ -24,16 +24,16 @@ const fieldOf = (key: string, value: string): Field => {
 
 const placeOf = (name: string, list: readonly Field[]): number => list.findIndex(({ key }) => key === name);
 
-/** What a hash holds. */
+/** The value of a Redis hash: a map from field names to strings. */
 export class Fields implements Collection {
   readonly type = 'hash';
   readonly staysEmpty = false;
   #list: Field[] | undefined = [];
   #trie: Trie<Field> | undefined;
-  /** The sums of the fields' lanes: the same wherever the same fields are. */
+  /** `a` and `b` are the sums of the fields' fingerprint lanes, so equal sets of fields have equal lanes. */
   a = 0;
   b = 0;
-  /** Of names and values. */
+  /** Total bytes of the names and values. */
   bytes = 0;
 
   constructor(readonly owner: object) {}
@@ -55,7 +55,7 @@ export class Fields implements Collection {
     return index < 0 ? undefined : list[index]!.value;
   }
 
-  /** Whether the field is new. */
+  /** Sets a field. Returns true if it is new. */
   set(name: string, value: string): boolean {
     const field = fieldOf(name, value);
     const previous = this.#put(field);
@@ -64,14 +64,14 @@ export class Fields implements Collection {
     return previous === undefined;
   }
 
-  /** Whether the field was there. */
+  /** Deletes a field. Returns true if it existed. */
   delete(name: string): boolean {
     const previous = this.#take(name);
     if (previous !== undefined) this.#count(previous, -1);
     return previous !== undefined;
   }
 
-  /** All, in an order that depends on the state alone. */
+  /** Returns all fields, in an order that depends only on the state. */
   all(): readonly Field[] {
     chargeReads(this.size);
     return this.#list ?? [...this.#trie!.sorted()];
@@ -82,7 +82,7 @@ export class Fields implements Collection {
     return this.#list === undefined ? this.#trie!.at(rank) : this.#list[rank];
   }
 
-  /** The same as `all`, for callers that may stop early. */
+  /** Like `all`, but lazy, for callers that may stop early. */
   *items(): Generator<Field> {
     for (const field of this.#list ?? this.#trie!.sorted()) {
       chargeReads(1);
@@ -90,12 +90,12 @@ export class Fields implements Collection {
     }
   }
 
-  /** All, in any order. */
+  /** Iterates over all fields, in any order. */
   [Symbol.iterator](): Iterator<Field> {
     return (this.#list ?? this.#trie!.freeze())[Symbol.iterator]();
   }
 
-  /** As `ordered`; a list comes as `pageOfFew`. */
+  /** Returns a page for HSCAN, using `ordered` for a trie and `pageOfFew` for a list. */
   page(from: number, count: number): Page<Field> {
     const trie = this.#trie;
     const options = { bytesOf: ({ key, value }: Field) => key.length + value.length };
@@ -139,7 +139,7 @@ export class Fields implements Collection {
     }
     const trie = this.#trie!;
     const taken = trie.delete(name, mixed(fingerprint.start(name).a));
-    // By size alone: a replica that has read these fields from a snapshot must come to the same.
+    // The representation must depend only on the size, so that a replica that restored this hash from a snapshot has the same one.
     if (trie.size <= MAX_LIST) {
       this.#list = [...trie.sorted()];
       this.#trie = undefined;

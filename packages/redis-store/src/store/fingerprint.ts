@@ -1,22 +1,22 @@
-/** Bytes are read faster than chars, so long texts are copied here, piece by piece. */
+/** Scratch buffer into which long strings are copied in chunks, because bytes are faster to read than chars. */
 const ROOM = Buffer.allocUnsafeSlow(16 * 1024);
 const LONG = 1024;
 
 /**
- * A 64-bit running hash in two 32-bit lanes (FNV-1a with two primes), which goes on from where it stopped: APPEND hashes what it
- * adds. The state's digest is the sum over all entries, so it does not depend on order and costs nothing to ask for. It finds
- * replicas that differ by accident; it is no defence against an author of values.
+ * An incremental 64-bit hash in two 32-bit lanes (FNV-1a with two primes). It can be resumed, so APPEND hashes only the new bytes. The
+ * state's digest is the sum over all entries, so it is independent of order and free to read. It detects accidental divergence between
+ * replicas, but is no defence against deliberately chosen values.
  */
 export class Fingerprint {
   a = 0;
   b = 0;
 
-  /** Begins with a key. */
+  /** Resets the hash, and feeds it a key followed by a separator. */
   start(key: string): this {
     return this.#begin().feed(key).end();
   }
 
-  /** A zero, which parts one text from the next. */
+  /** Feeds a zero byte, which separates one string from the next. */
   end(): this {
     return this.resume(Math.imul(this.a, 0x01000193), Math.imul(this.b, 0x5bd1e995));
   }
@@ -25,14 +25,14 @@ export class Fingerprint {
     return this.#begin().feedBytes(bytes, from, to).end();
   }
 
-  /** Goes on from stored lanes. */
+  /** Resumes from stored lanes. */
   resume(a: number, b: number): this {
     this.a = a;
     this.b = b;
     return this;
   }
 
-  /** The same as `feed` of the text that the bytes are. */
+  /** Feeds a range of bytes. The result equals that of `feed` for the same latin1 string. */
   feedBytes(bytes: Uint8Array, from: number, to: number): this {
     let { a, b } = this;
     for (let i = from; i < to; i++) {
@@ -45,7 +45,7 @@ export class Fingerprint {
     return this;
   }
 
-  /** A char a byte. */
+  /** Feeds a latin1 string, one byte per char. */
   feed(text: string): this {
     if (text.length >= LONG) return this.#feedLong(text);
     let { a, b } = this;
@@ -69,7 +69,7 @@ export class Fingerprint {
   }
 }
 
-/** Spreads every bit over all 32 (murmur3's finalizer). */
+/** Mixes a lane so that every input bit affects all 32 output bits (murmur3's finalizer). */
 export const mixed = (lane: number): number => {
   let x = lane ^ (lane >>> 16);
   x = Math.imul(x, 0x85ebca6b);

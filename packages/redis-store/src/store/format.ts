@@ -2,31 +2,40 @@ import type { StoreCommand } from './command.js';
 import type { Call, Request, Requests } from './request.js';
 
 /**
- * Formats of commands in the log and on the wire. A replica that cannot read a command would part from the others, so what nodes of
- * the old format know is written in it, byte for byte, and only what is new needs the new one. That must not be proposed before the log has been switched to its second format (`SYNOD UPGRADE`).
+ * The original encoding of commands, in the log and on the wire. A replica that cannot decode a command would diverge. So everything that
+ * old nodes support is still written in this format, byte for byte, and only new features use `NEW`.
  */
 export const OLD = 1;
+/**
+ * The encoding for requests that `OLD` cannot express. It must not be proposed until the log has been upgraded to its second format (`SYNOD
+ * UPGRADE`).
+ */
 export const NEW = 2;
 export type Format = typeof OLD | typeof NEW;
 
-/** The format of the log, of the protocol's own, that only nodes execute which know scripts of the second edition. */
+/** The first format of the protocol's log whose nodes all support the second edition of scripts. */
 export const SCRIPTS_FORMAT = 5;
 
-/** The same for lists, sets, sorted sets and streams, and for scripts of the third edition, which find them. */
+/**
+ * The first log format whose nodes all support lists, sets, sorted sets and streams, and the third edition of scripts, which can use them.
+ */
 export const TYPES_FORMAT = 7;
 
-/** The first format of the log whose nodes all know version 2 of the rules (`rules.ts`). */
+/** The first log format whose nodes all support version 2 of the rules (`rules.ts`). */
 export const RULES_2_FORMAT = 8;
 
-/** The last number of a command that nodes of the old format have. */
+/** The highest opcode that nodes of the old format support. */
 const LAST_OLD_OP = 23;
 
-/** Longer times than this many seconds, or milliseconds, are beyond what nodes of the old format can count. */
+/** Max expiry argument, in seconds or milliseconds, that nodes of the old format can represent. */
 const FAR = 9e12;
 
 const isFar = (word: string | undefined): boolean => Math.abs(Number(word)) > FAR;
 
-/** The number by which nodes of the old format know a command that does exactly the same with these words; undefined if they have none. */
+/**
+ * Returns the opcode with which nodes of the old format execute exactly the same command for these arguments, or undefined if there is
+ * none.
+ */
 export const oldOp = ({ op, name, rules }: StoreCommand, args: readonly string[]): number | undefined => {
   if (op <= LAST_OLD_OP) return op;
   switch (name) {
@@ -49,8 +58,8 @@ export const oldOp = ({ op, name, rules }: StoreCommand, args: readonly string[]
 
 const isOld = ({ command, args, database }: Call): boolean => !database && oldOp(command, args) !== undefined;
 
-/** Whether nodes of the old format know what is asked. */
+/** True if nodes of the old format support the request. */
 export const isOldRequest = (request: Request): boolean => ('command' in request ? isOld(request) : request.transaction.every(isOld));
 
-/** The format that says it. */
+/** Returns the oldest format that can encode all the requests. */
 export const formatOf = (requests: Requests): Format => (requests.every(isOldRequest) ? OLD : NEW);

@@ -2,9 +2,9 @@ import { Failure } from './reply.js';
 import { hasLegacyRules } from './rules.js';
 import { chargeSteps } from './work.js';
 
-/** Comparisons that one command or one published message may take, besides the allowance of each match: about 0.1 s. */
+/** Max comparisons for one command or one published message, in addition to the allowance per match: about 0.1 s of work. */
 const MAX_COMPARISONS = 10_000_000;
-/** Enough for ordinary names, so that their number does not matter. */
+/** Comparisons added to the budget for each match. It covers ordinary names, so their number does not matter. */
 const COMPARISONS_PER_MATCH = 256;
 
 const PATTERN_TOO_SLOW = new Failure(
@@ -12,16 +12,16 @@ const PATTERN_TOO_SLOW = new Failure(
 );
 
 /**
- * Matches Redis's patterns (KEYS, SCAN MATCH): `*`, `?`, `[abc]`, `[^a-z]`, and `\` before a char that means itself. One position to go back to is
- * enough, since only the last `*` can still take more. That takes up to |pattern| × |text|, so all matches of an instance share a budget. Old log
- * entries have no limit.
+ * Matches Redis's glob patterns (KEYS, SCAN MATCH): `*`, `?`, `[abc]`, `[^a-z]`, and `\` to escape a char. One backtracking position is
+ * enough, since only the last `*` can still consume more. A match takes up to |pattern| × |text| comparisons, so all matches of an instance
+ * share a budget. Old log entries have no limit.
  */
 export class GlobMatcher {
   #left = hasLegacyRules() ? Number.POSITIVE_INFINITY : MAX_COMPARISONS;
-  /** Of the current match. */
+  /** Comparisons used by the current match. */
   #used = 0;
 
-  /** Undefined if the budget does not suffice. */
+  /** Returns true if `text` matches the pattern, or undefined if the budget is exhausted first. */
   matches(pattern: string, text: string, extraComparisons = 0): boolean | undefined {
     this.#left += COMPARISONS_PER_MATCH + extraComparisons;
     this.#used = 0;
@@ -57,7 +57,7 @@ export class GlobMatcher {
     return undefined;
   }
 
-  /** The position behind the element at `p` if that element matches `code`, else 0. */
+  /** Returns the position after the pattern element at `p` if that element matches `code`, else 0. */
   #matchOne(pattern: string, p: number, code: number): number {
     const here = pattern[p];
     if (here === '?') return p + 1;
@@ -66,7 +66,7 @@ export class GlobMatcher {
     return pattern.charCodeAt(literal) === code ? literal + 1 : 0;
   }
 
-  /** A class that is never closed reaches to the pattern's end, as in Redis. */
+  /** Like `#matchOne`, for a character class. An unclosed class extends to the end of the pattern, as in Redis. */
   #matchClass(pattern: string, open: number, code: number): number {
     let p = open + 1;
     const negated = pattern[p] === '^';
@@ -85,14 +85,14 @@ export class GlobMatcher {
   }
 }
 
-/** The items whose names match the pattern. */
+/** Returns the items whose names match the pattern, or an error if matching exceeds the budget. */
 export const filterByGlob = <T>(items: readonly T[], pattern: string, nameOf: (item: T) => string): readonly T[] | Failure => {
   if (pattern === '*') return items;
   const matcher = new GlobMatcher();
   const found: T[] = [];
   for (const item of items) {
     const name = nameOf(item);
-    // Work that is linear in the names is no reason to refuse a command.
+    // Allow extra comparisons for long names: work that is linear in their length is no reason to refuse a command.
     const isMatch = matcher.matches(pattern, name, 2 * name.length);
     if (isMatch === undefined) return PATTERN_TOO_SLOW;
     if (isMatch) found.push(item);

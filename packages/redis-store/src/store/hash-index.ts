@@ -1,24 +1,25 @@
-/** Places in a bucket, by the lower bits of a hash. */
+/** Number of slots in a bucket, indexed by the low bits of a hash. */
 const SLOTS = 512;
 const MASK = SLOTS - 1;
-/** A bucket with more is divided: searches stay short. */
+/** Max number of entries in a bucket. A full bucket is split, which keeps probe sequences short. */
 const FULL = 384;
-/** The directory may have so many entries for each bucket; only hashes that are much alike would need more. */
+/** Max directory entries per bucket. Only very similar hashes would need more. */
 const MAX_SPREAD = 32;
 
+/** An index entry: a key's hash and the location of its record. */
 export interface Place {
-  /** Not negative. */
+  /** The hash, as an unsigned integer. */
   readonly hash: number;
   readonly location: number;
 }
 
-/** Hashes with the same upper bits, each with its location; a location of 0 is a free slot. */
+/** A linear-probing table of hashes that share their high bits, each with its location. A location of 0 marks a free slot. */
 class Bucket {
   readonly slots = new Uint32Array(2 * SLOTS);
   size = 0;
 
   constructor(
-    /** How many upper bits they share. */
+    /** Number of high bits that the bucket's hashes share. */
     readonly depth: number,
   ) {}
 
@@ -29,7 +30,7 @@ class Bucket {
     this.size++;
   }
 
-  /** Those behind it that stand where they do because of it move up. */
+  /** Removes an entry by backward-shift deletion: later entries that it had displaced move into the gap. */
   remove(hash: number, location: number): void {
     const { slots } = this;
     let hole = hash & MASK;
@@ -51,18 +52,18 @@ class Bucket {
 }
 
 /**
- * Where records are, by the 32 bits of their hashes: extendible hashing by the upper bits, so that buckets stand in the order of hashes.
- * It grows a bucket at a time, in typed arrays, which cost the garbage collector next to nothing.
+ * An index from 32-bit hashes to record locations. It uses extendible hashing on the high bits, so that buckets are in hash order. It grows
+ * one bucket at a time, in typed arrays, which cost the garbage collector almost nothing.
  */
 export class HashIndex {
   #depth = 0;
   #directory: Bucket[] = [new Bucket(0)];
   #buckets = 1;
 
-  /** `matches` tells whether the record there has this key; it is asked about those with the key's hash alone. */
+  /** `matches` checks whether the record at a location has the given key. It is called only for records with that key's hash. */
   constructor(private readonly matches: (location: number, key: string) => boolean) {}
 
-  /** 0 if it is not there. */
+  /** Returns the location of a key's record, or 0 if there is none. */
   find(hash: number, key: string): number {
     const { slots } = this.#bucket(hash);
     for (let slot = hash & MASK; ; slot = (slot + 1) & MASK) {
@@ -71,7 +72,7 @@ export class HashIndex {
     }
   }
 
-  /** False if there is no room: too many hashes are the same, or nearly. */
+  /** Adds an entry. Returns false if it does not fit, because too many hashes are equal or nearly equal. */
   add(hash: number, location: number): boolean {
     for (let bucket = this.#bucket(hash); ; bucket = this.#bucket(hash)) {
       if (bucket.size < FULL) {
@@ -86,7 +87,7 @@ export class HashIndex {
     this.#bucket(hash).remove(hash, location);
   }
 
-  /** The locations of one bucket, from hash `from` on, in the order of hashes; and the hash at which the next bucket begins. */
+  /** Returns the entries of one bucket from hash `from` on, in hash order, and the hash at which the next bucket starts. */
   range(from: number): { readonly places: readonly Place[]; readonly end: number } {
     const { slots, depth } = this.#bucket(from);
     const places: Place[] = [];

@@ -10,7 +10,7 @@ import { parseScan, scanReply } from './scan-options.js';
 
 type Words = readonly string[];
 
-/** `HSET key field value …`: how many fields are new. */
+/** `HSET key field value …`. Returns the number of new fields. */
 export const hset = (keys: Keyspace, args: Words): Reply => {
   if (args.some((word, i) => i > 0 && word.length > MAX_VALUE_BYTES)) return VALUE_TOO_LARGE;
   return keys.change(Fields, args[0]!, (fields) => {
@@ -39,8 +39,8 @@ export const hmget = (keys: Keyspace, args: Words): Reply => {
 };
 
 /**
- * What is asked of each field. In the log, a hash counts with names and values, as released versions count it: all replicas must come to
- * the same. A query is answered by one of them, so there only the reply counts.
+ * Builds HGETALL, HKEYS and HVALS; `of` selects the strings returned per field. In the log, the reply limit applies to names and values
+ * together, as in released versions, because all replicas must agree. A query runs at one replica, so there only the actual reply counts.
  */
 const everything =
   (of: (field: Field) => readonly string[]) =>
@@ -54,7 +54,7 @@ const everything =
     return replies;
   };
 
-/** What a string takes in a message besides its bytes. */
+/** Bytes that a string takes in a message in addition to its content. */
 const STRING_OVERHEAD = 2;
 
 const fitsReply = (fields: Fields, of: (field: Field) => readonly string[]): boolean => {
@@ -103,7 +103,7 @@ export const hincrbyfloat = (keys: Keyspace, [key, name, by]: Words): Reply => {
   return sum;
 };
 
-/** `HSCAN key cursor [MATCH pattern] [COUNT n] [NOVALUES]`. A small hash comes whole. */
+/** `HSCAN key cursor [MATCH pattern] [COUNT n] [NOVALUES]`. A small hash is returned in one page. */
 export const hscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
   const noCursor = parseScan(cursor!, [], /^/);
   if (noCursor instanceof Failure) return noCursor;
@@ -117,7 +117,7 @@ export const hscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => 
   return scanReply(fields.page(from, count), pattern, (field) => (namesAlone ? field.key : nameAndValue(field)));
 };
 
-/** `HRANDFIELD key [count [WITHVALUES]]`: so many different ones; with a negative count, each may come again. */
+/** `HRANDFIELD key [count [WITHVALUES]]`. Returns up to `count` distinct fields; with a negative count, fields may repeat. */
 export const hrandfield = (keys: Keyspace, [key, amount, word, ...rest]: Words, databases: Databases): Reply => {
   const count = amount === undefined ? 1 : parseInteger(amount);
   if (count === undefined) return NOT_AN_INTEGER;

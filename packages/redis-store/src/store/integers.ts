@@ -1,6 +1,6 @@
-/** Redis's integers: 64 bits, signed, written without sign, spaces or zeros that need not be there. */
+/** Redis's integers: signed 64-bit, written without a plus sign, spaces or leading zeros. */
 
-/** A number where that is exact, otherwise a bigint. `<` and `===` work on any two. */
+/** An integer as a `number` if that is exact, otherwise as a `bigint`. `<` and `===` work on any two. */
 export type Integer = number | bigint;
 
 const MIN = -(2n ** 63n);
@@ -9,7 +9,9 @@ const CANONICAL = /^(0|-?[1-9][0-9]{0,18})$/;
 
 const ZERO = 48;
 
-/** What most numbers are: up to 15 digits, and no zero before others. Several times as fast as a pattern and `Number`. */
+/**
+ * Fast path for most integers: parses up to 15 digits without leading zeros. Several times as fast as a regular expression and `Number`.
+ */
 export const parseDigits = (text: string): number | undefined => {
   if (text.length === 0 || text.length > 15) return undefined;
   let value = 0;
@@ -21,7 +23,10 @@ export const parseDigits = (text: string): number | undefined => {
   return value;
 };
 
-/** The integer that `text` is: a number where a number is exact, else a bigint; undefined if it is none or does not fit 64 bits. */
+/**
+ * Parses an integer, as a `number` if that is exact and otherwise as a `bigint`. Returns undefined if `text` is not an integer or does not
+ * fit in 64 bits.
+ */
 export const parseInteger = (text: string): number | bigint | undefined => {
   const plain = parseDigits(text);
   if (plain !== undefined) return plain;
@@ -31,7 +36,7 @@ export const parseInteger = (text: string): number | bigint | undefined => {
   return exact < MIN || exact > MAX ? undefined : normalized(exact);
 };
 
-/** `a + b`, or undefined beyond 64 bits. */
+/** Returns `a + b`, or undefined on 64-bit overflow. */
 export const add = (a: number | bigint, b: number | bigint): number | bigint | undefined => {
   if (typeof a === 'number' && typeof b === 'number') {
     const sum = a + b;
@@ -41,11 +46,12 @@ export const add = (a: number | bigint, b: number | bigint): number | bigint | u
   return exact < MIN || exact > MAX ? undefined : normalized(exact);
 };
 
-/** `-a`, or undefined for the one integer whose negation does not fit. */
+/** Returns `-a`, or undefined for the min 64-bit integer, whose negation overflows. */
 export const negate = (a: number | bigint): number | bigint | undefined => {
   if (typeof a === 'number') return a === 0 ? 0 : -a;
   return a === MIN ? undefined : normalized(-a);
 };
 
+/** Converts a `bigint` to a `number` if it is a safe integer. */
 export const normalized = (exact: bigint): number | bigint =>
   exact >= BigInt(Number.MIN_SAFE_INTEGER) && exact <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(exact) : exact;

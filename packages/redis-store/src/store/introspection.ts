@@ -6,8 +6,10 @@ import { Failure, NOT_AN_INTEGER, type Reply, Status, SYNTAX_ERROR, wrongArity }
 import { hasLegacyRules } from './rules.js';
 
 /**
- * DEBUG DIGEST: what two replicas compare. DEBUG KEYSPACE: keys of the database, those with a deadline, log time. DEBUG TALLY: keys that queries
- * found and did not find here, and keys that have expired.
+ * Implements DEBUG:
+ * - DIGEST: the state digest, for comparing replicas.
+ * - KEYSPACE: the number of keys in the database, the number with a deadline, and log time.
+ * - TALLY: the hits and misses of queries at this replica, and the number of expired keys.
  */
 export const debug = (keys: Keyspace, [subcommand]: readonly string[], databases: Databases): Reply => {
   if (/^DIGEST$/i.test(subcommand!)) return new Status(databases.digest);
@@ -19,13 +21,16 @@ export const debug = (keys: Keyspace, [subcommand]: readonly string[], databases
   return new Failure(`ERR unknown subcommand '${subcommand!.slice(0, 128)}'. Try DEBUG DIGEST.`);
 };
 
-/** Seconds, and microseconds within the second: the log's, the same in every script and at every node. */
+/** Implements TIME: seconds and microseconds of log time, which is identical in every script and at every node. */
 export const time = (keys: Keyspace): Reply => [String(Math.floor(keys.time / 1000)), String((keys.time % 1000) * 1000)];
 
 const HELP = ['OBJECT ENCODING <key>', 'OBJECT REFCOUNT <key>', 'OBJECT IDLETIME <key>'].map((line) => new Status(line));
 const NO_FREQUENCIES = new Failure('ERR An LFU maxmemory policy is not selected, access frequency not tracked.');
 
-/** What tools that look into a Redis ask. Keys are neither shared nor evicted here, so counts and idle times say nothing. */
+/**
+ * Implements OBJECT, for tools that inspect a Redis server. Keys are neither shared nor evicted here, so reference counts and idle times
+ * are constants.
+ */
 export const object = (keys: Keyspace, [word, key, ...rest]: readonly string[]): Reply => {
   const subcommand = word!.toUpperCase();
   if (!/^(ENCODING|REFCOUNT|IDLETIME|FREQ|HELP)$/.test(subcommand))
@@ -46,10 +51,10 @@ const encoding = (value: string | Collection): string => {
 };
 
 const MEMORY_HELP = [new Status('MEMORY USAGE <key> [SAMPLES <count>]')];
-/** Of a key, and of each thing in a collection, beside their texts. */
+/** Estimated overhead in bytes of a key, and of each element of a collection, in addition to their strings. */
 const [KEY_BYTES, ITEM_BYTES] = [64, 32];
 
-/** `MEMORY USAGE key [SAMPLES n]`: about the bytes that a key takes. */
+/** `MEMORY USAGE key [SAMPLES n]`. Returns the estimated size of a key in bytes. */
 export const memory = (keys: Keyspace, [word, key, option, samples, ...rest]: readonly string[]): Reply => {
   if (/^HELP$/i.test(word!)) return MEMORY_HELP;
   if (!/^USAGE$/i.test(word!)) return new Failure(`ERR unknown subcommand '${word!.slice(0, 128)}'. Try MEMORY HELP.`);

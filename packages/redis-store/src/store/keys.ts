@@ -15,7 +15,7 @@ export const del = (keys: Keyspace, args: readonly string[]): Reply => {
   return deleted;
 };
 
-/** A key named twice counts twice. */
+/** `EXISTS key …`. A key that is given twice counts twice. */
 export const exists = (keys: Keyspace, args: readonly string[]): Reply => {
   let found = 0;
   for (const key of args) if (keys.get(key) !== undefined) found++;
@@ -45,7 +45,7 @@ const flush = (what: { clear(): void }, [mode]: readonly string[], { audience }:
   return OK;
 };
 
-/** The number of a database that is there. */
+/** Parses a database number, and checks that it is in range. */
 export const parseDatabase = (text: string): number | Failure => {
   const number = parseInteger(text);
   if (number === undefined) return NOT_AN_INTEGER;
@@ -77,22 +77,22 @@ const scanBy =
   };
 
 /**
- * The cursor is the hash to go on from, so any replica can serve the next page. A key that is there throughout is returned exactly
- * once; one that comes or goes meanwhile, at most once.
+ * Implements SCAN. The cursor is the hash to continue from, so any replica can serve the next page. A key that exists throughout the scan
+ * is returned exactly once; a key that is added or removed meanwhile, at most once.
  */
 export const scan = scanBy((keys, from, count) => keys.page(from, count));
 
-/** The same, in an order that a script may go by. */
+/** Like `scan`, but in a deterministic order that scripts may depend on. */
 export const orderedScan = scanBy((keys, from, count) => keys.ordered(from, count));
 
-/** All keys that match, in an order that depends on nothing but the keys, since a script may go by it. */
+/** Implements KEYS. The order depends only on the keys, because a script may depend on it. */
 export const keys = (keyspace: Keyspace, [pattern]: readonly string[]): Reply => {
   const found = keyspace.ordered(0, Number.POSITIVE_INFINITY).entries.map(({ key }) => key);
   const matching = filterByGlob(found, pattern!, (key) => key);
   return replyWeight(matching) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : matching;
 };
 
-/** The first key behind a place picked by chance, or the first of all. */
+/** Implements RANDOMKEY: returns the first key from a random hash on, wrapping around to the first key. */
 export const randomkey = (keyspace: Keyspace, _args: readonly string[], databases: Databases): Reply => {
   const [entry = keyspace.ordered(0, 1).entries[0]] = keyspace.ordered(databases.chance(), 1).entries;
   return entry?.key ?? null;

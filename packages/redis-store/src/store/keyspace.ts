@@ -11,16 +11,18 @@ import { ordered, type Page } from './trie.js';
 import { type Versions, Watches } from './watches.js';
 import { chargeBytes, chargeReads } from './work.js';
 
-/** Whoever waits as one of a group must learn that the stream is gone. */
+/** True if the entry holds a stream. Blocked group consumers must be woken when a stream is removed. */
 const isStream = ({ value }: Pick<Entry, 'value'>): boolean => typeof value !== 'string' && value.staysEmpty;
 
-/** Even the shortest page reads a whole bucket of the index. */
+/** Reads charged for every page, because even the shortest page reads a whole bucket of the index. */
 const BUCKET_ENTRIES = 512;
 
-/** The keys of one database, their deadlines, the log's time, and the digest of it all. */
+/** One Redis database: its keys, their deadlines, log time, and a digest of its contents. */
 export class Keyspace {
   #entries = new Entries();
-  /** Collections that have it may be changed in place; a new one is due whenever somebody else may hold them. */
+  /**
+   * Copy-on-write token: collections with this owner may be modified in place. It is replaced whenever collections may have become shared.
+   */
   #owner = {};
   #undo: (() => void)[] | undefined;
   #time = 0;
@@ -28,7 +30,7 @@ export class Keyspace {
   #digestA = 0;
   #digestB = 0;
   readonly #fingerprint = new Fingerprint();
-  /** The key that was asked for last, and the lanes over it. */
+  /** The most recently located key. `#keyA` and `#keyB` cache its fingerprint lanes. */
   #key: string | undefined;
   #keyA = 0;
   #keyB = 0;
@@ -38,28 +40,28 @@ export class Keyspace {
     versions: Versions,
     private readonly overdue: OverdueKeys,
     private readonly tally: Tally,
-    /** Told of keys that hold another collection than before. */
+    /** Called with a key whose collection has changed. */
     private readonly changed: (key: string) => void,
   ) {
     this.watches = new Watches(versions);
   }
 
-  /** Log time, ms: that of the last command or tick. */
+  /** The log time of the last command or tick, in ms. */
   get time(): number {
     return this.#time;
   }
 
-  /** Keys, counting those that are past their deadline and not swept up yet. */
+  /** Number of keys, including expired keys that have not been removed yet. */
   get size(): number {
     return this.#entries.size;
   }
 
-  /** Keys that hold more than a string. */
+  /** Number of keys that hold a collection. */
   get collections(): number {
     return this.#entries.collections;
   }
 
-  /** Keys with a deadline. */
+  /** Number of keys that have a deadline. */
   get expiring(): number {
     return this.#entries.expiring;
   }
@@ -68,12 +70,12 @@ export class Keyspace {
     return this.#entries.nextDeadline;
   }
 
-  /** The digest's two lanes of 32 bits: the same wherever the same entries are, in whatever order they came. */
+  /** The two 32-bit lanes of the digest. Equal entries give equal lanes, regardless of insertion order. */
   get lanes(): readonly [number, number] {
     return [this.#digestA, this.#digestB];
   }
 
-  /** The entry of a key that is there and not past its deadline. */
+  /** Returns the entry of a key, or undefined if the key does not exist or has expired. */
   get(key: string): Entry | undefined {
     chargeReads(1);
     chargeBytes(key.length);
@@ -83,21 +85,23 @@ export class Keyspace {
     return isThere ? entry : undefined;
   }
 
-  /** The same, of a key that must hold a string. Throws `WrongType`. */
+  /** Like `get`, but throws `WrongType` unless the key holds a string. */
   string(key: string): StringEntry | undefined {
     const entry = this.get(key);
     if (entry !== undefined && typeof entry.value !== 'string' && !(entry.value instanceof PagedString)) throw new WrongType();
     return entry as StringEntry | undefined;
   }
 
-  /** The collection that a key holds, to be read; undefined without the key. Throws `WrongType` if it is of another kind. */
+  /**
+   * Returns the collection of a key for reading, or undefined if the key does not exist. Throws `WrongType` if the key holds another type.
+   */
   held<C extends Collection>(kind: Kind<C>, key: string): C | undefined {
     const value = this.get(key)?.value;
     if (value === undefined || value instanceof kind) return value;
     throw new WrongType();
   }
 
-  /** Sets value and deadline (log time, ms) of a key, new or not. A deadline that has passed already leaves no key. */
+  /** Sets the value and deadline (log time, ms) of a new or existing key. A deadline in the past deletes the key. */
   set(key: string, value: string | Collection, at?: number): void {
     const hash = this.#locate(key);
     const { a, b } = this.#feed(value);
@@ -112,8 +116,8 @@ export class Keyspace {
   }
 
   /**
-   * Changes a collection, which begins with the first thing in it, and mostly ends with the last. Throws `WrongType`. What is done `quietly` is
-   * nothing for those who wait.
+   * Modifies a key's collection with `work`. Creates the collection if needed, and deletes it if it ends up empty, unless it `staysEmpty`.
+   * With `quietly`, blocked clients are not woken. Throws `WrongType` if the key holds another type.
    */
   change<C extends Collection, T>(kind: Kind<C>, key: string, work: (collection: C) => T, how: 'telling' | 'quietly' = 'telling'): T {
     const entry = this.get(key);
@@ -130,34 +134,34 @@ export class Keyspace {
     return result;
   }
 
-  /** The value of an entry, for another key to have too. */
+  /** Returns an entry's value so that another key can share it, copy-on-write. */
   share({ value }: Entry): string | Collection {
     this.#owner = {};
     return value;
   }
 
-  /** Adds to the end of the value and keeps the deadline: what was there is not hashed again. */
+  /** Appends to a string value and keeps the deadline. Only the new bytes are hashed. */
   append(entry: Entry & { readonly value: string }, tail: string): void {
     const value = entry.value + tail;
-    // V8 joins strings lazily; reading a char makes one flat string of a long chain of short tails.
+    // V8 concatenates strings lazily. Reading a char flattens a long chain of short appends.
     if (value.length >> 10 !== entry.value.length >> 10) value.charCodeAt(0);
     const { a, b } = this.#fingerprint.resume(entry.a, entry.b).feed(tail);
     this.#replace({ key: entry.key, hash: entry.hash, value, a, b, deadline: entry.deadline });
   }
 
-  /** Gives an entry another deadline (log time, ms), or none. */
+  /** Sets or clears the deadline (log time, ms) of an entry. */
   expireAt(entry: Entry, at: number | undefined): void {
     this.#put(entry.key, entry.hash, entry.value, entry.a, entry.b, at);
   }
 
-  /** Whether the key was there. */
+  /** Deletes a key. Returns true if it existed. */
   delete(key: string): boolean {
     const removed = this.#entries.delete(key, this.#locate(key));
     if (removed === undefined) return false;
     this.#count(removed, -1);
     this.#undo?.push(() => this.#replace(removed));
     if (isStream(removed)) this.changed(key);
-    // What has expired was gone before it was swept up.
+    // An expired key counts as absent even before it is removed.
     const wasThere = this.#alive(removed);
     if (wasThere && this.watches.size > 0) this.watches.changed(key, false);
     return wasThere;
@@ -173,7 +177,7 @@ export class Keyspace {
     [this.#digestA, this.#digestB] = [0, 0];
   }
 
-  /** Log time is now `time`; sweeps up keys that are due, some at a time. */
+  /** Advances log time to `time`, and removes a limited number of expired keys. */
   advance(time: number): void {
     this.#time = Math.max(this.#time, time);
     if (this.watches.size > 0) this.watches.lapse(this.#time);
@@ -184,19 +188,19 @@ export class Keyspace {
     }
   }
 
-  /** Up to `most` keys whose deadline is `time` or before. */
+  /** Returns up to `most` keys whose deadline is at or before `time`. */
   due(time: number, most: number): readonly string[] {
     return this.#entries.due(time, most).map(({ key }) => key);
   }
 
-  /** Puts an entry of a frozen view into an empty keyspace. */
+  /** Restores an entry of a frozen view into a keyspace that started empty. */
   restore(key: string, value: string | Collection, at: number | undefined): void {
     const hash = this.#locate(key);
     const { a, b } = this.#feed(value);
     this.#replace({ key, hash, value, a, b, deadline: at });
   }
 
-  /** The same of a string that is in bytes. */
+  /** Like `restore`, for a key and string value that are given as bytes. */
   restoreText(text: PackedText): void {
     const { bytes, from, keyLength, valueLength } = text;
     const deadline = text.deadline < 0 ? undefined : text.deadline;
@@ -207,24 +211,24 @@ export class Keyspace {
     else this.restore(bytes.toString('latin1', from, valueFrom), bytes.toString('latin1', valueFrom, valueFrom + valueLength), deadline);
   }
 
-  /** Time is now `time`, and may have been later before. Keys that are due and not swept up are as they were. */
+  /** Sets log time, even backwards. Does not remove any expired keys. */
   setTime(time: number): void {
     this.#time = time;
   }
 
-  /** Keys from hash `from` on; see `Entries.page`. */
+  /** Returns a page of unexpired entries from hash `from` on; see `Entries.page`. */
   page(from: number, count: number): Page<Entry> {
     const { entries, next } = this.#entries.page(from, count, MAX_PAGE_BYTES);
     return { entries: entries.filter((entry) => this.#isThere(entry)), next };
   }
 
-  /** The same as `ordered` has it. */
+  /** Like `page`, but deterministic; see the function `ordered`. */
   ordered(from: number, count: number): Page<Entry> {
     chargeReads(BUCKET_ENTRIES);
     return ordered((...page) => this.#entries.page(...page), from, count, { counts: (entry) => this.#isThere(entry) });
   }
 
-  /** Adds to the list, from here on, how each write can be taken back: from the last to the first. */
+  /** Sets the undo log. Each later write appends a function that rolls it back; these must be called in reverse order. */
   recordTo(undo: (() => void)[] | undefined): void {
     this.#undo = undo;
     this.#owner = {};
@@ -235,7 +239,7 @@ export class Keyspace {
     return this.#entries.freeze();
   }
 
-  /** Whether the command under way finds it. */
+  /** True if the entry is visible to the current command. An expired entry is handled as `overdue` specifies. */
   #isThere(entry: Entry): boolean {
     if (this.#alive(entry)) return true;
     if (this.overdue.action === 'stop') throw new Overdue();
@@ -252,10 +256,10 @@ export class Keyspace {
     return deadline === undefined || deadline > this.#time;
   }
 
-  /** The key's hash; leaves the fingerprint ready to go on with the value. */
+  /** Returns the key's hash, and leaves the fingerprint ready to continue with the value. */
   #locate(key: string): number {
     const fingerprint = this.#fingerprint;
-    // A command mostly asks for the same key several times.
+    // Cache the last key, because a command usually looks up the same key several times.
     if (key === this.#key) fingerprint.resume(this.#keyA, this.#keyB);
     else {
       fingerprint.start(key);
@@ -266,7 +270,7 @@ export class Keyspace {
     return mixed(fingerprint.a);
   }
 
-  /** Goes on from the key, which `#locate` has left. */
+  /** Feeds a value into the fingerprint, continuing from the key that `#locate` has hashed. */
   #feed(value: string | Collection): Fingerprint {
     if (typeof value === 'string') {
       chargeBytes(value.length);

@@ -5,8 +5,8 @@ import { checkQuery, runRequests } from './run-requests.js';
 import { StoreMachine } from './store-machine.js';
 
 /**
- * What Redis keeps, replicated by a log: every reply depends on the commands so far and on log time, and on nothing else. There may be fewer
- * replies than requests (`runRequests`).
+ * The state machine of the Redis store for protocols with a log. Every reply depends only on the preceding commands and on log time. There
+ * may be fewer replies than requests (`runRequests`).
  */
 export class KeyValueMachine extends StoreMachine {
   apply(requests: Requests, { index, time }: At): readonly Reply[] {

@@ -6,7 +6,7 @@ import { Failure, OK, type Reply, SYNTAX_ERROR } from './reply.js';
 const NO_SUCH_KEY = new Failure('ERR no such key');
 const SAME_PLACE = new Failure('ERR source and destination objects are the same');
 
-/** The key takes its deadline along. */
+/** `RENAME from to`. The key keeps its deadline. */
 export const rename = (keys: Keyspace, [from, to]: readonly string[]): Reply => {
   const entry = keys.get(from!);
   if (entry === undefined) return NO_SUCH_KEY;
@@ -24,7 +24,7 @@ export const renamenx = (keys: Keyspace, args: readonly string[]): Reply => {
   return 1;
 };
 
-/** Does nothing if the key is there already. */
+/** `MOVE key db`. Does nothing if the key already exists in the target database. */
 export const move = (keys: Keyspace, [key, to]: readonly string[], databases: Databases): Reply => {
   const number = parseDatabase(to!);
   if (number instanceof Failure) return number;

@@ -1,12 +1,12 @@
 /**
- * What is done with a key that a command meets past its deadline, and that was not swept up yet:
- * - `ignore`: time only goes forward, as that of a log does, so it is gone for all who come later too;
- * - `remove`: commands have their times from different clocks. Whoever finds it expired removes it: so it never comes back;
- * - `stop`: the same for queries, which must not change anything.
+ * How to handle an expired key that a command finds before it has been removed:
+ * - `ignore`: treat it as absent. Log time only moves forward, so the key is also absent for all later commands.
+ * - `remove`: delete it. Commands carry times from different clocks, so the key could otherwise reappear.
+ * - `stop`: throw `Overdue`. This replaces `remove` for queries, which must not change the state.
  */
 export interface OverdueKeys {
   action: 'ignore' | 'remove' | 'stop';
 }
 
-/** A query has met a key past its deadline: only a command can tell whether it is gone. */
+/** Thrown when a query finds a key past its deadline. Only a replicated command can decide whether the key has expired. */
 export class Overdue extends Error {}

@@ -5,10 +5,10 @@ import { HashIndex } from './hash-index.js';
 import { type Head, lengthOf, PackedEntry, type PackedText, Records } from './records.js';
 import type { Page } from './trie.js';
 
-/** Of key and value together. Longer ones are few, and APPEND would copy them each time. */
+/** Max bytes of key and value together for a packed entry. Longer ones are rare, and APPEND would copy them each time. */
 const MAX_TEXT = 16 << 10;
 
-/** A location has 14 bits for the number of a block, and 18 for a word in it. */
+/** A location has 14 bits for the block number, and 18 bits for the word offset within the block. */
 const WORD_BITS = 18;
 const BLOCK = 1 << WORD_BITS;
 const MAX_BLOCKS = 1 << (32 - WORD_BITS);
@@ -18,21 +18,21 @@ const numberIn = (location: number): number => location >>> WORD_BITS;
 const wordIn = (location: number): number => location & (BLOCK - 1);
 
 /**
- * Short strings, in blocks of memory outside of V8's heap: a million keys are a few hundred objects to the garbage collector, which would
- * otherwise hold up the node for as long as it takes to visit them all.
- *
- * - A write adds a record and ends the one before. A block half of whose records have ended is left: the others are written again.
- * - Freezing costs nothing: a view sees what each block held then, but for what had ended.
+ * Off-heap arena for short strings, in blocks of memory outside V8's heap. A million keys are only a few hundred objects to the garbage
+ * collector, which would otherwise pause the node while it visits them all.
+ * - A write appends a record, and marks the previous one as dead. A block that is more than half dead is compacted: its live records are
+ *   copied.
+ * - Freezing copies no data: a view sees the records that each block held at that time, except the ones that were already dead.
  */
 export class Packed {
-  /** Grows with each freeze. */
+  /** Version counter, incremented by each `freeze`. */
   #edition = 1;
   #size = 0;
   readonly #blocks: (Records | undefined)[] = [new Records(FIRST_BLOCK)];
   readonly #unused: number[] = [];
   #current = 0;
   readonly #index = new HashIndex((location, key) => this.#block(location).hasKeyAt(wordIn(location), key));
-  /** Locations. */
+  /** The locations of the records that have a deadline, as a heap. */
   readonly #deadlines = new Deadlines<number>({
     before: (x, y) => {
       const [one, other] = [this.#deadlineOf(x), this.#deadlineOf(y)];
@@ -46,24 +46,24 @@ export class Packed {
     return this.#size;
   }
 
-  /** Those with a deadline. */
+  /** Number of entries that have a deadline. */
   get expiring(): number {
     return this.#deadlines.size;
   }
 
-  /** The deadline that comes first. */
+  /** The earliest deadline. */
   get nextDeadline(): number | undefined {
     const { first } = this.#deadlines;
     return first === undefined ? undefined : this.#deadlineOf(first);
   }
 
-  /** The entry with the deadline that comes first. */
+  /** The entry with the earliest deadline. */
   get nextToExpire(): PackedEntry | undefined {
     const { first } = this.#deadlines;
     return first === undefined ? undefined : this.#entryAt(first);
   }
 
-  /** Up to `most` whose deadline is `time` or before. */
+  /** Returns up to `most` entries whose deadline is at or before `time`. */
   due(time: number, most: number): readonly PackedEntry[] {
     return this.#deadlines.due((location) => this.#deadlineOf(location) <= time, most).map((location) => this.#entryAt(location));
   }
@@ -73,7 +73,7 @@ export class Packed {
     return location === 0 ? undefined : new PackedEntry(key, this.#block(location), wordIn(location));
   }
 
-  /** Adds the entry of a key that is not there; false if it belongs elsewhere. */
+  /** Adds the entry of a key that does not exist yet. Returns false if it cannot be packed, and must be stored elsewhere. */
   add({ key, hash, value, a, b, deadline = -1 }: Entry): boolean {
     if (typeof value !== 'string') return false;
     const location = this.#begin({ hash, a, b, keyLength: key.length, valueLength: value.length, deadline });
@@ -86,7 +86,7 @@ export class Packed {
     return true;
   }
 
-  /** The same of a key and a value that are bytes. */
+  /** Like `add`, for a key and value that are given as bytes. */
   addText({ bytes, from, keyLength, valueLength, deadline }: PackedText, hash: number, a: number, b: number): boolean {
     const location = this.#begin({ hash, a, b, keyLength, valueLength, deadline });
     if (location === 0) return false;
@@ -109,14 +109,17 @@ export class Packed {
     return new PackedEntry(key, block, at);
   }
 
-  /** All texts as they are now, whatever is written later. The same object is handed out for each. */
+  /** Returns a view of all records that later writes do not affect. Its iterator reuses one object for all records. */
   freeze(): Iterable<PackedText> {
     const edition = this.#edition++;
     const blocks = this.#blocks.flatMap((block) => (block === undefined ? [] : [{ block, end: block.end }]));
     return { [Symbol.iterator]: () => textsOf(blocks, edition) };
   }
 
-  /** Entries from hash `from` on, in the order of hashes, until there are `count` or their keys make `bytes`; those of one hash together. */
+  /**
+   * Returns entries in hash order from hash `from` on, until there are `count` or their keys total `bytes`. Entries with equal hashes stay
+   * in one page.
+   */
   page(from: number, count: number, bytes: number): Page<Entry> {
     const entries: Entry[] = [];
     let weight = 0;
@@ -148,7 +151,7 @@ export class Packed {
     return this.#block(location).deadlineAt(wordIn(location));
   }
 
-  /** Adds a record, but for its text; returns its location, or 0 if it belongs elsewhere. */
+  /** Allocates and indexes a record, without writing its key and value. Returns its location, or 0 if it cannot be packed. */
   #begin(head: Head): number {
     const { keyLength, valueLength } = head;
     if (keyLength + valueLength > MAX_TEXT) return 0;
@@ -161,7 +164,7 @@ export class Packed {
     return location;
   }
 
-  /** The current block, a new one if the last is full; undefined if there can be no more. */
+  /** Returns the current block, or a new one if `length` words do not fit. Returns undefined if the max number of blocks is reached. */
   #withRoom(length: number): Records | undefined {
     const block = this.#blocks[this.#current]!;
     if (block.end + length > block.size) {
@@ -175,7 +178,7 @@ export class Packed {
     return this.#blocks[this.#current];
   }
 
-  /** If most of a block has ended, writes the rest again, and leaves the block to the views that may have it. */
+  /** Compacts a block that is mostly dead: copies its live records, and releases it. Frozen views keep their references to it. */
   #leaveIfSparse(number: number): void {
     const from = this.#blocks[number]!;
     if (from.live >= from.end / 2) return;

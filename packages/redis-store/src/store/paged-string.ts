@@ -3,20 +3,23 @@ import { Sequence } from './collections/sequence.js';
 import { Fingerprint, mixed } from './fingerprint.js';
 import { chargeBytes, chargeWrite } from './work.js';
 
-/** Part of the digest: all replicas must use the same size. */
+/** Size of a page. It affects the digest, so all replicas must use the same size. */
 const PAGE_BYTES = 512;
 
 const fingerprint = new Fingerprint();
 
-/** What commands read of a string, whether it is paged or not. */
+/** The read-only interface that plain and paged strings share. */
 export type StringView = Pick<string, 'length' | 'slice'>;
 
-/** A long string that APPEND, SETBIT or SETRANGE has modified. A write costs only the pages that it touches, for the copy and for the digest. */
+/**
+ * A long string that APPEND, SETBIT or SETRANGE has modified, stored in copy-on-write pages. A write copies and rehashes only the pages
+ * that it touches.
+ */
 export class PagedString implements Collection, StringView {
   readonly type = 'string';
   readonly staysEmpty = false;
   readonly encoding = 'raw';
-  /** All but the last one are full. */
+  /** The pages of the string. All but the last are full. */
   readonly #pages: Sequence<string>;
   a = 0;
   b = 0;
@@ -35,7 +38,7 @@ export class PagedString implements Collection, StringView {
     return paged;
   }
 
-  /** In pages. */
+  /** Number of pages. */
   get size(): number {
     return this.#pages.size;
   }
@@ -48,7 +51,7 @@ export class PagedString implements Collection, StringView {
     return this.#pages.items();
   }
 
-  /** Neither bound may be negative. */
+  /** Returns a substring. Neither bound may be negative. */
   slice(from = 0, to = this.bytes): string {
     const first = Math.floor(from / PAGE_BYTES);
     const start = first * PAGE_BYTES;
@@ -65,7 +68,7 @@ export class PagedString implements Collection, StringView {
       const [index, within] = [Math.floor((from + done) / PAGE_BYTES), (from + done) % PAGE_BYTES];
       const part = patch.slice(done, done + PAGE_BYTES - within);
       const page = this.#pages.at(index) ?? '';
-      // A copy: a slice would keep all of `patch` in memory.
+      // Copy the page, because a slice would keep all of `patch` in memory.
       this.#setPage(index, Buffer.from(page.slice(0, within) + part + page.slice(within + part.length), 'latin1').toString('latin1'));
       done += part.length;
     }
@@ -94,9 +97,9 @@ export class PagedString implements Collection, StringView {
   }
 }
 
-/** Undefined if the value is no string. */
+/** Returns the value as a `StringView`, or undefined if it is not a string. */
 export const viewOf = (value: string | Collection | undefined): StringView | undefined =>
   typeof value === 'string' || value instanceof PagedString ? value : undefined;
 
-/** The whole text of a value; undefined if it is no string. */
+/** Returns the value as one plain string, or undefined if it is not a string. */
 export const textOf = (value: string | Collection | undefined): string | undefined => viewOf(value)?.slice();

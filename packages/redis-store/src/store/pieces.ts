@@ -2,10 +2,10 @@ import type { PackedText } from './records.js';
 
 const PIECE = 64 << 10;
 
-/** Fills pieces of a snapshot one after the other; the caller takes those that are full. */
+/** Writes a snapshot into consecutive chunks. The caller takes the chunks as they fill. */
 export class PieceWriter {
   #full: Buffer[] = [];
-  // Of its own memory: a piece may be kept for long, and must not keep Node's pool alive.
+  // Allocate outside Node's buffer pool: a chunk may be kept for a long time, and must not keep the pool alive.
   #piece = Buffer.allocUnsafeSlow(PIECE);
   #at = 0;
 
@@ -34,7 +34,7 @@ export class PieceWriter {
     this.#at = this.#piece.writeDoubleLE(value, this.#at);
   }
 
-  /** Its chars alone: who reads it must know how many. */
+  /** Writes the chars of a string without a length prefix. The reader must know the length. */
   text(text: string): void {
     for (let from = 0; from < text.length; ) {
       if (this.#at === PIECE) this.#next();
@@ -44,7 +44,7 @@ export class PieceWriter {
     }
   }
 
-  /** The same of text that is in bytes already. */
+  /** Like `text`, for a range of bytes. */
   copy(bytes: Buffer, from: number, to: number): void {
     for (let at = from; at < to; ) {
       if (this.#at === PIECE) this.#next();
@@ -62,15 +62,17 @@ export class PieceWriter {
 }
 
 /**
- * Reads what a `PieceWriter` wrote, from pieces of any size: who reads yields when it needs more than has come, and is sent the next piece.
+ * An incremental decoder of `PieceWriter` output, in chunks of any size. It yields when it needs more input, and is resumed with the next
+ * chunk.
  */
 export type Reading<T> = Generator<undefined, T, Uint8Array>;
 
+/** Reads numbers and strings from the chunks of a snapshot. */
 export class PieceReader {
   #piece: Buffer = Buffer.alloc(0);
   #at = 0;
 
-  /** To be called before anything is read. */
+  /** Waits until `length` bytes are buffered. Must be called before they are read. */
   *need(length: number): Reading<void> {
     if (this.#at + length <= this.#piece.length) return;
     const parts = [this.#piece.subarray(this.#at)];
@@ -92,12 +94,12 @@ export class PieceReader {
     return this.#piece.readDoubleLE(this.#at - 8);
   }
 
-  /** The next entry, if it is a string and has come whole. */
+  /** Reads the next entry if it is a string and is completely buffered. Otherwise returns undefined. */
   nextText(): PackedText | undefined {
     const [bytes, at] = [this.#piece, this.#at];
     if (at + 16 > bytes.length) return undefined;
     const [keyLength, valueLength, deadline] = [bytes.readUInt32LE(at), bytes.readUInt32LE(at + 4), bytes.readDoubleLE(at + 8)];
-    // A hash has a length here that no piece has.
+    // A collection has a type tag in place of the value's length. It exceeds any chunk, so the check below also rejects collections.
     const end = at + 16 + keyLength + valueLength;
     if (end > bytes.length) return undefined;
     this.#at = end;

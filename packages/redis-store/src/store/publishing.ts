@@ -2,7 +2,10 @@ import { NO_KEYS, type StoreCommand, storeCommandsOf } from './command.js';
 import { GlobMatcher } from './glob.js';
 import { hasLegacyRules } from './rules.js';
 
-/** Changes nothing: each replica delivers the message to the clients of its node. Outside of scripts, the server of the node replaces the reply. */
+/**
+ * The PUBLISH command. It changes no state: each replica delivers the message to the clients of its node. Outside scripts, the node's
+ * server replaces the reply.
+ */
 export const PUBLISH: StoreCommand = storeCommandsOf('pubsub')(
   190,
   'PUBLISH',

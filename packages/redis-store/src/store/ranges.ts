@@ -6,7 +6,7 @@ import { PagedString } from './paged-string.js';
 import { Failure, NOT_AN_INTEGER, type Reply, VALUE_TOO_LARGE } from './reply.js';
 import { hasLegacyRules } from './rules.js';
 
-/** `GETRANGE key start end`: both included, and counted from the end if negative. */
+/** `GETRANGE key start end`. Both indexes are inclusive, and count from the end if negative. */
 export const getrange = (keys: Keyspace, [key, first, last]: readonly string[]): Reply => {
   const [from, to] = [parseInteger(first!), parseInteger(last!)];
   if (from === undefined || to === undefined) return NOT_AN_INTEGER;
@@ -16,7 +16,7 @@ export const getrange = (keys: Keyspace, [key, first, last]: readonly string[]):
   return value.slice(place(from), place(to) + 1);
 };
 
-/** `SETRANGE key offset value`: zero bytes fill what lies between the old end and the offset. */
+/** `SETRANGE key offset value`. A gap between the old end and the offset is filled with zero bytes. */
 export const setrange = (keys: Keyspace, [key, offset, patch]: readonly string[]): Reply => {
   const from = parseInteger(offset!);
   if (from === undefined) return NOT_AN_INTEGER;
@@ -30,10 +30,10 @@ export const setrange = (keys: Keyspace, [key, offset, patch]: readonly string[]
   return Math.max(length, start + patch!.length);
 };
 
-/** Longer strings are paged when they are first overwritten. */
+/** Max length of a string that stays flat when it is overwritten. A longer one becomes a `PagedString`. */
 const MAX_FLAT_BYTES = 4 << 10;
 
-/** Overwrites a part of the string in `entry`, or of a new one, and keeps its deadline. */
+/** Overwrites part of the string in `entry`, keeping its deadline. Creates the key if there is no entry. */
 export const overwrite = (keys: Keyspace, key: string, entry: StringEntry | undefined, offset: number, patch: string): void => {
   const value = entry?.value ?? '';
   if (typeof value !== 'string') {

@@ -1,47 +1,47 @@
 import type { Entry } from './entry.js';
 
 /**
- * A record: the edition in which it was replaced or removed, or 0; hash; the lanes of the fingerprint; lengths of key and value; the deadline,
- * of two words, or -1; its place among the deadlines; key and value.
+ * Word offsets of a record's fields: the edition in which it was replaced or removed, or 0; the hash; the two fingerprint lanes; the
+ * lengths of key and value; the deadline (two words), or -1; the index in the deadline heap. Key and value follow, at `HEAD`.
  */
 const [ENDED, HASH, A, B, KEY, VALUE, DUE, DUE_TOO, PLACE, HEAD] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9] as const;
 
-/** A number as the two words of its record. */
+/** Scratch space for converting between a double and its two 32-bit words. */
 const number = new Float64Array(1);
 const halves = new Int32Array(number.buffer);
 
-/** What a record has before its text. */
+/** The header of a record, which precedes its key and value. */
 export interface Head {
   readonly hash: number;
   readonly a: number;
   readonly b: number;
   readonly keyLength: number;
   readonly valueLength: number;
-  /** Log time, ms; -1 if there is none. */
+  /** The expiry time in log time (ms); -1 if there is none. */
   readonly deadline: number;
 }
 
-/** Where a key is, and behind it its value. */
+/** The position in a buffer of a key, which its value follows directly. */
 export interface PackedText {
   bytes: Buffer;
   from: number;
   keyLength: number;
   valueLength: number;
-  /** Log time, ms; -1 if there is none. */
+  /** The expiry time in log time (ms); -1 if there is none. */
   deadline: number;
 }
 
-/** In words of 32 bits. */
+/** Returns the size of a record in 32-bit words, given the total bytes of its key and value. */
 export const lengthOf = (textLength: number): number => HEAD + ((textLength + 3) >> 2);
 
 /**
- * Records, one after the other, in memory outside of V8's heap. They are only added, and never changed but for when they ended, and for their
- * place among the deadlines. Places are counted in words.
+ * An append-only block of records outside V8's heap. A record never changes, except for the edition in which it died and its index in the
+ * deadline heap. Offsets are in 32-bit words.
  */
 export class Records {
-  /** The first word is left free, so that no place is 0. */
+  /** Offset of the next record. The first word is unused, so that no record has offset 0. */
   end = 1;
-  /** Words of records that have not ended. */
+  /** Total words of the live records. */
   live = 0;
   readonly bytes: Buffer;
   readonly #words: Int32Array;
@@ -51,7 +51,7 @@ export class Records {
     this.#words = new Int32Array(this.bytes.buffer, 0, size);
   }
 
-  /** Adds a record, but for its text; there must be room. */
+  /** Appends a record without writing its key and value, and returns its offset. The block must have enough free space. */
   add({ hash, a, b, keyLength, valueLength, deadline }: Head): number {
     const at = this.#claim(lengthOf(keyLength + valueLength));
     const words = this.#words;
@@ -67,7 +67,7 @@ export class Records {
     return at;
   }
 
-  /** Adds a copy of a record of others. */
+  /** Appends a copy of a record from another block, and returns its offset. */
   copy(from: Records, fromAt: number): number {
     const length = from.lengthAt(fromAt);
     const at = this.#claim(length);
@@ -75,13 +75,13 @@ export class Records {
     return at;
   }
 
-  /** A view that was frozen in an earlier edition still has it. */
+  /** Marks a record as dead. Views that were frozen in an earlier edition still see it. */
   endRecord(at: number, edition: number): void {
     this.#words[at + ENDED] = edition;
     this.live -= this.lengthAt(at);
   }
 
-  /** The edition, or 0. */
+  /** Returns the edition in which a record died, or 0 if it is live. */
   endedAt(at: number): number {
     return this.#words[at + ENDED]!;
   }
@@ -102,7 +102,7 @@ export class Records {
     return this.#words[at + B]!;
   }
 
-  /** Log time, ms; -1 if there is none. */
+  /** Returns a record's expiry time in log time (ms), or -1 if there is none. */
   deadlineAt(at: number): number {
     halves[0] = this.#words[at + DUE]!;
     halves[1] = this.#words[at + DUE_TOO]!;
@@ -117,7 +117,7 @@ export class Records {
     this.#words[at + PLACE] = place;
   }
 
-  /** The byte at which the key begins. */
+  /** Returns the byte offset of a record's key. */
   textAt(at: number): number {
     return 4 * (at + HEAD);
   }
@@ -138,7 +138,7 @@ export class Records {
     return true;
   }
 
-  /** Whether its key comes before that of a record of others. */
+  /** True if a record's key sorts before the key of a record in `others`. */
   hasKeyBefore(at: number, others: Records, otherAt: number): boolean {
     const length = this.#words[at + KEY]!;
     const otherLength = others.#words[otherAt + KEY]!;
@@ -151,7 +151,7 @@ export class Records {
     return length < otherLength;
   }
 
-  /** Says where the text of a record is. */
+  /** Fills `text` with the position of a record's key and value, and its deadline. */
   tell(at: number, text: PackedText): void {
     text.bytes = this.bytes;
     text.from = this.textAt(at);
@@ -168,7 +168,7 @@ export class Records {
   }
 }
 
-/** What a record holds; its value is read when it is asked for. */
+/** An `Entry` backed by a packed record. Its value is decoded on first access. */
 export class PackedEntry implements Entry {
   #value: string | undefined;
 

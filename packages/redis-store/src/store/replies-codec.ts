@@ -5,7 +5,7 @@ import { Failure, OK, type Reply, Status } from './reply.js';
 const VERSION = 1;
 const [NIL, OKAY, STATUS, FAILURE, BULK, INTEGER, NEGATIVE, BIG, ARRAY] = [0, 1, 2, 3, 4, 5, 6, 7, 8];
 
-/** `version`, then an array of replies; a reply is a tag and what it needs. */
+/** The codec for replies: a version byte, then an array of replies. Each reply is a tag followed by its payload. */
 export const repliesCodec: Codec<readonly Reply[]> = {
   encode(replies) {
     const writer = new Writer(Buffer.allocUnsafe(1 + replySize(replies)));
@@ -14,7 +14,7 @@ export const repliesCodec: Codec<readonly Reply[]> = {
     return writer.bytes;
   },
   decode: (bytes) => whole(bytes, readReplies),
-  // Each tells where it ends, so a batch is its count and one after the other.
+  // The encoding is self-delimiting, so a batch is a count followed by its items.
   batch: {
     join: counted,
     encodeAll(batches) {

@@ -1,20 +1,20 @@
 /**
- * What a command answers. Keys and values are bytes, held as strings of one char a byte (latin1): immutable, hashable, a third of the
- * size of a small Buffer, and they pin no network frame.
+ * The reply to a command. Keys and values are bytes, held as latin1 strings with one char per byte. Such strings are immutable and
+ * hashable, take a third of the size of a small Buffer, and do not pin a network frame in memory.
  */
 export type Reply = null | string | number | bigint | Status | Failure | readonly Reply[];
 
-/** RESP's simple string: `OK`, `QUEUED`. */
+/** A RESP simple string, such as `OK` or `QUEUED`. */
 export class Status {
   constructor(readonly status: string) {}
 }
 
-/** RESP's error: a code in capitals, then a sentence for people. */
+/** A RESP error: a code in capitals, followed by a human-readable message. */
 export class Failure {
   constructor(readonly error: string) {}
 }
 
-/** A script was stopped, and taken back, at a limit that Redis does not have. */
+/** The error of a script that was stopped and rolled back at a limit that Redis does not have. */
 export class Stopped extends Failure {}
 
 export const OK = new Status('OK');
@@ -26,11 +26,11 @@ export const VALUE_TOO_LARGE = new Failure('ERR string exceeds maximum allowed s
 
 export const REPLY_TOO_LARGE = new Failure('ERR reply too large, ask for less at a time; nothing happened');
 
-/** About the bytes that a reply takes. */
+/** Estimates the size of a reply in bytes. */
 export const replyWeight = (reply: Reply): number => {
   if (typeof reply === 'string') return reply.length;
   return Array.isArray(reply) ? reply.reduce<number>((sum, each) => sum + replyWeight(each), 0) : 8;
 };
 
-/** Redis names the command in small letters. */
+/** Returns Redis's error for a wrong number of arguments, which names the command in lower case. */
 export const wrongArity = (command: string): Failure => new Failure(`ERR wrong number of arguments for '${command.toLowerCase()}' command`);

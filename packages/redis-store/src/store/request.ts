@@ -5,31 +5,34 @@ import { COMMAND_OF_OP } from './commands.js';
 import { type Format, formatOf, NEW, OLD, oldOp } from './format.js';
 import { DATABASES } from './limits.js';
 
-/** One command with its words. */
+/** One command with its arguments. */
 export interface Call {
   readonly command: StoreCommand;
   readonly args: readonly string[];
-  /** The number of the database that it is for; 0 unless given. */
+  /** The number of the target database. Default: 0. */
   readonly database?: number;
 }
 
-/** MULTI … EXEC: one reply, an array; nothing comes between its calls. */
+/** A MULTI … EXEC transaction. Its calls run atomically, and its reply is one array. */
 export interface Transaction {
   readonly transaction: readonly Call[];
 }
 
-/** One command of a client of the store. */
+/** One request from a client to the store: a command or a transaction. */
 export type Request = Call | Transaction;
 
-/** What one connection pipelined, in order: one command of the log, or one query. */
+/** The pipelined requests of one connection, in order. They form one log command or one query. */
 export type Requests = readonly Request[];
 
 const EXEC = 0;
 
-/** From so many bytes on, a copy costs more than all else. */
+/** Size in bytes from which copying a command dominates its cost. */
 const LARGE = 64 * 1024;
 
-/** Before a large command a byte stays free: for the number of commands, if it is a batch by itself. */
+/**
+ * Allocates the buffer for an encoded command. A large one gets a spare byte in front for the command count, so that it can become a batch
+ * of one without a copy.
+ */
 const roomFor = (size: number): Buffer => (size < LARGE ? Buffer.allocUnsafe(size) : Buffer.allocUnsafeSlow(1 + size).subarray(1));
 
 const joined = (parts: readonly Uint8Array[]): Buffer => {
@@ -42,8 +45,8 @@ const joined = (parts: readonly Uint8Array[]): Buffer => {
 const NOTHING = new Uint8Array(0);
 
 /**
- * `format, count, request…`; a request is a call, or `0, call count, call…`; a call is `op, argument count, argument…`, with the
- * number of its database behind the op in the new format.
+ * The codec for requests: `format, count, request…`. A request is a call, or `0, call count, call…` for a transaction. A call is `op,
+ * argument count, argument…`; in the new format the database number follows the op.
  */
 export const requestsCodec: Codec<Requests> = {
   encode(requests) {
@@ -63,7 +66,7 @@ export const requestsCodec: Codec<Requests> = {
   },
   decode: (bytes) => whole(bytes, readRequests),
   describe: (requests) => requests.slice(0, MAX_DESCRIBED).map(requestText).join('; '),
-  // Each tells where it ends, so a batch is its count and one after the other.
+  // The encoding is self-delimiting, so a batch is a count followed by its items.
   batch: {
     join: joined,
     encodeAll: (values) => counted(values.map(requestsCodec.encode)),
@@ -71,7 +74,7 @@ export const requestsCodec: Codec<Requests> = {
   },
 };
 
-/** Requests, calls and arguments beyond this many would not fit into a message anyway. */
+/** Max number of requests, calls or arguments in a description. More would not fit into a message anyway. */
 const MAX_DESCRIBED = 50;
 const MAX_DESCRIBED_CHARACTERS = 100;
 
@@ -103,7 +106,7 @@ const requestsSize = (requests: Requests, format: Format): number => {
   return size;
 };
 
-/** Bytes on the wire and in the log, at most. */
+/** Returns an upper bound on a request's size in bytes, on the wire and in the log. */
 export const requestSize = (request: Request, format: Format = NEW): number => {
   if ('command' in request) return callSize(request, format);
   let size = 1 + varintSize(request.transaction.length);

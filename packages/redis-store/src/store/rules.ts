@@ -11,10 +11,10 @@ export type Rules = 1 | 2;
 
 let active: Rules = 2;
 
-/** Whether the running command has version 1. The commands of a script have the version of the script. */
+/** True if the running command has version 1 of the rules. Commands called by a script have the script's version. */
 export const hasLegacyRules = (): boolean => active === 1;
 
-/** Commands run synchronously, so one variable serves all replicas of a process. */
+/** Runs `work` under a version of the rules. Commands run synchronously, so one variable serves all replicas of a process. */
 export const withRules = <T>(rules: Rules, work: () => T): T => {
   const outer = active;
   active = rules;

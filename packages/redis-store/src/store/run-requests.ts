@@ -9,21 +9,21 @@ import { withRules } from './rules.js';
 import { CHECK_KEYS } from './watch-commands.js';
 import { chargedSteps, takeChargedSteps } from './work.js';
 
-/** What frees memory, and nothing else. */
+/** The write commands that only free memory. */
 const REMOVING: ReadonlySet<string> = new Set(['DEL', 'UNLINK', 'GETDEL', 'HDEL', 'FLUSHDB', 'FLUSHALL']);
 
 const TRANSACTION_TOO_LONG = new Failure(
   `EXECABORT Transaction discarded because its commands took more than ${MAX_TRANSACTION_STEPS} steps, which would block all nodes: split it into smaller transactions; nothing happened`,
 );
 
-/** Each call, those of transactions too. */
+/** Returns all calls in the requests, including the calls within transactions. */
 export const callsIn = (requests: Requests): readonly Call[] =>
   requests.flatMap((request) => ('command' in request ? [request] : request.transaction));
 
-/** Of commands that write. Asked when memory runs short. */
+/** True if the write requests only remove data. Checked when memory is low. */
 export const onlyRemove = (requests: Requests): boolean => callsIn(requests).every(({ command }) => REMOVING.has(command.name));
 
-/** Throws on what may change something. */
+/** Throws if any request may write, and so cannot run as a query. */
 export const checkQuery = (requests: Requests): void => {
   for (const request of requests) {
     if ('command' in request) checkRead(request);
@@ -36,8 +36,8 @@ const checkRead = ({ command }: Call): void => {
 };
 
 /**
- * There may be fewer replies than requests: those without a reply were not executed, since the replies before them are large, the requests before
- * them have taken long, or a query came to an `Overdue` key.
+ * Executes requests in order, and returns their replies. It stops early if the replies are large, the requests have taken long, or a query
+ * finds an `Overdue` key. Requests without a reply were not executed.
  */
 export const runRequests = (requests: Requests, databases: Databases): readonly Reply[] => {
   const replies: Reply[] = [];
@@ -65,28 +65,32 @@ const run = (request: Request, databases: Databases): Reply => {
   const { transaction } = request;
   const checks = transaction.findIndex(({ command }) => command !== CHECK_KEYS);
   const calls = checks === 0 ? transaction : transaction.slice(checks < 0 ? transaction.length : checks);
-  // Nothing is done if a key has changed since the client has watched it.
+  // Abort the transaction if a watched key has changed.
   for (let i = 0; i < transaction.length - calls.length; i++) if (execute(transaction[i]!, databases) !== 1) return null;
-  // With scripts of released editions, the others stay.
+  // A stopped script rolls back the whole transaction, except with scripts of the first two editions, where the other calls keep their
+  // effects.
   const isWhole = calls.some(({ command }) => command.group === 'scripting' && needsNewFormat(command));
   const mayTakeTooLong = calls.filter(({ command }) => command.rules === 2).length > 1;
   return isWhole || mayTakeTooLong ? databases.tentatively((undo) => runCalls(calls, databases, undo)) : runCalls(calls, databases);
 };
 
-/** With `undo`, exceeding a limit on steps rolls back all calls: Redis would have finished them, and the client counts on all or nothing. */
+/**
+ * Executes the calls of a transaction. With `undo`, exceeding a step limit rolls back all calls: Redis would have finished them, and the
+ * client relies on atomicity.
+ */
 const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => void): Reply => {
   const replies: Reply[] = [];
   let room = MAX_REPLY_BYTES;
   let maxSteps = 0;
   for (const call of calls) {
     const stepsBefore = databases.commandSteps;
-    // What would add to a reply that is too large already is left undone, and the other calls go on.
+    // Once the reply is too large, skip the calls that would add values to it. The other calls still run.
     const reply = room <= 0 && answersValues(call.command, call.args) ? REPLY_TOO_LARGE : execute(call, databases);
     if (undo !== undefined && reply instanceof Stopped) {
       undo();
       return new Failure(reply.error.replace('ERR', 'EXECABORT Transaction discarded because'));
     }
-    // A command that may run by itself may also run among cheap ones.
+    // The most expensive command does not count, so that a command that may run by itself may also run among cheap ones.
     maxSteps = Math.max(maxSteps, databases.commandSteps - stepsBefore);
     if (undo !== undefined && databases.commandSteps - maxSteps > MAX_TRANSACTION_STEPS) {
       undo();

@@ -7,15 +7,15 @@ import { hasLegacyRules } from './rules.js';
 import type { Page } from './trie.js';
 
 export interface ScanOptions {
-  /** A hash, or more than any. */
+  /** The cursor: a 32-bit hash, or a larger number, which is past the end. */
   readonly from: number;
   readonly count: number;
   readonly pattern: string;
-  /** Undefined for all. */
+  /** The type to filter by; undefined for all types. */
   readonly type: string | undefined;
 }
 
-/** The cursor, and the words behind it: pairs of an option that `allowed` knows and its value. */
+/** Parses a scan cursor and the option-value pairs after it. `allowed` matches the options that the command accepts. */
 export const parseScan = (cursor: string, words: readonly string[], allowed: RegExp): ScanOptions | Failure => {
   const from = parseInteger(cursor);
   if (from === undefined || from < 0) return new Failure('ERR invalid cursor');
@@ -37,13 +37,13 @@ export const parseScan = (cursor: string, words: readonly string[], allowed: Reg
   return { from: Number(from), count, pattern, type };
 };
 
-/** For SSCAN and ZSCAN. Redis ignores wrong options if the key is missing. */
+/** Parses the cursor and options of SSCAN and ZSCAN. Like Redis, ignores invalid options if the key does not exist. */
 export const parseMemberScan = (keys: Keyspace, key: string, cursor: string, words: readonly string[]): ScanOptions | Failure => {
   const options = parseScan(cursor, words, /^(MATCH|COUNT)$/);
   return options instanceof Failure && !hasLegacyRules() && keys.get(key) === undefined ? parseScan(cursor, [], /^/) : options;
 };
 
-/** The reply of a scan: the next cursor, and the words of the entries that match. */
+/** Builds the reply of a scan: the next cursor, and the words of the entries that match the pattern. */
 export const scanReply = <T extends { readonly key: string }>(
   { entries, next }: Page<T>,
   pattern: string,

@@ -4,11 +4,11 @@ import { MAX_SCRIPT_CACHE_BYTES } from './limits.js';
 export const sha1 = (text: string): string => createHash('sha1').update(text, 'latin1').digest('hex');
 
 /**
- * The scripts that EVALSHA knows, part of the state: loaded at one node, known at all. Those used longest ago go when there are too
- * many; a client that is told NOSCRIPT sends the text again.
+ * LRU cache of the scripts that EVALSHA can run. It is part of the replicated state, so a script loaded at one node is known at all. A
+ * client that gets NOSCRIPT for an evicted script sends the source again.
  */
 export class ScriptCache {
-  /** By hash, the one used last at the end. */
+  /** Script sources by SHA-1 hash, with the most recently used last. */
   readonly #sources = new Map<string, string>();
   #bytes = 0;
 
@@ -33,7 +33,7 @@ export class ScriptCache {
     return hash;
   }
 
-  /** The text of a script, which is then the one used last. */
+  /** Returns the source of a script, and marks it as the most recently used. */
   use(hash: string): string | undefined {
     const source = this.#sources.get(hash);
     if (source === undefined) return undefined;
@@ -47,11 +47,11 @@ export class ScriptCache {
     this.#bytes = 0;
   }
 
-  /** As `add` would have to take them to come to the same cache. */
+  /** Returns all sources in the order in which `add` would rebuild the same cache. */
   sources(): readonly string[] {
     return [...this.#sources.values()];
   }
 }
 
-/** What a script pays for one call of `sha1`, besides its bytes. */
+/** Steps that a script pays for one call of `sha1`, in addition to the cost of its bytes. */
 export const SHA1_STEPS = 100;

@@ -26,11 +26,14 @@ const keyCountOf = (words: readonly string[]): number | Failure => {
   return count < 0 ? new Failure("ERR Number of keys can't be negative") : Number(count);
 };
 
-/** EVAL and its kin. What scripts can call is asked for when they do, since that table has these commands in it too. */
+/**
+ * Builds EVAL and the other script commands for one edition. `commands` is a function because the table of commands that scripts can call
+ * also contains these commands.
+ */
 export const scriptCommands = (commands: () => ReadonlyMap<string, StoreCommand>, edition: Edition): ScriptCommands => {
   const runner = new ScriptRunner(commands, edition);
 
-  /** `words`: the script or its hash, the number of keys, and so on. */
+  /** Runs a script. `words` are the script or its hash, the number of keys, the keys, and the arguments. */
   const evaluate = (source: string, words: readonly string[], readonly: boolean, keys: Keyspace, databases: Databases): Reply => {
     const count = keyCountOf(words);
     if (count instanceof Failure) return count;

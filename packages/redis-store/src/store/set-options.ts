@@ -1,17 +1,17 @@
 import { deadlineFrom, farDeadlineFrom, type TimeUnit } from './expiry-time.js';
 import { Failure, SYNTAX_ERROR } from './reply.js';
 
-/** What the key must hold for SET to happen. */
+/** The condition on the key's current value under which SET takes effect. */
 export type Condition =
   | 'always'
   | 'if there'
   | 'if not there'
-  /** `equal: false` holds for a key that is not there too. */
+  /** IFEQ or IFNE. `equal: false` also holds if the key does not exist. */
   | { readonly equal: boolean; readonly value: string };
 
 export interface SetOptions {
   readonly condition: Condition;
-  /** The new deadline (log time, ms); none; or the one that the key has. */
+  /** The new deadline in log time (ms), undefined for none, or `keep` for the key's current one. */
   readonly expiry: number | undefined | 'keep';
   readonly answer: 'status' | 'previous value';
 }
@@ -26,8 +26,8 @@ export const UNITS: Readonly<Record<string, TimeUnit>> = {
 };
 
 /**
- * The words from `first` on, behind SET's value: `NX|XX|IFEQ value|IFNE value`, `GET`, and one of `EX s`, `PX ms`, `EXAT s`,
- * `PXAT ms`, `KEEPTTL`, in any order. The first release knew neither `IFEQ` and `IFNE` nor times that are far away.
+ * Parses SET's options, starting at index `first`: `NX|XX|IFEQ value|IFNE value`, `GET`, and one of `EX s`, `PX ms`, `EXAT s`, `PXAT ms`,
+ * `KEEPTTL`, in any order. The first release supported neither `IFEQ` and `IFNE` nor times in the far future.
  */
 export const parseSetOptions = (
   words: readonly string[],

@@ -6,17 +6,18 @@ import { PieceReader, PieceWriter, type Reading } from './pieces.js';
 import type { Announcement } from './subscribers.js';
 
 /**
- * SKV1: magic, log time, number of entries, entries. SKV2: magic, log time, number of databases, and of each its number, the number of
- * its entries, and the entries; then the number of scripts, and of each its length and text; then the number of watched
- * keys, and of each its database, version, until when it is watched, whether it was there, its length, and the key.
+ * The magic strings of the snapshot formats:
+ * - SKV1: magic, log time, number of entries, entries.
+ * - SKV2: magic, log time, number of databases, and for each its number, its number of entries, and the entries. Then the number of
+ *   scripts, and for each its length and source. Then the number of watched keys, and for each its database, its version, when the watch
+ *   expires, whether the key existed, its length, and the key.
+ * - SKV3: SKV2, followed by the number of nodes that have announced subscribers, and for each the length and JSON of its `Announcement`.
+ *   Only logs with version 2 of the rules have announcements.
  *
- * SKV3: the same, then the number of nodes that have announced subscribers, and of each the length and the text of its `Announcement` in JSON. Only
- * logs with version 2 of the rules have any.
+ * An entry consists of the lengths of key and value (u32), the deadline or -1, the key, and the value. A collection has a type tag in place
+ * of the value's length, and its contents in place of the value (`forms.ts`). All other numbers are f64.
  *
- * An entry: lengths of key and value (u32), deadline or -1, key, value. A collection has a length that no value has, and what is in it
- * in the place of a value (`forms.ts`). Numbers without a type here are f64.
- *
- * SKV1 knows the strings of database 0 alone. It is written whenever it can hold what there is, for nodes that read nothing else.
+ * SKV1 holds only the strings of database 0. It is written whenever it can represent the state, for nodes that read no other format.
  */
 const [OLD, NEW, WITH_SUBSCRIBERS] = ['SKV1', 'SKV2', 'SKV3'];
 
@@ -27,7 +28,10 @@ interface FrozenDatabase {
   readonly entries: Frozen;
 }
 
-/** The entries are frozen when this is called, and written piece by piece as the caller pulls. A long value may span pieces. */
+/**
+ * Serializes the databases. The entries are frozen at the call, and encoded chunk by chunk as the caller iterates. A long value may span
+ * chunks.
+ */
 export const writeSnapshot = (databases: Databases): Iterable<Uint8Array> => {
   const { time } = databases;
   const frozen = Array.from(databases.used(), ([number, keys]) => ({
@@ -100,7 +104,7 @@ function* pieces(databases: readonly FrozenDatabase[], { scripts, watched, subsc
   yield* writer.end();
 }
 
-/** Reads pieces that `writeSnapshot` made, one after the other. Throws on others. Where one piece ends and the next begins does not matter. */
+/** Incrementally decodes the chunks from `writeSnapshot`, and throws on other input. Chunk boundaries do not matter. */
 export class SnapshotReader {
   readonly #reading = read(new PieceReader());
   #state: IteratorResult<undefined, Databases> = this.#reading.next();
@@ -109,14 +113,14 @@ export class SnapshotReader {
     if (!this.#state.done) this.#state = this.#reading.next(piece);
   }
 
-  /** What the snapshot holds. Throws if pieces are missing. */
+  /** Returns the restored databases. Throws if the snapshot is incomplete. */
   end(): Databases {
     if (!this.#state.done) throw new Error('the snapshot ends early');
     return this.#state.value;
   }
 }
 
-/** The same of all pieces at once. */
+/** Decodes a whole snapshot from its chunks. */
 export const readSnapshot = (pieces: Iterable<Uint8Array>): Databases => {
   const reader = new SnapshotReader();
   for (const piece of pieces) reader.add(piece);
@@ -167,8 +171,8 @@ function* readEntries(reader: PieceReader, keys: Keyspace): Reading<void> {
 }
 
 /**
- * Reads up to `most` strings, as far as the next entries are that and have come whole; returns how many. V8 makes such a
- * loop fast, and not one in a generator.
+ * Restores up to `most` consecutive string entries that are completely buffered, and returns their number. This is a separate function
+ * because V8 optimizes such a loop, but not within a generator.
  */
 const readPacked = (reader: PieceReader, keys: Keyspace, most: number): number => {
   for (let count = 0; count < most; count++) {

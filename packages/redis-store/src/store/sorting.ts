@@ -16,9 +16,9 @@ import { limitWork } from './work-limit.js';
 type Words = readonly string[];
 
 interface Order {
-  /** Where the weight of an item is; itself if undefined. Without `*`, nothing is sorted. */
+  /** The BY pattern, which names each item's sort key; undefined to sort by the item itself. A pattern without `*` disables sorting. */
   readonly by: string | undefined;
-  /** What is answered of each item; itself if there is none. */
+  /** The GET patterns, which name the values to return for each item. If empty, the item itself is returned. */
   readonly get: Words;
   readonly skip: number;
   readonly most: number;
@@ -32,7 +32,7 @@ const PLAIN: Order = {
   ...{ descending: false, byText: false, to: undefined },
 };
 
-/** `[BY pattern] [LIMIT offset count] [GET pattern …] [ASC|DESC] [ALPHA] [STORE key]`. */
+/** Parses `[BY pattern] [LIMIT offset count] [GET pattern …] [ASC|DESC] [ALPHA] [STORE key]`. */
 const parseOrder = (words: Words, mayStore: boolean): Order | Failure => {
   let order = PLAIN;
   for (let i = 0; i < words.length; i++) {
@@ -53,7 +53,7 @@ const parseOrder = (words: Words, mayStore: boolean): Order | Failure => {
   return order;
 };
 
-/** What a pattern names for an item: `#`, `key_*`, or `key_*->field`. */
+/** Returns the value that a pattern names for an item: `#`, `key_*`, or `key_*->field`. */
 const lookUp = (keys: Keyspace, pattern: string, item: string): StringView | null => {
   if (pattern === '#') return item;
   const star = pattern.indexOf('*');
@@ -66,7 +66,7 @@ const lookUp = (keys: Keyspace, pattern: string, item: string): StringView | nul
   return viewOf(value) ?? null;
 };
 
-/** Many items may name one paged string, which is assembled only once. */
+/** Converts views to plain strings. A paged string is assembled only once, even if many items refer to it. */
 const textsOf = (views: readonly (StringView | null)[]): readonly (string | null)[] => {
   const assembled = new Map<StringView, string>();
   return views.map((view) => {
@@ -76,7 +76,7 @@ const textsOf = (views: readonly (StringView | null)[]): readonly (string | null
   });
 };
 
-/** The items of a list, a set or a sorted set, in an order that depends on the state alone. */
+/** Returns the items of a list, set or sorted set, in an order that depends only on the state. */
 const itemsOf = (keys: Keyspace, key: string): Words => {
   const value = keys.get(key)?.value;
   if (value === undefined) return [];
@@ -135,5 +135,7 @@ const sorting =
     return replies.length;
   };
 
+/** The SORT command. */
 export const sort = sorting(true);
+/** The SORT_RO command: SORT without STORE. */
 export const sortRo = sorting(false);

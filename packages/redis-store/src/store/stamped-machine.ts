@@ -11,15 +11,15 @@ export interface DueKeys {
 }
 
 /**
- * What Redis keeps, replicated by a protocol that puts only those commands in an order that touch the same keys (`keysTouched`), and has no
- * common clock. Each command is executed at the time at which its node took it. So whether a key has expired depends on the commands that
- * touch it, and on nothing that replicas come to in different orders.
+ * The state machine of the Redis store for a protocol that has no common clock, and orders only commands that touch the same keys
+ * (`keysTouched`). Each command executes at the time at which its node received it. So whether a key has expired depends only on the
+ * commands that touch it, and not on anything that replicas execute in different orders.
  *
- * A query that comes to a key past its deadline answers no further: it is to be submitted as a command. If it has no replies at all, the
- * first request is.
+ * A query stops at a key that is past its deadline, and must be submitted as a command instead. If the query returns no replies at all,
+ * that applies to its first request.
  */
 export class StampedMachine extends StoreMachine {
-  /** `now`: this node's clock, ms since the epoch. */
+  /** `now` returns this node's clock, in ms since the Unix epoch. */
   constructor(private readonly now: () => number = Date.now) {
     super();
   }
@@ -39,7 +39,7 @@ export class StampedMachine extends StoreMachine {
     return this.databases.tally.reading(() => runRequests(requests, this.databases));
   }
 
-  /** Up to `most` keys whose deadline was `ms` ago or before. A command that names them removes them. */
+  /** Returns up to `most` keys whose deadline passed at least `ms` ago. A command that names these keys removes them. */
   due(ms: number, most: number): readonly DueKeys[] {
     const due: DueKeys[] = [];
     let left = most;
@@ -52,7 +52,7 @@ export class StampedMachine extends StoreMachine {
   }
 
   override snapshot(): Iterable<Uint8Array> {
-    // The time of the last command is no part of the state: which was the last differs from node to node.
+    // The time of the last command is not part of the state, because nodes may execute different commands last.
     this.databases.setTime(0);
     return super.snapshot();
   }

@@ -11,13 +11,13 @@ type StoreCodecs = StateMachineCodecs<Requests, readonly Reply[], Requests, read
 
 const storeCodecs: StoreCodecs = { command: requestsCodec, result: repliesCodec, query: requestsCodec, answer: repliesCodec };
 
-/** What the state machines of the store have in common: what Redis keeps, and how it is written to a snapshot. */
+/** Base class of the store's state machines: the Redis data, its codecs, and snapshots. */
 export abstract class StoreMachine implements StateMachine<Requests, readonly Reply[], Requests, readonly Reply[]> {
   protected databases = new Databases();
   readonly codecs = storeCodecs;
   readonly resultsAreOwn = true;
 
-  /** `audience`: those at this node who are told what it does. */
+  /** `audience` holds the blocked clients and pub/sub listeners that this machine notifies. */
   constructor(audience = new Audience()) {
     audience.awaited.isFed = true;
     this.databases.audience = audience;
@@ -46,7 +46,7 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
     };
   }
 
-  /** What was counted goes on. */
+  /** Switches to restored databases, keeping the statistics and the audience. */
   #takeOver(databases: Databases): void {
     const { hits, misses, expired } = this.databases.tally;
     Object.assign(databases.tally, { hits, misses, expired });

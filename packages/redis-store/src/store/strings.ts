@@ -29,7 +29,7 @@ const setAs =
     if (options instanceof Failure) return options;
     if (value!.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
     const { condition, expiry, answer } = options;
-    // What is compared or answered must be a string; anything may be replaced.
+    // A value that is compared or returned must be a string, but a value of any type may be replaced.
     const mustBeString = answer === 'previous value' || typeof condition === 'object';
     const previous = mustBeString ? keys.string(key!) : condition === 'always' && expiry !== 'keep' ? undefined : keys.get(key!);
     const done = holds(condition, previous);
@@ -38,6 +38,7 @@ const setAs =
     return done ? OK : null;
   };
 
+/** SET as the first release executed it. */
 export const releasedSet = setAs('released');
 export const set = setAs('current');
 
@@ -46,7 +47,7 @@ const hasValue = (entry: Entry | undefined, text: string): boolean => {
   return value?.length === text.length && value.slice() === text;
 };
 
-/** No valid number is as long, so the rest of a long value need not be read. */
+/** Max bytes of a value that are read to parse it as a number. No valid number is this long. */
 const NUMERAL_BYTES = 512;
 const numeralOf = (value: StringView): string => value.slice(0, NUMERAL_BYTES);
 
@@ -56,7 +57,7 @@ const holds = (condition: Condition, entry: Entry | undefined): boolean => {
   return (condition === 'if there') === (entry !== undefined);
 };
 
-/** `DELEX key [IFEQ value|IFNE value]`: how a lock is given back by nobody but its owner, without a script. */
+/** `DELEX key [IFEQ value|IFNE value]`: a conditional delete. It lets only the owner of a lock release it, without a script. */
 export const delex = (keys: Keyspace, [key, word, value]: readonly string[]): Reply => {
   if (word !== undefined && (!/^IF(EQ|NE)$/i.test(word) || value === undefined)) return SYNTAX_ERROR;
   const entry = word === undefined ? keys.get(key!) : keys.string(key!);
@@ -135,7 +136,10 @@ export const msetnx = (keys: Keyspace, args: readonly string[]): Reply => {
   return done === OK ? 1 : done;
 };
 
-/** V8 copies a string whenever it is read after an append, so longer ones are paged. */
+/**
+ * Max length of a string that stays flat after APPEND. Longer ones are paged, because V8 copies a string whenever it is read after an
+ * append.
+ */
 const MAX_FLAT_APPEND_BYTES = 16 << 10;
 
 export const append = (keys: Keyspace, [key, tail]: readonly string[]): Reply => {

@@ -9,7 +9,7 @@ export interface Origin {
   readonly sequence: number;
 }
 
-/** Absolute counts, in the format of `SubscriptionCounts.update`. */
+/** The subscriber counts that a node has announced. `payload` has absolute counts, in the format of `SubscriptionCounts.update`. */
 export interface Announcement extends Origin {
   readonly payload: readonly string[];
 }
@@ -36,7 +36,7 @@ export class Subscribers {
     if (known?.run === run) this.#nodes.set(node, { ...known, counts: new SubscriptionCounts() });
   }
 
-  /** The latest announcement of each node that has subscribers. */
+  /** Returns the origin of the latest announcement of each node that has subscribers. */
   active(): readonly Origin[] {
     return [...this.#nodes.values()].filter(({ counts }) => !counts.isEmpty);
   }
@@ -47,13 +47,16 @@ export class Subscribers {
     return total;
   }
 
-  /** Announcements that rebuild this state. */
+  /** Returns announcements that rebuild this state, for a snapshot. */
   save(): readonly Announcement[] {
     return Array.from(this.#nodes.values(), ({ counts, ...origin }) => ({ ...origin, payload: counts.toPayload() }));
   }
 }
 
-/** A message between the nodes (`peer-channel.ts`) as `PEER header payload…`, in a log with version 2 of the rules. No client can send it. */
+/**
+ * The internal command `PEER header payload…`, which carries messages between the nodes (`peer-channel.ts`) in a log with version 2 of the
+ * rules. Clients cannot send it.
+ */
 export const PEER_MESSAGE: StoreCommand = {
   ...storeCommandsOf('pubsub')(
     256,

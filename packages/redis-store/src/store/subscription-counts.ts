@@ -21,7 +21,7 @@ export class SubscriptionCounts {
     return this.channels.size + this.patterns.size === 0;
   }
 
-  /** `payload` has the kind, the name and the new count of each subscription that has changed. */
+  /** Applies changed counts. `payload` has the kind, the name and the new count of each subscription that has changed. */
   update(payload: readonly string[]): void {
     for (let i = 0; i + 2 < payload.length; i += 3) {
       const kind = KINDS.find((each) => each === payload[i]);
@@ -33,7 +33,7 @@ export class SubscriptionCounts {
     return KINDS.flatMap((kind) => [...this[kind]].flatMap(([name, count]) => [kind, name, String(count)]));
   }
 
-  /** How many deliveries a message to this channel causes. */
+  /** Returns the number of deliveries that a message to this channel causes. */
   receivers(channel: string, matcher: GlobMatcher): number {
     let total = this.get('channels', channel);
     for (const [pattern, count] of this.patterns) if (matcher.matches(pattern, channel)) total += count;

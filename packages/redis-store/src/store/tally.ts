@@ -1,11 +1,11 @@
-/** What monitoring wants to know of this replica. It is no part of the state, and begins with 0 at each start. */
+/** Keyspace statistics of this replica, for monitoring. They are not part of the replicated state, and start at 0 with each process. */
 export class Tally {
-  /** Whether a query is answered now. What the log executes every replica does, and nobody would want it from each. */
+  /** True while a query is running. Only queries count hits and misses, because log commands would be counted at every replica. */
   reads = false;
-  /** Keys that queries looked for, and found or did not. */
+  /** Number of key lookups by queries that found the key. `misses` counts the others. */
   hits = 0;
   misses = 0;
-  /** Keys that were removed since their time had come. */
+  /** Number of keys that were removed because they expired. */
   expired = 0;
 
   lookedFor(isThere: boolean): void {
@@ -14,7 +14,7 @@ export class Tally {
     else this.misses++;
   }
 
-  /** Does `work` as a query. */
+  /** Runs `work` as a query, so that its lookups are counted. */
   reading<T>(work: () => T): T {
     this.reads = true;
     try {

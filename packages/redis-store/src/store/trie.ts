@@ -2,24 +2,27 @@ import { MAX_PAGE_BYTES, MAX_SCAN_COUNT } from './limits.js';
 import { hasLegacyRules } from './rules.js';
 import { chargeSteps } from './work.js';
 
-/** What a trie holds. Never changed: a write makes a new one. */
+/** An entry of a `Trie`. It is immutable: a write creates a new one. */
 export interface Item {
   readonly key: string;
-  /** 32 bits; the key's place in the trie and in SCAN's order. */
+  /** The key's 32-bit hash, which determines its position in the trie and in SCAN's order. */
   readonly hash: number;
 }
 
-/** One page of a walk. */
+/** One page of a scan. */
 export interface Page<T> {
   readonly entries: T[];
-  /** Where the next page begins; 0 after the last. */
+  /** The cursor at which the next page starts; 0 after the last page. */
   readonly next: number;
 }
 
-/** What `Trie.page` is; see there. */
+/** A paging function, with the contract of `Trie.page`. */
 type PageOf<T> = (from: number, count: number, bytes: number) => Page<T>;
 
-/** A page reads and sorts more entries than it returns. How many depends on the layout, which must not affect the charge. */
+/**
+ * Steps charged per page and per returned entry. A page reads and sorts more entries than it returns, but that number depends on the
+ * layout, which must not affect the charge.
+ */
 const [PAGE_STEPS, ENTRY_STEPS] = [300, 30];
 
 interface PageOptions<T> {
@@ -28,9 +31,9 @@ interface PageOptions<T> {
 }
 
 /**
- * The same as `pageOf` in an order, and with ends of pages, that depend on nothing but what is there, and not on how it came about: for
- * what runs in the log, where a script may go by the order. Leaves out what does not count. A page with a finite `count` has at most
- * `MAX_PAGE_BYTES`, or a single hash.
+ * Makes `pageOf` deterministic: order and page boundaries depend only on the contents, not on their history. This is required in the log,
+ * where a script may depend on the order. Omits entries that `counts` rejects. A page with a finite `count` has at most `MAX_PAGE_BYTES`,
+ * or a single hash.
  */
 export const ordered = <T extends Item>(
   pageOf: PageOf<T>,
@@ -53,13 +56,13 @@ export const ordered = <T extends Item>(
     const tooLarge = found.findIndex((entry) => (bytes += bytesOf(entry)) > MAX_PAGE_BYTES);
     if (tooLarge >= 0) end = Math.min(end, Math.max(1, tooLarge));
   }
-  // Keys of one hash stay together, since the next page begins with a hash.
+  // Keys with equal hashes stay in one page, because the cursor is a hash.
   while (end > 0 && end < found.length && found[end]!.hash === found[end - 1]!.hash) end++;
   chargeSteps(PAGE_STEPS + ENTRY_STEPS * Math.max(wanted, end));
   return end === found.length ? { entries: found, next: 0 } : { entries: found.slice(0, end), next: found[end]!.hash >>> 0 };
 };
 
-/** A page of a collection with few elements: all of them, as in Redis, unless they have too many `bytes` for one page. */
+/** Returns a page of a small collection: all its elements, as in Redis, unless their `bytes` are too many for one page. */
 export const pageOfFew = <T extends Item>(all: T[], bytes: number, from: number, options?: PageOptions<T>): Page<T> =>
   bytes <= MAX_PAGE_BYTES || hasLegacyRules()
     ? { entries: all, next: 0 }
@@ -69,7 +72,7 @@ const byHashAndKey = (x: Item, y: Item): number => (x.hash >>> 0) - (y.hash >>> 
 
 const BITS = 5;
 const TOP = 32 - BITS;
-/** At this level a leaf takes all comers: their hashes are as good as equal. */
+/** The shift of the deepest level. Its leaves are never split, because their hashes are almost equal. */
 const DEEPEST = TOP - 5 * BITS;
 const LEAF_SIZE = 16;
 
@@ -77,7 +80,7 @@ class Branch<T> {
   constructor(
     readonly edition: number,
     readonly children: (Branch<T> | Leaf<T> | undefined)[],
-    /** Entries below this branch. */
+    /** Number of entries below this branch. */
     public size: number,
   ) {}
 }
@@ -96,17 +99,16 @@ class Leaf<T> {
 const emptyBranch = <T>(edition: number): Branch<T> => new Branch(edition, new Array(1 << BITS).fill(undefined), 0);
 
 /**
- * The keys, by hash: a trie of 32-way branches, five bits a level from the top, over leaves of up to 16 entries.
- *
- * - It grows a leaf at a time, so no write ever waits for a rehash.
- * - Freezing costs nothing: nodes carry the edition that made them, and a write copies those of an older edition on its way down.
- * - A walk in hash order can stop at any hash and go on from there, whatever was written meanwhile and at whichever replica.
+ * A copy-on-write hash trie of keys: 32-way branches that consume five bits per level from the top, over leaves of up to 16 entries.
+ * - It grows one leaf at a time, so no write ever waits for a rehash.
+ * - Freezing takes constant time: each node records the edition that created it, and a write copies the older nodes along its path.
+ * - A scan in hash order can stop at any hash and resume from there, after any writes and at any replica.
  */
 export class Trie<T extends Item> {
   #edition: number;
   #root: Branch<T>;
 
-  /** Holds the same as `before`, at no cost. That one must not be written any more. */
+  /** Starts with the contents of `before`, in constant time. `before` must not be modified afterwards. */
   constructor(before?: Trie<T>) {
     this.#edition = before === undefined ? 0 : before.#edition + 1;
     this.#root = before === undefined ? emptyBranch(0) : before.#root;
@@ -138,7 +140,10 @@ export class Trie<T extends Item> {
     return node.entries.toSorted(byHashAndKey)[skip];
   }
 
-  /** All entries by hash, then by key: the order does not depend on the history of the trie. The trie must not change during the iteration. */
+  /**
+   * Yields all entries by hash, then by key, so the order does not depend on the history of the trie. The trie must not change during the
+   * iteration.
+   */
   *sorted(): Generator<T> {
     const stack: (Branch<T> | Leaf<T>)[] = [this.#root];
     for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
@@ -147,7 +152,7 @@ export class Trie<T extends Item> {
     }
   }
 
-  /** Puts the entry in its key's place; returns what was there. */
+  /** Inserts or replaces an entry. Returns the previous entry of its key. */
   set(entry: T): T | undefined {
     let branch = (this.#root = this.#owned(this.#root));
     for (let shift = TOP; ; shift -= BITS) {
@@ -180,7 +185,7 @@ export class Trie<T extends Item> {
     }
   }
 
-  /** Returns what was there. Branches stay: they are few, and the keys may come back. */
+  /** Deletes a key, and returns its entry. Empty branches are kept: they are few, and the keys may come back. */
   delete(key: string, hash: number): T | undefined {
     if (this.get(key, hash) === undefined) return undefined;
     let branch = (this.#root = this.#owned(this.#root));
@@ -200,14 +205,17 @@ export class Trie<T extends Item> {
     }
   }
 
-  /** All entries as they are now, whatever is written later. */
+  /** Returns a view of all entries that later writes do not affect. */
   freeze(): Iterable<T> {
     this.#edition++;
     const root = this.#root;
     return { [Symbol.iterator]: () => entriesBelow(root) };
   }
 
-  /** Entries from hash `from` on, in the order of hashes, until there are `count` or their keys make `bytes`; a leaf is never divided. */
+  /**
+   * Returns entries from hash `from` on, leaf by leaf in hash order, until there are `count` or their keys total `bytes`. A leaf is never
+   * split across pages.
+   */
   page(from: number, count: number, bytes: number): Page<T> {
     const entries: T[] = [];
     let weight = 0;
@@ -234,7 +242,7 @@ export class Trie<T extends Item> {
     return { entries, next: visit(this.#root, TOP, 0) % 2 ** 32 };
   }
 
-  /** The branches on the path to `hash` must belong to this edition. */
+  /** Increments the sizes of the branches on the path to `hash`, which must belong to this edition. */
   #countAdded(hash: number): void {
     let node: Branch<T> | Leaf<T> | undefined = this.#root;
     for (let shift = TOP; node instanceof Branch; shift -= BITS) {
@@ -264,7 +272,7 @@ export class Trie<T extends Item> {
   }
 }
 
-/** -1 if it is not there. */
+/** Returns the index of a key in `entries`, or -1 if it is absent. */
 const indexOf = (entries: readonly Item[], key: string, hash: number): number => {
   for (let i = 0; i < entries.length; i++) {
     const entry = entries[i]!;

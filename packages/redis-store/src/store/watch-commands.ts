@@ -2,7 +2,7 @@ import { ALL_KEYS, KEYS_AND_VALUES, type StoreCommand, storeCommandsOf } from '.
 
 const transactions = storeCommandsOf('transactions');
 
-/** What WATCH asks of the store: the keys' versions, which the client's EXEC brings along. */
+/** The store command behind WATCH. Returns the versions of the keys, which the client's EXEC later sends back. */
 export const WATCH_KEYS: StoreCommand = transactions(
   76,
   'WATCH',
@@ -13,7 +13,10 @@ export const WATCH_KEYS: StoreCommand = transactions(
   'versions of keys',
 );
 
-/** Keys with their versions: 1 if all still have them. As the first calls of a transaction, it decides whether the others are done. */
+/**
+ * The store command with which EXEC checks watched keys: returns 1 if all keys still have the given versions. Such calls come first in a
+ * transaction, and decide whether the others run.
+ */
 export const CHECK_KEYS: StoreCommand = transactions(
   77,
   'CHECK',

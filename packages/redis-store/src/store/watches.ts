@@ -1,11 +1,14 @@
 import { MAX_WATCHED_KEYS, WATCH_TIME } from './limits.js';
 
-/** Numbers that never come again: from the log's slot, so that all replicas count alike, whatever they were restored from. */
+/**
+ * Generates unique versions for watched keys. They derive from the log slot, so all replicas generate the same ones, regardless of the
+ * snapshot they were restored from.
+ */
 export class Versions {
   #slot = -1;
   #last = 0;
 
-  /** What comes next stands in this slot, which may hold several commands. */
+  /** Sets the slot of the following commands. One slot may hold several commands. */
   at(slot: number): void {
     if (slot !== this.#slot) this.#last = slot * 2 ** 20;
     this.#slot = slot;
@@ -18,9 +21,9 @@ export class Versions {
 
 interface Watched {
   readonly version: number;
-  /** Whether the key was there when it got this version. */
+  /** True if the key existed when it got this version. */
   readonly present: boolean;
-  /** Log time, ms. */
+  /** Log time (ms) at which the watch expires. */
   readonly until: number;
 }
 
@@ -29,12 +32,12 @@ export interface WatchedKey extends Watched {
 }
 
 /**
- * The keys of a database that somebody has watched lately, with a version that each write changes. EXEC brings the versions that its
- * client was told; a key that is here no more counts as changed. So nobody has to say that he watches no longer, and clients that are
- * gone leave nothing for long.
+ * The recently watched keys of a database, each with a version that every write changes. EXEC sends back the versions that its client
+ * received, and a key that is missing here counts as changed. So clients need not unregister, and the watches of disconnected clients soon
+ * expire.
  */
 export class Watches {
-  /** In the order in which they lapse. */
+  /** The watched keys, in order of expiry. */
   readonly #keys = new Map<string, Watched>();
 
   constructor(private readonly versions: Versions) {}
@@ -43,11 +46,11 @@ export class Watches {
     return this.#keys.size;
   }
 
-  /** The version that the key has now. */
+  /** Starts or renews the watch of a key, and returns its current version. */
   watch(key: string, present: boolean, time: number): number {
     this.lapse(time);
     const known = this.#keys.get(key);
-    // It may have expired since, which is no write, but a change to those who saw it.
+    // The key may have expired since. That is not a write, but it is a change for clients that saw the key.
     const version = known === undefined || known.present !== present ? this.versions.next() : known.version;
     this.#keys.delete(key);
     this.#keys.set(key, { version, present, until: time + WATCH_TIME });
@@ -58,7 +61,7 @@ export class Watches {
     return version;
   }
 
-  /** A key was written, or deleted. */
+  /** Records that a key was written or deleted. */
   changed(key: string, present: boolean): void {
     const known = this.#keys.get(key);
     if (known !== undefined) this.#keys.set(key, { version: this.versions.next(), present, until: known.until });
@@ -69,12 +72,12 @@ export class Watches {
     return known !== undefined && known.until > time && known.version === version && known.present === present;
   }
 
-  /** All keys of the database are gone. */
+  /** Records that all keys of the database were deleted. */
   cleared(): void {
     for (const [key, { present }] of this.#keys) if (present) this.changed(key, false);
   }
 
-  /** Forgets those whose time is over. */
+  /** Removes the watches that have expired by `time`. */
   lapse(time: number): void {
     for (const [key, { until }] of this.#keys) {
       if (until > time) return;

@@ -18,8 +18,9 @@ export const TOO_MUCH_WORK = new Failure(
 export class TooMuchWork extends Error {}
 
 /**
- * For commands whose cost is the product of their arguments and the size of a key: a short one could run for hours on every replica, and again
- * after a restart. Call it before the command writes, with numbers that depend only on the logical state. Old log entries have no limit.
+ * Throws `TooMuchWork` if a command would visit too many elements or bytes. It guards commands whose cost is the product of their arguments
+ * and the size of a key: a short one could run for hours on every replica, and again after a restart. Call it before the command writes,
+ * with numbers that depend only on the logical state. Old log entries have no limit.
  */
 export const limitWork = ({ size, bytes }: Extent): void => {
   if ((size > MAX_COMMAND_ELEMENTS || bytes > MAX_COMMAND_BYTES) && !hasLegacyRules()) throw new TooMuchWork();

@@ -1,8 +1,9 @@
 /**
- * Counts the work of commands in script steps (about 20 ns each), so that a script or a transaction pays for the elements that its commands touch.
+ * Counts the work of commands in script steps (about 20 ns each), so that a script or a transaction pays for the elements that its commands
+ * touch. The count decides whether they are stopped, so it must be equal on all replicas.
  *
- * The count decides whether they are stopped, so it must be equal on all replicas. Charge only for what depends on the command and the logical state:
- * elements and bytes. Never charge for tree nodes or cache misses, which differ on a replica that was restored from a snapshot.
+ * Charge only for work that depends on the command and the logical state: elements and bytes. Never charge for tree nodes or cache misses,
+ * which differ on a replica that was restored from a snapshot.
  */
 let steps = 0;
 
@@ -18,21 +19,24 @@ export const chargeReads = (elements: number): void => {
   steps += READ_STEPS * elements;
 };
 
-/** For bytes that are hashed, compared or copied. */
+/** Charges for bytes that are hashed, compared or copied. */
 export const chargeBytes = (bytes: number): void => {
   steps += Math.floor(bytes / BYTES_PER_STEP);
 };
 
-/** For one element that is added or removed. */
+/** Charges for adding or removing one element. */
 export const chargeWrite = (bytes: number): void => {
   steps += WRITE_STEPS;
   chargeBytes(bytes);
 };
 
-/** The steps that were charged since `takeChargedSteps` was last called. */
+/** Returns the steps charged since the last call of `takeChargedSteps`. */
 export const chargedSteps = (): number => steps;
 
-/** Returns the steps that were charged since the last call. Commands run synchronously, so one counter serves all replicas of a process. */
+/**
+ * Returns the steps charged since the last call, and resets the counter. Commands run synchronously, so one counter serves all replicas of
+ * a process.
+ */
 export const takeChargedSteps = (): number => {
   const charged = steps;
   steps = 0;

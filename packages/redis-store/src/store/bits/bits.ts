@@ -13,7 +13,7 @@ type Words = readonly string[];
 const BAD_OFFSET = new Failure('ERR bit offset is not an integer or out of range');
 const BAD_BIT = new Failure('ERR bit is not an integer or out of range');
 
-/** The place of a bit: the first is the highest of the first byte. */
+/** Parses a bit offset. Bit 0 is the most significant bit of the first byte. */
 const offsetOf = (text: string): number | undefined => {
   const offset = parseInteger(text);
   return offset !== undefined && offset >= 0 && offset < 2 ** 32 ? Number(offset) : undefined;
@@ -21,7 +21,7 @@ const offsetOf = (text: string): number | undefined => {
 
 const bitAt = (value: string, offset: number): 0 | 1 => ((value.charCodeAt(offset >> 3) >> (7 - (offset & 7))) & 1) as 0 | 1;
 
-/** The byte that holds a bit; zero beyond the end. */
+/** Returns the byte that contains a bit, or a zero byte beyond the end of the value. */
 const byteAt = (value: StringView, offset: number): string => value.slice(offset >>> 3, (offset >>> 3) + 1) || '\0';
 
 export const getbit = (keys: Keyspace, [key, at]: Words): Reply => {
@@ -31,7 +31,7 @@ export const getbit = (keys: Keyspace, [key, at]: Words): Reply => {
   return bitAt(byteAt(value, offset), offset & 7);
 };
 
-/** `SETBIT key offset 0|1`: zero bytes fill what lies behind the old end. Answers what the bit was. */
+/** `SETBIT key offset 0|1`. Pads the value with zero bytes if needed, and returns the previous bit. */
 export const setbit = (keys: Keyspace, [key, at, bit]: Words): Reply => {
   const offset = offsetOf(at!);
   if (offset === undefined) return BAD_OFFSET;
@@ -50,7 +50,7 @@ interface Range {
   readonly to: number;
 }
 
-/** Bits between two places, both included and counted from the end if negative: in bytes unless they are said to be bits. */
+/** Parses an inclusive range into bit offsets. Negative indexes count from the end. The unit is bytes unless BIT is given. */
 const rangeIn = (value: StringView, first: string, last: string, unit: string | undefined, isCounting: boolean): Range | Failure => {
   if (unit !== undefined && !/^(BYTE|BIT)$/i.test(unit)) return SYNTAX_ERROR;
   const [start, end] = [parseInteger(first), parseInteger(last)];
@@ -62,7 +62,7 @@ const rangeIn = (value: StringView, first: string, last: string, unit: string | 
   return { from: place(start) * width, to: (Math.min(size - 1, place(end)) + 1) * width };
 };
 
-/** The bytes that hold a range, and the range counted from their start. */
+/** Returns the bytes that contain a bit range, and the range relative to the first of them. */
 const bytesOf = (value: StringView, { from, to }: Range): Range & { readonly bytes: string } => {
   if (from >= to) return { bytes: '', from: 0, to: 0 };
   const bytes = value.slice(from >> 3, (to + 7) >> 3);
@@ -86,10 +86,13 @@ export const bitcount = (keys: Keyspace, [key, first, last, unit, ...rest]: Word
   }
   return count;
 };
-/** Of each byte. */
+/** Popcount table: the number of 1 bits in each byte value. */
 const ONES = Uint8Array.from({ length: 256 }, (_, byte) => byte.toString(2).replaceAll('0', '').length);
 
-/** `BITPOS key 0|1 [first [last [BYTE|BIT]]]`: the first such bit; without an end, zeros follow the value. */
+/**
+ * `BITPOS key 0|1 [first [last [BYTE|BIT]]]`. Returns the offset of the first matching bit. Without `last`, the value is treated as padded
+ * with zeros.
+ */
 export const bitpos = (keys: Keyspace, [key, bit, first, last, unit, ...rest]: Words): Reply => {
   if (parseInteger(bit!) === undefined) return NOT_AN_INTEGER;
   if (bit !== '0' && bit !== '1') return new Failure('ERR The bit argument must be 1 or 0.');
@@ -101,7 +104,7 @@ export const bitpos = (keys: Keyspace, [key, bit, first, last, unit, ...rest]: W
   if (range instanceof Failure) return range;
   const { bytes, from, to } = bytesOf(value, range);
   for (let at = from; at < to; ) {
-    // Bytes in which there is none are passed over.
+    // Skip whole bytes that do not contain the wanted bit.
     if ((at & 7) === 0 && bytes.charCodeAt(at >> 3) === (wanted === 1 ? 0 : 255)) at += 8;
     else if (bitAt(bytes, at) === wanted) return range.from - from + at;
     else at++;
@@ -115,7 +118,7 @@ const OPERATIONS: Readonly<Record<string, (one: number, other: number) => number
   XOR: (one, other) => one ^ other,
 };
 
-/** `BITOP AND|OR|XOR|NOT to key …`: short values go on with zeros. Answers how long the result is. */
+/** `BITOP AND|OR|XOR|NOT to key …`. Shorter values are padded with zeros. Returns the length of the result. */
 export const bitop = (keys: Keyspace, [word, to, ...names]: Words): Reply => {
   const name = word!.toUpperCase();
   const operate = OPERATIONS[name];

@@ -3,6 +3,7 @@ import * as bits from './bits.js';
 
 const bitmap = storeCommandsOf('bitmap');
 
+/** The command table rows for bitmaps. */
 export const BIT_COMMANDS: readonly StoreCommand[] = [
   bitmap(230, 'SETBIT', 4, 'write', ONE_KEY, bits.setbit, 'sets a bit'),
   bitmap(231, 'GETBIT', 3, 'read', ONE_KEY, bits.getbit, 'one bit'),

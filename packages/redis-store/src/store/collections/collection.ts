@@ -1,26 +1,26 @@
-/** As TYPE names them. */
+/** The type of a collection, as the TYPE command reports it. */
 export type CollectionType = 'string' | 'hash' | 'list' | 'set' | 'zset' | 'stream';
 
 /**
- * What a key holds that is more than a string. Whoever owns it may change it; a frozen view of the keys, or another key, that has it too must go on
- * seeing it as it is, so everybody else takes a successor first.
+ * A value other than a plain string. Collections are copy-on-write: only the owner may modify one in place. Any other writer takes a
+ * `successor` first, because a frozen view or another key may share the collection and must not see the change.
  */
 export interface Collection {
   readonly type: CollectionType;
   readonly owner: object;
-  /** Things in it. */
+  /** Number of elements. */
   readonly size: number;
-  /** Of all texts in it. */
+  /** Total bytes of all strings in the collection. */
   readonly bytes: number;
-  /** Whether a key holds it though nothing is in it. */
+  /** True if the key continues to exist when the collection is empty. */
   readonly staysEmpty: boolean;
-  /** The lanes of its fingerprint: the same wherever the same is in it. */
+  /** The first of the two 32-bit lanes of the fingerprint. Equal contents have equal lanes. */
   readonly a: number;
   readonly b: number;
-  /** How Redis would hold it, as OBJECT ENCODING has it. */
+  /** The encoding that Redis would use, as OBJECT ENCODING reports it. */
   readonly encoding: string;
   successor(owner: object): Collection;
 }
 
-/** The class of a collection: what a command expects a key to hold. */
+/** The class of a collection, with which a command states the type that it expects a key to hold. */
 export type Kind<C extends Collection> = new (owner: object) => C;

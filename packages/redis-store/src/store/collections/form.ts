@@ -1,14 +1,15 @@
 import type { PieceReader, PieceWriter, Reading } from '../pieces.js';
 import type { Collection } from './collection.js';
 
-/** How a collection stands in a snapshot. */
+/** The snapshot encoding of one type of collection. */
 export interface Form<C extends Collection> {
-  /** In the place of a value's length: one that no value has. */
+  /** The type tag. It is written in place of a string value's length, and is larger than any valid length. */
   readonly mark: number;
   write(writer: PieceWriter, collection: C): Generator<Uint8Array>;
   read(reader: PieceReader): Reading<C>;
 }
 
+/** Writes length-prefixed strings, and yields each snapshot chunk as it fills. */
 export function* writeTexts(writer: PieceWriter, texts: Iterable<string>): Generator<Uint8Array> {
   for (const text of texts) {
     writeText(writer, text);

@@ -10,14 +10,17 @@ import { type Form, readNumber, readText, writeText, writeTexts } from './form.j
 
 const formOf = <C extends Collection>(form: Form<C>): Form<Collection> => form as unknown as Form<Collection>;
 
-/** Each list begins with how many things are in it (f64); texts have their length (u32) before them. */
+/**
+ * The snapshot encoding of each collection type. Every sequence starts with its number of elements (f64), and strings are prefixed with
+ * their length (u32).
+ */
 const FORMS: Readonly<Record<CollectionType, Form<Collection>>> = {
   hash: formOf<Fields>({
     mark: 0xffff_ffff,
     *write(writer, fields) {
       writer.f64(fields.size);
       for (const { key, value } of fields) {
-        // Both lengths come first.
+        // Both lengths precede the two strings.
         writer.u32(key.length);
         writer.u32(value.length);
         writer.text(key);
@@ -60,7 +63,7 @@ const FORMS: Readonly<Record<CollectionType, Form<Collection>>> = {
       return set;
     },
   }),
-  /** Each score before its member. */
+  /** Each score precedes its member. */
   zset: formOf<SortedSet>({
     mark: 0xffff_fffc,
     *write(writer, set) {
@@ -97,10 +100,11 @@ const FORMS: Readonly<Record<CollectionType, Form<Collection>>> = {
 
 const BY_MARK: ReadonlyMap<number, Form<Collection>> = new Map(Object.values(FORMS).map((form) => [form.mark, form]));
 
+/** Returns the type tag of a collection in a snapshot. */
 export const markOf = ({ type }: Collection): number => FORMS[type].mark;
 
 export const writeCollection = (writer: PieceWriter, collection: Collection): Generator<Uint8Array> =>
   FORMS[collection.type].write(writer, collection);
 
-/** Undefined if `mark` is the length of a value. */
+/** Returns the decoder for a type tag, or undefined if `mark` is the length of a string value. */
 export const collectionReader = (mark: number): ((reader: PieceReader) => Reading<Collection>) | undefined => BY_MARK.get(mark)?.read;

@@ -1,36 +1,36 @@
 import { chargeReads } from '../work.js';
 
-/** A node with more parts is divided. */
+/** Max number of items or children in a node. A node with more is split. */
 const FULL = 32;
-/** A node with fewer is joined to one beside it, if both together leave room. */
+/** A node with fewer items or children than this is merged with a sibling, if the result has spare capacity. */
 const SPARSE = FULL / 4;
 
-/** Items at height 0, and above it nodes of the height below. */
+/** A tree node. `parts` holds items at height 0, and child nodes above that. */
 class Node<T> {
   constructor(
     readonly edition: number,
     readonly height: number,
     readonly parts: (T | Node<T>)[],
-    /** Items in it and below it. */
+    /** Number of items in this subtree. */
     public size: number,
   ) {}
 }
 
-/** Which child has an item, and where in it. */
+/** The position of an item within a node: the child that contains it, and its index in that child. */
 interface Place {
   readonly child: number;
   readonly at: number;
 }
 
 /**
- * Items in an order, by their places: a tree of nodes with up to 32 parts that counts what is below each. Whatever is asked of one place takes
- * logarithmic time. A successor costs nothing: it copies nodes of others on its way to what it changes.
+ * An indexed sequence, stored as a copy-on-write counted B-tree with up to 32 entries per node. Access, insertion and removal by index take
+ * logarithmic time. A successor is created in constant time, and copies shared nodes only along the paths that it modifies.
  */
 export class Sequence<T> {
   readonly #edition: number;
   #root: Node<T>;
 
-  /** Holds the same as `before`, at no cost. That one must not be changed any more. */
+  /** Starts with the contents of `before`, in constant time. `before` must not be modified afterwards. */
   constructor(before?: Sequence<T>) {
     this.#edition = before === undefined ? 0 : before.#edition + 1;
     this.#root = before === undefined ? new Node<T>(0, 0, [], 0) : before.#root;
@@ -40,7 +40,7 @@ export class Sequence<T> {
     return this.#root.size;
   }
 
-  /** Undefined if there is no such place. */
+  /** Returns the item at `index`, or undefined if the index is out of range. */
   at(index: number): T | undefined {
     if (index < 0 || index >= this.size) return undefined;
     const { items, first } = this.#leafOf(index);
@@ -53,7 +53,7 @@ export class Sequence<T> {
     this.#root = beside === undefined ? root : new Node(this.#edition, root.height + 1, [root, beside], root.size + beside.size);
   }
 
-  /** Puts an item in the place of one that is there. */
+  /** Replaces the item at `index`, which must exist. */
   replace(index: number, item: T): void {
     let node = (this.#root = this.#owned(this.#root));
     let at = index;
@@ -67,7 +67,7 @@ export class Sequence<T> {
     node.parts[at] = item;
   }
 
-  /** Returns the item, which must be there. */
+  /** Removes and returns the item at `index`, which must exist. */
   remove(index: number): T {
     const root = this.#owned(this.#root);
     const removed = this.#removeBelow(root, index);
@@ -76,7 +76,9 @@ export class Sequence<T> {
     return removed;
   }
 
-  /** How many items come before all for which `isBefore` does not hold: it must hold for the first ones alone. */
+  /**
+   * Binary search: returns the number of leading items that satisfy `isBefore`. The predicate must hold only for a prefix of the sequence.
+   */
   countWhile(isBefore: (item: T) => boolean): number {
     let node = this.#root;
     let count = 0;
@@ -89,7 +91,10 @@ export class Sequence<T> {
     return count + countIn(node.parts as T[], isBefore);
   }
 
-  /** The items from place `from` up to, but excluding, `to`. Both may lie outside of the sequence. It must not change during the iteration. */
+  /**
+   * Yields the items from index `from` up to, but excluding, `to`. Both may be out of range. The sequence must not change during the
+   * iteration.
+   */
   *items(from = 0, to = this.size): Generator<T> {
     const end = Math.min(to, this.size);
     for (let index = Math.max(0, from); index < end; ) {
@@ -101,7 +106,7 @@ export class Sequence<T> {
     }
   }
 
-  /** The same items from the last to the first. */
+  /** Like `items`, but in reverse order. */
   *backwards(from = 0, to = this.size): Generator<T> {
     const start = Math.max(0, from);
     for (let index = Math.min(to, this.size) - 1; index >= start; ) {
@@ -128,7 +133,7 @@ export class Sequence<T> {
     return node.edition === this.#edition ? node : new Node(this.#edition, node.height, node.parts.slice(), node.size);
   }
 
-  /** Returns a node to stand behind this one, if it had to be divided. */
+  /** Inserts an item into a subtree. If `node` had to be split, returns its new right sibling. */
   #insertBelow(node: Node<T>, index: number, item: T): Node<T> | undefined {
     if (node.height === 0) insertAt(node.parts, index, item);
     else {
@@ -140,7 +145,7 @@ export class Sequence<T> {
     }
     node.size++;
     if (node.parts.length <= FULL) return undefined;
-    // What grows at one end alone leaves full nodes behind.
+    // Split unevenly at either end, so that a sequence that grows at only one end is left with full nodes.
     const cut = index === 0 ? 1 : index === node.size - 1 ? FULL : FULL / 2;
     const parts = node.parts.splice(cut);
     const size = node.height === 0 ? parts.length : (parts as Node<T>[]).reduce((sum, part) => sum + part.size, 0);
@@ -160,7 +165,7 @@ export class Sequence<T> {
     return removed;
   }
 
-  /** Makes one of a child and the next, if that leaves room for more. */
+  /** Merges the child at `first` with the next one, if the result has spare capacity. */
   #join({ parts }: Node<T>, first: number): void {
     const [one, other] = [parts[first], parts[first + 1]] as [Node<T> | undefined, Node<T> | undefined];
     if (one === undefined || other === undefined || one.parts.length + other.parts.length > FULL / 2) return;
@@ -168,7 +173,7 @@ export class Sequence<T> {
   }
 }
 
-/** Most changes are at an end, where they need no `splice`, which makes an array of what it takes out. */
+/** Inserts into an array. Most changes are at an end, and avoid `splice`, which allocates an array of the removed items. */
 const insertAt = <P>(parts: P[], index: number, part: P): void => {
   if (index === parts.length) parts.push(part);
   else parts.splice(index, 0, part);
@@ -177,11 +182,11 @@ const insertAt = <P>(parts: P[], index: number, part: P): void => {
 const takeAt = <P>(parts: P[], index: number): P | undefined =>
   index === 0 ? parts.shift() : index === parts.length - 1 ? parts.pop() : parts.splice(index, 1)[0];
 
-/** Behind the last item is a place in the last child. */
+/** Finds the child that contains `index`. The index after the last item belongs to the last child. */
 const placeIn = <T>({ parts, size }: Node<T>, index: number): Place => {
   let child = 0;
   let at = index;
-  // Most changes are at an end: it looks from the nearer one.
+  // Most changes are at an end, so search from the nearer one.
   if (index >= size / 2) {
     let first = size;
     for (child = parts.length - 1; ; child--) {
@@ -197,7 +202,7 @@ const placeIn = <T>({ parts, size }: Node<T>, index: number): Place => {
   return { child, at };
 };
 
-/** Items before a child, counted from the nearer end. */
+/** Returns the number of items before a child, summing from the nearer end. */
 const sizeBefore = <T>({ parts, size }: Node<T>, child: number): number => {
   const isNearStart = child < parts.length / 2;
   let sum = 0;
@@ -211,7 +216,7 @@ const firstIn = <T>(node: Node<T>): T => {
   return first.parts[0] as T;
 };
 
-/** How many of the first ones it holds for. */
+/** Returns the length of the prefix for which `holds` is true, by binary search. */
 const countIn = <P>(parts: readonly P[], holds: (part: P) => boolean): number => {
   let low = 0;
   let high = parts.length;

@@ -4,10 +4,11 @@ import * as lists from './lists.js';
 import * as moving from './moving.js';
 
 const list = storeCommandsOf('list');
-/** Keys stand before the timeout. */
+/** Key positions of commands whose keys are followed by a timeout. */
 const ALL_BUT_LAST = [1, -2, 1] as const;
 const BLOCKING = ['write', 'blocking'];
 
+/** The command table rows for lists. */
 export const LIST_COMMANDS: readonly StoreCommand[] = [
   list(100, 'LPUSH', -3, 'write', ONE_KEY, lists.lpush, 'adds to the left end'),
   list(101, 'RPUSH', -3, 'write', ONE_KEY, lists.rpush, 'adds to the right end'),

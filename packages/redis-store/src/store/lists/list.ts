@@ -3,20 +3,23 @@ import { Sequence } from '../collections/sequence.js';
 import { Fingerprint, mixed } from '../fingerprint.js';
 import { chargeWrite } from '../work.js';
 
-/** Chars at each end by which the fingerprint knows what stands beside a text: a long neighbour must not be read at each change. */
+/**
+ * Number of chars from each end of an element that go into the fingerprint of adjacent pairs, so that a change need not read a long
+ * neighbour in full.
+ */
 const GLANCE = 32;
 
-/** Up to so many items, and bytes, Redis keeps in one piece. */
+/** Max number of items and bytes for which Redis keeps a list in a single listpack. */
 const COMPACT = { items: 128, bytes: 8 << 10 } as const;
 
 const fingerprint = new Fingerprint();
 
-/** What a list holds, in its order. */
+/** The value of a Redis list: a sequence of strings. */
 export class List implements Collection {
   readonly type = 'list';
   readonly staysEmpty = false;
   readonly #items: Sequence<string>;
-  /** Sums over the texts, and over what stands side by side: so they tell the order too. */
+  /** `a` and `b` are fingerprint sums over the elements and over adjacent pairs, so they also reflect the order. */
   a = 0;
   b = 0;
   bytes = 0;
@@ -36,7 +39,7 @@ export class List implements Collection {
     return this.size <= COMPACT.items && this.bytes <= COMPACT.bytes ? 'listpack' : 'quicklist';
   }
 
-  /** Undefined if there is no such place. */
+  /** Returns the element at `index`, or undefined if the index is out of range. */
   at(index: number): string | undefined {
     return this.#items.at(index);
   }
@@ -50,7 +53,7 @@ export class List implements Collection {
     this.#link(text, behind, 1);
   }
 
-  /** Returns what was there; there must be something. */
+  /** Removes and returns the element at `index`, which must exist. */
   remove(index: number): string {
     const text = this.#items.remove(index);
     const [before, behind] = [this.at(index - 1), this.at(index)];
@@ -89,7 +92,7 @@ export class List implements Collection {
     this.#add(a, b, sign);
   }
 
-  /** Nothing stands beside an end. */
+  /** Adds or subtracts the fingerprint of an adjacent pair. Does nothing at an end of the list, where one of the two is missing. */
   #link(one: string | undefined, other: string | undefined, sign: 1 | -1): void {
     if (one === undefined || other === undefined) return;
     const { a, b } = fingerprint.start(glance(one)).feed(glance(other));

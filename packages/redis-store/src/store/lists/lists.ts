@@ -30,7 +30,7 @@ export const rpush = pushing('right', 'always');
 export const lpushx = pushing('left', 'if there');
 export const rpushx = pushing('right', 'if there');
 
-/** `LPOP key [count]`. */
+/** Builds LPOP and RPOP: `key [count]`. */
 const popping =
   (end: End) =>
   (keys: Keyspace, [key, amount, ...rest]: Words): Reply => {
@@ -46,7 +46,7 @@ const popping =
 export const lpop = popping('left');
 export const rpop = popping('right');
 
-/** Of a list that is there. Nothing is taken if it would make too large a reply. */
+/** Pops up to `count` elements from an existing list. Pops nothing if the reply would be too large. */
 export const popMany = (keys: Keyspace, key: string, end: End, count: number): Reply => {
   const list = keys.held(List, key)!;
   const taken = Math.min(count, list.size);
@@ -61,7 +61,10 @@ export const popMany = (keys: Keyspace, key: string, end: End, count: number): R
 
 export const llen = (keys: Keyspace, [key]: Words): Reply => keys.held(List, key!)?.size ?? 0;
 
-/** Where something is, and how many from there on: places may count from the end, and lie beyond the ends. */
+/**
+ * Converts an inclusive Redis index range to a half-open range within `size`. Indexes may be negative, to count from the end, or out of
+ * range.
+ */
 export const rangeOf = (size: number, first: number, last: number): readonly [from: number, to: number] => {
   const from = Math.min(size, Math.max(0, first < 0 ? size + first : first));
   return [from, Math.max(from, Math.min(size, (last < 0 ? size + last : last) + 1))];
@@ -97,7 +100,7 @@ export const ltrim = (keys: Keyspace, [key, first, last]: Words): Reply => {
   return OK;
 };
 
-/** The place in a list; undefined if there is none. */
+/** Resolves a possibly negative index into a list. Returns undefined if it is out of range. */
 const placeOf = (list: List, index: number | bigint): number | undefined => {
   const place = Number(index) < 0 ? list.size + Number(index) : Number(index);
   return place >= 0 && place < list.size ? place : undefined;
@@ -122,7 +125,7 @@ export const lset = (keys: Keyspace, [key, index, text]: Words): Reply => {
   return OK;
 };
 
-/** `LREM key count text`: so many from the left; from the right if it is negative; all if it is 0. */
+/** `LREM key count text`. Removes `count` matches from the left, `-count` from the right if it is negative, or all if it is 0. */
 export const lrem = (keys: Keyspace, [key, amount, text]: Words): Reply => {
   const count = parseInteger(amount!);
   if (count === undefined) return NOT_AN_INTEGER;
@@ -130,7 +133,7 @@ export const lrem = (keys: Keyspace, [key, amount, text]: Words): Reply => {
   if (list === undefined) return 0;
   const places = placesOf(list, text!, { step: count < 0 ? -1 : 1, most: Math.abs(Number(count)) || Number.POSITIVE_INFINITY });
   if (places.length === 0) return 0;
-  // From the last place on, so that the others stay what they are.
+  // Remove from the highest index down, so that the other indexes stay valid.
   const ordered = count < 0 ? places : places.toReversed();
   keys.change(List, key!, (own) => {
     for (const place of ordered) own.remove(place);
@@ -139,16 +142,16 @@ export const lrem = (keys: Keyspace, [key, amount, text]: Words): Reply => {
 };
 
 interface Search {
-  /** From the left, or from the right. */
+  /** The direction: 1 to search from the left, -1 from the right. */
   readonly step: 1 | -1;
   readonly most: number;
-  /** So many are passed over. */
+  /** Number of matches to skip. */
   readonly skip?: number;
-  /** So many are looked at. */
+  /** Max number of elements to examine. */
   readonly within?: number;
 }
 
-/** In the order in which they are found. */
+/** Returns the indexes of the elements that equal `text`, in search order. */
 const placesOf = (list: List, text: string, { step, most, skip = 0, within = Number.POSITIVE_INFINITY }: Search): number[] => {
   const places: number[] = [];
   let [at, looked, skipped] = [step > 0 ? 0 : list.size - 1, 0, 0];

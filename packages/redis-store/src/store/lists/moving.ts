@@ -10,7 +10,7 @@ type Words = readonly string[];
 const move = (keys: Keyspace, from: string, to: string, fromEnd: End, toEnd: End): Reply => {
   if (keys.held(List, from) === undefined) return null;
   keys.held(List, to);
-  // A list of one keeps its deadline.
+  // Rotate in a single change, so that a one-element list keeps its deadline.
   if (from === to)
     return keys.change(List, from, (list) => {
       const text = takeFrom(list, fromEnd);
@@ -32,7 +32,7 @@ export const lmove = (keys: Keyspace, [from, to, one, other]: Words): Reply => {
   return fromEnd === undefined || toEnd === undefined ? SYNTAX_ERROR : move(keys, from!, to!, fromEnd, toEnd);
 };
 
-/** `LMPOP numkeys key … LEFT|RIGHT [COUNT n]`: of the first list that is there. */
+/** `LMPOP numkeys key … LEFT|RIGHT [COUNT n]`. Pops from the first list that exists. */
 const popFirst = (keys: Keyspace, [amount, ...words]: Words, timeout: string): Reply => {
   const number = parseInteger(amount!);
   if (number === undefined || number < 1) return new Failure('ERR numkeys should be greater than 0');
@@ -50,7 +50,7 @@ const popFirst = (keys: Keyspace, [amount, ...words]: Words, timeout: string): R
   return texts instanceof Failure ? texts : [key, texts];
 };
 
-/** What a command that blocks does where it cannot wait, and in the log: `BLPOP key … timeout`. */
+/** Builds the non-blocking form of `BLPOP key … timeout` and BRPOP, which runs in the log and wherever a client cannot block. */
 const poppingFirst =
   (end: End) =>
   (keys: Keyspace, args: Words): Reply => {

@@ -1,6 +1,6 @@
 /**
- * What scripts find since the log has the format that seeds them (`editions.ts`). It is part of what replicas must agree on: once it is released, other
- * behaviour needs another edition.
+ * Lua source that the second and later editions add to the script environment (`editions.ts`). Replicas must agree on it, so once it is
+ * released, any change in behaviour needs a new edition.
  */
 export const ADDITION = `
 redis.REDIS_VERSION, redis.REDIS_VERSION_NUM = '7.2.0', 0x00070200

@@ -2,24 +2,24 @@ import { hasLegacyRules } from '../rules.js';
 import { NUMBER, STRING } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 
-/** Added to a number and taken off again, it leaves the nearest whole one. */
+/** Adding this to a double and subtracting it again rounds to the nearest integer. */
 const ROUNDING = 1.5 * 2 ** 52;
 
 const DOUBLE = Buffer.alloc(8);
 
-/** Redis takes the low bits of the double itself, which shows beyond 2^51. */
+/** Returns the low 32 bits of a double's representation, as Redis does. This differs from an integer conversion beyond 2^51. */
 const lowWordOf = (value: number): number => {
   DOUBLE.writeDoubleLE(value);
   return Number.isNaN(value) ? 0 : DOUBLE.readInt32LE();
 };
 
-/** Arguments of scripts are texts, and Lua counts with those too that are numbers. */
+/** True if an argument is a number or a numeric string. Script arguments are strings, which Lua coerces in arithmetic. */
 const isNumber = (lua: Interpreter, state: number, index: number): boolean => {
   const type = lua.api.lua_type(state, index);
   return type === NUMBER || (type === STRING && /\d/.test(lua.text(state, index)) && !Number.isNaN(Number(lua.text(state, index))));
 };
 
-/** Each takes whole numbers of 32 bits. */
+/** The bit operations on 32-bit integers, each with its min number of arguments. */
 const OPERATIONS: Readonly<Record<string, readonly [least: number, run: (first: number, ...others: readonly number[]) => number]>> = {
   tobit: [1, (bits) => bits],
   bnot: [1, (bits) => ~bits],
@@ -58,7 +58,7 @@ const operations = Object.entries(OPERATIONS).map(([name, [least, run]]): [strin
   ];
 });
 
-/** Hexadecimal digits, so many of the last; with a negative number in capitals. */
+/** `bit.tohex(x, n)`: the last `n` hex digits of `x`, in upper case if `n` is negative. */
 const tohex: HostFunction = (lua, state) => {
   const [bits, digits = 8] = argumentsOf('tohex', 1)(lua, state);
   const text = (bits >>> 0).toString(16).padStart(8, '0');
@@ -67,5 +67,5 @@ const tohex: HostFunction = (lua, state) => {
   return 1;
 };
 
-/** What Redis's scripts find as `bit`. */
+/** The `bit` library of Redis scripts. */
 export const BIT_FUNCTIONS: Readonly<Record<string, HostFunction>> = { ...Object.fromEntries(operations), tohex };

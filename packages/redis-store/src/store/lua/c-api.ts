@@ -1,6 +1,9 @@
 import type { Memory, Table } from './webassembly.js';
 
-/** The part of Lua 5.1's C API that is used here. States, blocks and functions are places in the module's memory or table. */
+/**
+ * The subset of Lua 5.1's C API that is used here. States and blocks are addresses in the module's memory, and functions are indexes into
+ * its table.
+ */
 export interface LuaApi {
   readonly memory: Memory;
   readonly __indirect_function_table: Table;
@@ -54,11 +57,12 @@ export interface LuaApi {
   lua_next(state: number, index: number): number;
 }
 
-/** `lua_type` answers these. */
+/** The type codes that `lua_type` returns. */
 export const [NIL, BOOLEAN, POINTER, NUMBER, STRING, TABLE, FUNCTION] = [0, 1, 2, 3, 4, 5, 6] as const;
 
+/** The pseudo-index of the table of globals. */
 export const GLOBALS = -10_002;
-/** Where the first value stands that a function was made with. */
+/** The pseudo-index of a C closure's first upvalue. */
 export const FIRST_UPVALUE = GLOBALS - 1;
-/** And the second, if there is one. */
+/** The pseudo-index of a C closure's second upvalue, if it has one. */
 export const BOUND = FIRST_UPVALUE - 1;

@@ -14,6 +14,6 @@ export const toUnsignedLong = (value: number): bigint => {
 /** `luaL_checkint`: the low 32 bits of a long. */
 export const toInt = (value: number): number => (Math.abs(value) < 2 ** 63 ? value | 0 : 0);
 
-/** A position in a string, limited to 32 bits. No string is so long that the limit shows. */
+/** Converts a number to a string position, clamped to fit in 32 bits. No string is long enough for the clamping to be visible. */
 export const toPosition = (value: number): number =>
   Math.abs(value) < 2 ** 63 ? Math.max(-(2 ** 30), Math.min(2 ** 30, Math.trunc(value))) : -(2 ** 30);

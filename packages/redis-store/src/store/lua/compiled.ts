@@ -1,14 +1,14 @@
 import type { Image } from './interpreter.js';
 
-/** Bytes of images that are kept. One of a small script has about 300 KB. */
+/** Max total bytes of cached memory images. The image of a small script has about 300 KB. */
 const MOST = 48 << 20;
 
 /**
- * What Lua's memory held when a script had been compiled in it, by the text of the script. To go on from there is the same as to compile it again, down
- * to the last byte, and takes a twentieth of the time: so it is no part of the state, and each replica may keep what it likes.
+ * LRU cache of Lua memory images taken right after a script was compiled, keyed by source. Restoring an image is byte-for-byte identical to
+ * compiling again, and takes a twentieth of the time. So the cache is not part of the replicated state, and may differ between replicas.
  */
 export class CompiledScripts {
-  /** The one used last at the end. */
+  /** The images by source, with the most recently used last. */
   readonly #images = new Map<string, Image>();
   #bytes = 0;
 

@@ -12,33 +12,37 @@ import { STRUCT, STRUCT_FUNCTIONS } from './struct.js';
 import { WIDE_INTEGER_FUNCTIONS, WIDE_INTEGERS } from './wide-integers.js';
 
 /**
- * What scripts find, and how they begin. Old and new nodes execute the same log side by side, and must come to the same: so an edition that was
- * released stays as it is, and belongs to the numbers that its commands have in the log.
+ * A version of the script environment: its libraries, limits and initial state. Old and new nodes execute the same log side by side and
+ * must get the same results. So a released edition never changes, and is tied to the opcodes of its commands.
  */
 export interface Edition {
   readonly prelude: string;
-  /** What the prelude needs of the host besides. */
+  /** Additional host functions that the prelude needs. */
   readonly functions: Readonly<Record<string, HostFunction>>;
   readonly texts: Texts;
-  /** That the scripts of a request may take. */
+  /** Max steps for the scripts of one request. */
   readonly steps: number;
-  /** Whether a script that fails for lack of memory is taken back. */
+  /** True if a script that fails for lack of memory is rolled back. */
   readonly undoesWithoutMemory: boolean;
-  /** What is wrong with a script before it is compiled. */
+  /** Validates a script before it is compiled. */
   readonly problemIn: (source: string) => Failure | undefined;
-  /** Whether scripts go the quick way, if they can. */
+  /** True if scripts are transpiled to JavaScript where possible, instead of being interpreted. */
   readonly isQuick: boolean;
-  /** Whether `math.random` begins elsewhere each time: with what the slot says, the same at every replica. */
+  /** True if `math.random` gets a different seed for each run. The seed derives from the log slot, so it is identical at every replica. */
   readonly seeded: boolean;
-  /** Commands that only scripts ask the store for. */
+  /** Commands that the store implements only for scripts; for clients the server handles them. */
   readonly words: Readonly<Record<string, (args: readonly string[]) => Reply | undefined>>;
-  /** What the error adds for a command that there is not. */
+  /** Returns the suffix of the error for an unknown command. */
   readonly whyAbsent: (command: string) => string;
 }
 
-/** Nodes without such a limit run out of steps when they hand so much back to Lua, at a step for 64 bytes. */
+/**
+ * String handling of the first two editions. Nodes without the size limit exhaust their steps on a string of this size, at one step per 64
+ * bytes returned to Lua.
+ */
 const RELEASED_TEXTS: Texts = { way: 'in blocks', most: 64 * SHORT_SCRIPT_STEPS };
 
+/** The first edition of the script environment. */
 export const FIRST: Edition = {
   prelude: PRELUDE,
   functions: {},
@@ -52,6 +56,7 @@ export const FIRST: Edition = {
   whyAbsent: releasedWhyAbsent,
 };
 
+/** The second edition. Adds `bit`, a configurable `cjson`, a seeded `math.random`, PING and ECHO. */
 export const SECOND: Edition = {
   prelude: preludeWith(ADDITION),
   functions: { ...BIT_FUNCTIONS, json, read, write },
@@ -68,7 +73,7 @@ export const SECOND: Edition = {
   whyAbsent: releasedWhyAbsent,
 };
 
-/** Finds all types, and `cmsgpack`. */
+/** The third edition. Adds the commands of all data types, and `cmsgpack`. */
 export const THIRD: Edition = {
   ...SECOND,
   prelude: preludeWith(`${ADDITION}${PACKING}`),
@@ -81,7 +86,10 @@ export const THIRD: Edition = {
   whyAbsent,
 };
 
-/** Has Redis's 64-bit integers, `struct`, and a budget for library work. It runs with version 2 of the rules (`rules.ts`). */
+/**
+ * The fourth edition. Adds Redis's 64-bit integers, `struct`, and a budget for library work. It runs with version 2 of the rules
+ * (`rules.ts`).
+ */
 export const FOURTH: Edition = {
   ...THIRD,
   prelude: preludeWith(`${ADDITION}${PACKING}${WIDE_INTEGERS}${STRUCT}`),

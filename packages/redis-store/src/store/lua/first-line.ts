@@ -2,7 +2,7 @@ import { Failure } from '../reply.js';
 
 const FLAGS = /^(no-writes|allow-oom|allow-stale|no-cluster|allow-cross-slot-keys)$/;
 
-/** What is wrong with the line `#!lua flags=…` with which a script may begin. */
+/** Validates the optional shebang line of a script, `#!lua flags=…`. Returns an error if it is invalid. */
 export const problemInFirstLine = (source: string): Failure | undefined => {
   if (!source.startsWith('#!')) return undefined;
   if (!source.includes('\n')) return new Failure('ERR Invalid script shebang');

@@ -1,8 +1,8 @@
 import { Instance, Module, type Table } from './webassembly.js';
 
-/** What Lua's C code calls in this process, by the types that it expects. */
+/** The JavaScript callbacks that Lua's C code calls, with the C signatures that it expects. */
 export interface HostFunctions {
-  /** `lua_CFunction`: takes the state, returns how many results it has pushed. */
+  /** A `lua_CFunction`: takes the state, and returns the number of results that it has pushed. */
   readonly call: (state: number) => number;
   /** `lua_Hook`. */
   readonly hook: (state: number, record: number) => void;
@@ -13,8 +13,8 @@ export interface HostFunctions {
 }
 
 /**
- * A WebAssembly module that imports three functions and exports them again. C code calls by places in a table, and a table takes
- * only functions that come out of a module.
+ * A WebAssembly module that imports three functions and re-exports them. C code calls functions by table index, and a table accepts only
+ * functions that a module has exported.
  */
 const ADAPTER = Uint8Array.of(
   ...[0x00, 0x61, 0x73, 0x6d, 0x01, 0x00, 0x00, 0x00],
@@ -37,7 +37,7 @@ const ADAPTER = Uint8Array.of(
 
 const MODULE = new Module(ADAPTER);
 
-/** Puts the functions into the table; returns where they stand, in the order of their declaration. */
+/** Adds the functions to the table, and returns their indexes in the order of declaration. */
 export const install = (table: Table, { call, hook, allocate, refuel }: HostFunctions): readonly [number, number, number, number] => {
   const { exports } = new Instance(MODULE, { h: { c: call, h: hook, a: allocate } });
   const first = table.grow(4);

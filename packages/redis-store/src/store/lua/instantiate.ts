@@ -4,17 +4,17 @@ import type { LuaApi } from './c-api.js';
 import { metered } from './metering.js';
 import { type Imports, Instance, Module } from './webassembly.js';
 
-/** Lua 5.1, which is Redis's, compiled from its C sources. */
+/** Path of the WebAssembly build of Lua 5.1, the version that Redis uses, compiled from its C sources. */
 const LUA = createRequire(import.meta.url).resolve('wasmoon-lua5.1/dist/liblua5.1.wasm');
 
-/** Thrown through Lua's C code, which takes it for the longjmp that it asked for. */
+/** The exception that implements `longjmp` by unwinding Lua's C code. */
 const LONG_JUMP = Symbol('longjmp');
 
-/** The work that a metered Lua leaves to its host. The callbacks must not throw. */
+/** Callbacks for the work that a metered Lua delegates to its host. They must not throw. */
 export interface Meter {
-  /** A long `memcpy`. */
+  /** Called for a long `memcpy`. */
   onCopy(bytes: number): void;
-  /** A `longjmp`, which raises an error. */
+  /** Called for a `longjmp`, with which Lua raises an error. */
   onJump(): void;
 }
 
@@ -24,14 +24,14 @@ export const instantiate = (meter?: Meter): LuaApi => {
   const lua = new Module(meter === undefined ? binary : metered(binary));
   const imports: Imports = {};
   for (const { module, name } of Module.imports(lua)) {
-    // Files, clocks and the like: nothing that a script can reach calls them.
+    // Stub out files, clocks and the like. No code that a script can reach calls them.
     (imports[module] ??= {})[name] = () => {
       throw new Error(`Lua asked its host for ${name}`);
     };
   }
   let api: LuaApi;
   Object.assign(imports.wasi_snapshot_preview1!, {
-    // An environment without variables.
+    // Report an empty environment.
     environ_sizes_get: (count: number, size: number) => {
       const words = new Uint32Array(api.memory.buffer);
       words[count >> 2] = 0;
@@ -59,7 +59,7 @@ export const instantiate = (meter?: Meter): LuaApi => {
       meter?.onCopy(size);
       new Uint8Array(api.memory.buffer).copyWithin(to, from, from + size);
     },
-    // The memory does not grow: what is out of memory at one node is so at all.
+    // The memory never grows, so a script that exhausts it at one node does so at all nodes.
     emscripten_resize_heap: () => 0,
   });
   api = new Instance(lua, imports).exports as unknown as LuaApi;

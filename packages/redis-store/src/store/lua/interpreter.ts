@@ -3,92 +3,107 @@ import { install } from './host-functions.js';
 import { instantiate, type Meter } from './instantiate.js';
 import { FUEL_PER_CALLBACK, startMetering } from './metering.js';
 
-/** Instructions between two looks at the step count. */
+/** Number of Lua instructions between two checks of the step budget. */
 const HOOK_EVERY = 1000;
 const COUNT = 8;
-/** How far behind the last block in use C's allocator may have written: it takes memory 64 KiB at a time, and notes where that ends. */
+/**
+ * How many bytes past the last block in use the C allocator may have written. It grows the heap 64 KiB at a time, and writes bookkeeping at
+ * the new end.
+ */
 const MARGIN = 80 << 10;
 
-/** Bytes of texts that go into Lua by way of one place. */
+/** Size in bytes of the scratch buffer through which short strings are copied into Lua. */
 const SCRATCH = 4 << 10;
 
-/** Library work in steps of about 20 ns. */
+/** Units of fuel per step of library work. A step is about 20 ns. */
 const FUEL_PER_STEP = 8;
 const [HOST_CALL_STEPS, ARGUMENT_STEPS, ERROR_STEPS] = [10, 4, 500];
 
-/** Shorter subjects are copied again for each call. */
+/** Min length of a string that `subject` caches. Shorter ones are copied again on each call. */
 const MIN_CACHED_BYTES = 256;
 
 /** A function that scripts can call. It takes its arguments from Lua's stack, and returns how many results it has pushed. */
 export type HostFunction = (lua: Interpreter, state: number) => number;
 
-/** A script has taken more steps than it may. Lua cannot catch it. */
+/** Thrown when a script exceeds its step budget. Lua code cannot catch it. */
 export class OutOfSteps extends Error {}
 
-/** An error that Lua can catch: a message, to which the line is added, or a value on top of the stack. */
+/** An error that Lua code can catch. It is raised as a message prefixed with the source line, or as a Redis error table. */
 export class LuaError extends Error {
   constructor(
     message: string,
-    /** Redis's errors are tables with a field `err`. */
+    /** `reply` raises the error as Redis does: as a table with the field `err`. */
     readonly kind: 'message' | 'reply' = 'message',
   ) {
     super(message);
   }
 }
 
-/** How texts come into Lua's memory, and out of it. */
+/** Settings for copying strings into and out of Lua's memory. */
 export interface Texts {
-  /** Blocks of their own cost more, and move what scripts allocate behind them: where that lies must stay as it was released. */
+  /**
+   * Whether each string is passed in an allocated block of its own, or through a scratch buffer. Blocks are slower, but affect the
+   * addresses of later allocations, so released editions must keep using them.
+   */
   readonly way: 'in blocks' | 'in place';
-  /** Bytes that one function of the host may take out; then the script is out of steps. Lua has a text once, however many tables hold it. */
+  /**
+   * Max bytes that one host function call may copy out of Lua; beyond it the script fails with `OutOfSteps`. Lua's memory does not bound
+   * this, because it stores a string once, however many tables refer to it.
+   */
   readonly most: number;
-  /** Whether library work is limited too (`Interpreter.charge`). */
+  /** True if library work is limited too (`Interpreter.charge`). */
   readonly isMetered?: boolean;
 }
 
-/** What Lua's memory held at one moment. */
+/** A snapshot of Lua's memory. */
 export interface Image {
   readonly data: Buffer;
   readonly heap: Buffer;
-  /** Taken to come to it from the first image. */
+  /** Steps used to reach this image from the initial one. */
   readonly steps: number;
   readonly librarySteps: number;
 }
 
 /**
- * Lua in a memory of its own of 16 MiB. Whatever a script did, the next one finds every byte as it was at first; so a script does the
- * same at every node, down to the order of `pairs` and the point at which memory runs out, whatever ran there before.
+ * A deterministic Lua sandbox with its own 16 MiB of memory. Every byte is restored before each script, regardless of earlier scripts. So a
+ * script behaves identically at every node, down to the order of `pairs` and the point at which memory is exhausted.
  */
 export class Interpreter {
   readonly api: LuaApi;
   readonly state: number;
   readonly #bytes: Buffer;
-  /** Read once: a call into Lua uses fuel, and whether a replica takes or restores an image must not show in the count. */
+  /**
+   * The bounds of the C stack. They are read only once, because a call into Lua uses fuel, and the count must not depend on whether a
+   * replica takes or restores an image.
+   */
   readonly #stack: { readonly base: number; readonly end: number };
-  /** As the prelude leaves it. */
+  /** The initial image, taken after the prelude has run. */
   readonly #first: Image;
   readonly #functions: readonly HostFunction[];
   readonly #names: readonly string[];
-  /** Where the table has the one C function that calls them all. */
+  /** Table index of the single C function that dispatches to all host functions. */
   readonly #caller: number;
-  /** Behind the last byte that was ever in use. */
+  /** High-water mark of the heap: the address after the last byte that was ever in use. */
   #top = 0;
   #steps = 0;
-  /** What is left for the work within instructions and library functions. It is a second budget of the same size, so ordinary scripts do not notice it. */
+  /**
+   * Remaining steps for the work within instructions and library functions. This is a second budget of the same size, so it does not affect
+   * ordinary scripts.
+   */
   #librarySteps = Number.POSITIVE_INFINITY;
   #isAllocating = false;
   /** The string that `subject` returned last, and its address. */
   #subject: { readonly start: number; readonly text: string } | undefined;
-  /** With which the script under way began. */
+  /** The step budget with which the current script started. */
   #given = 0;
-  /** Where texts are written for Lua to copy; 0 if each has a block of its own. */
+  /** Address of the scratch buffer from which Lua copies strings; 0 if each string gets a block of its own. */
   readonly #scratch: number;
-  /** Bytes of texts that were taken out since the host was last called. */
+  /** Bytes of strings copied out of Lua since the last host function call started. */
   #takenOut = 0;
-  /** Whether the last script has asked for memory that there was not. */
+  /** True if an allocation failed during the last script. */
   lackedMemory = false;
 
-  /** `prelude` is a chunk that gets the host's functions as a table, and prepares what scripts find. */
+  /** `prelude` is a Lua chunk that receives the host functions as a table, and sets up the environment for scripts. */
   constructor(
     functions: Readonly<Record<string, HostFunction>>,
     prelude: string,
@@ -134,7 +149,9 @@ export class Interpreter {
     this.#first = this.image();
   }
 
-  /** Does `work` with so many steps to go, on what memory held at first, or in that image. Throws `OutOfSteps`. */
+  /**
+   * Restores `image` (by default the initial one), and runs `work` with a budget of `steps`. Throws `OutOfSteps` if the budget is exceeded.
+   */
   run<T>(steps: number, work: (state: number) => T, image = this.#first): T {
     this.#restore(image);
     this.#given = this.#steps = this.#librarySteps = steps;
@@ -147,7 +164,7 @@ export class Interpreter {
     return work(this.state);
   }
 
-  /** What memory holds now. */
+  /** Takes a snapshot of the current memory. */
   image(): Image {
     const { base: stackBase, end: stackEnd } = this.#stack;
     return {
@@ -158,26 +175,26 @@ export class Interpreter {
     };
   }
 
-  /** Steps that the last script has left over. */
+  /** Steps that the last script left unused. */
   get left(): number {
     return Math.max(0, Math.min(this.#steps, this.#librarySteps));
   }
 
-  /** Counts work that is not done by Lua's instructions. */
+  /** Charges steps for work that is not done by Lua instructions. */
   spend(steps: number): void {
     this.#steps -= steps;
     if (this.#steps < 0 || this.#librarySteps < 0) throw new OutOfSteps();
   }
 
-  /** Counts library work. Released editions do not limit it. */
+  /** Charges steps for library work. Editions without metering do not limit it. */
   charge(steps: number): void {
     if (!this.texts.isMetered) return;
     this.#librarySteps -= steps;
-    // An interrupted `realloc` could have written beyond `#top`, which the next script would find.
+    // Do not throw during `realloc`: it may already have written beyond `#top`, and the next script would see these bytes.
     if (!this.#isAllocating) this.spend(0);
   }
 
-  /** Puts the chunk's function onto the stack, or why it is none; returns whether it is one. */
+  /** Compiles a chunk, and pushes the function or the error message onto the stack. Returns true on success. */
   load(state: number, source: string, name: string): boolean {
     const [text, label] = [this.#write(source), this.#write(`@${name}\0`)];
     const status = this.api.luaL_loadbuffer(state, text, source.length, label);
@@ -186,7 +203,7 @@ export class Interpreter {
     return status === 0;
   }
 
-  /** Chars are bytes, as everywhere in the store. */
+  /** Pushes a string onto the stack, one byte per char, as everywhere in the store. */
   pushText(state: number, text: string): void {
     if (this.#scratch > 0 && text.length <= SCRATCH) {
       this.spend(text.length >> 6);
@@ -199,26 +216,26 @@ export class Interpreter {
     this.api.free(block);
   }
 
-  /** Puts the host's function of that name onto the stack, for which the value at `index` stands at `BOUND`. */
+  /** Pushes the named host function as a closure, with the value at `index` as its upvalue `BOUND`. */
   bind(state: number, name: string, index: number): void {
     this.api.lua_pushnumber(state, this.#names.indexOf(name));
     this.api.lua_pushvalue(state, index);
     this.api.lua_pushcclosure(state, this.#caller, 2);
   }
 
-  /** Runs the C function at `index` in the current call frame, with its arguments. It must have no upvalues. */
+  /** Runs the C function at `index` in the current call frame, with that frame's arguments. The function must have no upvalues. */
   callInPlace(state: number, index: number): number {
     return this.api.__indirect_function_table.get(this.api.lua_tocfunction(state, index))(state);
   }
 
-  /** A string, or a number as Lua writes it. */
+  /** Returns the string at `index`, or the number there as Lua formats it. */
   text(state: number, index: number): string {
     const { api } = this;
     if (this.#scratch > 0 && api.lua_type(state, index) === STRING) {
       const start = api.lua_tolstring(state, index, 0);
       return this.#read(start, start + api.lua_objlen(state, index));
     }
-    // Lua would turn the number itself into a string, and lose its way in a table whose key it is.
+    // Convert a copy: `lua_tolstring` turns a number into a string in place, which breaks `lua_next` if the number is a table key.
     api.lua_pushvalue(state, index);
     const length = api.malloc(4);
     const text = api.lua_tolstring(state, -1, length);
@@ -229,7 +246,7 @@ export class Interpreter {
     return copy;
   }
 
-  /** As `text`, for a string that a script searches or parses piece by piece: it is copied only once. */
+  /** Like `text`, but caches a long string, so that a script that searches or parses it repeatedly has it copied only once. */
   subject(state: number, index: number): string {
     const { api } = this;
     if (!this.texts.isMetered || api.lua_type(state, index) !== STRING || api.lua_objlen(state, index) < MIN_CACHED_BYTES)
@@ -239,7 +256,7 @@ export class Interpreter {
     return this.#subject.text;
   }
 
-  /** The number at `index`, or `otherwise` if there is none. */
+  /** Returns the number at `index`, or `otherwise` if the value is not a number. */
   numberOr(state: number, index: number, otherwise: number): number {
     return this.api.lua_type(state, index) === NUMBER ? this.api.lua_tonumber(state, index) : otherwise;
   }
@@ -265,7 +282,7 @@ export class Interpreter {
       this.api.free(block);
       return 0;
     }
-    // Copying is work too: a step for 64 bytes.
+    // Growing a block costs one step per 64 bytes, for the copying.
     if (newSize > oldSize) this.spend((newSize - oldSize) >> 6);
     this.#isAllocating = true;
     const moved = this.api.realloc(block, newSize);
@@ -301,13 +318,14 @@ export class Interpreter {
 
   #restore({ data, heap }: Image): void {
     const stackBase = this.#stack.base;
-    // This call uses fuel, so it comes before the counter is restored, and must not find the last script's empty budget.
+    // `stackRestore` uses fuel, so call it before the counter is restored, and with an unlimited budget in case the last script exhausted
+    // its own.
     this.#steps = this.#librarySteps = Number.POSITIVE_INFINITY;
     this.api.stackRestore(stackBase);
     const end = stackBase + heap.length;
     data.copy(this.#bytes, 0);
     heap.copy(this.#bytes, stackBase);
-    // Where C's allocator has not been yet, it counts on zeros.
+    // The C allocator expects memory that it has not used yet to be zero.
     this.#bytes.fill(0, end, Math.max(end, Math.min(this.#bytes.length, this.#top + MARGIN)));
     this.#top = end - MARGIN;
   }

@@ -2,25 +2,31 @@ import { BOOLEAN, BOUND, NUMBER, POINTER, STRING, TABLE } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 import { FORMAT_STEPS, numberText } from './values.js';
 
-/** As deep as Redis's cjson goes. */
+/** Max nesting depth, as in Redis's cjson. */
 const MAX_DEPTH = 1000;
 
 const [ESCAPE_STEPS, VALUE_STEPS] = [3, 10];
 
-/** As cjson has them. */
+/** The configurable settings of cjson. */
 interface JsonSettings {
   readonly depth: number;
-  /** Significant ones that numbers are written with. */
+  /** Number of significant digits for encoded numbers. */
   readonly digits: number;
-  /** A list whose last place is beyond `safe`, and beyond `ratio` times its entries, becomes an object or an error. */
+  /**
+   * Handling of sparse arrays. An array whose highest index exceeds both `safe` and `ratio` times its number of entries is encoded as an
+   * object if `convert` is set, and is an error otherwise.
+   */
   readonly sparse: { readonly convert: boolean; readonly ratio: number; readonly safe: number };
-  /** Whether numbers are written that JSON does not have. */
+  /** Whether NaN and infinities, which JSON lacks, are encoded literally, as `null`, or not at all. */
   readonly odd: boolean | 'null';
 }
 
 const DEFAULTS: JsonSettings = { depth: MAX_DEPTH, digits: 14, sparse: { convert: false, ratio: 2, safe: 10 }, odd: false };
 
-/** `\u00e9` is two bytes in Lua, and one char of a string here that holds bytes: such escapes become UTF-8 before JSON is read. */
+/**
+ * Replaces non-ASCII `\uXXXX` escapes with their UTF-8 bytes before the JSON is parsed. `\u00e9` must become two bytes in Lua, but
+ * `JSON.parse` would yield one char, which here means one byte.
+ */
 export const decodeEscapes = (json: string, charge: (steps: number) => void): string =>
   json.replace(/\\(?:u[dD][89abAB][0-9a-fA-F]{2}\\u[dD][c-fC-F][0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|[\s\S])/g, (found) => {
     charge(found[1] === 'u' ? 10 * ESCAPE_STEPS : ESCAPE_STEPS);
@@ -29,6 +35,7 @@ export const decodeEscapes = (json: string, charge: (steps: number) => void): st
     return Buffer.from(String.fromCharCode(...units), 'utf8').toString('latin1');
   });
 
+/** `cjson.decode` with the default settings. */
 export const decode: HostFunction = (lua, state) => decodeTo(lua, state, MAX_DEPTH);
 
 const decodeTo = (lua: Interpreter, state: number, depth: number): number => {
@@ -47,7 +54,7 @@ const decodeTo = (lua: Interpreter, state: number, depth: number): number => {
   return 1;
 };
 
-/** `left` of `most`: how much deeper it may go. */
+/** Pushes a parsed JSON value onto the stack. `left` is the remaining nesting depth, out of `most`. */
 const push = (lua: Interpreter, state: number, value: unknown, left: number, most: number): void => {
   const { api } = lua;
   if (left < 0 || api.lua_checkstack(state, 4) === 0) throw new LuaError(`Found too many nested data structures (${most + 1})`);
@@ -72,6 +79,7 @@ const push = (lua: Interpreter, state: number, value: unknown, left: number, mos
   }
 };
 
+/** `cjson.encode` with the default settings. */
 export const encode: HostFunction = (lua, state) => encodeBy(lua, state, DEFAULTS);
 
 const encodeBy = (lua: Interpreter, state: number, settings: JsonSettings): number => {
@@ -80,7 +88,10 @@ const encodeBy = (lua: Interpreter, state: number, settings: JsonSettings): numb
   return 1;
 };
 
-/** The functions of one `cjson`: `json('write', settings)`, whose settings are a list that stays the script's. */
+/**
+ * Creates a function for one `cjson` instance: `json('write', settings)` or `json('read', settings)`. `settings` is a Lua array that the
+ * script can still change.
+ */
 export const json: HostFunction = (lua, state) => {
   lua.bind(state, lua.text(state, 1), 2);
   return 1;
@@ -98,18 +109,20 @@ const onlyOne = ({ api }: Interpreter, state: number, name: string): void => {
   if (api.lua_gettop(state) !== 1) throw new LuaError(`bad argument #1 to '${name}' (expected 1 argument)`);
 };
 
+/** `cjson.decode` with the settings of its instance. */
 export const read: HostFunction = (lua, state) => {
   onlyOne(lua, state, 'decode');
   return decodeTo(lua, state, setting(lua, state, 7) as number);
 };
 
+/** `cjson.encode` with the settings of its instance. */
 export const write: HostFunction = (lua, state) => {
   onlyOne(lua, state, 'encode');
   const [depth, digits, convert, ratio, safe, odd] = [1, 2, 3, 4, 5, 6].map((place) => setting(lua, state, place));
   return encodeBy(lua, state, { depth, digits, sparse: { convert, ratio, safe }, odd } as JsonSettings);
 };
 
-/** The value on top of the stack. */
+/** Encodes the value on top of the stack as JSON. */
 const encodeTop = (lua: Interpreter, state: number, depth: number, settings: JsonSettings): string => {
   const { api } = lua;
   lua.spend(1);
@@ -169,7 +182,7 @@ const encodeTable = (lua: Interpreter, state: number, depth: number, settings: J
   return `{${parts.join(',')}}`;
 };
 
-/** The largest key if all keys count something, as those of an array; else 0. */
+/** Returns the largest key if the table is an array, with only positive integer keys. Returns 0 if it must be encoded as an object. */
 const arrayLength = (lua: Interpreter, state: number, { convert, ratio, safe }: JsonSettings['sparse']): number => {
   const { api } = lua;
   let [count, largest] = [0, 0];
@@ -190,7 +203,7 @@ const arrayLength = (lua: Interpreter, state: number, { convert, ratio, safe }: 
   throw new LuaError('Cannot serialise table: excessively sparse array');
 };
 
-/** Bytes above 127 stand for themselves. */
+/** Encodes a JSON string literal. Bytes above 127 are not escaped. */
 export const quoted = (text: string, charge: (steps: number) => void): string => {
   const json = JSON.stringify(text).replaceAll('/', '\\/').replaceAll('\x7f', '\\u007f');
   charge(ESCAPE_STEPS * (json.length - text.length - 2));

@@ -5,9 +5,9 @@
  * The counter lies in the module's memory, so restoring the memory also restores it, and all replicas count the same.
  */
 
-/** Below Emscripten's static data, which starts at 1024. Holds the remaining fuel. */
+/** Address of the remaining fuel. It lies below Emscripten's static data, which starts at 1024. */
 const FUEL_ADDRESS = 16;
-/** Holds the table index of the function `(i32, i32) -> ()` that is called when the fuel is used up. */
+/** Address of the table index of the function `(i32, i32) -> ()` that is called when the fuel is used up. */
 const CALLBACK_ADDRESS = 20;
 
 /** Units of fuel between two calls of the callback. */
@@ -27,7 +27,7 @@ const [I32_LOAD, I32_STORE, I32_CONST, F32_CONST, F64_CONST, I32_EQZ, I32_SUB] =
 const [I32, NO_RESULT, FUNCTION_TYPE] = [0x7f, 0x40, 0x60];
 const CALLBACK_TYPE = [FUNCTION_TYPE, 2, I32, I32, 0];
 
-/** LEB128 of a number that is not negative. The encoding is valid both as signed and as unsigned. */
+/** Encodes a non-negative number as LEB128. The encoding is valid both as signed and as unsigned. */
 const leb = (value: number): number[] => (value < 0x40 ? [value] : [(value & 0x7f) | 0x80, ...leb(value >>> 7)]);
 
 const withLength = (bytes: Uint8Array): Buffer => Buffer.concat([Buffer.from(leb(bytes.length)), bytes]);
@@ -50,7 +50,7 @@ class Reader {
     return byte < 0x80 ? byte : (byte & 0x7f) + 0x80 * this.leb();
   }
 
-  /** A length, and as many bytes. */
+  /** Reads a length-prefixed run of bytes. */
   sized(): Uint8Array {
     const length = this.leb();
     this.offset += length;
@@ -58,7 +58,7 @@ class Reader {
   }
 }
 
-/** `if (--fuel == 0) { fuel = FUEL_PER_CALLBACK; callback(0, 0); }` */
+/** Returns the WebAssembly code for `if (--fuel == 0) { fuel = FUEL_PER_CALLBACK; callback(0, 0); }`. */
 const fuelCheck = (callbackType: number): Uint8Array => {
   const load = (address: number): number[] => [I32_CONST, 0, I32_LOAD, 2, address];
   const storeFuel = (...value: number[]): number[] => [I32_CONST, 0, ...value, I32_STORE, 2, FUEL_ADDRESS];
@@ -71,16 +71,19 @@ const fuelCheck = (callbackType: number): Uint8Array => {
   );
 };
 
-/** Knows WebAssembly 1.0 and sign extension. Later instructions such as `memory.fill` do unmetered work, and are refused. */
+/**
+ * Skips the immediate operands of an instruction. Supports WebAssembly 1.0 and sign extension; later instructions such as `memory.fill` do
+ * unmetered work, and are refused.
+ */
 const skipImmediates = (opcode: number, code: Reader): void => {
   const isIn = (first: number, last: number): boolean => opcode >= first && opcode <= last;
   let count = 0;
   if (opcode > 0xc4) throw new Error(`cannot meter the WebAssembly instruction 0x${opcode.toString(16)}`);
   if (opcode === F32_CONST || opcode === F64_CONST) code.offset += opcode === F32_CONST ? 4 : 8;
   else if (opcode === BR_TABLE) count = code.leb() + 1;
-  // Loads and stores.
+  // `call_indirect`, loads and stores have two immediates.
   else if (opcode === CALL_INDIRECT || isIn(0x28, 0x3e)) count = 2;
-  // Blocks, branches, `call`, variables, the size of the memory, and integer constants.
+  // Blocks, branches, `call`, variable accesses, memory size instructions and integer constants have one immediate.
   else if (isIn(BLOCK, IF) || isIn(0x0c, 0x0d) || opcode === 0x10 || isIn(0x20, 0x24) || isIn(0x3f, 0x42)) count = 1;
   for (; count > 0; count--) code.leb();
 };
@@ -98,7 +101,7 @@ const meteredFunction = (body: Uint8Array, check: Uint8Array): Buffer => {
   return Buffer.concat([body.subarray(0, cuts[0]), ...cuts.flatMap((cut, i) => [check, body.subarray(cut, cuts[i + 1])])]);
 };
 
-/** The same module with fuel checks. Its functions, tables and memory keep their indexes and addresses. */
+/** Returns the module with fuel checks inserted. Its functions, tables and memory keep their indexes and addresses. */
 export const metered = (module: Uint8Array): Uint8Array => {
   const sections = new Reader(module.subarray(HEADER_BYTES));
   const parts = [module.subarray(0, HEADER_BYTES)];

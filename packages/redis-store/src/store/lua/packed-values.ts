@@ -1,7 +1,7 @@
-/** The beginning of a list or a map: so many items or pairs follow. */
+/** The header of a MessagePack array or map, with the number of items or pairs that follow. */
 export type Head = { readonly list: number } | { readonly map: number };
 
-/** MessagePack, a char a byte, in as few bytes as it takes. */
+/** Encodes a scalar or a header in its shortest MessagePack form, as a latin1 string. */
 export const packed = (value: string | number | boolean | null | Head): string => {
   if (value === null) return '\xc0';
   if (typeof value === 'boolean') return value ? '\xc3' : '\xc2';
@@ -31,7 +31,7 @@ const packedNumber = (value: number): string => {
 
 const bytes = (...codes: readonly number[]): string => String.fromCharCode(...codes);
 
-/** The tag for its size, and the number in one, two or four bytes. */
+/** Encodes a number in one, two or four bytes, preceded by the tag for that width. */
 const sized = (value: number, one: number | undefined, two: number, four: number): string => {
   if (one !== undefined && value < 256) return bytes(one, value);
   return value < 65_536 ? bytes(two) + digits(value, 2) : bytes(four) + digits(value, 4);

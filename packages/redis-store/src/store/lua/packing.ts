@@ -4,12 +4,12 @@ import { packed } from './packed-values.js';
 import { Table, type Value } from './quick/table.js';
 import { Unpacker } from './quick/unpacking.js';
 
-/** As deep as Redis's cmsgpack goes; what is deeper becomes nil. */
+/** Max nesting depth, as in Redis's cmsgpack. Deeper tables are packed as nil. */
 const MAX_DEPTH = 16;
 
 const VALUE_STEPS = 10;
 
-/** What the prelude adds. */
+/** Lua source that adds the `cmsgpack` library to the prelude. */
 export const PACKING = `
 cmsgpack = {
   _NAME = 'cmsgpack', _VERSION = 'lua-cmsgpack 0.4.0',
@@ -107,7 +107,10 @@ const push = (lua: Interpreter, state: number, value: Value): void => {
   } else api.lua_pushnil(state);
 };
 
-/** All values, or `limit` of them from an offset on; then the offset of the next stands first, or -1. */
+/**
+ * Unpacks all values, or `limit` values from `offset` on. In the second case the first result is the offset of the next value, or -1 at the
+ * end.
+ */
 const unpackFrom = (lua: Interpreter, state: number, limit: number, offset: number): number => {
   const { api } = lua;
   if (api.lua_type(state, 1) !== STRING) throw new LuaError("bad argument #1 to 'unpack' (string expected)");
@@ -119,7 +122,7 @@ const unpackFrom = (lua: Interpreter, state: number, limit: number, offset: numb
   lua.spend(text.length >> 4);
   unpacker.at = offset;
   api.lua_settop(state, 0);
-  // The place of the offset.
+  // Reserve a stack slot for the offset.
   if (!isWhole) api.lua_pushnil(state);
   let count = 0;
   for (; !unpacker.isAtEnd && (limit === 0 || count < limit); count++) push(lua, state, unpacker.next());
@@ -129,6 +132,7 @@ const unpackFrom = (lua: Interpreter, state: number, limit: number, offset: numb
   return count + 1;
 };
 
+/** The host functions of `cmsgpack`. */
 export const PACKING_FUNCTIONS: Readonly<Record<string, HostFunction>> = {
   pack,
   unpack: (lua, state) => unpackFrom(lua, state, 0, 0),

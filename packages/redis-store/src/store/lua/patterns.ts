@@ -1,14 +1,14 @@
 import { hasLegacyRules } from '../rules.js';
 
-/** How a capture ends: with a length, not yet, or never, since it is a position. */
+/** Special values for a capture's length: the capture is still open, or it is a position capture. */
 const [OPEN, POSITION] = [-1, -2];
 
-/** Nested calls that a pattern may take: quantifiers, captures. */
+/** Max recursion depth of a match. Quantifiers and captures each add a level. */
 const MAX_DEPTH = 200;
 
 const ATTEMPT_STEPS = 2;
 
-/** What a script has done wrong. The message is Lua's. */
+/** An invalid pattern in a script. The message is the one that Lua uses. */
 export class PatternError extends Error {}
 
 const isIn = (code: number, first: string, last: string): boolean => code >= first.charCodeAt(0) && code <= last.charCodeAt(0);
@@ -18,7 +18,7 @@ const isUpper = (code: number): boolean => isIn(code, 'A', 'Z');
 const isAlpha = (code: number): boolean => isLower(code) || isUpper(code);
 const isPrinted = (code: number): boolean => code > 32 && code < 127;
 
-/** `%a` and its like, in ASCII whatever the locale. */
+/** The character classes such as `%a`, in ASCII regardless of the locale. */
 const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
   a: isAlpha,
   c: (code) => code < 32 || code === 127,
@@ -33,8 +33,8 @@ const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
 };
 
 /**
- * Lua's patterns. Lua's own C code tries for hours what some of them can make of a short text, and no hook can end it; here every try
- * costs a step of the script.
+ * A metered implementation of Lua's pattern matching. Lua's own C code can backtrack for hours on a short string, and no hook can interrupt
+ * it; here every attempt costs the script a step.
  */
 export class Matcher {
   #captures: { start: number; length: number }[] = [];
@@ -46,7 +46,9 @@ export class Matcher {
     private readonly spend: (steps: number) => void,
   ) {}
 
-  /** Where a match that begins at `start` ends; -1 if there is none. `from` skips an anchor. */
+  /**
+   * Tries a match at offset `start`. Returns its end, or -1 if there is none. `from` is the offset in the pattern, which skips an anchor.
+   */
   matchAt(start: number, from: number): number {
     this.#captures = [];
     this.#depth = 0;
@@ -54,13 +56,15 @@ export class Matcher {
     return this.#match(start, from);
   }
 
-  /** Strings, and positions counted from 1. Without captures, the whole match if `whole` says so. */
+  /**
+   * Returns the captures of the last match, as strings or 1-based positions. If there are none and `whole` is set, returns the whole match.
+   */
   captures(start: number, end: number, whole: boolean): (string | number)[] {
     if (this.#captures.length === 0 && whole) return [this.text.slice(start, end)];
     return this.#captures.map((_, i) => this.#capture(i));
   }
 
-  /** For work that was free in version 1 of the rules. */
+  /** Charges for work that is free in version 1 of the rules. */
   #charge(steps: number): void {
     if (steps > 0 && !hasLegacyRules()) this.spend(steps);
   }
@@ -128,7 +132,10 @@ export class Matcher {
     return end;
   }
 
-  /** `%bxy`, `%f[set]` and `%1`: where text and pattern go on; a text position of -1 if it does not match. */
+  /**
+   * Matches `%bxy`, `%f[set]` or a back reference such as `%1`. Returns the next offsets in the text and the pattern; the text offset is -1
+   * if there is no match.
+   */
   #special(s: number, p: number): [number, number] {
     const { text, pattern } = this;
     if (pattern[p] === 'b') return [this.#balance(s, p + 1), p + 3];
@@ -179,7 +186,7 @@ export class Matcher {
     }
   }
 
-  /** Where the single-char element at `p` ends. */
+  /** Returns the end of the single-char pattern element at `p`. */
   #classEnd(p: number): number {
     const { pattern } = this;
     if (pattern[p] === '%') {
@@ -205,7 +212,7 @@ export class Matcher {
     return pattern[p] === '[' ? this.#inSet(code, p, end - 1) : pattern.charCodeAt(p) === code;
   }
 
-  /** The set stands from the `[` at `open` to the `]` at `close`. */
+  /** True if the char is in the set that extends from the `[` at `open` to the `]` at `close`. */
   #inSet(code: number, open: number, close: number): boolean {
     const { pattern } = this;
     const negated = pattern[open + 1] === '^';
@@ -222,14 +229,14 @@ export class Matcher {
   }
 }
 
-/** A letter that names no class, and all that is no letter, stands for itself; a capital for what is not in the class. */
+/** True if the char matches `%name`. An upper-case letter negates its class, and any char that is not a class name matches itself. */
 const isOfClass = (code: number, name: string): boolean => {
   const holds = CLASSES[name.toLowerCase()];
   if (holds === undefined) return name.charCodeAt(0) === code;
   return holds(code) === isLower(name.charCodeAt(0));
 };
 
-/** V8 searches for a needle of this length in linear time. A longer one can take the product of both lengths. */
+/** Max needle length that V8 searches for in linear time. A longer needle can take the product of both lengths. */
 const MAX_NEEDLE = 64;
 
 /** `text.indexOf(needle, start)`, charging for the characters that it compares. */

@@ -1,9 +1,9 @@
 /**
- * What scripts find, as Redis has it: no files, no clock, no globals of their own. Functions whose work does not show in Lua's
- * instructions pay for it by `spend`. `debug` stays with the handler of errors, which says where they came from.
+ * Lua source of the script sandbox, as in Redis: no files, no clock, and no new globals. Functions whose work is not visible as Lua
+ * instructions pay for it with `spend`. Only the error handler keeps access to `debug`, to report where an error occurred.
  *
- * Replicas of different versions must come to the same, down to where memory runs out. So this stays as it was released, byte for byte, and what is
- * new stands in the addition.
+ * Replicas of different versions must get the same results, down to the point at which memory is exhausted. So this source stays as
+ * released, byte for byte, and new features go into the addition.
  */
 const FOUND = `
 local host = ...
@@ -115,7 +115,7 @@ return function(problem)
 end
 `;
 
-/** `addition`: what scripts find besides, or instead. */
+/** Returns the prelude with `addition`: Lua source that extends or overrides the script environment. */
 export const preludeWith = (addition: string): string => `${FOUND}${addition}${HANDLED}`;
 
 export const PRELUDE = preludeWith('');

@@ -21,14 +21,14 @@ export interface Script {
   readonly source: string;
   readonly keys: readonly string[];
   readonly args: readonly string[];
-  /** Whether commands that write are refused. */
+  /** True if write commands are refused. */
   readonly readonly: boolean;
 }
 
-/** Names of commands that are kept as scripts have written them. */
+/** Max number of cached command names, as scripts spell them. */
 const MAX_SPELLINGS = 1_000;
 
-/** What a script calls, and what must be known of it each time. */
+/** A command that a script can call, with the properties that are checked on each call. */
 interface Callable {
   readonly command: StoreCommand;
   readonly writes: boolean;
@@ -36,7 +36,7 @@ interface Callable {
   readonly mayBlock: boolean;
 }
 
-/** Whether `BLOCK` stands before `STREAMS`. */
+/** True if `BLOCK` occurs before `STREAMS` in the arguments. */
 const isBlocking = (args: readonly string[]): boolean => {
   const options = args.slice(
     0,
@@ -45,7 +45,7 @@ const isBlocking = (args: readonly string[]): boolean => {
   return options.some((arg) => /^BLOCK$/i.test(arg));
 };
 
-/** The error handler, which the prelude leaves at the bottom of the stack. */
+/** Stack index of the error handler, which the prelude leaves at the bottom of the stack. */
 const HANDLER = 1;
 
 const tooLong = (steps: number): Stopped =>
@@ -55,15 +55,15 @@ const TOO_LARGE = new Stopped('ERR the script and its arguments need more than t
 const WRONG_ARITY = new Failure('ERR Wrong number of args calling Redis command from script');
 const NOT_IN_SCRIPTS = new Failure('ERR This Redis command is not allowed from script');
 
-/** Runs scripts against the store. */
+/** Runs Lua scripts against the store: transpiled to JavaScript if possible, and otherwise in the interpreter. */
 export class ScriptRunner {
   #lua: Interpreter | undefined;
-  /** What the script under way works on. */
+  /** The keyspace that the current script operates on. */
   #keys!: Keyspace;
   #databases!: Databases;
   #readonly = false;
   readonly #compiled = new CompiledScripts();
-  /** By names as scripts have written them. */
+  /** Cache of commands, by name as scripts spell it. */
   readonly #callable = new Map<string, Callable>();
   readonly #quick = new QuickScripts((name, args) => this.#perform(name, args));
 
@@ -76,7 +76,7 @@ export class ScriptRunner {
     this.#keys = keys;
     this.#databases = databases;
     this.#readonly = script.readonly || /^#!lua[^\n]*no-writes/.test(script.source);
-    // Not within what follows: a node without Lua must stop, not answer something else than the others.
+    // Create the interpreter outside any error handling: a node that cannot load Lua must stop, not reply differently from the others.
     const lua = this.#interpreter;
     const quick = this.edition.isQuick ? this.#quick.get(script.source) : undefined;
     if (quick === undefined) return this.#runInLua(script, lua);
@@ -97,14 +97,15 @@ export class ScriptRunner {
     return Math.max(0, this.edition.steps - this.#databases.scriptSteps);
   }
 
-  /** Undefined if only Lua can say what it does: then nothing has happened. */
+  /** Runs a transpiled script. If it bails out, rolls back its effects and returns undefined. */
   #runQuickly(quick: Translated, { keys, args }: Script): Reply | undefined {
     const databases = this.#databases;
     const database = this.#keys;
     return databases.tentatively((undo) => {
       let reply: Reply;
       try {
-        // What Lua takes for `math.random`: so commands draw the same either way.
+        // Consume the random number with which the interpreter would seed `math.random`, so that commands get the same numbers on both
+        // paths.
         databases.chance();
         reply = this.#quick.run(quick, keys, args, this.#stepsLeft);
         databases.scriptSteps += this.#quick.spent;
@@ -131,7 +132,7 @@ export class ScriptRunner {
         if (reply instanceof Failure && this.#lacksMemory) throw new RangeError('not enough memory');
       } catch (error) {
         if (error instanceof LuaError && !this.#lacksMemory) return new Failure(`ERR ${error.message}`);
-        // Beside the steps, memory alone can end Lua where no pcall is around it.
+        // Apart from the step limit, only a lack of memory can abort Lua outside a `pcall`.
         reply = error instanceof OutOfSteps ? tooLong(this.edition.steps) : TOO_LARGE;
         undo();
       } finally {
@@ -143,7 +144,7 @@ export class ScriptRunner {
     });
   }
 
-  /** Why the text is no script; undefined if it is one. */
+  /** Compiles a script without running it. Returns the error, or undefined if the script is valid. */
   check(source: string, databases: Databases): Failure | undefined {
     const lua = this.#interpreter;
     if (hasLegacyRules()) return lua.run(this.edition.steps, (state) => this.#load(state, source));
@@ -172,7 +173,7 @@ export class ScriptRunner {
     const lua = this.#interpreter;
     const problem = this.edition.problemIn(source);
     if (problem !== undefined) return problem;
-    // The first line may say for which engine the script is. Compiled code could do what no source can say.
+    // Strip the optional shebang line, which names the engine. Refuse bytecode, which could do things that no source can express.
     const text = source.startsWith('#!') ? source.replace(/^[^\n]*/, '') : source;
     const isLua = text.charCodeAt(0) !== 27 && (text === source || /^#!lua\b/.test(source));
     if (isLua && lua.load(state, text, 'user_script')) return undefined;
@@ -199,14 +200,14 @@ export class ScriptRunner {
     return new Failure(`${error ?? 'ERR unknown error'} script: ${sha1(source)}, on ${where ?? '?'}.`);
   }
 
-  /** `math.randomseed` with what the slot says. The stack is as before. */
+  /** Calls `math.randomseed` with a seed derived from the log slot. Leaves the stack unchanged. */
   #seed(lua: Interpreter, state: number): void {
     const { api } = lua;
     lua.pushText(state, 'math');
     api.lua_rawget(state, GLOBALS);
     lua.pushText(state, 'randomseed');
     api.lua_rawget(state, -2);
-    // C takes 31 bits.
+    // The C function takes a seed of 31 bits.
     api.lua_pushnumber(state, this.#databases.chance() >>> 1);
     api.lua_call(state, 1, 0);
     api.lua_settop(state, -2);
@@ -219,7 +220,7 @@ export class ScriptRunner {
     return 1;
   };
 
-  /** Errors are replies like others. */
+  /** `redis.pcall`: returns an error as an ordinary reply instead of raising it. */
   readonly #pcall: HostFunction = (lua, state) => {
     pushReply(lua, state, this.#command(lua, state));
     return 1;
@@ -254,7 +255,7 @@ export class ScriptRunner {
     return perform(command, args, this.#keys, this.#databases);
   }
 
-  /** A command by its name as a script writes it. */
+  /** Looks up a command by its name as a script spells it, and caches the result. */
   #find(word: string): Callable | undefined {
     const command = this.commands().get(word.toUpperCase());
     if (command === undefined) return undefined;
@@ -264,7 +265,7 @@ export class ScriptRunner {
     return found;
   }
 
-  /** What no command of the store is. */
+  /** Handles a command that is not in the store's command table. */
   #besides(name: string, args: readonly string[]): Reply {
     if (name === 'SELECT' && args.length === 1) return this.#select(args[0]!);
     const own = Object.hasOwn(this.edition.words, name) ? this.edition.words[name] : undefined;
@@ -273,7 +274,7 @@ export class ScriptRunner {
     return new Failure(`ERR Unknown Redis command called from script${this.edition.whyAbsent(name)}`);
   }
 
-  /** For the rest of the script. */
+  /** Selects a database for the rest of the script. */
   #select(number: string): Reply {
     const database = parseDatabase(number);
     if (database instanceof Failure) return database;

@@ -1,7 +1,7 @@
 import { toLong, toPosition, toUnsignedLong } from './c-integers.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 
-/** Redis's `struct` library, with the sizes and the byte order of x86-64. */
+/** Lua source that adds Redis's `struct` library, with the sizes and the byte order of x86-64. */
 export const STRUCT = `
 struct = { pack = host.struct_pack, unpack = host.struct_unpack, size = host.struct_size }
 `;
@@ -13,7 +13,7 @@ const OPTION_STEPS = 20;
 
 interface Field {
   readonly letter: string;
-  /** 0 for `s` and `c0`, whose size depends on the data. */
+  /** Size in bytes; 0 for `s` and `c0`, whose size depends on the data. */
   readonly size: number;
   readonly alignment: number;
   readonly isLittleEndian: boolean;
@@ -29,7 +29,7 @@ const stringAt = (lua: Interpreter, state: number, index: number): string => {
   return text;
 };
 
-/** The fields of the format in the first argument of the function `name`. */
+/** Parses the format string in the first argument of the function `name`, and yields its fields. */
 function* fieldsOf(lua: Interpreter, state: number, name: string): Generator<Field> {
   const [format] = stringAt(lua, state, 1).split('\0', 1);
   let [maxAlignment, isLittleEndian] = [1, true];
@@ -139,4 +139,5 @@ const size: HostFunction = (lua, state) => {
   return 1;
 };
 
+/** The host functions of `struct`. */
 export const STRUCT_FUNCTIONS: Readonly<Record<string, HostFunction>> = { struct_pack: pack, struct_unpack: unpack, struct_size: size };

@@ -4,7 +4,7 @@ import { toInt, toPosition } from './c-integers.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 import { findPlain, Matcher, PatternError } from './patterns.js';
 
-/** Chars that mean something in a pattern. */
+/** Matches the characters that are special in a Lua pattern. */
 const MAGIC = /[\^$*+?.([%-]/;
 
 const [MATCH_STEPS, ESCAPE_STEPS] = [20, 5];
@@ -15,7 +15,7 @@ const textAt = (lua: Interpreter, state: number, index: number, name: string): s
   return index === 1 ? lua.subject(state, index) : lua.text(state, index);
 };
 
-/** An optional argument that C reads as an integer. */
+/** Returns an optional argument, converted to an integer as the C code would. */
 const integerAt = (lua: Interpreter, state: number, index: number, convert: (value: number) => number, otherwise: number): number => {
   if (hasLegacyRules()) return lua.numberOr(state, index, otherwise);
   return lua.api.lua_type(state, index) <= NIL ? otherwise : convert(lua.api.luaL_checknumber(state, index));
@@ -40,7 +40,7 @@ const pushAll = (lua: Interpreter, state: number, values: readonly (string | num
   return values.length;
 };
 
-/** Where the first match from `start` on begins and ends. */
+/** Returns the start and end of the first match at or after `start`. */
 export const search = (matcher: Matcher, text: string, pattern: string, start: number): readonly [number, number] | undefined => {
   const anchored = pattern.startsWith('^');
   for (let at = start; at <= text.length; at++) {
@@ -71,7 +71,10 @@ const finder = (name: 'find' | 'match'): HostFunction =>
     return pushAll(lua, state, name === 'find' ? [from + 1, to, ...matcher.captures(from, to, false)] : matcher.captures(from, to, true));
   });
 
-/** `(text, pattern, from)`: where to go on behind the next match, and its captures. Nothing if there is none. */
+/**
+ * One step of `string.gmatch`. Takes `(text, pattern, from)`, and returns the position after the next match, followed by its captures.
+ * Returns nothing if there is no match.
+ */
 const seek: HostFunction = guarded((lua, state) => {
   const [text, pattern] = [textAt(lua, state, 1, 'gmatch'), textAt(lua, state, 2, 'gmatch')];
   const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
@@ -132,4 +135,5 @@ const replacement = (lua: Interpreter, state: number, type: number, match: strin
   return text;
 };
 
+/** Metered replacements for Lua's pattern functions: `string.find`, `match`, `gmatch` (through `seek`) and `gsub`. */
 export const TEXT_FUNCTIONS: Readonly<Record<string, HostFunction>> = { find: finder('find'), match: finder('match'), seek, gsub };

@@ -4,22 +4,25 @@ import { hasLegacyRules } from '../rules.js';
 import { BOOLEAN, NUMBER, STRING, TABLE } from './c-api.js';
 import { type Interpreter, LuaError } from './interpreter.js';
 
-/** Tables within tables that a reply may have. */
+/** Max nesting depth of tables in a reply. */
 const MAX_DEPTH = 100;
 
-/** What `numberText` costs for a fraction. */
+/** Steps that `numberText` costs for a fraction. */
 export const FORMAT_STEPS = 50;
 
 const POWERS = Array.from({ length: 18 }, (_, digits) => 10 ** digits);
 
-/** Whether a number lies exactly between two with `digits` significant digits. C rounds it to the even one, and JavaScript away from zero. */
+/**
+ * True if a number lies exactly halfway between two with `digits` significant digits. C rounds such a tie to even, and JavaScript away from
+ * zero.
+ */
 export const isTie = (value: number, digits: number): boolean =>
   value.toExponential(digits).includes('5e') && new RegExp(`\\.\\d{${digits - 1}}50+e`).test(value.toExponential(100));
 
-/** A number as the argument of a command. */
+/** Formats a number as the argument of a command. */
 export const argumentText = (value: number): string => (hasLegacyRules() ? numberText(value) : doubleText(value));
 
-/** A number with `digits` significant digits, as C's `%g`. */
+/** Formats a number with `digits` significant digits, like C's `%g`. */
 export const numberText = (value: number, digits = 17): string => {
   if (Number.isInteger(value) && Math.abs(value) < POWERS[digits]!) return Object.is(value, -0) ? '-0' : String(value);
   if (!Number.isFinite(value)) return Number.isNaN(value) ? 'nan' : value > 0 ? 'inf' : '-inf';
@@ -41,7 +44,7 @@ const pushField = (lua: Interpreter, state: number, name: string, text: string):
   lua.api.lua_rawset(state, -3);
 };
 
-/** No key is `false`, a status is `{ok = …}`, an error `{err = …}`. */
+/** Pushes a reply as a Lua value. Null becomes `false`, a status `{ok = …}`, and an error `{err = …}`. */
 export const pushReply = (lua: Interpreter, state: number, reply: Reply): void => {
   const { api } = lua;
   if (reply === null) api.lua_pushboolean(state, 0);
@@ -58,7 +61,7 @@ export const pushReply = (lua: Interpreter, state: number, reply: Reply): void =
   }
 };
 
-/** The string in a field of the table on top of the stack, if there is one. */
+/** Returns a string field of the table on top of the stack, or undefined if there is none. */
 export const field = (lua: Interpreter, state: number, name: string): string | undefined => {
   const { api } = lua;
   lua.pushText(state, name);
@@ -68,7 +71,7 @@ export const field = (lua: Interpreter, state: number, name: string): string | u
   return text;
 };
 
-/** What the value on top of the stack is to a client: numbers lose their fraction, and an array ends before its first nil. */
+/** Converts the value on top of the stack to a reply: numbers are truncated to integers, and an array ends before its first nil. */
 export const topAsReply = (lua: Interpreter, state: number, depth = 0): Reply => {
   const { api } = lua;
   lua.spend(1);
@@ -99,9 +102,10 @@ export const topAsReply = (lua: Interpreter, state: number, depth = 0): Reply =>
   }
 };
 
+/** Truncates a Lua number to a 64-bit integer reply. */
 export const toInteger = (value: number): number | bigint => {
   const whole = Math.trunc(value);
   if (Number.isSafeInteger(whole)) return whole === 0 ? 0 : whole;
-  // As C does it on the machines that Redis runs on.
+  // Out-of-range values become the min integer, as in C on the machines that Redis runs on.
   return whole >= -(2 ** 63) && whole < 2 ** 63 ? BigInt(whole) : -(2n ** 63n);
 };

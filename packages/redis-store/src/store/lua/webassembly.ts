@@ -1,4 +1,4 @@
-/** What is used here of an API that every Node has, and whose types come with those of browsers alone. */
+/** The subset of the WebAssembly API that is used here. Every Node version has it, but its types come only with the browser typings. */
 interface WebAssemblyApi {
   readonly Module: {
     new (bytes: Uint8Array): Module;
@@ -9,7 +9,7 @@ interface WebAssemblyApi {
 
 export type Module = object;
 
-/** By module and name. */
+/** The imports of a WebAssembly instance, by module and name. */
 export type Imports = Record<string, Record<string, unknown>>;
 
 export interface Memory {
@@ -19,7 +19,7 @@ export interface Memory {
 export interface Table {
   get(place: number): (...args: number[]) => number;
   set(place: number, value: unknown): void;
-  /** Returns how long it was. */
+  /** Grows the table, and returns its previous length. */
   grow(by: number): number;
 }
 

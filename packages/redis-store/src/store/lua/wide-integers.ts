@@ -3,8 +3,9 @@ import { toInt, toLong, toPosition, toUnsignedLong } from './c-integers.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 
 /**
- * The interpreter is compiled for 32 bits, and Redis for 64. Each library function that takes a C integer is wrapped: an adapter replaces the arguments with
- * those that give Redis's result, and then runs the original in the same call frame, so that error messages do not change.
+ * Lua source that emulates Redis's 64-bit C integers, since this interpreter is compiled for 32 bits. Each library function that takes a C
+ * integer is wrapped: an adapter replaces the arguments with values that give Redis's result, and then runs the original in the same call
+ * frame, so that error messages do not change.
  */
 export const WIDE_INTEGERS = `
 local adapt = host.adapt
@@ -41,7 +42,10 @@ const converting =
 
 const lengthOf = ({ api }: Interpreter, state: number): number => (api.lua_type(state, 1) === TABLE ? api.lua_objlen(state, 1) : 0);
 
-/** For functions that visit the items from argument `first` to the next argument. Loops in C run no instructions, so they pay here. */
+/**
+ * Builds the adapter for `table.concat` and `unpack`, whose range is given by argument `first` and the next one. It charges for the range,
+ * because loops in C run no Lua instructions.
+ */
 const ranging =
   (first: number): HostFunction =>
   (lua, state) => {
@@ -51,7 +55,7 @@ const ranging =
     return callOriginal(lua, state);
   };
 
-/** Values that a C function can return. */
+/** Max number of values that a C function can return. */
 const MAX_C_STACK = 8000;
 
 const insert: HostFunction = (lua, state) => {
@@ -78,11 +82,11 @@ const allInts: HostFunction = (lua, state) => {
   return callOriginal(lua, state);
 };
 
-/** `%%`, or a conversion with its flags, width, precision and letter. */
+/** Matches `%%`, or a conversion with its flags, width, precision and letter. */
 const CONVERSION = /%(?:%|([-+ #0]{0,5})([0-9]{0,2})(?:\.([0-9]{0,2}))?([\s\S]?))/g;
 const RADIXES: Readonly<Record<string, number>> = { d: 10, i: 10, u: 10, o: 8, x: 16, X: 16 };
 
-/** C's `printf` of a long. */
+/** Formats a number as C's `printf` formats a long. */
 const formatInteger = (number: number, flags: string, width: number, precision: number | undefined, letter: string): string => {
   const isSigned = letter === 'd' || letter === 'i';
   const value = isSigned ? toLong(number) : toUnsignedLong(number);
@@ -99,7 +103,7 @@ const formatInteger = (number: number, flags: string, width: number, precision: 
 
 const CONVERSION_STEPS = 50;
 
-/** Formats the integer conversions itself, and passes them to the original as `%s`. */
+/** The adapter for `string.format`. It formats integer conversions itself, and passes them to the original as `%s`. */
 const format: HostFunction = (lua, state) => {
   const { api } = lua;
   if (api.lua_type(state, 1) !== STRING) return callOriginal(lua, state);
@@ -122,7 +126,7 @@ const format: HostFunction = (lua, state) => {
 
 const MAX_UNSIGNED_LONG = 2n ** 64n - 1n;
 
-/** C's `strtoul` of a text that the original has accepted in this base. */
+/** Parses a string like C's `strtoul`. The original `tonumber` must have accepted it in this base. */
 const parseUnsigned = (text: string, base: number): number | undefined => {
   const [, sign, digits] = (base === 16 ? /^\s*([+-]?)(?:0x)?(\w*)/i : /^\s*([+-]?)(\w*)/).exec(text)!;
   if (digits === '') return undefined;
@@ -179,6 +183,7 @@ const adapt: HostFunction = (lua, state) => {
   return 1;
 };
 
+/** The host functions that `WIDE_INTEGERS` uses. */
 export const WIDE_INTEGER_FUNCTIONS: Readonly<Record<string, HostFunction>> = {
   ...{ adapt, format, tonumber, rep, insert, remove, random, randomseed },
   positions: converting(toPosition, 2, 3),

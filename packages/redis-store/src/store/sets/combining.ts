@@ -18,7 +18,10 @@ const union: Combination = (sets) => {
   return members;
 };
 
-/** Takes the cheaper of two ways: look each member of the first set up in the others, or collect the members of the others. */
+/**
+ * Computes a set difference by the cheaper strategy: looking up each member of the first set in the others, or collecting the members of
+ * the others.
+ */
 const difference: Combination = ([first, ...others]) => {
   const members = first?.all() ?? [];
   if (members.length * others.length <= others.reduce((sum, set) => sum + (set?.size ?? 0), 0)) {
@@ -53,7 +56,7 @@ const answering =
     return replyWeight(members) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : members;
   };
 
-/** Replaces whatever the first key holds. */
+/** Builds a command that stores the combined set in its first key, replacing any previous value. */
 const storing =
   (combine: Combination) =>
   (keys: Keyspace, [to, ...names]: Words): Reply => {

@@ -3,11 +3,11 @@ import { Fields } from '../fields.js';
 import { parseInteger } from '../integers.js';
 import { type Page, pageOfFew } from '../trie.js';
 
-/** Up to so many integers Redis keeps as numbers. */
+/** Max size of a set of integers that Redis encodes as an `intset`. */
 const MAX_INTEGERS = 512;
 const MAX_COMPACT = 128;
 
-/** What a set holds: names without values. */
+/** The value of a Redis set, stored as hash fields without values. */
 export class Members implements Collection {
   readonly type = 'set';
   readonly staysEmpty = false;
@@ -42,17 +42,17 @@ export class Members implements Collection {
     return this.fields.get(member) !== undefined;
   }
 
-  /** Whether it is new. */
+  /** Adds a member. Returns true if it is new. */
   add(member: string): boolean {
     return !this.has(member) && this.fields.set(member, '');
   }
 
-  /** Whether it was there. */
+  /** Deletes a member. Returns true if it existed. */
   delete(member: string): boolean {
     return this.fields.delete(member);
   }
 
-  /** In an order that depends on the state alone. */
+  /** Returns all members, in an order that depends only on the state. */
   all(): readonly string[] {
     return this.fields.all().map(({ key }) => key);
   }
@@ -62,7 +62,7 @@ export class Members implements Collection {
     return this.fields.at(rank)?.key;
   }
 
-  /** The same as `all`, for callers that may stop early. */
+  /** Like `all`, but lazy, for callers that may stop early. */
   *items(): Generator<string> {
     for (const { key } of this.fields.items()) yield key;
   }
@@ -71,7 +71,7 @@ export class Members implements Collection {
     for (const { key } of this.fields) yield key;
   }
 
-  /** As `ordered`; what Redis keeps in one piece comes as `pageOfFew`. */
+  /** Returns a page for SSCAN, using `pageOfFew` for a set that Redis would encode compactly, and `ordered` otherwise. */
   page(from: number, count: number): Page<{ readonly key: string }> {
     return this.size <= MAX_COMPACT ? pageOfFew([...this.fields.all()], this.bytes, from) : this.fields.page(from, count);
   }

@@ -34,7 +34,7 @@ export const smembers = (keys: Keyspace, [key]: Words): Reply => {
   return set.bytes > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : set.all();
 };
 
-/** `SSCAN key cursor [MATCH pattern] [COUNT n]`. A small set comes whole. */
+/** `SSCAN key cursor [MATCH pattern] [COUNT n]`. A small set is returned in one page. */
 export const sscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
   const options = parseMemberScan(keys, key!, cursor!, words);
   if (options instanceof Failure) return options;
@@ -60,7 +60,7 @@ export const spop = (keys: Keyspace, [key, amount, ...rest]: Words, databases: D
   return amount === undefined ? picked[0]! : picked;
 };
 
-/** `SRANDMEMBER key [count]`: with a negative count, each may come again. */
+/** `SRANDMEMBER key [count]`. With a negative count, members may repeat. */
 export const srandmember = (keys: Keyspace, [key, amount, ...rest]: Words, databases: Databases): Reply => {
   if (rest.length > 0) return SYNTAX_ERROR;
   const count = amount === undefined ? 1 : parseInteger(amount);

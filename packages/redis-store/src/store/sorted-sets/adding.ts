@@ -59,7 +59,7 @@ export const zadd = (keys: Keyspace, words: Words): Reply => {
   });
 };
 
-/** Null if the condition does not hold. */
+/** Increments a member's score, and returns the new score. Returns null if the condition does not hold. */
 const increased = (keys: Keyspace, key: string, member: string, by: number, condition: Condition): Reply => {
   const previous = keys.held(SortedSet, key)?.scoreOf(member);
   const score = (previous ?? 0) + by;

@@ -20,7 +20,7 @@ interface Operand extends Extent {
 
 type Aggregate = (one: number, other: number) => number;
 
-/** Infinity less infinity is 0 here. */
+/** Replaces NaN with 0, so that infinity minus infinity is 0. */
 const orZero = (score: number): number => (Number.isNaN(score) ? 0 : score);
 
 const AGGREGATES: Readonly<Record<string, Aggregate>> = {
@@ -36,7 +36,7 @@ interface Options {
   readonly withScores: boolean;
 }
 
-/** What several sets make together. */
+/** Combines several sets into members with scores. */
 type Combination = (sets: readonly Operand[], aggregate: Aggregate) => Scores;
 
 const fewestFirst = (sets: readonly Operand[]): readonly Operand[] => sets.toSorted((one, other) => one.size - other.size);
@@ -65,7 +65,10 @@ function* intersection(sets: readonly Operand[], aggregate: Aggregate): Scores {
   }
 }
 
-/** Takes the cheaper of two ways: look each member of the first set up in the others, or remove the members of the others. */
+/**
+ * Computes a set difference by the cheaper strategy: looking up each member of the first set in the others, or removing the members of the
+ * others.
+ */
 const difference: Combination = ([first, ...others]) => {
   if (first!.size * others.length <= others.reduce((sum, { size }) => sum + size, 0)) {
     limitWork(repeated(first, others.length));
@@ -104,7 +107,7 @@ const operandsOf = (keys: Keyspace, { names, weights }: Options): readonly Opera
     return value instanceof Members ? plainOperand(value, weight) : sortedOperand(keys.held(SortedSet, name) ?? new SortedSet({}), weight);
   });
 
-/** `numkeys key … [WEIGHTS n …] [AGGREGATE SUM|MIN|MAX] [WITHSCORES]`. `open`: the options that the command has. */
+/** Parses `numkeys key … [WEIGHTS n …] [AGGREGATE SUM|MIN|MAX] [WITHSCORES]`. `open` matches the options that the command accepts. */
 const parseOptions = (command: string, [amount, ...words]: Words, open: RegExp): Options | Failure => {
   const count = parseInteger(amount!);
   if (count === undefined) return NOT_AN_INTEGER;
@@ -146,7 +149,7 @@ const answering =
     return replyWeight(replies) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : replies;
   };
 
-/** Replaces whatever a key holds; answers how many there are. */
+/** Stores a sorted set in a key, replacing any previous value, and returns its size. */
 export const store = (keys: Keyspace, to: string, set: SortedSet): number => {
   if (set.size === 0) keys.delete(to);
   else keys.set(to, set);

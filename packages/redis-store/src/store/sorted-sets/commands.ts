@@ -7,10 +7,11 @@ import * as selecting from './selecting.js';
 import * as sets from './sorted-sets.js';
 
 const sorted = storeCommandsOf('sorted-set');
-/** Keys stand before the timeout. */
+/** Key positions of commands whose keys are followed by a timeout. */
 const ALL_BUT_LAST = [1, -2, 1] as const;
 const BLOCKING = ['write', 'blocking'];
 
+/** The command table rows for sorted sets. */
 export const SORTED_SET_COMMANDS: readonly StoreCommand[] = [
   sorted(150, 'ZADD', -4, 'write', ONE_KEY, adding.zadd, 'sets scores of members'),
   sorted(151, 'ZINCRBY', 4, 'write', ONE_KEY, adding.zincrby, 'adds to a score'),

@@ -10,7 +10,7 @@ type Words = readonly string[];
 
 type Extreme = 'lowest' | 'highest';
 
-/** Takes members off one end, each with its score. */
+/** Pops up to `count` members from one end, and returns them with their scores. */
 const popped = (keys: Keyspace, key: string, extreme: Extreme, count: number): readonly Reply[] | Failure => {
   const set = keys.held(SortedSet, key);
   if (set === undefined) return [];
@@ -24,7 +24,7 @@ const popped = (keys: Keyspace, key: string, extreme: Extreme, count: number): r
   return replies;
 };
 
-/** `ZPOPMIN key [count]`. */
+/** Builds ZPOPMIN and ZPOPMAX: `key [count]`. */
 const popping =
   (extreme: Extreme) =>
   (keys: Keyspace, [key, amount, ...rest]: Words): Reply => {
@@ -39,7 +39,7 @@ export const zpopmax = popping('highest');
 
 const firstOf = (keys: Keyspace, names: Words): string | undefined => names.find((each) => keys.held(SortedSet, each) !== undefined);
 
-/** What `BZPOPMIN key … timeout` does where it cannot wait, and in the log. */
+/** Builds the non-blocking form of `BZPOPMIN key … timeout` and BZPOPMAX, which runs in the log and wherever a client cannot block. */
 const poppingFirst =
   (extreme: Extreme) =>
   (keys: Keyspace, args: Words): Reply => {
@@ -50,7 +50,7 @@ const poppingFirst =
 export const bzpopmin = poppingFirst('lowest');
 export const bzpopmax = poppingFirst('highest');
 
-/** `ZMPOP numkeys key … MIN|MAX [COUNT n]`: of the first sorted set that is there. */
+/** `ZMPOP numkeys key … MIN|MAX [COUNT n]`. Pops from the first sorted set that exists. */
 const popFirst = (keys: Keyspace, [amount, ...words]: Words, timeout: string): Reply => {
   const number = parseInteger(amount!);
   if (number === undefined || number < 1) return new Failure('ERR numkeys should be greater than 0');

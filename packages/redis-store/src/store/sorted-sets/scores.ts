@@ -5,7 +5,7 @@ import { hasLegacyRules } from '../rules.js';
 import { chargeSteps } from '../work.js';
 import type { Scored, SortedSet } from './sorted-set.js';
 
-/** Undefined if it is no number, or beyond the range of a double. */
+/** Parses a score. Returns undefined if it is not a number, or is beyond the range of a double. */
 export const parseScore = (text: string): number | undefined => {
   const plain = parseDigits(text);
   if (plain !== undefined) return plain;
@@ -14,7 +14,10 @@ export const parseScore = (text: string): number | undefined => {
   return parsed?.isInRange ? parsed.value : undefined;
 };
 
-/** Redis is more lenient with bounds: they may be empty, start with whitespace, or be out of range. */
+/**
+ * Parses a bound of a score range. Redis is more lenient here than with scores: a bound may be empty, start with whitespace, or be out of
+ * range.
+ */
 const parseBound = (text: string): number | undefined => {
   if (hasLegacyRules()) return parseScore(text);
   return text === '' ? 0 : (parseDigits(text) ?? readDouble(text.replace(/^[ \t-\r]+/, ''))?.value);
@@ -27,13 +30,13 @@ export const scoreText = (score: number): string => {
   return hasLegacyRules() && Number.isFinite(score) && score !== 0 ? String(score) : doubleText(score);
 };
 
-/** Places in a sorted set. */
+/** A half-open range of ranks in a sorted set. */
 export type Span = readonly [from: number, to: number];
 
 const NO_SCORES = new Failure('ERR min or max is not a float');
 const NO_TEXTS = new Failure('ERR min or max not valid string range item');
 
-/** What two bounds of one kind have between them. */
+/** Parses two bounds of one kind, and returns the ranks of the members between them. */
 export type Between = (set: SortedSet, min: string, max: string) => Span | Failure;
 
 const spanOf = (set: SortedSet, isBelow: (item: Scored) => boolean, isWithin: (item: Scored) => boolean): Span => {
@@ -41,7 +44,7 @@ const spanOf = (set: SortedSet, isBelow: (item: Scored) => boolean, isWithin: (i
   return [from, Math.max(from, set.countWhile(isWithin))];
 };
 
-/** `1.5`, `(1.5` without itself, `-inf`, `+inf`. */
+/** Selects by score. A bound is `1.5` (inclusive), `(1.5` (exclusive), `-inf` or `+inf`. */
 export const byScore: Between = (set, min, max) => {
   const above = min.startsWith('(');
   const below = max.startsWith('(');
@@ -55,7 +58,7 @@ export const byScore: Between = (set, min, max) => {
   );
 };
 
-/** `[a` with itself, `(a` without, `-` and `+` for the ends. */
+/** Selects lexicographically. A bound is `[a` (inclusive), `(a` (exclusive), or `-` or `+` for the ends. */
 export const byText: Between = (set, min, max) => {
   if (!/^([-+]$|[[(])/.test(min) || !/^([-+]$|[[(])/.test(max)) return NO_TEXTS;
   const comesBefore =
@@ -68,6 +71,6 @@ export const byText: Between = (set, min, max) => {
   return spanOf(set, comesBefore(min, min.startsWith('(')), comesBefore(max, max.startsWith('[')));
 };
 
-/** One after the other, with their scores if these are wanted. */
+/** Formats members as a flat reply, optionally with each followed by its score. */
 export const told = (items: Iterable<Scored>, withScores: boolean): Reply[] =>
   Array.from(items).flatMap(({ key, score }) => (withScores ? [key, scoreText(score)] : [key]));

@@ -11,7 +11,7 @@ type Words = readonly string[];
 
 const EMPTY = new SortedSet({});
 
-/** Undefined for places. */
+/** How the bounds of a range are interpreted; undefined for ranks. */
 type By = Between | undefined;
 
 const byPlace = (set: SortedSet, first: string, last: string, reversed: boolean): readonly [number, number] | Failure => {
@@ -26,11 +26,11 @@ interface Options {
   readonly reversed: boolean;
   readonly withScores: boolean;
   readonly skip: number;
-  /** Any number if it is negative. */
+  /** Max number of members to return; unlimited if negative. */
   readonly most: number;
 }
 
-/** The words behind the bounds. `open`: the options that the command has. */
+/** Parses the options after the bounds. `open` matches the options that the command accepts. */
 const parseOptions = (words: Words, open: RegExp, given: Pick<Options, 'by' | 'reversed'>): Options | Failure => {
   let { by, reversed } = given;
   let [withScores, skip, most] = [false, 0, -1];
@@ -53,7 +53,7 @@ const parseOptions = (words: Words, open: RegExp, given: Pick<Options, 'by' | 'r
   return { by, reversed, withScores, skip, most };
 };
 
-/** Some of a sorted set, from one end of them to the other. */
+/** The selected members of a sorted set, in reply order. */
 interface Selection {
   readonly items: Iterable<Scored>;
   readonly withScores: boolean;
@@ -66,7 +66,7 @@ const select = (keys: Keyspace, words: Words, open: RegExp, given: Pick<Options,
   const { by, reversed, withScores, skip, most } = options;
   const set = keys.held(SortedSet, key!);
   const [min, max] = reversed && by !== undefined ? [last!, first!] : [first!, last!];
-  // Wrong bounds are an error also where there is nothing.
+  // Invalid bounds are an error even if the key does not exist.
   const span = (by ?? ((of, one, other) => byPlace(of, one, other, reversed)))(set ?? EMPTY, min, max);
   if (span instanceof Failure) return span;
   if (set === undefined || (skip < 0 && by !== undefined)) return { items: [], withScores } satisfies Selection;
@@ -102,7 +102,7 @@ export const zrevrangebyscore = ranging(/^(LIMIT|WITHSCORES)$/, { by: byScore, r
 export const zrangebylex = ranging(/^LIMIT$/, { by: byText, reversed: false });
 export const zrevrangebylex = ranging(/^LIMIT$/, { by: byText, reversed: true });
 
-/** `ZRANGESTORE to key first last [options]`: keeps what ZRANGE answers. */
+/** `ZRANGESTORE to key first last [options]`. Stores the result of ZRANGE. */
 export const zrangestore = (keys: Keyspace, [to, ...words]: Words): Reply => {
   const selection = select(keys, words, /^(BYSCORE|BYLEX|REV|LIMIT)$/, { by: undefined, reversed: false });
   if (selection instanceof Failure) return selection;

@@ -4,30 +4,30 @@ import { Fingerprint, mixed } from '../fingerprint.js';
 import { type Item, ordered, type Page, pageOfFew, Trie } from '../trie.js';
 import { chargeBytes, chargeReads, chargeWrite } from '../work.js';
 
-/** A member with its score. Never changed: a write makes a new one. */
+/** A member with its score. It is immutable: a write creates a new one. */
 export interface Scored extends Item {
   readonly score: number;
 }
 
-/** In a set with more, members are found by a trie. */
+/** Max size of a set whose members are found by linear search. Larger sets use a trie. */
 const FEW = 32;
 const MAX_COMPACT = 128;
 const MAX_COMPACT_TEXT = 64;
 
 const fingerprint = new Fingerprint();
 
-/** A score as the two words that it is made of. */
+/** Scratch space for reading a score as two 32-bit words. */
 const number = new Float64Array(1);
 const halves = new Int32Array(number.buffer);
 
 const comesBefore = (one: Scored, other: Scored): boolean => one.score < other.score || (one.score === other.score && one.key < other.key);
 
-/** What a sorted set holds: members by score, and those of one score by their bytes. */
+/** The value of a Redis sorted set: members ordered by score, and by their bytes for equal scores. */
 export class SortedSet implements Collection {
   readonly type = 'zset';
   readonly staysEmpty = false;
   readonly #order: Sequence<Scored>;
-  /** Absent while there are few. */
+  /** Index by member name; undefined while the set is small. */
   #byMember: Trie<Scored> | undefined;
   a = 0;
   b = 0;
@@ -54,7 +54,7 @@ export class SortedSet implements Collection {
     return this.#find(member)?.score;
   }
 
-  /** Its place from the lowest score on. */
+  /** Returns a member's rank, counted from the lowest score. */
   rankOf(member: string): number | undefined {
     const found = this.#find(member);
     return found && this.#placeOf(found);
@@ -64,7 +64,7 @@ export class SortedSet implements Collection {
     return this.#order.at(rank);
   }
 
-  /** Whether the member is new. */
+  /** Sets a member's score. Returns true if the member is new. */
   set(member: string, score: number): boolean {
     const previous = this.#find(member);
     if (previous?.score === score) return false;
@@ -74,28 +74,28 @@ export class SortedSet implements Collection {
     this.#byMember?.set(item);
     if (this.#byMember === undefined && this.size > FEW) {
       this.#byMember = new Trie();
-      // Not by `items`, which charges: whether the trie must be built differs between replicas.
+      // Avoid `items`, which charges steps: whether the trie must be built differs between replicas.
       for (let rank = 0; rank < this.size; rank++) this.#byMember.set(this.at(rank)!);
     }
     this.#count(item, 1);
     return previous === undefined;
   }
 
-  /** Whether the member was there. */
+  /** Deletes a member. Returns true if it existed. */
   delete(member: string): boolean {
     const found = this.#find(member);
     if (found !== undefined) this.removeAt(this.#placeOf(found));
     return found !== undefined;
   }
 
-  /** There must be one. */
+  /** Removes and returns the member with this rank, which must exist. */
   removeAt(rank: number): Scored {
     const item = this.#take(rank);
     this.#byMember?.delete(item.key, item.hash);
     return item;
   }
 
-  /** From the lowest score on; see `Sequence`. */
+  /** Yields the members in a range of ranks, from the lowest score up; see `Sequence.items`. */
   items(from?: number, to?: number): Iterable<Scored> {
     return this.#order.items(from, to);
   }
@@ -104,12 +104,15 @@ export class SortedSet implements Collection {
     return this.#order.backwards(from, to);
   }
 
-  /** See `Sequence`. */
+  /** Returns the number of leading members that satisfy `isBefore`; see `Sequence.countWhile`. */
   countWhile(isBefore: (item: Scored) => boolean): number {
     return this.#order.countWhile(isBefore);
   }
 
-  /** In the order of the members' hashes, as `ordered`; what Redis keeps in one piece comes as `pageOfFew`. */
+  /**
+   * Returns a page for ZSCAN, using `pageOfFew` for a set that Redis would encode compactly, and otherwise `ordered`, by the members'
+   * hashes.
+   */
   page(from: number, count: number): Page<Scored> {
     const byMember = this.size > MAX_COMPACT ? this.#byMember : undefined;
     return byMember === undefined

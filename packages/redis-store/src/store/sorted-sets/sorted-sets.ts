@@ -29,7 +29,7 @@ export const zmscore = (keys: Keyspace, [key, ...members]: Words): Reply => {
   return members.map((member) => scoreIn(set, member));
 };
 
-/** `ZRANK key member [WITHSCORE]`. */
+/** Builds ZRANK and ZREVRANK: `key member [WITHSCORE]`. */
 const ranking =
   (from: 'lowest' | 'highest') =>
   (keys: Keyspace, [key, member, word, ...rest]: Words): Reply => {
@@ -44,7 +44,9 @@ const ranking =
 export const zrank = ranking('lowest');
 export const zrevrank = ranking('highest');
 
-/** `ZSCAN key cursor [MATCH pattern] [COUNT n]`: the cursor is a place in the order of members, which no score changes. */
+/**
+ * `ZSCAN key cursor [MATCH pattern] [COUNT n]`. The cursor is a position in the members' hash order, which changes of score do not affect.
+ */
 export const zscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => {
   const options = parseMemberScan(keys, key!, cursor!, words);
   if (options instanceof Failure) return options;
@@ -54,7 +56,7 @@ export const zscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => 
   return scanReply(set.page(from, count), pattern, (entry) => told([entry], true));
 };
 
-/** `ZRANDMEMBER key [count [WITHSCORES]]`: with a negative count, each may come again. */
+/** `ZRANDMEMBER key [count [WITHSCORES]]`. With a negative count, members may repeat. */
 export const zrandmember = (keys: Keyspace, [key, amount, word, ...rest]: Words, databases: Databases): Reply => {
   const count = amount === undefined ? 1 : parseInteger(amount);
   if (count === undefined) return NOT_AN_INTEGER;

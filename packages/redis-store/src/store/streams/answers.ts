@@ -3,14 +3,19 @@ import { type Failure, REPLY_TOO_LARGE, type Reply } from '../reply.js';
 import { idText } from './ids.js';
 import type { StreamEntry } from './stream.js';
 
+/** Formats a stream entry as a reply: its id and its fields. */
 export const toldEntry = ({ id, fields }: StreamEntry): Reply => [idText(id), fields];
 
-/** About what its id takes in a reply. */
+/** Approximate bytes that an entry's id takes in a reply. */
 const ID_BYTES = 24;
 
+/** Estimates the bytes that an entry takes in a reply. */
 export const entryBytes = ({ fields }: StreamEntry): number => fields.reduce((sum, { length }) => sum + length + 2, ID_BYTES);
 
-/** The first entries, up to so many, that fit a reply, and one at least: for readers who ask again from the last that they got. */
+/**
+ * Returns up to `most` leading entries that fit in `bytes`, but at least one. This suits readers that continue from the last entry they
+ * received.
+ */
 export const fitting = (entries: Iterable<StreamEntry>, most: number, bytes: number): readonly StreamEntry[] => {
   const found: StreamEntry[] = [];
   let room = bytes;
@@ -22,7 +27,7 @@ export const fitting = (entries: Iterable<StreamEntry>, most: number, bytes: num
   return found;
 };
 
-/** Entries as they are answered, up to so many. */
+/** Formats up to `most` entries as a reply. Returns an error if it would be too large. */
 export const toldEntries = (entries: Iterable<StreamEntry>, most: number): Reply[] | Failure => {
   const replies: Reply[] = [];
   let room = MAX_REPLY_BYTES;

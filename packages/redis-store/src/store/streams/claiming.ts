@@ -11,20 +11,20 @@ import { Stream } from './stream.js';
 type Words = readonly string[];
 
 interface Claim {
-  /** Log time (ms) of the delivery. */
+  /** The delivery time to record, in log time (ms). */
   readonly at: number;
-  /** What is counted; undefined if this one counts too. */
+  /** The delivery count to record; undefined to increment the current one. */
   readonly deliveries: Integer | undefined;
-  /** Whether an entry may be taken that nobody has. */
+  /** True if an entry that is not pending may be claimed too (FORCE). */
   readonly force: boolean;
-  /** Whether ids are enough for an answer, and no delivery. */
+  /** True to return only ids, without counting a delivery (JUSTID). */
   readonly idsAlone: boolean;
   readonly last: StreamId;
 }
 
 const badNumber = (what: string, command: string): Failure => new Failure(`ERR Invalid ${what} argument for ${command}`);
 
-/** What stands behind the ids: `[IDLE ms] [TIME ms] [RETRYCOUNT n] [FORCE] [JUSTID] [LASTID id]`. */
+/** Parses the options after the ids: `[IDLE ms] [TIME ms] [RETRYCOUNT n] [FORCE] [JUSTID] [LASTID id]`. */
 const parseClaim = (words: Words, now: number): Claim | Failure => {
   let claim: Claim = { at: now, deliveries: undefined, force: false, idsAlone: false, last: FIRST_ID };
   for (let i = 0; i < words.length; i++) {
@@ -55,7 +55,7 @@ const taken = (pending: Pending | undefined, id: StreamId, consumer: string, { a
   deliveries: deliveries ?? plus(pending?.deliveries ?? 0, idsAlone ? 0 : 1),
 });
 
-/** `XCLAIM key group consumer ms id … [options]`: takes entries over that others have had for so long. */
+/** `XCLAIM key group consumer ms id … [options]`. Claims pending entries that have been idle for at least `ms`. */
 export const xclaim = (keys: Keyspace, [key, name, consumer, wait, ...words]: Words): Reply => {
   if (keys.held(Stream, key!)?.group(name!) === undefined) return noKeyOrGroup(key!, name!);
   const least = parseInteger(wait!);
@@ -78,21 +78,24 @@ export const xclaim = (keys: Keyspace, [key, name, consumer, wait, ...words]: Wo
   });
 };
 
-/** So many are looked at for one that is taken. */
+/** Max pending entries that XAUTOCLAIM examines per entry of its COUNT. */
 const LOOKS = 10;
 
-/** The entries of others, in their order, as far as one call of XAUTOCLAIM looks at them. */
+/** Returns the pending entries that one call of XAUTOCLAIM may examine, in id order. */
 const within = (group: Group, from: StreamId, most: number): readonly Pending[] => {
   const found: Pending[] = [];
   for (const pending of group.pending(from)) {
     found.push(pending);
-    // One more: where the next call goes on.
+    // Collect one extra entry, as the cursor for the next call.
     if (found.length > most * LOOKS) break;
   }
   return found;
 };
 
-/** `XAUTOCLAIM key group consumer ms start [COUNT n] [JUSTID]`: where to go on, what was taken, and what is no longer there. */
+/**
+ * `XAUTOCLAIM key group consumer ms start [COUNT n] [JUSTID]`. Returns the next cursor, the claimed entries, and the ids of pending entries
+ * that were deleted from the stream.
+ */
 export const xautoclaim = (keys: Keyspace, [key, name, consumer, wait, start, ...words]: Words): Reply => {
   const least = parseInteger(wait!);
   if (least === undefined) return badNumber('min-idle-time', 'XAUTOCLAIM');

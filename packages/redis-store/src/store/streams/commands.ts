@@ -8,9 +8,10 @@ import * as streams from './streams.js';
 
 const stream = storeCommandsOf('stream');
 const SECOND_KEY = [2, 2, 1] as const;
-/** Goes through the log for its time alone. */
+/** Flags of read-only commands that go through the log only to get the log time. */
 const READONLY = ['readonly'];
 
+/** The command table rows for streams. */
 export const STREAM_COMMANDS: readonly StoreCommand[] = [
   stream(180, 'XADD', -5, 'write', ONE_KEY, streams.xadd, 'adds an entry'),
   stream(181, 'XTRIM', -4, 'write', ONE_KEY, streams.xtrim, 'deletes the first entries'),

@@ -6,10 +6,12 @@ import { FIRST_ID, type StreamId } from './ids.js';
 import { Stream } from './stream.js';
 
 /**
- * The last id, entries ever added, the last id deleted; then the entries, each with its id, the number of its texts, and these; then the groups, each with
- * its name, its last id, how many it has read (-1 if nobody knows), its consumers, and what these have.
+ * The snapshot encoding of a stream:
+ * - the last id, the number of entries ever added, and the highest deleted id;
+ * - the entries, each with its id, its number of strings, and the strings;
+ * - the groups, each with its name, its last id, its number of entries read (-1 if unknown), its consumers, and its pending entries.
  *
- * A number is an f64. An integer that needs a bigint is NaN, followed by its decimal text.
+ * A number is an f64. An integer that needs a bigint is written as NaN, followed by its decimal string.
  */
 export const STREAM_FORM: Form<Stream> = {
   mark: 0xffff_fffb,

@@ -16,13 +16,13 @@ const NO_LAST = new Failure(
   'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.',
 );
 
-/** Entries that nobody was given yet, as many as fit a reply. */
+/** Returns the entries that have not been delivered to the group yet, as many as fit in a reply. */
 const newEntries = (stream: Stream, { last }: Group, most: number, room: number): readonly StreamEntry[] => {
   const next = after(last);
   return next === undefined ? [] : fitting(stream.entries(stream.countBefore(next)), most, room);
 };
 
-/** Gives them to the consumer, who has them until he acknowledges them. */
+/** Delivers new entries to the consumer. Unless NOACK is given, they stay pending until it acknowledges them. */
 const giveNew = (keys: Keyspace, stream: Stream, group: Group, entries: readonly StreamEntry[], reading: Reading): Reply => {
   const { consumer } = reading.group!;
   for (const { id } of entries) {
@@ -32,13 +32,13 @@ const giveNew = (keys: Keyspace, stream: Stream, group: Group, entries: readonly
   return entries.map(toldEntry);
 };
 
-/** What a consumer has. Its entry is undefined if that was deleted since. */
+/** A pending entry of a consumer. `entry` is undefined if it has since been deleted from the stream. */
 interface Held {
   readonly pending: Pending;
   readonly entry: StreamEntry | undefined;
 }
 
-/** What the consumer has behind an id, as far as it fits. */
+/** Returns the consumer's pending entries after an id, as many as fit in a reply. */
 const heldEntries = (stream: Stream, group: Group, id: StreamId, reading: Reading, bytes: number): readonly Held[] => {
   const { consumer } = reading.group!;
   const from = after(id);
@@ -54,14 +54,17 @@ const heldEntries = (stream: Stream, group: Group, id: StreamId, reading: Readin
   return found;
 };
 
-/** Gives them once more. What was deleted has no fields. */
+/** Redelivers pending entries. A deleted entry is returned without fields. */
 const giveAgain = (keys: Keyspace, group: Group, found: readonly Held[]): Reply => {
   for (const { pending, entry } of found)
     if (entry !== undefined) group.give({ ...pending, at: keys.time, deliveries: plus(pending.deliveries, 1) }, keys.time);
   return found.map(({ pending, entry }) => (entry === undefined ? [idText(pending.id), null] : toldEntry(entry)));
 };
 
-/** `XREADGROUP GROUP name consumer … STREAMS key … >|id …`. Null if there is nothing new, and nothing else was asked for. Streams for which a reply has no room are left out. */
+/**
+ * `XREADGROUP GROUP name consumer … STREAMS key … >|id …`. Returns null if only new entries were requested and there are none. Streams that
+ * do not fit in the reply are omitted.
+ */
 export const xreadgroup = (keys: Keyspace, args: Words): Reply => {
   const reading = parseReading(args, 'XREADGROUP');
   if (reading instanceof Failure) return reading;
@@ -92,7 +95,7 @@ export const xreadgroup = (keys: Keyspace, args: Words): Reply => {
         group.see(consumer, keys.time);
         return id === undefined ? giveNew(keys, own, group, entries, reading) : giveAgain(keys, group, held);
       },
-      // That somebody has asked is nothing for those who wait.
+      // A read that finds nothing must not wake blocked clients.
       isNothing ? 'quietly' : 'telling',
     );
     if (!isNothing) found.push([key, given]);
@@ -100,7 +103,7 @@ export const xreadgroup = (keys: Keyspace, args: Words): Reply => {
   return found.length === 0 ? null : found;
 };
 
-/** `XACK key group id …`: how many of these somebody had. */
+/** `XACK key group id …`. Returns the number of these ids that were pending. */
 export const xack = (keys: Keyspace, [key, name, ...texts]: Words): Reply => {
   if (keys.held(Stream, key!)?.group(name!) === undefined) return 0;
   const ids = texts.map((text) => parseId(text));

@@ -5,40 +5,40 @@ import type { Integer } from '../integers.js';
 import { chargeWrite } from '../work.js';
 import { FIRST_ID, idText, isBefore, type StreamId } from './ids.js';
 
-/** An entry that a consumer was given and has not acknowledged. */
+/** An entry that was delivered to a consumer and is not acknowledged yet. */
 export interface Pending {
   readonly id: StreamId;
   readonly consumer: string;
-  /** Log time (ms) at which it was given last. */
+  /** Log time (ms) of the last delivery. */
   readonly at: number;
-  /** How often it was given. */
+  /** Number of deliveries. */
   readonly deliveries: Integer;
 }
 
 export interface Consumer {
-  /** Log time (ms) at which it asked last. */
+  /** Log time (ms) of the consumer's last request. */
   readonly seenAt: number;
-  /** Log time (ms) at which it got something last; undefined if it never did. */
+  /** Log time (ms) of the last delivery to the consumer; undefined if there was none. */
   readonly activeAt: number | undefined;
-  /** How many entries it has not acknowledged. */
+  /** Number of entries that the consumer has not acknowledged. */
   readonly pending: number;
 }
 
 const fingerprint = new Fingerprint();
 
-/** Those who share the entries of a stream: each entry is given to one of them. */
+/** A consumer group of a stream, with its consumers and its pending entries list. Each entry is delivered to one of the consumers. */
 export class Group {
   #pending = new Sequence<Pending>();
-  /** The same entries, ordered by consumer and then by id. */
+  /** The pending entries, ordered by consumer and then by id. */
   #byConsumer = new Sequence<Pending>();
   #consumers = new NameMap<Consumer>();
   #a = 0;
   #b = 0;
 
   constructor(
-    /** Entries up to this one were given to somebody. */
+    /** The id of the last entry delivered to the group. */
     public last: StreamId,
-    /** How many entries the stream had had up to `last`; undefined if nobody knows. */
+    /** Number of entries that were added to the stream up to `last`; undefined if unknown. */
     public read: Integer | undefined,
   ) {}
 
@@ -50,12 +50,12 @@ export class Group {
     return this.#b;
   }
 
-  /** Entries that nobody has acknowledged. */
+  /** Number of pending entries. */
   get size(): number {
     return this.#pending.size;
   }
 
-  /** By their names. */
+  /** Returns the consumers, sorted by name. */
   consumers(): readonly (readonly [name: string, consumer: Consumer])[] {
     return this.#consumers.sorted();
   }
@@ -68,7 +68,7 @@ export class Group {
     return this.#consumers.get(name);
   }
 
-  /** Those from this id on, in the order of ids. */
+  /** Returns the pending entries from this id on, in id order. */
   pending(from: StreamId): Iterable<Pending> {
     return this.#pending.items(this.#placeOf(from));
   }
@@ -89,12 +89,12 @@ export class Group {
     return found !== undefined && !isBefore(id, found.id) ? found : undefined;
   }
 
-  /** The consumer asks for something now; it is new if it never did. */
+  /** Records a request by a consumer, and creates the consumer if it is new. */
   see(name: string, now: number): void {
     this.setConsumer(name, { activeAt: undefined, pending: 0, ...this.#consumers.get(name), seenAt: now });
   }
 
-  /** Whoever has the entry, it is given to this one now. */
+  /** Makes an entry pending for `pending.consumer`, taking it from any previous consumer. */
   give(pending: Pending, now: number): void {
     this.settle(pending.id);
     this.#pending.insert(this.#placeOf(pending.id), pending);
@@ -104,7 +104,7 @@ export class Group {
     this.setConsumer(pending.consumer, { seenAt, activeAt: now, pending: count + 1 });
   }
 
-  /** Whether somebody had it. */
+  /** Removes an entry from the pending list. Returns true if it was pending. */
   settle(id: StreamId): boolean {
     const found = this.find(id);
     if (found === undefined) return false;
@@ -115,7 +115,7 @@ export class Group {
     return true;
   }
 
-  /** Nobody has any more what the consumer had. */
+  /** Deletes a consumer and its pending entries. */
   dismiss(name: string): void {
     for (const { id } of [...this.pendingOf(name, FIRST_ID)]) this.settle(id);
     this.setConsumer(name, undefined);
@@ -127,7 +127,7 @@ export class Group {
     if (consumer !== undefined) this.#countConsumer(name, consumer, 1);
   }
 
-  /** Another one that holds the same. This one must not be changed any more. */
+  /** Returns a copy-on-write copy. This group must not be modified afterwards. */
   successor(): Group {
     const group = new Group(this.last, this.read);
     group.#pending = new Sequence(this.#pending);

@@ -17,7 +17,7 @@ const BAD_COUNT = new Failure('ERR value for ENTRIESREAD must be positive or -1'
 export const noGroup = (key: string, group: string): Failure =>
   new Failure(`NOGROUP No such consumer group '${group}' for key name '${key}'`);
 
-/** As most commands say it. */
+/** Returns the NOGROUP error in the wording that most commands use. */
 export const noKeyOrGroup = (key: string, group: string): Failure =>
   new Failure(`NOGROUP No such key '${key}' or consumer group '${group}'`);
 
@@ -31,13 +31,13 @@ export const changeGroup = <T>(
 ): T => keys.change(Stream, key, (stream) => stream.changeGroup(name, (group) => work(group, stream)), how);
 
 interface Options {
-  /** How many entries the group is said to have read. */
+  /** The group's number of entries read, as given by ENTRIESREAD. */
   readonly read: Integer | undefined;
-  /** Whether there may be a new stream. */
+  /** True if the stream may be created (MKSTREAM). */
   readonly creates: boolean;
 }
 
-/** `[MKSTREAM] [ENTRIESREAD n]`. */
+/** Parses `[MKSTREAM] [ENTRIESREAD n]`. */
 const parseOptions = (words: Words): Options | Failure => {
   let [read, creates] = [undefined as Integer | undefined, false];
   for (let i = 0; i < words.length; i++) {
@@ -52,7 +52,7 @@ const parseOptions = (words: Words): Options | Failure => {
   return { read, creates };
 };
 
-/** Where a group begins: `$` is the last entry that there is. */
+/** Parses the id after which a group starts reading. `$` is the stream's last id. */
 const startOf = (id: string, stream: Stream | undefined): StreamId | undefined => (id === '$' ? (stream?.last ?? FIRST_ID) : parseId(id));
 
 type Subcommand = (keys: Keyspace, key: string, name: string, words: Words) => Reply;
@@ -94,14 +94,14 @@ const createConsumer: Subcommand = (keys, key, name, [consumer]) => {
   return 1;
 };
 
-/** Answers how many entries it had. */
+/** XGROUP DELCONSUMER. Returns the consumer's number of pending entries. */
 const deleteConsumer: Subcommand = (keys, key, name, [consumer]) => {
   const found = keys.held(Stream, key)!.group(name)!.consumer(consumer!);
   if (found !== undefined) changeGroup(keys, key, name, (group) => group.dismiss(consumer!));
   return found?.pending ?? 0;
 };
 
-/** With the fewest and the most words behind the name of the group. */
+/** The subcommands of XGROUP, each with its min and max number of arguments after the group name. */
 const SUBCOMMANDS: ReadonlyMap<string, readonly [run: Subcommand, fewest: number, most: number]> = new Map([
   ['CREATE', [create, 1, 4]],
   ['SETID', [setId, 1, 3]],
@@ -126,7 +126,7 @@ export const xgroup = (keys: Keyspace, [word, key, name, ...words]: Words): Repl
 
 const SMALLER = 'ERR The ID specified in XSETID is smaller than';
 
-/** `XSETID key id [ENTRIESADDED n] [MAXDELETEDID id]`: what a stream has had, for whoever makes it again. */
+/** `XSETID key id [ENTRIESADDED n] [MAXDELETEDID id]`. Sets a stream's metadata, for tools that recreate the stream. */
 export const xsetid = (keys: Keyspace, [key, text, ...words]: Words): Reply => {
   const last = parseId(text!);
   if (last === undefined) return BAD_ID;

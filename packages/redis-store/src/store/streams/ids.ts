@@ -2,7 +2,10 @@ import { type Integer, normalized, parseInteger } from '../integers.js';
 import { Failure } from '../reply.js';
 import { hasLegacyRules } from '../rules.js';
 
-/** When an entry was added, in ms, and its number within that millisecond. Both are unsigned and have 64 bits. */
+/**
+ * The id of a stream entry: the time in ms at which it was added, and its sequence number within that millisecond. Both are unsigned 64-bit
+ * integers.
+ */
 export interface StreamId {
   readonly ms: Integer;
   readonly seq: Integer;
@@ -15,20 +18,20 @@ export const FIRST_ID: StreamId = { ms: 0, seq: 0 };
 const MAX_UINT64 = 2n ** 64n - 1n;
 const MAX_ID_CHARS = 127;
 
-/** Version 1 of the rules replaces larger numbers with 2^53 - 1. */
+/** Returns the max value of either part of an id. Version 1 of the rules clamps larger numbers to 2^53 - 1. */
 const maxPart = (): Integer => (hasLegacyRules() ? Number.MAX_SAFE_INTEGER : MAX_UINT64);
 
 const parsePart = (text: string): Integer | undefined => {
   if (hasLegacyRules()) return /^[0-9]{1,20}$/.test(text) ? Math.min(Number(text), Number.MAX_SAFE_INTEGER) : undefined;
   const signed = parseInteger(text);
   if (signed !== undefined) return signed < 0 ? undefined : signed;
-  // The syntax of C's `strtoull`.
+  // Accept the syntax of C's `strtoull`.
   const [, sign, digits] = /^[ \t-\r]*([+-]?)([0-9]+)$/.exec(text) ?? [];
   if (digits === undefined || BigInt(digits) > MAX_UINT64) return undefined;
   return normalized(BigInt.asUintN(64, sign === '-' ? -BigInt(digits) : BigInt(digits)));
 };
 
-/** `defaultSeq` completes an id that has only its first part. Undefined if the text is no id. */
+/** Parses a stream id, or returns undefined if it is invalid. `defaultSeq` completes an id that has only its first part. */
 export const parseId = (text: string, defaultSeq: Integer = 0): StreamId | undefined => {
   if (text.length > MAX_ID_CHARS) return undefined;
   const dash = text.indexOf('-');
@@ -43,7 +46,7 @@ export const isBefore = (one: StreamId, other: StreamId): boolean => one.ms < ot
 const moved = (part: Integer, by: 1 | -1): Integer =>
   typeof part === 'number' && part < Number.MAX_SAFE_INTEGER ? part + by : normalized(BigInt(part) + BigInt(by));
 
-/** The next that there can be; undefined behind the last. */
+/** Returns the next possible id, or undefined after the max id. */
 export const after = ({ ms, seq }: StreamId): StreamId | undefined => {
   if (seq < maxPart()) return { ms, seq: moved(seq, 1) };
   return ms < maxPart() ? { ms: moved(ms, 1), seq: 0 } : undefined;
@@ -54,7 +57,7 @@ const before = ({ ms, seq }: StreamId): StreamId | undefined => {
   return ms > 0 ? { ms: moved(ms, -1), seq: maxPart() } : undefined;
 };
 
-/** A bound of a range: `-`, `+`, an id, or `(` and an id that is left out. */
+/** Parses a bound of a range: `-`, `+`, an id, or `(` and an id for an exclusive bound. */
 export const parseBound = (text: string, end: 'first' | 'last'): StreamId | Failure => {
   if (text === '-') return FIRST_ID;
   if (text === '+') return { ms: maxPart(), seq: maxPart() };

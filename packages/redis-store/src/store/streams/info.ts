@@ -10,7 +10,7 @@ import { Stream } from './stream.js';
 
 type Words = readonly string[];
 
-/** Names and values, one after the other. */
+/** Flattens an object into alternating names and values. */
 const flat = (facts: Readonly<Record<string, Reply>>): Reply => Object.entries(facts).flat();
 
 const overview = (group: Group): Reply => {
@@ -24,7 +24,7 @@ const overview = (group: Group): Reply => {
   ];
 };
 
-/** `XPENDING key group [[IDLE ms] first last count [consumer]]`: what was not acknowledged. */
+/** `XPENDING key group [[IDLE ms] first last count [consumer]]`. Reports the unacknowledged entries. */
 export const xpending = (keys: Keyspace, [key, name, ...words]: Words): Reply => {
   const hasIdle = /^IDLE$/i.test(words[0] ?? '');
   const [first, last, amount, consumer, ...rest] = words.slice(hasIdle ? 2 : 0);
@@ -47,7 +47,7 @@ export const xpending = (keys: Keyspace, [key, name, ...words]: Words): Reply =>
   return found;
 };
 
-/** What is known of the stream itself. Redis keeps about 100 entries in each node of its tree. */
+/** Returns the XINFO fields of the stream itself. The radix tree sizes are estimates: Redis keeps about 100 entries per node. */
 const factsOf = (stream: Stream): Readonly<Record<string, Reply>> => ({
   length: stream.size,
   'radix-tree-keys': Math.ceil(stream.size / 100),
@@ -68,14 +68,14 @@ const briefly = (stream: Stream): Reply => {
   });
 };
 
-/** Up to `most` of each. */
+/** Builds the reply of XINFO STREAM FULL, with up to `most` items in each list of entries. */
 const fully = (stream: Stream, most: number): Reply => {
   const entries = toldEntries(stream.entries(0, Math.min(stream.size, most)), most);
   if (entries instanceof Failure) return entries;
   return flat({ ...factsOf(stream), entries, groups: stream.groups().map(([name, group]) => groupInFull(name, group, stream, most)) });
 };
 
-/** `max` is at least 1. */
+/** Returns the first `max` items. `max` must be at least 1. */
 const firstOf = <T>(items: Iterable<T>, max: number): readonly T[] => {
   const found: T[] = [];
   for (const item of items) if (found.push(item) >= max) break;

@@ -7,11 +7,11 @@ import type { Stream } from './stream.js';
 
 const isSame = (one: StreamId, other: StreamId): boolean => !isBefore(one, other) && !isBefore(other, one);
 
-/** Whether an entry at or behind this id was deleted from between others, so that ids no longer tell how many there were. */
+/** True if an entry at or after this id was deleted from the middle of the stream, so that entry counts cannot be derived from ids. */
 const hasGapsFrom = ({ size, deleted, first }: Stream, id: StreamId): boolean =>
   size > 0 && isBefore(FIRST_ID, deleted) && !isBefore(deleted, first) && !isBefore(deleted, id);
 
-/** How many entries the stream has had up to this id; undefined if nobody knows. */
+/** Returns the number of entries that were added to the stream up to this id, or undefined if it cannot be determined. */
 const countUpTo = ({ added, size, last, first, deleted }: Stream, id: StreamId): Integer | undefined => {
   if (added === 0) return 0;
   if (isSame(id, last) || (size === 0 && isBefore(id, last))) return added;
@@ -20,7 +20,7 @@ const countUpTo = ({ added, size, last, first, deleted }: Stream, id: StreamId):
   return isSame(id, first) ? plus(plus(added, -size), 1) : undefined;
 };
 
-/** The group has come to this entry, if it was not further already. */
+/** Advances the group's last delivered id to `id`, unless it is already further. */
 export const advance = (group: Group, stream: Stream, id: StreamId): void => {
   if (!isBefore(group.last, id)) return;
   const read = group.read === undefined || hasGapsFrom(stream, id) ? countUpTo(stream, id) : plus(group.read, 1);
@@ -29,7 +29,7 @@ export const advance = (group: Group, stream: Stream, id: StreamId): void => {
   group.last = id;
 };
 
-/** How many entries are still to be given to the group; null if nobody knows. */
+/** Returns the number of entries not yet delivered to the group, or null if it cannot be determined. */
 export const lagOf = ({ last, read }: Group, stream: Stream): Integer | null => {
   if (stream.size === 0) return 0;
   const isKnown = !hasGapsFrom(stream, last);

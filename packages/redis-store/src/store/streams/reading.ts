@@ -8,14 +8,15 @@ import { Stream } from './stream.js';
 
 type Words = readonly string[];
 
+/** The parsed arguments of XREAD or XREADGROUP. */
 export interface Reading {
-  /** Any number if it is undefined. */
+  /** Max number of entries per stream; undefined for no limit. */
   readonly count: number | undefined;
-  /** ms; 0 for as long as it takes; undefined if it does not wait. */
+  /** The BLOCK timeout in ms: 0 waits indefinitely, and undefined does not block. */
   readonly block: number | undefined;
-  /** For whom it is. */
+  /** The group and consumer of XREADGROUP; undefined for XREAD. */
   readonly group: { readonly name: string; readonly consumer: string } | undefined;
-  /** Whether nobody has to acknowledge what is read. */
+  /** True if the entries need no acknowledgement (NOACK). */
   readonly settled: boolean;
   readonly keys: Words;
   readonly ids: Words;
@@ -26,7 +27,7 @@ const onlyGroups = (option: string): Failure =>
 const NO_GROUP = new Failure('ERR Missing GROUP option for XREADGROUP');
 const ONLY_NEW = new Failure('ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.');
 
-/** `[GROUP name consumer] [COUNT n] [BLOCK ms] [NOACK] STREAMS key … id …`. */
+/** Parses `[GROUP name consumer] [COUNT n] [BLOCK ms] [NOACK] STREAMS key … id …`. */
 export const parseReading = (words: Words, command: 'XREAD' | 'XREADGROUP'): Reading | Failure => {
   const grouped = command === 'XREADGROUP';
   let group: Reading['group'];
@@ -60,7 +61,10 @@ export const parseReading = (words: Words, command: 'XREAD' | 'XREADGROUP'): Rea
   return { count, block, group, settled, keys: rest.slice(0, half), ids: rest.slice(half) };
 };
 
-/** What came after the ids, as far as it fits a reply; null if nothing did. `$` is the last id that there is, so nothing has come after it. */
+/**
+ * Implements XREAD: returns the entries after the given ids, as many as fit in a reply, or null if there are none. `$` is the current last
+ * id, so it yields nothing.
+ */
 export const xread = (keys: Keyspace, args: Words): Reply => {
   const reading = parseReading(args, 'XREAD');
   if (reading instanceof Failure) return reading;

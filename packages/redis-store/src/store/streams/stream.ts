@@ -10,11 +10,11 @@ import { FIRST_ID, isBefore, type StreamId } from './ids.js';
 
 export interface StreamEntry {
   readonly id: StreamId;
-  /** Names and values, one after the other. */
+  /** Alternating field names and values. */
   readonly fields: readonly string[];
 }
 
-/** With the lanes of its fingerprint. */
+/** A stream entry with its precomputed fingerprint lanes. */
 interface Kept extends StreamEntry {
   readonly a: number;
   readonly b: number;
@@ -35,22 +35,25 @@ const highWord = (value: Integer): number => Math.floor(Number(value) / 2 ** 32)
 const spread = (lane: number, { ms, seq }: StreamId): number =>
   mixed(mixed(mixed(lane ^ lowWord(ms)) ^ highWord(ms)) ^ lowWord(seq) ^ highWord(seq));
 
-/** What a stream holds, in the order of ids. It stays when its last entry goes, since no later one may have an earlier id. */
+/**
+ * The value of a Redis stream: entries in id order, and consumer groups. The key remains when the last entry is deleted, because later
+ * entries must still get higher ids.
+ */
 export class Stream implements Collection {
   readonly type = 'stream';
   readonly staysEmpty = true;
   readonly encoding = 'stream';
   readonly #entries: Sequence<Kept>;
-  /** Of the last entry that it ever had. */
+  /** The id of the last entry ever added. */
   last: StreamId = FIRST_ID;
   bytes = 0;
-  /** How many entries it ever had. */
+  /** Number of entries ever added. */
   added: Integer = 0;
-  /** The last id that was deleted, other than from the beginning on. */
+  /** The highest id that was deleted, not counting trimming. */
   deleted: StreamId = FIRST_ID;
-  /** Most streams have none. A group in this map is never modified: see `changeGroup`. */
+  /** The consumer groups by name; most streams have none. A group in this map is never modified: see `changeGroup`. */
   #groups: NameMap<Group> | undefined;
-  /** The fingerprint sums over entries and groups. */
+  /** `#a` and `#b` are the fingerprint sums over entries and groups. */
   #a = 0;
   #b = 0;
 
@@ -73,12 +76,12 @@ export class Stream implements Collection {
     return this.#b;
   }
 
-  /** Of the first entry that there is; `FIRST_ID` if there is none. */
+  /** The id of the first remaining entry; `FIRST_ID` if the stream is empty. */
   get first(): StreamId {
     return this.at(0)?.id ?? FIRST_ID;
   }
 
-  /** Its id must come after `last`. */
+  /** Appends an entry, whose id must be greater than `last`. */
   add(entry: StreamEntry): void {
     const own = kept(entry);
     this.#entries.insert(this.size, own);
@@ -87,7 +90,7 @@ export class Stream implements Collection {
     this.#count(own, 1);
   }
 
-  /** There must be one. */
+  /** Removes the entry at `index`, which must exist. */
   removeAt(index: number): void {
     this.#count(this.#entries.remove(index), -1);
   }
@@ -101,12 +104,12 @@ export class Stream implements Collection {
     return found !== undefined && !isBefore(id, found.id) ? found : undefined;
   }
 
-  /** How many entries come before this id. */
+  /** Returns the number of entries before this id. */
   countBefore(id: StreamId): number {
     return this.#entries.countWhile((entry) => isBefore(entry.id, id));
   }
 
-  /** See `Sequence`. */
+  /** Yields the entries in a range of indexes; see `Sequence.items`. */
   entries(from?: number, to?: number): Iterable<StreamEntry> {
     return this.#entries.items(from, to);
   }
@@ -115,7 +118,7 @@ export class Stream implements Collection {
     return this.#entries.backwards(from, to);
   }
 
-  /** By their names. */
+  /** Returns the consumer groups, sorted by name. */
   groups(): readonly (readonly [name: string, group: Group])[] {
     return this.#groups?.sorted() ?? [];
   }

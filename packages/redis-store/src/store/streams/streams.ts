@@ -13,7 +13,7 @@ const NOT_LATER = new Failure('ERR The ID specified in XADD is equal or smaller 
 const ZERO = new Failure('ERR The ID specified in XADD must be greater than 0-0');
 const EXHAUSTED = new Failure('ERR The stream has exhausted the last possible ID, unable to add more items');
 
-/** What a new entry is to have: `*`, `ms-*`, or all of it. */
+/** The id requested for a new entry: `*`, `ms-*`, or a complete id. */
 type WantedId = StreamId | { readonly ms: Integer | undefined };
 
 const ANY: WantedId = { ms: undefined };
@@ -27,13 +27,13 @@ const parseWanted = (text: string): WantedId | Failure => {
   return id.ms === 0 && id.seq === 0 ? ZERO : id;
 };
 
-/** `now`: log time. */
+/** Returns the id for a new entry, or an error if it would not be greater than the last id. `now` is log time. */
 const nextId = (wanted: WantedId, { last }: Stream, now: number): StreamId | Failure => {
   if ('seq' in wanted) return isBefore(last, wanted) ? wanted : NOT_LATER;
   const { ms = isBefore(last, { ms: now, seq: 0 }) ? now : last.ms } = wanted;
   if (ms === last.ms) {
     const next = after(last) ?? EXHAUSTED;
-    // Who names the moment gets an id of that moment.
+    // An explicit `ms-*` must not overflow into the next millisecond.
     return next instanceof Failure || wanted.ms === undefined || next.ms === ms ? next : NOT_LATER;
   }
   return ms > last.ms ? { ms, seq: 0 } : NOT_LATER;
@@ -92,7 +92,7 @@ export const xdel = (keys: Keyspace, [key, ...texts]: Words): Reply => {
   });
 };
 
-/** `XRANGE key first last [COUNT n]`. */
+/** Builds XRANGE and XREVRANGE: `key first last [COUNT n]`. */
 const ranging =
   (reversed: boolean) =>
   (keys: Keyspace, [key, ...words]: Words): Reply => {

@@ -3,27 +3,28 @@ import { Failure, NOT_AN_INTEGER, SYNTAX_ERROR } from '../reply.js';
 import { BAD_ID, parseId, type StreamId } from './ids.js';
 import type { Stream } from './stream.js';
 
-/** What is to stay of a stream: the last entries, or those from an id on. At most so many others go. */
+/** How to trim a stream: `keep` is the number of newest entries to keep, or the min id. At most `most` entries are removed. */
 export interface Trimming {
   readonly keep: number | StreamId;
   readonly most: number;
 }
 
-/** What stands before the id of XADD, or behind the key of XTRIM. */
+/** The options before the id of XADD, or after the key of XTRIM. */
 export interface StreamOptions {
   readonly trimming: Trimming | undefined;
-  /** Whether there may be a new stream. */
+  /** True if the stream may be created; false with NOMKSTREAM. */
   readonly creates: boolean;
-  /** The place of the first word behind it. */
+  /** Index of the first argument after the options. */
   readonly end: number;
-  /** What is wrong with all of it together. */
+  /** The error for an invalid combination of options, if any. */
   readonly problem: Failure | undefined;
 }
 
 const incompatible = (what: string): Failure => new Failure(`ERR syntax error, ${what}`);
 
 /**
- * `MAXLEN|MINID [=|~] threshold`, `LIMIT n` and `NOMKSTREAM` behind the key, in any order. With `~` Redis may leave more than asked for. Here that is exact too.
+ * Parses `MAXLEN|MINID [=|~] threshold`, `LIMIT n` and `NOMKSTREAM` after the key, in any order. With `~`, Redis may keep more entries than
+ * requested; this store always trims exactly.
  */
 export const parseStreamOptions = (words: readonly string[]): StreamOptions | Failure => {
   let keep: number | StreamId | undefined;
@@ -58,7 +59,7 @@ export const parseStreamOptions = (words: readonly string[]): StreamOptions | Fa
   return { trimming, creates, end: at, problem };
 };
 
-/** What XTRIM names, which has to be something and nothing more. */
+/** Parses the arguments of XTRIM, which must be a trimming strategy and nothing else. */
 export const parseTrimming = (words: readonly string[]): Trimming | Failure => {
   const options = parseStreamOptions(words);
   if (options instanceof Failure) return options;
@@ -66,11 +67,11 @@ export const parseTrimming = (words: readonly string[]): Trimming | Failure => {
   return options.problem ?? options.trimming ?? incompatible('XTRIM must be called with a trimming strategy');
 };
 
-/** How many entries go, from the first on. */
+/** Returns the number of leading entries that trimming would remove. */
 export const surplus = (stream: Stream, { keep, most }: Trimming): number =>
   Math.min(most, typeof keep === 'number' ? Math.max(0, stream.size - keep) : stream.countBefore(keep));
 
-/** Returns how many went. */
+/** Trims a stream, and returns the number of entries removed. */
 export const trim = (stream: Stream, trimming: Trimming): number => {
   const count = surplus(stream, trimming);
   for (let i = 0; i < count; i++) stream.removeAt(0);

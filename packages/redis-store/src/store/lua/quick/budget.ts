@@ -1,34 +1,37 @@
 import { hasLegacyRules } from '../../rules.js';
 import { unsure } from './unsure.js';
 
-/** Bytes that a script may take altogether. With more it is Lua's, which counts what is free again. */
+/** Max bytes that a script may allocate in total. Beyond it the script falls back to the interpreter, which accounts for freed memory. */
 const ROOM = 8 << 20;
 
 /**
- * Words of the stack that functions under way may take, and that each takes at least. It is far less than any machine has: where the stack really ends
- * differs from replica to replica.
+ * Max stack words for all active functions; each takes at least `FRAME`. This is far below any machine's real stack limit, which differs
+ * between replicas.
  */
 export const MAX_STACK = 20_000;
 const FRAME = 200;
 
-/** Steps after which a script is Lua's, which says what is too long: 10 ms or so. */
+/** Max steps of a transpiled script: about 10 ms. Beyond it the script falls back to the interpreter, which enforces the real limit. */
 const MAX_STEPS = 2_000_000;
 
-/** What the script under way may still do. The same at every replica, whatever their machines are like. */
+/** The step, stack and memory budget of the running transpiled script. It is identical at every replica, regardless of the hardware. */
 export class Budget {
   #most = 0;
   #steps = 0;
   stack = 0;
   #room = 0;
 
-  /** `steps`: so many are left to all scripts of a request. */
+  /** Resets the budget for a new script. `steps` is the number that remain for all scripts of the request. */
   begin(steps: number): void {
     this.#most = this.#steps = Math.min(steps, MAX_STEPS);
     this.stack = 0;
     this.#room = ROOM;
   }
 
-  /** A function begins, which takes so many steps and words of the stack without what it calls. Returns what `stack` must be set to at its end. */
+  /**
+   * Charges for entering a function that needs `steps` and `words` of stack, not counting its callees. Returns the value to which `stack`
+   * must be reset on exit.
+   */
   enter(steps: number, words: number): number {
     const before = this.stack;
     this.stack += FRAME + words;
@@ -42,22 +45,22 @@ export class Budget {
     if (this.#steps < 0) unsure();
   }
 
-  /** Library work that was free in version 1 of the rules. */
+  /** Charges for library work that is free in version 1 of the rules. */
   readonly charge = (steps: number): void => {
     if (!hasLegacyRules()) this.spend(steps);
   };
 
-  /** Steps that it has taken. */
+  /** Steps used by the script so far. */
   get spent(): number {
     return this.#most - Math.max(0, this.#steps);
   }
 
-  /** So many chars are compared. */
+  /** Charges for comparing `chars` characters. */
   read(chars: number): void {
     if (chars >= 64) this.spend(chars >> 6);
   }
 
-  /** The same values, which go from one place to another. */
+  /** Charges for copying `values`, and returns them. */
   copied<T extends readonly unknown[]>(values: T): T {
     if (values.length >= 8) this.spend(hasLegacyRules() ? values.length >> 3 : values.length);
     return values;

@@ -1,26 +1,27 @@
 import type { Names } from './names.js';
 import { fail } from './reader.js';
 
-/** Where a value is kept that can be given another. */
+/** An assignment target: a local variable or a table field. */
 export type Place = { readonly local: string } | { readonly of: string; readonly key: string };
 
-/** An expression in JavaScript. */
+/** A Lua expression translated to JavaScript. */
 export interface Expression {
   readonly js: string;
-  /** `calls` and `rest` may be any number of values; a `test` is true or false. */
+  /** The kind of result: a `call` or `rest` may yield any number of values, and a `test` is a boolean. */
   readonly kind: 'value' | 'test' | 'call' | 'rest';
   readonly place?: Place;
-  /** It is written in the script: to compare it costs nothing. */
+  /** True for a short literal, which is free to compare. */
   readonly isShort?: boolean;
-  /** What it is in any case, if it is made of numbers alone. */
+  /** The constant value, if the expression consists only of numbers. */
   readonly constant?: number;
 }
 
-/** How tightly operators bind on their left and on their right. */
+/** Left and right precedence of each binary operator. */
 const BINDING: Readonly<Record<string, readonly [number, number]>> = {
   ...{ or: [1, 1], and: [2, 2], '<': [3, 3], '>': [3, 3], '<=': [3, 3], '>=': [3, 3], '~=': [3, 3], '==': [3, 3] },
   ...{ '..': [5, 4], '+': [6, 6], '-': [6, 6], '*': [7, 7], '/': [7, 7], '%': [7, 7] },
 };
+/** The precedence of unary operators. */
 export const BINDING_OF_ONE = 8;
 
 const ARITHMETIC: Readonly<Record<string, string>> = {
@@ -35,10 +36,12 @@ const FOLDED: Readonly<Record<string, (one: number, other: number) => number>> =
   '%': (one, other) => one - Math.floor(one / other) * other,
 };
 
+/** Returns JavaScript for an expression truncated to a single value. */
 export const value = ({ js, kind }: Expression): string => (kind === 'call' ? `one(${js})` : kind === 'rest' ? `${js}[0]` : js);
+/** Returns JavaScript for an expression as a condition, with Lua's truthiness. */
 export const test = (expression: Expression): string => (expression.kind === 'test' ? expression.js : `isTrue(${value(expression)})`);
 
-/** As JavaScript's list of arguments or items. */
+/** Returns JavaScript for a list of arguments or items. Only the last expression expands to several values. */
 export const list = (expressions: readonly Expression[]): string =>
   expressions
     .map((each, i) => {
@@ -47,7 +50,7 @@ export const list = (expressions: readonly Expression[]): string =>
     })
     .join(', ');
 
-/** 0 on both sides for what is no operator. */
+/** Returns the left and right precedence of an operator, or 0 for both if the token is not an operator. */
 export const bindingOf = (operator: string): readonly [left: number, right: number] =>
   Object.hasOwn(BINDING, operator) ? BINDING[operator]! : [0, 0];
 
@@ -57,7 +60,7 @@ export const unary = (operator: string, operand: Expression): Expression => {
   return { js: `negate(${value(operand)})`, kind: 'value', ...folded(operand.constant, (number) => -number) };
 };
 
-/** `names` has a place for a value that is needed twice. */
+/** Translates a binary operation. `names` provides a temporary for a value that is needed twice. */
 export const binary = (operator: string, one: Expression, other: Expression, names: Pick<Names, 'place'>): Expression => {
   const [left, right] = [value(one), value(other)];
   switch (operator) {
@@ -84,7 +87,10 @@ export const binary = (operator: string, one: Expression, other: Expression, nam
   }
 };
 
-/** Lua computes what is constant beforehand, and takes 0 for -0 from then on if it has met that first: what comes to it is Lua's. */
+/**
+ * Folds a constant expression. One that yields -0 is not translated: Lua folds constants too, and uses 0 in place of -0 if it has seen 0
+ * first.
+ */
 const folded = (of: number | undefined, work: (number: number) => number | undefined): Pick<Expression, 'constant'> => {
   const constant = of === undefined ? undefined : work(of);
   if (constant === undefined || Number.isNaN(constant)) return {};

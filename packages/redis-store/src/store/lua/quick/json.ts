@@ -4,9 +4,10 @@ import { written } from './operations.js';
 import { NULL, Table, type Value } from './table.js';
 import { unsure } from './unsure.js';
 
-/** Deeper ones are Lua's. */
+/** Max nesting depth of JSON. Deeper values fall back to the interpreter. */
 const MAX_DEPTH = 100;
 
+/** `cjson.decode` for transpiled scripts. */
 export const decodeJson = (json: string, budget: Budget): Value => {
   budget.spend(json.length >> 3);
   budget.take(4 * json.length);
@@ -14,7 +15,7 @@ export const decodeJson = (json: string, budget: Budget): Value => {
   try {
     return valueFrom(JSON.parse(decodeEscapes(json, budget.charge)), 0);
   } catch (error) {
-    // What is no JSON, and says so in Lua.
+    // Invalid JSON falls back to the interpreter, which reports the error.
     return error instanceof SyntaxError ? unsure() : raise(error);
   }
 };
@@ -34,6 +35,7 @@ const valueFrom = (value: unknown, depth: number): Value => {
   return table;
 };
 
+/** `cjson.encode` for transpiled scripts. */
 export const encodeJson = (value: Value, budget: Budget, depth = 0): string => {
   budget.spend(10);
   if (typeof value === 'string') {

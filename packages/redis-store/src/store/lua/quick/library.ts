@@ -7,10 +7,10 @@ import { textLibrary } from './text-library.js';
 import { Unpacker } from './unpacking.js';
 import { declineIf, unsure } from './unsure.js';
 
-/** More values than this are too many for some functions of Lua. */
+/** Max number of values that a library function returns. More are too many for some of Lua's own functions. */
 const MAX_VALUES = 7_000;
 
-/** What scripts find by its name, or by those of a library and a thing in it. */
+/** The globals of a transpiled script by name: functions, and libraries with their members. */
 export type Library = Readonly<Record<string, Value | Readonly<Record<string, Value>>>>;
 
 const table = (value: Value): Table => (value instanceof Table ? value : unsure());
@@ -23,10 +23,10 @@ const whole = (value: Value, otherwise: number): number => {
 };
 const number = (value: Value): number => (typeof value === 'number' ? value : unsure());
 
-/** What Lua compares with it depends on the order. */
+/** Falls back to the interpreter for NaN, where Lua's result depends on the order of the comparisons. */
 const known = (value: number): number => (Number.isNaN(value) ? unsure() : value);
 
-// As in C, the first of equals: 0 equals -0, which is written differently.
+// As in C, the first of two equal values wins. This matters for 0 and -0, which are formatted differently.
 const larger = (one: number, other: number): number => {
   if (other > one) return other;
   return one;
@@ -45,11 +45,14 @@ const type = (value: Value): string => {
 const tostring = (value: Value, budget: Budget): string => {
   if (typeof value === 'string') return value;
   if (typeof value === 'number') return written(value, budget);
-  // Where a table lies is for Lua to say.
+  // Only the interpreter knows the address that `tostring` prints for a table.
   return value === undefined ? 'nil' : typeof value === 'boolean' ? String(value) : unsure();
 };
 
-/** What is not here is Lua's alone: a script that names it does not go the quick way. `call` asks the store. */
+/**
+ * Builds the standard library for transpiled scripts. A script that refers to any other global runs in the interpreter. `call` and `pcall`
+ * execute store commands.
+ */
 export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Library => {
   const text = textWith(budget);
   const room = (count: number): void => {
@@ -74,7 +77,7 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
     },
     next: (...args) => (args.length === 1 ? firstIn(table(args[0]), budget) : unsure()),
     assert: (...values) => (values[0] === undefined || values[0] === false ? unsure() : values),
-    // Whatever goes wrong is Lua's.
+    // Any error falls back to the interpreter, so `pcall` has nothing to catch.
     pcall: (work, ...args) => {
       const stack = budget.enter(1, args.length);
       const returned: Returned = typeof work === 'function' ? work(...args) : unsure();
@@ -101,7 +104,7 @@ export const libraryWith = (budget: Budget, call: Callable, pcall: Callable): Li
       },
       concat: (from: Value, between: Value, ...more: readonly Value[]): string => {
         const { items } = more.length === 0 ? table(from) : unsure();
-        // Its length must be known.
+        // Reading `length` also falls back to the interpreter if the table's length is ambiguous.
         budget.spend(10 * table(from).length);
         const [parts, separator] = [items.map(text), between === undefined ? '' : text(between)];
         budget.take(parts.reduce((sum, part) => sum + part.length + separator.length, 0));
@@ -151,6 +154,7 @@ const firstIn = (from: Table, budget: Budget): Returned => {
   return key === undefined ? undefined : [key, from.get(key)];
 };
 
+/** Returns a Redis status or error reply as a Lua table. */
 export const replyOf = (name: 'ok' | 'err', text: string): Table => {
   const reply = new Table();
   reply.set(name, text);

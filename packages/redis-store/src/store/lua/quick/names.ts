@@ -1,4 +1,4 @@
-/** Locals that Lua allows in a function are 200, and 60 of others that it reads; what comes near is left to Lua. */
+/** Max locals and upvalues per function. Lua allows 200 and 60; a script that comes close is left to the interpreter. */
 const [MAX_LOCALS, MAX_OUTER] = [180, 55];
 
 interface Func {
@@ -6,29 +6,29 @@ interface Func {
   readonly takesRest: boolean;
   readonly outer: Set<string>;
   locals: number;
-  /** Places for what an operator has to keep. */
+  /** Number of temporaries that the function's operators need. */
   places: number;
 }
 
-/** Which name means what, wherever the translator is. */
+/** The translator's symbol table: resolves Lua names in the current scope to JavaScript names. */
 export class Names {
   readonly #functions: Func[] = [];
   #made = 0;
-  /** Locals that the statement has named since its last call. */
+  /** Locals that the current statement has referred to since its last call. */
   #named: string[] = [];
   readonly #beforeCalls = new Set<string>();
   readonly #changedByCalls = new Set<string>();
-  /** Whether Lua could refuse the source for having too many of them. */
+  /** True if Lua might reject the source for having too many locals or upvalues. */
   areTooMany = false;
-  /** Whether `arg` is used within a function that takes `...`. Lua 5.1 declares a hidden local of that name there. */
+  /** True if `arg` is used within a function that takes `...`. Lua 5.1 declares a hidden local of that name there. */
   usesImplicitArg = false;
 
-  /** A function begins, or the script itself. */
+  /** Opens the scope of a function, or of the script itself. */
   enter(takesRest: boolean): void {
     this.#functions.push({ blocks: [new Map()], takesRest, outer: new Set(), locals: 0, places: 0 });
   }
 
-  /** It ends; returns the names of its places. */
+  /** Closes the scope of a function, and returns the names of its temporaries. */
   leave(): readonly string[] {
     return Array.from({ length: this.#functions.pop()!.places }, (_, i) => `$${i}`);
   }
@@ -42,10 +42,10 @@ export class Names {
     func.locals -= func.blocks.pop()!.size;
   }
 
-  /** A local of this name begins; returns what it is called in JavaScript. */
+  /** Declares a local, and returns its JavaScript name. */
   declare(name: string): string {
     const func = this.#current;
-    // Several of one name count once, so the limit is lower.
+    // The count is approximate for locals that share a name, so the limit is lower than Lua's.
     if (++func.locals > MAX_LOCALS) this.areTooMany = true;
     const made = this.fresh(name);
     func.blocks.at(-1)!.set(name, made);
@@ -60,7 +60,7 @@ export class Names {
     return `$${this.#current.places++}`;
   }
 
-  /** What a local is called; undefined if there is none of this name. */
+  /** Returns the JavaScript name of a local, or undefined if no such local is in scope. */
   find(name: string): string | undefined {
     this.usesImplicitArg ||= name === 'arg' && this.#functions.some(({ takesRest }) => takesRest);
     for (let at = this.#functions.length - 1; at >= 0; at--) {
@@ -76,7 +76,7 @@ export class Names {
     return undefined;
   }
 
-  /** A statement, which `read` reads. */
+  /** Translates one statement with `read`, tracking the locals that it refers to. */
   statement(read: () => string): string {
     const around = this.#named;
     this.#named = [];
@@ -85,17 +85,17 @@ export class Names {
     return statement;
   }
 
-  /** The statement calls something here. */
+  /** Records that the current statement makes a call at this point. */
   calls(): void {
     for (const local of this.#named.splice(0)) this.#beforeCalls.add(local);
   }
 
-  /** A local, by what it is called in JavaScript, is given a value. */
+  /** Records an assignment to a local, given by its JavaScript name. */
   changes(local: string): void {
     if (this.#current.outer.has(local)) this.#changedByCalls.add(local);
   }
 
-  /** Whether the order within a statement may matter: in `a + f()`, Lua reads `a` after the call, and JavaScript before. */
+  /** True if the evaluation order within a statement may matter: in `a + f()`, Lua reads `a` after the call, and JavaScript before it. */
   get dependOnOrder(): boolean {
     return [...this.#changedByCalls].some((local) => this.#beforeCalls.has(local));
   }

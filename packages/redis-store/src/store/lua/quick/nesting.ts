@@ -1,4 +1,4 @@
-/** How deep brackets lie within each other in a translation, whose texts are in double quotes. */
+/** Returns the max bracket nesting depth of generated JavaScript, whose strings are in double quotes. */
 export const nestingOf = (js: string): number => {
   let [depth, deepest, isInText] = [0, 0, false];
   for (let at = 0; at < js.length; at++) {

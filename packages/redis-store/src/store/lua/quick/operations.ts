@@ -4,18 +4,21 @@ import type { Budget } from './budget.js';
 import { Table, type Value } from './table.js';
 import { declineIf, unsure } from './unsure.js';
 
-/** What a function has returned: one value as it is, others in an array. */
+/** The result of a function: a single value as it is, or any other number of values as an array. */
 export type Returned = Value | readonly Value[];
 
-/** A function returned nothing. */
+/** The result of a function that returns no values. */
 export const NOTHING: readonly Value[] = [];
 
-/** Lua's compiler takes some zeros with a sign for others, and NaN has a sign that JavaScript does not show. */
+/**
+ * Returns a number that is about to be formatted, or falls back to the interpreter for -0 and NaN. Lua's compiler confuses some signed
+ * zeros, and NaN has a sign that JavaScript does not expose.
+ */
 export const writable = (value: number): number => (Number.isNaN(value) || Object.is(value, -0) ? unsure() : value);
 
 const DIGITS = 14;
 
-/** A number as Lua writes it into a text. */
+/** Formats a number as Lua converts it to a string. */
 export const written = (value: number, budget: Budget): string => {
   if (!(Number.isInteger(value) && Math.abs(value) < 10 ** DIGITS)) {
     budget.charge(FORMAT_STEPS);
@@ -31,13 +34,13 @@ export const textWith =
     typeof value === 'string' ? value : typeof value === 'number' ? written(value, budget) : unsure();
 
 const DECIMAL = /^[ \t-\r]*[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?[ \t-\r]*$/;
-/** Hexadecimal ones and the like, which few have. */
+/** Matches hexadecimal numbers, infinity and NaN, which are rare and left to the interpreter. */
 const ODD = /^[ \t-\r]*[+-]?(0x|inf|nan)/i;
 
-/** Longer ones are Lua's to read. */
+/** Max length of a numeric string. Longer ones are left to the interpreter. */
 const MAX_DIGITS = 400;
 
-/** What `tonumber` makes of it. */
+/** Converts a value as Lua's `tonumber` does. */
 export const numberOf = (value: Value, budget: Budget): number | undefined => {
   if (typeof value === 'number') return value;
   if (typeof value !== 'string') return undefined;
@@ -51,21 +54,21 @@ export const numberOf = (value: Value, budget: Budget): number | undefined => {
   return ODD.test(value) ? unsure() : undefined;
 };
 
-/** V8 hashes only the length of longer strings, so such keys all collide. */
+/** Max length of a string key. V8 hashes only the length of longer strings, so such keys all collide. */
 const MAX_KEY_CHARS = 16_383;
 
-/** What Lua's operators do, by the names that the translator gives them. */
+/** Builds the runtime for transpiled scripts: Lua's operators, under the names that the translator emits. */
 export const operationsWith = (budget: Budget, methods: Readonly<Record<string, Value>>) => {
   const number = (value: Value): number => numberOf(value, budget) ?? unsure();
   const concatenated = textWith(budget);
-  /** Two of the same kind: whatever else Lua compares, or not, is its own affair. */
+  /** Prepares two numbers or two strings for comparison. Any other operands fall back to the interpreter. */
   const ordered = (one: Value, other: Value): readonly [number, number] => {
     if (typeof one === 'number' && typeof other === 'number') return [one, other];
     if (typeof one !== 'string' || typeof other !== 'string') return unsure();
     budget.read(Math.min(one.length, other.length));
     return [one < other ? -1 : one === other ? 0 : 1, 0];
   };
-  /** A long name is read to the end wherever it is looked up. */
+  /** Charges for a string key, because every lookup reads a long key in full. */
   const named = (key: Value): Value => {
     if (typeof key !== 'string') return key;
     budget.read(key.length);
@@ -111,9 +114,12 @@ export const operationsWith = (budget: Budget, methods: Readonly<Record<string, 
       const [a, b] = ordered(one, other);
       return a >= b;
     },
-    /** For `for`. */
+    /** Checks that a bound of a numeric `for` loop is a number. */
     count: (value: Value): number => (typeof value === 'number' ? value : unsure()),
-    /** Lua subtracts the step before the first iteration and adds it again, which may round. */
+    /**
+     * Falls back to the interpreter if the start of a `for` loop would be rounded: Lua subtracts the step before the first iteration, and
+     * adds it again.
+     */
     checkStart: (from: number, step: number): void => declineIf(!Object.is(from - step + step, from)),
     concatenate: (one: Value, other: Value): string => {
       const text = concatenated(one) + concatenated(other);

@@ -9,8 +9,8 @@ const hashOf = (text: string): number => {
 const sizeFor = (count: number): number => (count === 0 ? 0 : 2 ** Math.ceil(Math.log2(count)));
 
 /**
- * Places of a table's fields in Lua's memory. Programs should not rely on it, but see it in each JSON text: the same fields in the same order as in
- * Redis are the same text.
+ * A model of the hash part of a Lua table, which determines the order of its fields. Programs should not rely on that order, but it shows
+ * in all encoded JSON, which should be identical to Redis's.
  */
 class Places {
   #places: (string | undefined)[];
@@ -40,7 +40,7 @@ class Places {
       return;
     }
     const there = places[wanted]!;
-    // Who stands in another's place must leave it.
+    // A key that is not in its own main position is moved to the free slot.
     const isGuest = this.#wanted(there) !== wanted;
     places[this.#free] = isGuest ? there : name;
     if (isGuest) places[wanted] = name;
@@ -58,7 +58,9 @@ class Places {
   }
 }
 
-/** Names that came into a table in this order, which was made for so many, in the order in which Lua goes through them. */
+/**
+ * Returns string keys in Lua's iteration order, given their insertion order and the number of fields that the table was preallocated for.
+ */
 export const inOrder = (names: readonly string[], madeFor: number): readonly string[] => {
   const places = new Places(madeFor);
   for (const name of names) places.add(name);

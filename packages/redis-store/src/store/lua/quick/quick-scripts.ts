@@ -9,39 +9,41 @@ import { type Callable, NULL, Table, type Value } from './table.js';
 import { Translator } from './translator.js';
 import { Unsure, unsure } from './unsure.js';
 
-/** Chars of scripts whose translations are kept. */
+/** Max total chars of the scripts whose translations are cached. */
 const MOST = 8 << 20;
 
-/** As deep as tables may lie within each other in a reply. */
+/** Max nesting depth of tables in a reply. */
 const MAX_DEPTH = 50;
 
+/** A script compiled to a JavaScript function of `KEYS` and `ARGV`. */
 export type Translated = (keys: Table, args: Table) => Returned;
 
 /**
- * Runs scripts as JavaScript, which V8 compiles to machine code: several times as fast as Lua. It does what Lua does, or says that it cannot tell; that
- * depends on the script and the state alone, so it is the same at every replica.
+ * The fast path for scripts: transpiles Lua to JavaScript, which V8 compiles to machine code that is several times as fast as the
+ * interpreter. A script either behaves exactly as in Lua, or bails out to the interpreter. That choice depends only on the script and the
+ * state, so it is identical at every replica.
  */
 export class QuickScripts {
   readonly #budget = new Budget();
   readonly #operations: Readonly<Record<string, unknown>>;
   readonly #library: Library;
-  /** By source, the one used last at the end; undefined for those that are Lua's. */
+  /** LRU cache of translations by source, with the most recently used last; undefined for scripts that only the interpreter can run. */
   readonly #translated = new Map<string, Translated | undefined>();
   #size = 0;
   readonly #spend = (steps: number): void => this.#budget.spend(steps);
 
-  /** `perform`: a command of the store, which has cost as many steps as it says. */
+  /** `perform` executes a store command, which charges its own steps. */
   constructor(private readonly perform: (name: string | undefined, args: readonly string[]) => Reply) {
     const call: Callable = (...words) => {
       const reply = this.#command(words);
-      // Lua adds where in the script it was.
+      // Fall back to the interpreter on an error, because Lua adds the position in the script.
       return reply instanceof Failure ? unsure() : valueFrom(reply);
     };
     this.#library = libraryWith(this.#budget, call, (...words) => valueFrom(this.#command(words)));
     this.#operations = operationsWith(this.#budget, this.#library.string as Readonly<Record<string, Value>>);
   }
 
-  /** Steps that the last script has taken. */
+  /** Steps used by the last script. */
   get spent(): number {
     return this.#budget.spent;
   }
@@ -66,19 +68,19 @@ export class QuickScripts {
     return translated;
   }
 
-  /** Throws `Unsure`. There are so many steps left. */
+  /** Runs a transpiled script with at most `steps` steps. Throws `Unsure` if the interpreter must run it instead. */
   run(script: Translated, keys: readonly string[], args: readonly string[], steps: number): Reply {
     this.#budget.begin(steps);
     try {
       const returned = script(new Table(keys.slice()), new Table(args.slice()));
       return this.#replyFrom(Array.isArray(returned) ? returned[0] : (returned as Value), 0);
     } catch (error) {
-      // What is no function was called.
+      // A `TypeError` means that the script called a value that is not a function.
       throw error instanceof TypeError ? new Unsure() : error;
     }
   }
 
-  /** Makes texts of the words in their place: nobody else has the array. */
+  /** Executes a command for a script. Converts `words` to strings in place, since the array is not shared. */
   #command(words: Value[]): Reply {
     let bytes = 0;
     for (let i = 0; i < words.length; i++) {
@@ -93,9 +95,9 @@ export class QuickScripts {
     return reply;
   }
 
-  /** What a value is to a client: numbers lose their fraction, and an array ends before its first nil. */
+  /** Converts a Lua value to a reply: numbers are truncated to integers, and an array ends before its first nil. */
   #replyFrom(value: Value, depth: number): Reply {
-    // A table may be in many places.
+    // Charge for each visit, because one table may be referenced many times.
     this.#budget.spend(10);
     if (typeof value === 'string') return value;
     if (typeof value === 'number') return toInteger(value);

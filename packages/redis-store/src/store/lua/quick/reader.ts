@@ -1,6 +1,6 @@
 import type { Token } from './tokens.js';
 
-/** Not what is translated here, or no Lua at all. */
+/** Thrown if the source uses a construct that the translator does not support, or is not valid Lua. */
 export class Untranslated extends Error {}
 
 export const fail = (): never => {
@@ -13,13 +13,13 @@ const KEYWORDS = new Set(
 
 const ENDS = new Set(['end', 'else', 'elseif', 'until']);
 
-/** Goes through the tokens of a script. Throws `Untranslated` where one is not what it must be. */
+/** A cursor over the tokens of a script. Throws `Untranslated` on an unexpected token. */
 export class Reader {
   #at = 0;
 
   constructor(private readonly tokens: readonly Token[]) {}
 
-  /** How many were read. */
+  /** Number of tokens consumed. */
   get at(): number {
     return this.#at;
   }
@@ -28,7 +28,7 @@ export class Reader {
     return this.tokens[this.#at]!;
   }
 
-  /** The one after `token`. */
+  /** The token after `token`. */
   get next(): Token {
     return this.tokens[this.#at + 1]!;
   }

@@ -2,26 +2,29 @@ import type { Budget } from './budget.js';
 import { inOrder } from './order.js';
 import { declineIf, unsure } from './unsure.js';
 
-/** What scripts call: it returns one value as it is, and others as an array. */
+/** A function that scripts can call. It returns a single value as it is, and any other number of values as an array. */
 export type Callable = (...args: Value[]) => Value | readonly Value[];
 
 /** `cjson.null`. */
 export const NULL = Symbol('null');
 
-/** A value of Lua. `nil` is undefined. */
+/** A Lua value in a transpiled script. `nil` is undefined. */
 export type Value = undefined | boolean | number | string | Table | Callable | typeof NULL;
 
-/** A table of Lua. It tells its length and order only where they do not depend on what Lua's memory went through. */
+/**
+ * A Lua table in a transpiled script. Its length and key order are available only where they do not depend on the table's history in Lua's
+ * memory; otherwise the script falls back to the interpreter.
+ */
 export class Table {
   #fields: Map<Value, Value> | undefined;
-  /** Fields whose key counts something: Lua may take them for items. */
+  /** Number of fields with a positive integer key, which Lua might treat as array items. */
   #strays = 0;
-  /** There was nil among the items. */
+  /** True if any array item has been nil. */
   #hasGaps = false;
-  /** Nil was given to a key, for which Lua makes room, or leaves it. */
+  /** True if nil was assigned to a key, for which Lua allocates or keeps a slot. */
   #hasRoom = false;
 
-  /** `items`: the values of 1, 2 and so on, which it keeps. `madeFor`: so many fields. */
+  /** `items` holds the values at keys 1, 2 and so on, and is not copied. `madeFor` is the number of fields that Lua would preallocate. */
   constructor(
     readonly items: Value[] = [],
     private readonly madeFor = 0,
@@ -46,27 +49,27 @@ export class Table {
     else this.#setField(key, value);
   }
 
-  /** Behind the last item, also if that was nil: as a constructor does. */
+  /** Appends after the last item, even if that was nil, as a table constructor does. */
   push(value: Value): void {
     this.items.push(value);
     this.#hasGaps ||= value === undefined;
   }
 
-  /** What `#` says. */
+  /** The result of Lua's `#` operator. */
   get length(): number {
     if (this.#hasGaps || this.#strays > 0) unsure();
     return this.items.length;
   }
 
-  /** What is no item, as it came. */
+  /** The entries that are not array items, in insertion order. */
   get fields(): Iterable<readonly [key: Value, value: Value]> {
     return this.#fields ?? [];
   }
 
-  /** All keys, as `next` goes through them. */
+  /** Returns all keys, in the order of Lua's `next`. */
   keys(budget: Budget): readonly Value[] {
     const { items } = this;
-    // The order of names is worked out each time, in as many places as the table was made for.
+    // The order of the fields is recomputed on each call, using as many slots as the table was preallocated with.
     budget.spend(items.length + this.madeFor + 50 * (this.#fields?.size ?? 0));
     const names = this.#fields === undefined ? [] : [...this.#fields.keys()];
     if (this.#hasGaps || (names.length > 0 && items.length > 0) || (this.#hasRoom && names.length + items.length > 1)) unsure();

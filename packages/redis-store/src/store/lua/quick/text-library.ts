@@ -8,7 +8,7 @@ import { unsure } from './unsure.js';
 const place = (value: Value, otherwise: number): number =>
   value === undefined ? otherwise : typeof value === 'number' && Number.isSafeInteger(value) ? value : unsure();
 
-/** `string`, but for what few use. A text finds the same as its methods. */
+/** Builds the `string` library for transpiled scripts, without its rarely used functions. It also provides the methods of strings. */
 export const textLibrary = (budget: Budget): Readonly<Record<string, Value>> => {
   const text = textWith(budget);
   const took = (made: string): string => {
@@ -20,7 +20,7 @@ export const textLibrary = (budget: Budget): Readonly<Record<string, Value>> => 
     try {
       return work(new Matcher(given, pattern, (steps) => budget.spend(steps)));
     } catch (error) {
-      // Lua says at which line it is wrong.
+      // Fall back to the interpreter, which reports the line of the error.
       if (error instanceof PatternError) unsure();
       throw error;
     }

@@ -1,20 +1,20 @@
-/** `name` stands for keywords and operators too, which are told apart by what they are. */
+/** A token of Lua source. The kind `name` includes keywords and word operators, which are distinguished by their text. */
 export interface Token {
   readonly kind: 'name' | 'sign' | 'text' | 'number' | 'end';
   readonly text: string;
-  /** Whether a line ends before it. */
+  /** True if a line break precedes the token. */
   readonly isFirst: boolean;
 }
 
-/** One piece of source from where it is asked: space, a comment, a name, a number, a sign or the beginning of a text. */
+/** Matches one lexeme at the current offset: whitespace, a comment, a name, a number, punctuation, or the start of a string. */
 const PIECE =
   /([ \t\n\v\f]+)|(--\[=*\[|--)|([A-Za-z_]\w*)|(0[xX][\da-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?)|(\[=*\[)|(\.\.\.|\.\.|==|~=|<=|>=|[-+*/%^#<>=(){}[\];:,.])|(["'])/y;
 
 const ESCAPES: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v', '\n': '\n' };
 
-/** What the source says, or undefined if Lua itself had better read it, or if it has more tokens than `most`. */
+/** Tokenizes Lua source. Returns undefined if the source should be left to the interpreter, or has more than `most` tokens. */
 export const tokensOf = (source: string, most: number): readonly Token[] | undefined => {
-  // Lua counts ends of lines in its own way.
+  // Lua has its own rules for line endings, so leave such source to the interpreter.
   if (/[\r\0]/.test(source)) return undefined;
   const tokens: Token[] = [];
   let [at, isFirst] = [0, true];
@@ -22,14 +22,14 @@ export const tokensOf = (source: string, most: number): readonly Token[] | undef
     tokens.push({ kind, text, isFirst });
     isFirst = false;
   };
-  /** The text between long brackets whose first has just ended. */
+  /** Reads the content of a long string or comment, whose opening bracket has just been consumed. */
   const longText = (bracket: string): string | undefined => {
     const close = bracket.replaceAll('[', ']');
     const end = source.indexOf(close, at);
     if (end < 0) return undefined;
     const text = source.slice(at, end);
     at = end + close.length;
-    // An error in Lua 5.1.
+    // A nested `[[` is an error in Lua 5.1.
     return bracket === '[[' && text.includes(bracket) ? undefined : text.replace(/^\n/, '');
   };
   while (at < source.length) {
@@ -44,7 +44,7 @@ export const tokensOf = (source: string, most: number): readonly Token[] | undef
       else if (longText(comment.slice(2)) === undefined) return undefined;
     } else if (name !== undefined) add('name', name);
     else if (number !== undefined) {
-      // Such as `3x`, which is an error.
+      // A malformed number such as `3x` is an error.
       if (/[\w.]/.test(source[at] ?? '')) return undefined;
       add('number', String(Number(number)));
     } else if (sign !== undefined) add('sign', whole);

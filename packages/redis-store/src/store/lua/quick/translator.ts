@@ -7,22 +7,22 @@ import { nestingOf } from './nesting.js';
 import { fail, Reader, Untranslated } from './reader.js';
 import { tokensOf } from './tokens.js';
 
-/** As deep as a source may be nested, and values that one call may name. */
+/** Max nesting depth of the source, and max number of expressions in one list. */
 const [MAX_DEPTH, MAX_VALUES] = [100, 100];
 
-/** As deep as a translation may be nested: V8 reads it by recursion, and `a + b + c` is a call within a call. */
+/** Max nesting depth of the generated code. V8 parses it recursively, and `a + b + c` becomes a call within a call. */
 const MAX_NESTING = 150;
 
 /**
- * Turns a script into a function body in JavaScript, while it reads it. What scripts rarely do is not translated, nor anything that Lua may have to say
- * an error of.
+ * A single-pass transpiler from Lua to the body of a JavaScript function. It rejects rarely used constructs, and anything for which Lua
+ * might report an error.
  */
 export class Translator {
   readonly #names = new Names();
-  /** What the script uses of the library, by its name in JavaScript. */
+  /** The library members that the script uses, by their JavaScript name. */
   readonly #used = new Map<string, string>();
   #depth = 0;
-  /** Operators and calls so far: about as many steps as they take. */
+  /** Estimated steps of the operators and calls read so far. */
   #steps = 0;
   #isInLoop = false;
 
@@ -33,8 +33,8 @@ export class Translator {
   ) {}
 
   /**
-   * Undefined if it is Lua's alone. The body returns a function of `KEYS` and `ARGV`; it finds `operations`, of which these are the names, as `lua`,
-   * and the library as `library`.
+   * Translates a script, or returns undefined if only the interpreter can run it. The generated body returns a function of `KEYS` and
+   * `ARGV`. It expects an object `lua` with the members named in `operations`, and the library as `library`.
    */
   static translate(source: string, library: Library, operations: readonly string[]): string | undefined {
     const tokens = tokensOf(source, MAX_STACK);
@@ -63,30 +63,30 @@ const { ${this.operations.join(', ')} } = lua;
 ${used}return (${keys}, ${args}) => {${body}};`;
   }
 
-  /** The inside of a function, whose names have begun. */
+  /** Translates the body of a function whose scope is already open. */
   #function(read: () => string): string {
     const first = this.reader.at;
     const [block, steps] = this.#apart(read, { isInLoop: false });
     const places = this.#names.leave();
     const kept = places.length === 0 ? '' : `let ${places.join(', ')};`;
-    // No token needs more than a word or two of the stack.
+    // Estimate the stack use from the number of tokens: none needs more than a word or two.
     const words = `${this.reader.at - first} + arguments.length`;
     return `const stack = budget.enter(${steps}, ${words});${kept}\n${block}budget.stack = stack; return NOTHING;`;
   }
 
-  /** The inside of a function or a loop, and the steps that it takes each time. */
+  /** Translates the body of a function or loop, and returns it with the steps that each execution costs. */
   #apart(read: () => string, { isInLoop }: { readonly isInLoop: boolean }): readonly [block: string, steps: number] {
     const before = [this.#steps, this.#isInLoop] as const;
     [this.#steps, this.#isInLoop] = [1, isInLoop];
     const first = this.reader.at;
     const block = read();
-    // Chains of fields and declarations have no operators.
+    // Also count tokens, because field chains and declarations have no operators.
     const found = [block, Math.max(this.#steps, hasLegacyRules() ? 0 : (this.reader.at - first) >> 2)] as const;
     [this.#steps, this.#isInLoop] = before;
     return found;
   }
 
-  /** What lies within something else. */
+  /** Runs `read` one nesting level deeper, enforcing the depth limit. */
   #nested<T>(read: () => T): T {
     if (++this.#depth > MAX_DEPTH) fail();
     const found = read();
@@ -94,7 +94,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return found;
   }
 
-  /** What stands between here and the word that ends it, whose names are its own. */
+  /** Translates the statements up to the keyword that ends the block, in a scope of their own. */
   #block(): string {
     this.#names.open();
     const block = this.#statements();
@@ -139,7 +139,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return this.#callOrAssignment();
   }
 
-  /** A block with the word before it, and `end`. */
+  /** Translates a block between the keyword `begin` and `end`. */
   #body(begin: string): string {
     this.reader.expect(begin);
     const block = this.#block();
@@ -158,7 +158,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return `${text}}`;
   }
 
-  /** What a loop does each time, which costs so much each time. */
+  /** Translates a loop body, prefixed with code that charges its steps on each iteration. */
   #loop(read: () => string): string {
     const [block, steps] = this.#apart(read, { isInLoop: true });
     return `budget.spend(${steps});\n${block}`;
@@ -169,7 +169,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return `for (;;) {${this.#loop(() => `if (!${test(this.#expression())}) break; {${this.#body('do')}}`)}}`;
   }
 
-  /** The condition sees the names of the block. */
+  /** Translates `repeat … until`. The condition is within the scope of the block. */
   #repeat(): string {
     this.reader.advance();
     this.#names.open();
@@ -208,7 +208,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return `for (let ${at} = ${from}, ${last} = ${to}, ${step} = ${by}, ${checked} = checkStart(${at}, ${step}); ${goesOn}; ${at} += ${step}) {let ${local} = ${at}; ${block}}`;
   }
 
-  /** Over a table. */
+  /** Translates a `for` loop over `pairs` or `ipairs`. */
   #walking(iterator: 'pairs' | 'ipairs', names: readonly string[]): string {
     this.reader.advance();
     this.reader.expect('(');
@@ -226,7 +226,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
       : `{${begin} for (let ${at} = 1; ; ${at}++) {let ${key} = ${at}, ${item} = ${table}.get(${at}); if (${item} === undefined) break; ${block}}}`;
   }
 
-  /** By a function that is called for the next. */
+  /** Translates a generic `for` loop, which calls an iterator function. */
   #iterating(names: readonly string[]): string {
     const by = list(this.#expressions());
     const [next, state, last, found] = ['next', 'state', 'last', 'found'].map((each) => this.#names.fresh(each));
@@ -249,7 +249,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     const names = [this.reader.name()];
     while (this.reader.skip(',')) names.push(this.reader.name());
     const values = this.reader.skip('=') ? this.#expressions() : [];
-    // Only now: the values may use others of the same names.
+    // Declare the locals after the values, which may refer to outer variables of the same names.
     const locals = names.map((name) => this.#names.declare(name));
     if (values.length === 0) return `let ${locals.join(', ')};`;
     if (values.length === locals.length) return `let ${locals.map((local, i) => `${local} = ${value(values[i]!)}`).join(', ')};`;
@@ -257,7 +257,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return `const ${results} = [${list(values)}]; let ${locals.map((local, i) => `${local} = ${results}[${i}]`).join(', ')};`;
   }
 
-  /** `function a.b:c() … end`. */
+  /** Translates a function statement, such as `function a.b:c() … end`. */
   #named(): string {
     this.reader.advance();
     const name = this.reader.name();
@@ -293,7 +293,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     const values = this.#expressions();
     const [place] = places;
     if (places.length === 1 && values.length === 1) return this.#assign(place!, value(values[0]!));
-    // All that is named is looked up before anything changes.
+    // In a multiple assignment, all tables and keys are evaluated before anything is assigned.
     const kept = places.map((each) =>
       'local' in each ? each : { of: this.#names.fresh('of'), key: this.#names.fresh('key'), from: `${each.of}, ${each.key}` },
     );
@@ -315,7 +315,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return all.length > MAX_VALUES ? fail() : all;
   }
 
-  /** Up to the next operator that binds no tighter than `limit`. */
+  /** Translates an expression, up to the next operator that binds no tighter than `limit`. */
   #expression(limit = 0): Expression {
     let left = this.#nested(() => this.#operand());
     for (;;) {
@@ -351,7 +351,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return this.#suffixed();
   }
 
-  /** Parameters and what follows. */
+  /** Translates a function's parameter list and body. */
   #functionBody(before: readonly string[]): string {
     this.reader.expect('(');
     const parameters = [...before];
@@ -387,7 +387,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     const table = this.#names.place();
     const steps = fields.map(([key, item], i) => {
       if (key !== undefined) return `set(${table}, ${key}, ${value(item)})`;
-      // It may be any number of them.
+      // A trailing call or `...` may yield any number of items, which is not supported here.
       return i === fields.length - 1 && (item.kind === 'call' || item.kind === 'rest') ? fail() : `${table}.push(${value(item)})`;
     });
     return { js: `(${table} = new Table([], ${named}), ${steps.join(', ')}, ${table})`, kind: 'value' };
@@ -407,7 +407,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return [name, this.#expression()];
   }
 
-  /** A name or what is in brackets, with all that hangs on it. */
+  /** Translates a name or a parenthesized expression, with all its suffixes: fields, indexes and calls. */
   #suffixed(): Expression {
     let from: Expression;
     if (this.reader.skip('(')) {
@@ -418,7 +418,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     for (;;) {
       const { kind, text, isFirst } = this.reader.token;
       if (kind === 'text' || (kind === 'sign' && (text === '(' || text === '{'))) {
-        // Lua calls it ambiguous.
+        // Lua rejects a call whose `(` starts a new line as ambiguous syntax.
         if (text === '(' && kind === 'sign' && isFirst) fail();
         from = { js: `${value(from)}(${this.#arguments()})`, kind: 'call' };
       } else if (this.reader.skip('.')) from = this.#member(from, JSON.stringify(this.reader.name()));
@@ -456,7 +456,7 @@ ${used}return (${keys}, ${args}) => {${body}};`;
     return given;
   }
 
-  /** A local, or what the library has. */
+  /** Translates a reference to a local or to a member of the library. */
   #variable(): Expression {
     const name = this.reader.name();
     const local = this.#names.find(name);

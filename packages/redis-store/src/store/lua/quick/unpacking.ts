@@ -1,9 +1,9 @@
 import { Table, type Value } from './table.js';
 
-/** As deep as lists and maps may lie within each other. */
+/** Max nesting depth of arrays and maps. */
 const MAX_DEPTH = 1_000;
 
-/** Reads MessagePack, a char a byte. `fail` throws what is wrong with it. */
+/** Decodes MessagePack from a latin1 string. On malformed input it calls `fail`, which must throw. */
 export class Unpacker {
   at = 0;
   #depth = 0;
@@ -74,7 +74,7 @@ export class Unpacker {
     }
   }
 
-  /** A number of so many bytes without a sign. */
+  /** Reads an unsigned big-endian integer of `count` bytes. */
   #digits(count: number): number {
     const end = this.at + count;
     if (end > this.text.length) this.#miss();
@@ -103,7 +103,7 @@ export class Unpacker {
     const map = new Table([], length);
     for (let i = 0; i < length; i++) {
       const key = this.next();
-      // Lua has no such keys.
+      // Lua does not allow nil or NaN as a key.
       if (key === undefined || Number.isNaN(key)) this.fail('Bad data format in input.');
       map.set(key, this.next());
     }
@@ -111,7 +111,7 @@ export class Unpacker {
     return map;
   }
 
-  /** Anyone may announce more than there is: each thing takes a byte at least. */
+  /** Enters an array or map. Its declared length is untrusted, so it is checked against the input: each element takes at least one byte. */
   #begin(length: number): void {
     if (length > this.text.length - this.at) this.#miss();
     if (++this.#depth > MAX_DEPTH) this.fail('too many nested data structures');

@@ -1,19 +1,23 @@
 import { hasLegacyRules } from '../../rules.js';
 
 /**
- * A script came to something of which the quick way does not know for certain what Lua makes of it: an error, a type that is turned into another, a
- * length that depends on how a table lies in memory. All that it did is taken back, and Lua itself runs it from the start.
+ * Bailout from a transpiled script to the interpreter. Thrown when Lua's exact behaviour is not certain: for an error, a type coercion, or
+ * a length that depends on a table's layout in memory. The script's effects are rolled back, and the interpreter runs it from the start.
  */
 export class Unsure extends Error {}
 
-/** One for all: nobody reads where it came from, and a stack costs more than most scripts. */
+/** A shared instance: its stack trace is never read, and capturing one costs more than most scripts. */
 const UNSURE = new Unsure('Lua must say what comes of this');
 
+/** Aborts the transpiled script, so that it falls back to the interpreter. */
 export const unsure = (): never => {
   throw UNSURE;
 };
 
-/** Declines where the translation differs from Lua. Version 1 of the rules did not, and its log entries keep the result that they had. */
+/**
+ * Falls back to the interpreter if the translation would differ from Lua. Version 1 of the rules did not, and its log entries must keep
+ * their results.
+ */
 export const declineIf = (differs: boolean): void => {
   if (differs && !hasLegacyRules()) unsure();
 };
