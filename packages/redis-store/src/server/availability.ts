@@ -1,9 +1,9 @@
 import type { GroupStatus } from '@synod/core';
 import type { Backend } from './backend.js';
 
-/** Time is counted in checks, so that a blocked event loop does not look like a silent cluster. */
+/** Interval between availability checks. Time is counted in checks, so that a blocked event loop does not look like a silent cluster. */
 export const CHECK_INTERVAL_MS = 250;
-/** Longer than an election. */
+/** Number of checks without a response after which the cluster counts as stalled. This is longer than an election takes. */
 const CHECKS_UNTIL_STALLED = 20;
 const CHECKS_PER_PROBE = 4;
 const PROBE_DEADLINE_MS = 5_000;
@@ -14,16 +14,16 @@ const MAX_PROBES_NEEDED = 8;
 const isCutOff = ({ leader, obstacle }: GroupStatus): boolean => leader === undefined && obstacle !== undefined;
 
 /**
- * Decides whether this node serves Redis clients. The status alone cannot: a node that has just started or reconnected does not know
- * how far behind it is. So linearizable reads probe the whole path, from the leader to the local replica.
+ * Health check that decides whether this node serves Redis clients. The node's status is not enough: a node that has just started or
+ * reconnected does not know how far it lags. So linearizable reads probe the whole path, from the leader to the local replica.
  */
 export class Availability {
-  /** Fast probes that must succeed before the node serves. */
+  /** Number of fast probes that must still succeed before the node serves clients. */
   #probesNeeded: number;
   #checks = 0;
   #silentChecks = 0;
   #probe: 'answered' | 'in flight' | 'failed' = 'answered';
-  /** Backends without a local log, such as EPaxos, are judged by their status alone. */
+  /** False for backends without a local log, such as EPaxos. Their availability depends only on their status. */
   readonly #hasLog: boolean;
 
   constructor(private readonly backend: Backend) {
@@ -31,7 +31,7 @@ export class Availability {
     this.#probesNeeded = this.#hasLog ? 1 : 0;
   }
 
-  /** The cluster has not answered for several seconds. */
+  /** True if the cluster has not answered for several seconds. */
   get isStalled(): boolean {
     return this.#silentChecks >= CHECKS_UNTIL_STALLED;
   }
@@ -40,7 +40,7 @@ export class Availability {
     return isCutOff(this.#group);
   }
 
-  /** Whether this node executes the log, and so sees published messages. */
+  /** True if this node executes the log, and therefore sees published messages. */
   get hasReplica(): boolean {
     if (!this.#hasLog) return true;
     const { node, groups } = this.backend.status();
@@ -54,7 +54,9 @@ export class Availability {
     return this.#probesNeeded > 0 ? 'this node is catching up, and does not answer reads quickly yet' : undefined;
   }
 
-  /** The same, according to the status too, as `/readyz` reads it. */
+  /**
+   * Why clients should use another node, according to both the probes and the status (as `/readyz` reads it); undefined if the node serves.
+   */
   get whyNotServing(): string | undefined {
     const group = this.#group;
     if (isCutOff(group)) return group.obstacle;
@@ -62,7 +64,10 @@ export class Availability {
     return group.catchingUp === undefined ? this.probeFailure : `this node is catching up: ${group.catchingUp}`;
   }
 
-  /** Call it every `CHECK_INTERVAL_MS`. A healthy node probes only while `isWatched`: while clients rely on being disconnected. */
+  /**
+   * Runs one check; call it every `CHECK_INTERVAL_MS`. A healthy node sends probes only while `isWatched`, that is, while some clients rely
+   * on being disconnected after a failure.
+   */
   check(isWatched: boolean): void {
     const group = this.#group;
     this.#silentChecks = isCutOff(group) || this.#probe !== 'answered' ? this.#silentChecks + 1 : 0;

@@ -7,19 +7,19 @@ import type { PeerChannel } from './peers/peer-channel.js';
 
 export type StoreClient = Pick<LogClient<Requests, readonly Reply[], Requests, readonly Reply[]>, 'submit' | 'query' | 'upgrade'>;
 
-/** What stands behind the door: the replicated store, as one node sees it. */
+/** The replicated store, as the Redis server of one node sees it. */
 export interface Backend {
   readonly client: StoreClient;
   readonly members: Members;
-  /** By which it is replicated: Multi-Paxos unless given. */
+  /** The protocol that replicates the store. Default: Multi-Paxos. */
   readonly protocol?: ProtocolName;
-  /** The group that the store is, in `status().groups`. */
+  /** The name of the store's group in `status().groups`. */
   readonly group: string;
-  /** Those at this node who are told what is done; absent if nobody would be. */
+  /** The blocked clients and subscribers that the local replica notifies; absent if the replica sends no notifications. */
   readonly audience?: Audience;
-  /** Reports of the local replica; absent if the store has no log. */
+  /** Peer messages and log gaps reported by the local replica; absent if the store has no log. */
   readonly peers?: PeerChannel;
   status(): NodeStatus;
-  /** Why the other nodes do not let this one vote, if they have said so. */
+  /** Returns the reason why the other nodes do not let this node vote, if they have reported one. */
   refusal(): string | undefined;
 }

@@ -1,35 +1,35 @@
 import { LIMITS } from './limits.js';
 import type { StoreTask } from './tasks.js';
 
-/** Reads before the first write: more are cheaper as a query of their own. */
+/** Max number of reads before the first write of a batch. More reads are cheaper as a separate query. */
 const MOST_BEFORE_WRITE = 50;
 
 /**
- * Reads that may go through the log, beside writes: then a pipeline in which they take turns does not wait at each turn. They must answer the same at every
- * replica, and little.
+ * Reads that may go through the log together with writes, so that a pipeline of alternating reads and writes does not wait at every switch.
+ * Their replies must be small, and identical at every replica.
  */
 const JOINING =
   /^(GET|MGET|STRLEN|GETRANGE|SUBSTR|EXISTS|TYPE|H(GET|MGET|GETALL|LEN|EXISTS|STRLEN)|L(LEN|INDEX)|S(CARD|ISMEMBER|MISMEMBER)|Z(SCORE|MSCORE|CARD|COUNT|RANK|REVRANK)|XLEN)$/;
 
 const joins = ({ request }: StoreTask): boolean => 'command' in request && JOINING.test(request.command.name);
 
-/** What a batch is to the store: reads alone are a query. */
+/** Returns the kind of access that a batch needs. A batch without writes runs as a query. */
 export const accessOf = (batch: readonly StoreTask[]): StoreTask['access'] =>
   batch.some(({ access }) => access === 'write') ? 'write' : batch[0]!.access;
 
-/** What can go to the store together, in the order in which it came. */
+/** A batch of pipelined commands that can be sent to the store together, in arrival order. */
 export class Batch {
   readonly tasks: StoreTask[] = [];
   #access: StoreTask['access'] | undefined;
   #bytes = 0;
-  /** Whether all reads in it may go with a write. */
+  /** True if every read in the batch may be combined with a write. */
   #joins = true;
 
   get isFull(): boolean {
     return this.tasks.length >= LIMITS.batchCommands || this.tasks.at(-1)?.alone === true;
   }
 
-  /** Adds the task if it can go with the others. */
+  /** Adds the task to the batch. Returns false if the task is too large or cannot be combined with the others. */
   add(task: StoreTask): boolean {
     const { access } = task;
     if (this.#access !== undefined && (this.#bytes + task.bytes > LIMITS.batchBytes || !this.#canFollow(task))) return false;

@@ -11,17 +11,20 @@ import { type DoorReply, NO_ARRAY } from './resp.js';
 import type { Session } from './session.js';
 import type { DoorTask } from './tasks.js';
 
-/** ms between two looks where no replica of this node says when there is something. */
+/** Polling interval in ms for blocked commands on a node that has no replica to wake them. */
 const POLL = 100;
 
-/** What a command waits for. */
+/** The wait condition of a blocking command. */
 interface Wait {
   readonly keys: readonly string[];
-  /** ms; 0 for as long as it takes. */
+  /** Timeout in ms; 0 waits indefinitely. */
   readonly timeout: number;
-  /** See `Waiter`. */
+  /** The class of competing waiters that this command belongs to; only the first of a class is woken. See `Waiter`. */
   readonly share: string | undefined;
-  /** Whether the store must be asked though none of the keys is there: at first, to say what is wrong with the words, or each time. */
+  /**
+   * When the command must be sent to the store even though none of its keys exists: never, on the first attempt (to validate the
+   * arguments), or on every attempt.
+   */
   readonly asks: 'never' | 'at first' | 'always';
 }
 
@@ -36,11 +39,14 @@ const waitOf = ({ command, args }: Call): Wait | Failure | undefined => {
   if (timeout instanceof Failure) return timeout;
   const taking = { share: command.group, asks: isFirst || command.name === 'BLMOVE' ? 'at first' : 'never' } as const;
   if (isFirst) return { keys: args.slice(2, 2 + Number(args[1])), timeout, ...taking };
-  // Of two keys, something has to come to the first.
+  // BRPOPLPUSH and BLMOVE take two keys, but wait only for the source.
   return { keys: /^(BRPOPLPUSH|BLMOVE)$/.test(command.name) ? args.slice(0, 1) : keysAt(command.keys, args), timeout, ...taking };
 };
 
-/** The task of a command that waits; undefined if it does not. It waits here, and the log has only what is done in the end. */
+/**
+ * Returns the task for a blocking command such as BLPOP, or undefined if the command does not block. The waiting happens in the server; the
+ * log only sees non-blocking attempts.
+ */
 export const blocking = (call: Call, session: Session, door: Door): DoorTask | undefined => {
   if (!call.command.flags.includes('blocking')) return undefined;
   const wait = waitOf(call);
@@ -55,9 +61,12 @@ export const blocking = (call: Call, session: Session, door: Door): DoorTask | u
 class BlockedCall {
   readonly #takes: boolean;
   readonly #until: number;
-  /** Whether somebody has written since the last look. */
+  /** True if one of the keys was written since the last attempt. */
   #isWoken = false;
-  /** Whether a command is on its way that may bring something: once in a wait, since most bring nothing. */
+  /**
+   * State of the early attempt, which is made when a write that may supply data is in flight. It is made at most once per wait, because
+   * most such writes supply nothing.
+   */
   #isForetold: 'not yet' | 'now' | 'before' = 'not yet';
   #ended: DoorReply | undefined;
   #goOn: () => void = () => {};
@@ -89,17 +98,18 @@ class BlockedCall {
     } finally {
       session.unblock = undefined;
       awaited?.delete(keys, waiter);
-      // It was woken alone, also for what it has left. To look costs the next one little, unless it must ask the log.
+      // Only this waiter was woken, so wake the next one in case data is left. The check is cheap for that waiter, unless it has to go
+      // through the log.
       if (this.#takes && (this.#isWoken || reply instanceof Failure || this.wait.asks !== 'always'))
         for (const key of keys) awaited?.written(key);
     }
   }
 
-  /** Looks at this replica, and goes to the log when there is something. Null if nothing has come. */
+  /** Checks the local replica, and submits the command to the log once a key exists. Returns null if no data arrived. */
   async #take(awaited: Awaited | undefined): Promise<Reply> {
     for (let isFirst = true; ; isFirst = false) {
       this.#isWoken = false;
-      // At the end of its time it must not miss what others were told of.
+      // The last check is linearizable, so that a timeout never misses a write that was already acknowledged to another client.
       const isLast = performance.now() >= this.#until;
       const { asks } = this.wait;
       const mustAsk = asks === 'always' || (asks === 'at first' && isFirst) || this.#isForetold === 'now';
@@ -125,7 +135,10 @@ class BlockedCall {
     }
   }
 
-  /** Something else has come to a key, as if nothing had come. Whoever moves an item, or reads as one of a group, is told of it. */
+  /**
+   * True if the reply is a WRONGTYPE error that should be ignored: a key received a value of another type, so the client keeps waiting.
+   * BRPOPLPUSH, BLMOVE and XREADGROUP report the error instead.
+   */
   #isNothing(reply: Reply): boolean {
     return reply instanceof Failure && reply.error === WRONG_TYPE.error && !/^(BRPOPLPUSH|BLMOVE|XREADGROUP)$/.test(this.call.command.name);
   }
@@ -137,7 +150,7 @@ class BlockedCall {
     return count !== 0;
   }
 
-  /** `$` is the last id that there is now. */
+  /** Returns the call with each `$` replaced by the current last id of its stream. */
   async #withLastIds(): Promise<Call> {
     const { call } = this;
     const { keys } = this.wait;
@@ -158,21 +171,21 @@ class BlockedCall {
     this.#goOn();
   }
 
-  /** The command here goes to the log right behind the other, and so does not wait for the disks twice. */
+  /** Submits the blocked command right after an in-flight write to its key, so that the client does not wait for the disks twice. */
   #foretell(): void {
     if (this.#isForetold !== 'not yet') return;
     this.#isForetold = 'now';
     this.#goOn();
   }
 
-  /** Until there may be something, its time is over, or it is to end. */
+  /** Waits until data may be available, the timeout expires, or the command is unblocked. */
   async #pause(awaited: Awaited | undefined): Promise<void> {
     if (this.#isWoken || this.#isForetold === 'now' || this.#ended !== undefined) return;
     const left = Math.min(this.#until - performance.now(), awaited?.isFed ? Number.POSITIVE_INFINITY : POLL);
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {
       this.#goOn = resolve;
-      // Timers take 24 days at most; then it looks, and goes on.
+      // A timer lasts at most 24 days. After that the command checks its keys and waits again.
       if (left < Number.POSITIVE_INFINITY) timer = setTimeout(resolve, Math.min(Math.max(0, left), 2 ** 31 - 1));
     });
     clearTimeout(timer);

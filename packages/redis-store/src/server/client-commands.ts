@@ -22,7 +22,7 @@ const listOf = (sessions: Iterable<Session>): TextReply => {
   return new TextReply(Array.from(sessions, (each) => each.describe(now)).join(''));
 };
 
-/** CLIENT LIST [TYPE type | ID id…] */
+/** Parses the arguments of `CLIENT LIST [TYPE type | ID id…]`. */
 const parseListFilter = (args: readonly string[]): Filter | Failure => {
   if (args.length === 0) return () => true;
   const [option, ...values] = [args[0]!.toUpperCase(), ...args.slice(1)];
@@ -33,7 +33,7 @@ const parseListFilter = (args: readonly string[]): Filter | Failure => {
   return ({ id }) => ids.includes(id);
 };
 
-/** The lines of CLIENT LIST for the clients of this node. */
+/** Returns the lines of CLIENT LIST for the clients of this node. */
 export const listLocalClients = (args: readonly string[], { sessions }: Door): string => {
   const filter = parseListFilter(args);
   return filter instanceof Failure ? '' : listOf([...sessions].filter(filter)).text;
@@ -50,7 +50,7 @@ const list: RunAtDoor = (args, _session, door) => {
 const isType = (word: string): boolean => /^(normal|master|slave|replica|pubsub)$/i.test(word);
 const unknownType = (word: string): Failure => new Failure(`ERR Unknown client type '${word.slice(0, 128)}'`);
 
-/** Nobody is a replica here. */
+/** Returns a filter for a client type. Only `normal` and `pubsub` can match, since replicas do not connect as Redis clients. */
 const isOf =
   (type: string) =>
   ({ subscriptions }: Session): boolean =>
@@ -58,7 +58,7 @@ const isOf =
 
 type Filter = (session: Session) => boolean;
 
-/** CLIENT KILL ADDR:PORT, or with filters: ID, ADDR, LADDR, USER, TYPE, and SKIPME, which is yes unless it is no. */
+/** Implements `CLIENT KILL ADDR:PORT`, and the form with filters: ID, ADDR, LADDR, USER, TYPE and SKIPME (default: yes). */
 const kill: RunAtDoor = (args, self, door) => {
   if (args.length === 1) return killAll(door, self, [({ address }) => address === args[0]]) === 0 ? NO_SUCH_CLIENT : OK;
   if (args.length % 2 !== 0) return SYNTAX_ERROR;
@@ -82,14 +82,14 @@ const kill: RunAtDoor = (args, self, door) => {
   return killAll(door, self, filters);
 };
 
-/** How many there were. */
+/** Disconnects the clients that match all filters, and returns their number. */
 const killAll = ({ sessions }: Door, by: Session, filters: readonly Filter[]): number => {
   const found = [...sessions].filter((session) => filters.every((holds) => holds(session)));
   for (const { line } of found) line === by.line ? line.end() : line.cut();
   return found.length;
 };
 
-/** CLIENT UNBLOCK id [TIMEOUT|ERROR]: 1 if the client was waiting. */
+/** Implements `CLIENT UNBLOCK id [TIMEOUT|ERROR]`. Replies 1 if the client was blocked. */
 const unblock: RunAtDoor = ([wanted, how = 'TIMEOUT', ...more], _session, { sessions }) => {
   const id = parseInteger(wanted!);
   if (id === undefined) return NOT_AN_INTEGER;
@@ -100,7 +100,7 @@ const unblock: RunAtDoor = ([wanted, how = 'TIMEOUT', ...more], _session, { sess
 };
 const UNBLOCKED = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 
-/** CLIENT REPLY ON|OFF|SKIP: the answer to OFF and SKIP is left out too. */
+/** Implements `CLIENT REPLY ON|OFF|SKIP`. OFF and SKIP also suppress their own reply. */
 const reply: RunAtDoor = ([word], session) => {
   if (!/^(ON|OFF|SKIP)$/i.test(word!)) return SYNTAX_ERROR;
   if (/^SKIP$/i.test(word!)) session.silence = Math.max(session.silence, 2);
@@ -108,9 +108,10 @@ const reply: RunAtDoor = ([word], session) => {
   return OK;
 };
 
-/** Nothing is evicted here, and no key remembers when it was used. */
+/** Accepts CLIENT NO-EVICT and NO-TOUCH as no-ops: the store evicts no keys and records no access times. */
 const onOrOff: RunAtDoor = ([word]) => (/^(on|off)$/i.test(word!) ? OK : SYNTAX_ERROR);
 
+/** The CLIENT command, which inspects, configures and closes connections. */
 export const CLIENT: DoorCommand = containerOf('connection')('CLIENT', 'tells of connections, and ends them', [
   { name: 'ID', arity: 2, run: (_args, { id }) => id },
   { name: 'INFO', arity: 2, run: (_args, session) => listOf([session]) },

@@ -7,7 +7,7 @@ import type { Subcommand } from './door-command.js';
 import { type DoorReply, MapReply, SetReply } from './resp.js';
 import { SYNTAX } from './syntax.js';
 
-/** What COMMAND tells of the commands that there are. */
+/** Returns the subcommands of COMMAND, which describe the supported commands. */
 export const commandSubcommands = (all: () => ReadonlyMap<string, CommandFacts>): readonly Subcommand[] => {
   const find = (name: string): CommandFacts | undefined => all().get(name.toUpperCase());
   return [
@@ -31,6 +31,7 @@ export const commandSubcommands = (all: () => ReadonlyMap<string, CommandFacts>)
   ];
 };
 
+/** Returns the reply to COMMAND without arguments: the description of every command. */
 export const infoOfAll = (all: ReadonlyMap<string, CommandFacts>): DoorReply => Array.from(all.values(), infoOf);
 
 const statuses = (words: readonly string[]): SetReply => new SetReply(words.map((word) => new Status(word)));
@@ -44,7 +45,7 @@ const infoOf = (command: CommandFacts | undefined): DoorReply => {
     `@${group === 'generic' ? 'keyspace' : group.replace('-', '')}`,
     flags.includes('fast') ? '@fast' : '@slow',
   ];
-  // Behind the categories: hints, places of keys in the newer notation, subcommands.
+  // The three empty fields after the ACL categories are tips, key specifications and subcommands.
   return [name.toLowerCase(), arity, statuses(flags), ...keys, statuses(categories), new SetReply([]), new SetReply([]), []];
 };
 
@@ -64,7 +65,7 @@ const keysOf = (command: CommandFacts | undefined, args: readonly string[]): Rep
   return command.keys === NO_KEYS ? new Failure('ERR The command has no key arguments') : keysAt(command.keys, args);
 };
 
-/** Of commands that say how many keys come, or have them behind STREAMS. */
+/** Returns the keys of a `movablekeys` command, whose key positions depend on a key count or on a keyword such as STREAMS. */
 const movableKeys = (name: string, args: readonly string[]): Reply => {
   if (name === 'XREAD' || name === 'XREADGROUP') {
     const reading = parseReading(args, name);

@@ -35,12 +35,15 @@ type Command = StoreCommand | DoorCommand;
 const byName = (commands: readonly Command[]): ReadonlyMap<string, Command> => new Map(commands.map((each) => [each.name, each]));
 
 const OF_STORE = [...STORE_COMMANDS.values()];
-/** What both can do is the store's within MULTI, where nothing may come between, and else the door's. */
+/**
+ * Command lookup outside MULTI. If both the server and the store implement a command, the server's version is used here. Within MULTI the
+ * store's is used, because a transaction must be atomic.
+ */
 const OUTSIDE = byName([...OF_STORE, ...AT_DOOR]);
 const WITHIN = byName([...AT_DOOR, ...OF_STORE]);
 
-/** All that a client can send. */
+/** All commands that a client can send, by name. */
 export const COMMANDS: ReadonlyMap<string, CommandFacts> = OUTSIDE;
 
-/** Who executes it. */
+/** Returns the implementation of a command, which is either the store's or the server's. */
 export const findCommand = (name: string, inTransaction: boolean): Command | undefined => (inTransaction ? WITHIN : OUTSIDE).get(name);

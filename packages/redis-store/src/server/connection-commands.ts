@@ -15,7 +15,7 @@ const HELLO_WITHOUT_PASSWORD = new Failure(
 
 const ping = ([message, ...more]: readonly string[], { subscriptions, protocol }: Session): Reply => {
   if (more.length > 0) return wrongArity('PING');
-  // Among messages the answer looks like one.
+  // A RESP2 subscriber gets the reply in the shape of a published message.
   return subscriptions.size > 0 && protocol === 2 ? ['pong', message ?? ''] : (message ?? PONG);
 };
 
@@ -68,7 +68,7 @@ const greeting = (proto: Protocol, id: number): MapReply =>
     }),
   );
 
-/** What CLIENT SETNAME does too. */
+/** Validates and sets the name of a client, for HELLO SETNAME and CLIENT SETNAME. */
 export const rename = (session: Session, name: string): Failure | typeof OK => {
   if (/[^!-~]/.test(name)) return new Failure('ERR Client names cannot contain spaces, newlines or special characters.');
   session.name = name;
@@ -88,6 +88,7 @@ const quit = (_args: readonly string[], session: Session): Reply => {
 
 const connection = doorCommandsOf('connection');
 
+/** Redis's connection commands: PING, ECHO, SELECT, AUTH, HELLO, RESET and QUIT. */
 export const CONNECTION_COMMANDS: readonly DoorCommand[] = [
   connection('PING', -1, 'fast', ping, 'answers PONG, or what it is given'),
   connection('ECHO', 2, 'fast', ([message]) => message!, 'answers what it is given'),

@@ -12,12 +12,12 @@ import { type DoorReply, NO_REPLY, toResp } from './resp.js';
 import type { Session } from './session.js';
 import { answer, Instead, type StoreTask, TaskQueue } from './tasks.js';
 
-/** ms for a client to fetch its last replies and to close its own end. */
+/** Grace period in ms for a client to read its last replies and close its end of the connection. */
 const FAREWELL = 1_000;
 
 const NOTHING = { received: 0, unsent: 0 } as const;
 
-/** Bytes of a stranger that are looked at in one go: a word that is kept keeps them all. */
+/** Max bytes from an unauthenticated client to parse at once. A retained argument keeps its whole chunk in memory. */
 const PIECE = 4_096;
 
 const TURNED_AWAY = unavailable(
@@ -30,23 +30,23 @@ const LINEARIZABLE = { consistency: 'linearizable' } as const;
 const LOCAL = { consistency: 'local' } as const;
 
 /**
- * One client. Its commands take effect and are answered in order: one batch at a time is on its way to the store, and what comes
- * in meanwhile gathers for the next. Writes side by side become one command of the log, with small reads between them;
- * reads alone become one query.
+ * The connection of one Redis client, with pipelining. Commands take effect and are answered in order: one batch is in flight to the store
+ * at a time, and commands that arrive meanwhile form the next. Consecutive writes, with any small reads between them, become one log
+ * command; consecutive reads become one query.
  */
 export class Connection {
   readonly #queue: TaskQueue;
   readonly #reader: RequestReader;
   readonly #session: Session;
   #out = '';
-  /** Messages that came while the store was asked: it may have been this client who sent them, and gets its reply first. */
+  /** Pub/sub messages held back while a store request is in flight. This client may have published them, and must get its reply first. */
   #messages = '';
   #running = false;
-  /** Of what the store has been asked and has not answered; 0 if it is not waited for. */
+  /** Size in bytes of the store request in flight; 0 if there is none. */
   #askedBytes = 0;
-  /** Nothing more is read. */
+  /** True once the connection is closing, and further input is ignored. */
   #ending = false;
-  /** What is being read comes from somebody who has not given the password yet. */
+  /** True while input from an unauthenticated client is being parsed. */
   #isStranger = false;
 
   constructor(
@@ -71,11 +71,11 @@ export class Connection {
     socket.on('data', (chunk: Buffer) => this.#received(chunk));
     socket.on('end', () => {
       this.#ending = true;
-      // Whoever sends no more is gone, or as good as that: nothing must be taken for him.
+      // A client that has closed its end is gone, or about to be, so its blocked command must not consume any data.
       this.#session.unblock?.(NO_REPLY);
       if (!this.#running) this.#close();
     });
-    // A client that goes away is no event; what it sent is carried out, as in Redis.
+    // A client that disappears is not reported. As in Redis, the commands that it sent are still executed.
     socket.on('error', () => socket.destroy());
     socket.on('close', () => {
       this.#ending = true;
@@ -100,7 +100,10 @@ export class Connection {
     this.door.crowd.moved(chunk.length);
   }
 
-  /** Whoever has not given the password costs next to nothing: small commands, done one by one, and few replies that wait to be read. */
+  /**
+   * Parses input from an unauthenticated client under tight limits: commands must be small and run one at a time, and few replies may be
+   * left unread.
+   */
   #hearStranger(chunk: Buffer): void {
     const { socket } = this;
     this.#isStranger = true;
@@ -117,7 +120,10 @@ export class Connection {
     }
   }
 
-  /** A stranger's command may let it in: then what stands behind it may be large. */
+  /**
+   * Runs the command of an unauthenticated client at once. If it authenticates the client, the normal limits apply to the commands after
+   * it.
+   */
   #admit(): void {
     if (this.#ending) this.#queue.clear();
     else if (!this.#running) void this.#run();
@@ -130,7 +136,10 @@ export class Connection {
     return this.#queue.length > LIMITS.waitingCommands || this.#queue.bytes + this.#askedBytes > LIMITS.waitingBytes;
   }
 
-  /** Nearly all waiting is done here: a function of its own for each step would cost a lone command more than the step. */
+  /**
+   * Runs the queued tasks. Nearly every `await` is in this one function, because an async function per step would cost an unpipelined
+   * command more than the step itself.
+   */
   async #run(): Promise<void> {
     this.#running = true;
     while (this.#queue.length > 0 && !this.socket.destroyed) {
@@ -184,7 +193,7 @@ export class Connection {
     this.#out += toResp(reply, this.#session.protocol);
   }
 
-  /** Messages stand between replies. Whoever does not read them is cut off. */
+  /** Sends a pub/sub message between replies. Disconnects a client that leaves too much output unread. */
   #push(reply: DoorReply): void {
     if (this.#askedBytes > 0) this.#messages += toResp(reply, this.#session.protocol);
     else this.#say(reply);
@@ -205,18 +214,18 @@ export class Connection {
   }
 
   #refusals(batch: readonly StoreTask[], failure: Failure): readonly Reply[] {
-    // Order is promised: nothing that came in behind a write may overtake it, and this one may still be on its way.
+    // The command that timed out may still be in flight. To preserve order, refuse the queued commands, which could overtake it.
     if (failure.error.startsWith('TIMEOUT')) {
       this.#queue.refuse(BEHIND_UNKNOWN);
-      // The client has sent more than was read, which must not overtake it either.
+      // The client has sent more than was parsed. That input must not overtake the command either, so close the connection.
       if (this.socket.isPaused() || this.#reader.held > 0) this.#ending = true;
     }
-    // Reads that went along with writes have done nothing.
+    // Reads that were batched with writes had no effect, so their outcome is not in doubt.
     const isUnknown = failure.error.startsWith('TIMEOUT') && accessOf(batch) === 'write';
     return batch.map(({ access }) => (isUnknown && access === 'read' ? BEHIND_UNKNOWN : failure));
   }
 
-  /** Everything that there is to say, in one write. */
+  /** Writes all buffered output to the socket in one call. */
   #flush(): void {
     if (this.#out === '' || this.socket.destroyed) return;
     this.socket.write(this.#out, 'latin1');
@@ -235,7 +244,7 @@ export class Connection {
     });
   }
 
-  /** What came in behind the command under way does not count. */
+  /** Closes the connection after the command in flight. Commands queued after it are discarded. */
   #end(): void {
     this.#hearNoMore();
     if (!this.#running) this.#close();
@@ -243,12 +252,12 @@ export class Connection {
 
   #hearNoMore(): void {
     this.#ending = true;
-    // It has done nothing, so whoever asks elsewhere loses nothing.
+    // A blocked command has had no effect yet, so the client can safely retry at another node.
     this.#session.unblock?.(NO_REPLY);
     this.#queue.clear();
   }
 
-  /** Frees what is held for it, and tells it so if it listens. */
+  /** Evicts the client to free its buffers. Sends an error first, unless the client already has unread output. */
   #turnAway(): void {
     if (this.socket.writableLength > 0) {
       this.socket.destroy();
@@ -261,8 +270,8 @@ export class Connection {
   }
 
   /**
-   * Sends what there is, and lets go of the client whether it closes its end or not. Its last bytes are read meanwhile: a socket that
-   * is closed over unread bytes takes the reply back.
+   * Sends the remaining output and closes the socket, whether or not the client closes its end. Input is drained meanwhile, because closing
+   * a socket with unread data resets the connection and can discard the reply.
    */
   #close(): void {
     const { socket } = this;
@@ -270,7 +279,7 @@ export class Connection {
     socket.end(() => setTimeout(() => socket.destroy(), FAREWELL).unref());
   }
 
-  /** ms; a command that the store takes long for, or that waits, is no idleness. */
+  /** Disconnects the client after `timeout` ms of inactivity. A client that is blocked or waiting for the store does not count as idle. */
   #limitIdleness(timeout: number): void {
     if (timeout === 0) return;
     const { socket } = this;

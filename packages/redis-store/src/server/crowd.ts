@@ -1,44 +1,47 @@
 import { getHeapStatistics } from 'node:v8';
 import { LIMITS } from './limits.js';
 
-/** What a connection keeps in memory, bytes. */
+/** Memory buffered for one connection, in bytes. */
 export interface Held {
-  /** Commands that are not complete yet, or wait. */
+  /** Bytes of incomplete or queued commands. */
   readonly received: number;
-  /** Replies that its client has not fetched. */
+  /** Bytes of replies that the client has not read. */
   readonly unsent: number;
 }
 
-/** One that belongs to the crowd. */
+/** A connection whose memory `Crowd` limits. */
 export interface Member {
   held(): Held;
-  /** Lets go of the client, and of what is held for it. */
+  /** Evicts the client and frees its buffers. */
   turnAway(): void;
 }
 
-/** The part of V8's heap that all connections may fill, and the least that they may whatever its size. */
+/** The fraction of V8's heap that all connections together may use, and the min limit in bytes for any heap size. */
 const [SHARE, LEAST] = [1 / 8, 16 << 20];
-/** What is no use to free. */
+/** A connection that buffers at most this many bytes is not worth evicting. */
 const LITTLE = 64 << 10;
 
 /**
- * Bounds what all connections of a node hold together, whatever each may. What they hold is added up whenever so much has come in or gone out
- * that it may matter: a command costs nothing.
+ * Client memory limit: bounds the total buffers of all connections of a node, independently of the per-connection limits, by evicting
+ * clients. The total is recomputed only after enough traffic to matter, so the cost per command is negligible.
  */
 export class Crowd {
-  /** Replies that a client does not fetch; beyond it no more of its commands are run. It is less while many clients fetch none. */
+  /**
+   * Max bytes of unread replies per client; beyond it the client's commands are paused. The limit is lowered while clients together leave
+   * many replies unread.
+   */
   unsentBytes: number = LIMITS.unsentBytes;
-  /** How many clients were turned away. */
+  /** Number of clients evicted so far. */
   turnedAway = 0;
   #moved = 0;
 
   constructor(
     private readonly members: () => Iterable<Member>,
-    /** Beyond so many bytes those who hold most are turned away. */
+    /** Max total bytes buffered. Beyond it, the clients with the largest buffers are evicted. */
     readonly mostBytes = Math.max(LEAST, SHARE * getHeapStatistics().heap_size_limit),
   ) {}
 
-  /** So many bytes have come in, or gone out. */
+  /** Records that `bytes` were received or sent, and enforces the limit when a check is due. */
   moved(bytes: number): void {
     this.#moved += bytes;
     if (this.#moved < this.mostBytes / 16) return;

@@ -1,11 +1,15 @@
 import { readFileSync } from 'node:fs';
 
-/** Connections at the port for other nodes, and client nodes: the part of all files, and the most. */
+/**
+ * Limit on connections at the peer port, from other nodes and client nodes: as a fraction of all file descriptors, and as an absolute max.
+ */
 const [PEERS_PART, MOST_PEERS] = [1 / 8, 1_024];
-/** Connections of operators, the log, and what else a node opens. */
+/** File descriptors reserved for operator connections, the log, and any other files that a node opens. */
 const OTHERS = 150;
 
-/** How many files this process may open: Node has raised that as far as it can. Infinite where the system does not tell. */
+/**
+ * Returns this process's limit on open files, which Node has already raised as far as it can; `Infinity` if the system does not report it.
+ */
 const openFiles = (): number => {
   try {
     return Number(/^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? Number.POSITIVE_INFINITY);
@@ -14,10 +18,13 @@ const openFiles = (): number => {
   }
 };
 
-/** So many connections the port for other nodes takes: strangers who reach it must leave files to others. */
+/** Returns the max number of connections at the peer port, so that unauthenticated connections cannot use up all file descriptors. */
 export const peersWithin = (files = openFiles()): number => Math.max(16, Math.min(MOST_PEERS, Math.floor(files * PEERS_PART)));
 
-/** So many of the clients that were wanted may come in, and why not all, if that is so: each takes one of the files that the process may open. */
+/**
+ * Returns `maxclients` capped by the limit on open files, since each client needs a file descriptor. `why` explains the cap if it is below
+ * `wanted`.
+ */
 export const clientsWithin = (wanted: number, files = openFiles()): { readonly maxclients: number; readonly why?: string } => {
   const most = files - Math.min(peersWithin(files) + OTHERS, Math.ceil(files / 2));
   if (!(most < wanted)) return { maxclients: wanted };

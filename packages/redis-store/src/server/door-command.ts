@@ -4,24 +4,25 @@ import type { Door } from './door.js';
 import type { DoorReply } from './resp.js';
 import type { Session } from './session.js';
 
+/** The handler of a command that the server executes locally. */
 export type RunAtDoor = (args: readonly string[], session: Session, door: Door) => DoorReply | Promise<DoorReply>;
 
-/** A command that is answered at the door and leaves no trace in the log. */
+/** A local command: the server answers it, and it is not written to the log. */
 export interface DoorCommand extends CommandFacts {
   readonly run: RunAtDoor;
   readonly subcommands?: readonly Subcommand[];
-  /** What is wrong with its words, whatever the state: then it is not queued either. */
+  /** Validates the arguments, independently of any state. MULTI does not queue a command that fails this check. */
   readonly refusal?: (args: readonly string[]) => Failure | undefined;
 }
 
 export interface Subcommand {
   readonly name: string;
-  /** With both names: `CLIENT ID` has 2. */
+  /** The Redis arity, counting both command and subcommand: 2 for `CLIENT ID`. */
   readonly arity: number;
   readonly run: RunAtDoor;
 }
 
-/** Makes the rows of a group in a table of commands. Flags are Redis's, in one string. */
+/** Returns a factory for the command table rows of one group. `flags` are Redis's command flags, separated by spaces. */
 export const doorCommandsOf =
   (group: string) =>
   (name: string, arity: number, flags: string, run: RunAtDoor, summary: string): DoorCommand => ({
@@ -29,7 +30,7 @@ export const doorCommandsOf =
     flags: flags === '' ? [] : flags.split(' '),
   });
 
-/** A command that is nothing but its subcommands. */
+/** Returns a factory for container commands, which only dispatch to their subcommands. */
 export const containerOf =
   (group: string) =>
   (name: string, summary: string, subcommands: readonly Subcommand[]): DoorCommand => {

@@ -19,25 +19,25 @@ import { type DoorSettings, KEEP_ALIVE } from './settings.js';
 import { PubSub } from './subscriptions.js';
 import { type Lookups, Traffic } from './traffic.js';
 
-/** ms in which a client gives its password. */
+/** Grace period in ms for a client to authenticate, after which it may be evicted for a new client. */
 const PATIENCE = 1_000;
 
 const digestOf = (password: string): Buffer => createHash('sha256').update(password, 'latin1').digest();
 const NOBODY = digestOf('');
 
-/** What all connections of a node share. */
+/** Server state shared by all Redis connections of a node: sessions, authentication, pub/sub, availability and statistics. */
 export class Door {
   readonly sessions = new Set<Session>();
   readonly crowd: Crowd;
   readonly logTime: LogTime;
   readonly availability: Availability;
-  /** Undefined if the store has no log. */
+  /** The view of the other nodes' Redis servers; undefined if the store has no log. */
   readonly cluster: ClusterView | undefined;
   readonly pubsub: PubSub;
   readonly startedAt = Date.now();
   traffic = new Traffic();
   port = 0;
-  /** This node has named itself to a Sentinel client since it last disconnected all clients. */
+  /** True if this node has named itself as the master to a Sentinel client since it last disconnected all clients. */
   isSentinelMaster = false;
   #hadReplica = false;
   #lastId = 0;
@@ -65,33 +65,36 @@ export class Door {
     this.pubsub = new PubSub(this.cluster);
     backend.audience?.hearers.add((channel, message) => this.pubsub.deliver(channel, message));
     this.crowd = new Crowd(() => Array.from(this.sessions, ({ line }) => line), settings.heldBytes);
-    // What comes in is latin1 of the bytes that the client sent: UTF-8.
+    // Input is decoded as latin1, one char per byte, and clients send UTF-8. Convert the configured credentials to the same form.
     const latin1 = (text: string): string => Buffer.from(text).toString('latin1');
     this.#passwords = new Map(Object.entries(settings.users).map(([user, password]) => [latin1(user), digestOf(latin1(password))]));
   }
 
-  /** Whether every replica knows the commands that came after the first format of the log; then they do for good. */
+  /** True if every replica supports the commands added after the first log format. Once true, it stays true. */
   get takesNewCommands(): boolean {
     return this.logFormat.current >= NEW;
   }
 
   /**
-   * The command as every replica executes it in the same way; undefined if some may not know it. Without a log nobody could say when the last old node
-   * is gone, so there all stays as it was.
+   * Returns the version of the command that every replica executes identically, or undefined if some replica may not support it. Without a
+   * log there is no way to know when the last old node is gone, so the command set stays fixed.
    */
   asKnown(command: StoreCommand): StoreCommand | undefined {
     return this.logFormat.versionOf(command);
   }
 
-  /** Whether a password is required. */
+  /** True if a password is required. */
   get guarded(): boolean {
     return this.#passwords.size > 0;
   }
 
-  /** Without passwords the default user comes in with any, as in Redis, and nobody else does. */
+  /**
+   * Checks a user's password. If no passwords are configured, the default user is accepted with any password, as in Redis, and all other
+   * users are refused.
+   */
   admits(user: string, password: string): boolean {
     if (!this.guarded) return user === DEFAULT_USER;
-    // As long for a user that is not there, and for any part of the password that is right.
+    // Compare in constant time, so that timing reveals neither whether the user exists nor how much of the password is right.
     const right = timingSafeEqual(digestOf(password), this.#passwords.get(user) ?? NOBODY);
     return right && this.#passwords.has(user);
   }
@@ -110,8 +113,9 @@ export class Door {
   }
 
   /**
-   * Call it every `CHECK_INTERVAL_MS`. A node that is stalled or has lost its replica disconnects the clients that would otherwise wait forever: subscribers, blocked
-   * clients and, as Redis Sentinel does in a failover, all that may have been sent here as to the master.
+   * Runs the availability check; call it every `CHECK_INTERVAL_MS`. A node that is stalled or has lost its replica disconnects the clients
+   * that would otherwise wait forever: subscribers, blocked clients and, as Redis Sentinel does in a failover, all clients that may have
+   * been directed here as the master.
    */
   check(): void {
     const { availability, pubsub } = this;
@@ -125,13 +129,15 @@ export class Door {
     if (!availability.isStalled) this.cluster?.refresh();
     if (!availability.isStalled && !lostReplica) return;
     pubsub.disconnectAll();
-    // Subscribers go first, because they are missing messages. The others only wait, and get one more check.
+    // Subscribers are disconnected first, because they are missing messages. The other clients are only waiting, and get one more check.
     if (!wasStalled && !lostReplica) return;
     for (const { unblock, line } of this.sessions) if (unblock !== undefined || this.isSentinelMaster) line.end();
     this.isSentinelMaster = false;
   }
 
-  /** Whoever has waited longest to give a password makes room for another client. False if nobody has for as long as that takes. */
+  /**
+   * Evicts the oldest unauthenticated client to free a slot for a new one. Returns false if no such client has exceeded the grace period.
+   */
   dismissStranger(): boolean {
     for (const session of this.sessions) {
       if (Date.now() - session.since < PATIENCE) return false;
@@ -143,7 +149,7 @@ export class Door {
     return false;
   }
 
-  /** What CONFIG GET tells: settings of Redis, by the names that it has for them. */
+  /** Returns the settings that CONFIG GET reports, under their Redis names. */
   parameters(): Readonly<Record<string, string>> {
     const { timeout, maxclients } = this.settings;
     const numbers = { timeout, maxclients, port: this.port, databases: DATABASES, 'tcp-keepalive': KEEP_ALIVE };
@@ -154,12 +160,12 @@ export class Door {
     };
   }
 
-  /** CONFIG RESETSTAT: counts anew. */
+  /** Resets the statistics, for CONFIG RESETSTAT. */
   async forgetTraffic(): Promise<void> {
     this.traffic = new Traffic(await this.#lookups());
   }
 
-  /** Of this replica, if it can be asked. */
+  /** Returns the local replica's counts of hits, misses and expired keys, or zeros if the query fails. */
   async #lookups(): Promise<Lookups> {
     const request = { command: STORE_COMMANDS.get('DEBUG')!, args: ['TALLY'] };
     const [told] = await this.backend.client.query([request], { consistency: 'local', deadline: 500 }).catch((): Reply[] => []);
@@ -199,8 +205,8 @@ export class Door {
   }
 
   /**
-   * Every key that matches, page by page, so that a large store is not held up. A store of a few thousand keys is read in one
-   * instant; in a larger one, keys that come and go meanwhile may be in or not.
+   * Implements KEYS with paged scans, so that it does not block a large store. A store of a few thousand keys is read atomically. In a
+   * larger one, keys that are added or removed during the scan may or may not be included.
    */
   async keys(pattern: string, database: number): Promise<Reply> {
     const command = this.asKnown(STORE_COMMANDS.get('SCAN')!)!;

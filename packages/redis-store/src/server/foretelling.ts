@@ -3,7 +3,7 @@ import { keysAt } from '../store/command.js';
 import type { Call, Requests } from '../store/request.js';
 import { callsIn } from '../store/run-requests.js';
 
-/** Tells those who wait at this node for keys that these commands name: they may get something as soon as the commands are done. */
+/** Notifies this node's blocked clients of in-flight writes to their keys, which may supply data as soon as they are executed. */
 export const foretell = (requests: Requests, awaited: Awaited): void => {
   if (awaited.size === 0) return;
   for (const call of callsIn(requests)) if (call.command.access === 'write') for (const key of keysOf(call)) awaited.named(key);

@@ -8,31 +8,32 @@ import type { Reply } from '../store/reply.js';
 import { REDIS_VERSION } from './limits.js';
 import { type DoorSettings, KEEP_ALIVE } from './settings.js';
 
+/** The data from which the reply to INFO is built. */
 export interface InfoSource {
   readonly status: NodeStatus;
-  /** Multi-Paxos unless given. */
+  /** The replication protocol. Default: Multi-Paxos. */
   readonly protocol?: ProtocolName | undefined;
   readonly group: string;
-  /** What `Backend.refusal` says. */
+  /** Why the other nodes do not let this node vote; see `Backend.refusal`. */
   readonly refusal: string | undefined;
-  /** Whether Sentinel replies name this node as the master. */
+  /** True if Sentinel replies name this node as the master. */
   readonly serves: boolean;
-  /** What DEBUG KEYSPACE answered for each database, if the replica could be asked. */
+  /** The reply to DEBUG KEYSPACE for each database; empty if the replica could not be queried. */
   readonly keyspaces: readonly Reply[];
   readonly port: number;
   readonly connections: number;
-  /** Those whose command waits. */
+  /** Number of blocked clients. */
   readonly blocked: number;
-  /** What they wait for; absent if nobody could be woken. */
+  /** Counts of the keys that blocked clients wait for; absent if the replica cannot wake clients. */
   readonly awaited?: Pick<Awaited, 'size' | 'grouped'> | undefined;
-  /** What `Traffic` tells. */
+  /** The statistics reported by `Traffic`. */
   readonly traffic: Readonly<Record<string, number>>;
   readonly settings: DoorSettings;
   readonly startedAt: number;
   readonly now: number;
 }
 
-/** INFO's sections, in the format that tools for Redis read. Every node that serves takes writes, so it is `role:master` to them. */
+/** Formats the requested sections of INFO as Redis tools expect them. Every serving node accepts writes, so it reports `role:master`. */
 export const infoText = (source: InfoSource, wanted: readonly string[]): string => {
   const { status, protocol = 'multi-paxos', group, keyspaces } = source;
   const inGroup: GroupStatus = status.groups[group] ?? { roles: [] };
@@ -102,14 +103,14 @@ export const infoText = (source: InfoSource, wanted: readonly string[]): string 
     .join('\r\n');
 };
 
-/** Without a leader each node is `equal` to the others: it leads the commands of its own callers. */
+/** Returns the value of `synod_role`. In leaderless EPaxos every node is `equal`: it leads the commands of its own clients. */
 const roleOf = (node: string, leader: string | undefined, protocol: ProtocolName): string => {
   if (protocol === 'epaxos') return 'equal';
   if (leader === undefined) return 'unknown';
   return leader === node ? 'leader' : 'follower';
 };
 
-/** Why the node has no say in what is chosen; undefined if it has. */
+/** Returns the reason why the node cannot vote, or undefined if it can. */
 const obstacleToVoting = ({ roles, formed, admitted, noVote }: GroupStatus, refusal: string | undefined): string | undefined => {
   if (!roles.includes('acceptor')) return 'it has no acceptor';
   if (noVote !== undefined) return noVote;
@@ -118,7 +119,7 @@ const obstacleToVoting = ({ roles, formed, admitted, noVote }: GroupStatus, refu
   return refusal ?? 'not formed yet: it has not heard from every acceptor';
 };
 
-/** In ms, since the node started. */
+/** Returns the INFO fields for the longest durations since the node started, in ms. */
 const longest = (durations: NodeDurations | undefined): Record<string, number> =>
   Object.fromEntries(Object.entries(durations ?? {}).map(([name, { longest }]) => [`synod_longest_${name}_ms`, Math.round(longest)]));
 

@@ -1,9 +1,9 @@
-/** What a backslash and a letter mean between double quotes; before any other char it means that char. */
+/** Backslash escapes within double quotes. A backslash before any other character yields that character. */
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 
 /**
- * The words of a line typed by hand, with quotes as Redis takes them: `SET k "two words\n"`, `SET k 'it\'s'`. Undefined if a quote is
- * not closed, or if a word goes on behind it.
+ * Splits an inline command into arguments, with Redis's quoting rules: `SET k "two words\n"`, `SET k 'it\'s'`. Returns undefined if a quote
+ * is not closed, or if a closing quote is not at the end of its argument.
  */
 export const wordsOf = (line: string): string[] | undefined => {
   const words: string[] = [];

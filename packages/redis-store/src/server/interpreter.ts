@@ -27,19 +27,23 @@ const NOT_WITHOUT_LEADER = new Failure(
 
 const NO_TIME = unavailable('the cluster did not tell its time, by which this command is to be understood; nothing happened');
 
-/** The counters differ between nodes and restarts, and a transaction's reply is replicated. */
+/** DEBUG TALLY is refused within MULTI: its counters differ between nodes and restarts, while a transaction's reply is replicated. */
 const TALLY_IN_TRANSACTION = new Failure('ERR DEBUG TALLY is not allowed inside a transaction');
 
-/** These are done at once, transaction or not. */
+/** Commands that run immediately, even within MULTI. */
 const NEVER_QUEUED = /^(MULTI|DISCARD|WATCH|QUIT|RESET)$/;
 
-/** A pipeline of these shares one log entry. */
+/** Commands that change subscriptions. A pipeline of them shares one log entry. */
 const CHANGES_SUBSCRIPTIONS = /^P?(UN)?SUBSCRIBE$/;
 
-/** Makes a task of a command when its turn has come. What a command changes at the door, it changes when the task is run. */
+/**
+ * Validates and dispatches a command when it reaches the head of the queue, and returns its task. The command changes server state only
+ * when that task runs.
+ */
 export const interpret = (words: readonly string[], session: Session, door: Door): Task => {
   const name = words[0]!.toUpperCase();
-  // A web page may make a browser send these to a port of its user's machine; what else it sends must not count.
+  // Cross-protocol scripting: a web page can make a browser send an HTTP request to a local port. The rest of that request must not be
+  // executed.
   if (name === 'POST' || name === 'HOST:') return cut(session);
   const { pending } = session.subscriptions;
   if (pending !== undefined && !(words.length > 1 && CHANGES_SUBSCRIPTIONS.test(name)))
@@ -74,7 +78,7 @@ export const interpret = (words: readonly string[], session: Session, door: Door
   return atDoor(command, args, session, door);
 };
 
-// Functions of their own: a closure within `interpret` would cost every command, also those that need none.
+// These helpers are separate functions because a closure within `interpret` would slow down every command, even one that does not need it.
 
 const cut = ({ line }: Session): DoorTask => ({
   access: 'door',
@@ -101,21 +105,24 @@ const notYet = (words: readonly string[], session: Session, door: Door): DoorTas
 
 const queue = ({ transaction }: Session, call: QueuedCall): DoorTask => ({ access: 'door', run: () => transaction.queue(call) });
 
-/** Replies keep their order: a command waits until earlier changes of subscriptions are confirmed. */
+/** Delays a command until earlier subscription changes are confirmed, so that replies stay in order. */
 const afterSubscribing = (pending: Promise<void>, words: readonly string[], session: Session, door: Door): DoorTask => ({
   access: 'door',
   forStore: true,
-  // If they fail, the client is disconnected, and the command must not run.
+  // If the subscription changes fail, the client is disconnected, and the command must not run.
   run: () => pending.then(() => (session.subscriptions.hasFailed ? NO_REPLY : new Instead(interpret(words, session, door)))),
 });
 
-/** Subscribers are no part of the replicated state, so the server counts them. */
+/** Returns the task for PUBLISH. The server counts the receivers, because subscribed clients are not part of the replicated state. */
 const publishing = (call: Call, session: Session, { pubsub }: Door): Task => {
   const answer = (): number => pubsub.receivers(call.args[0]!);
   return session.transaction.open ? queue(session, { ...call, answer }) : { ...taskOf(call), finish: answer };
 };
 
-/** A command that names a time by the clocks, or answers one: first it must be known how far the log's time is from them. */
+/**
+ * Returns the task for a command that takes or returns a wall-clock time. Measures the offset of log time from the wall clock first, if it
+ * is not known.
+ */
 const dated = (call: Call, session: Session, door: Door): Task => {
   const { logTime } = door;
   if (!logTime.isKnown) {
@@ -149,6 +156,7 @@ const atDoor = (command: DoorCommand, args: readonly string[], session: Session,
   };
 };
 
+/** Returns a task that replies with a protocol error and closes the connection. */
 export const protocolError = (reason: string, session: Session): DoorTask => ({
   access: 'door',
   run: () => {
@@ -162,7 +170,7 @@ const notWhileListening = (name: string): Failure =>
     `ERR Can't execute '${name.toLowerCase()}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
   );
 
-/** Redis's words, with as many of the arguments as fit 128 bytes. */
+/** Returns Redis's "unknown command" error, with as many arguments as fit in 128 bytes. */
 const unknownCommand = (word: string, args: readonly string[]): Failure => {
   let told = '';
   for (const arg of args) {

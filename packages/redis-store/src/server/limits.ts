@@ -1,26 +1,28 @@
 import { MAX_VALUE_BYTES } from '../store/limits.js';
 
-/** What tools are told that they talk to. */
+/** The Redis version that the server reports to clients and tools. */
 export const REDIS_VERSION = '7.2.0';
 
-/** What a client may send before it has given a password, where one is required: that, with a name and a version, and no more. */
+/**
+ * Limits for a client that has not yet sent a required password. They are just large enough for a password, a name and a protocol version.
+ */
 export const STRANGER_LIMITS = { words: 16, commandBytes: 16 << 10, inlineBytes: 16 << 10, unsentBytes: 64 << 10 } as const;
 
-/** Bounds of one node's door to Redis clients; nodes need not agree on them. */
+/** Limits of one node's Redis server. Nodes need not agree on them. */
 export const LIMITS = {
-  /** Words of one command: 64 KiB keys by MGET. */
+  /** Max number of words in one command, enough for an MGET of about 64 Ki keys. */
   words: 65_536,
-  /** Bytes of one command, and of all that is queued by MULTI: the largest value, and room for its key and options. */
+  /** Max bytes of one command, and of everything queued by one MULTI: the largest value, plus space for its key and options. */
   commandBytes: MAX_VALUE_BYTES + (64 << 10),
   inlineBytes: 64 << 10,
-  /** What one connection may have waiting, unanswered; beyond it its socket is not read. */
+  /** Max bytes of unanswered commands per connection. Beyond it the socket is paused (backpressure). */
   waitingBytes: 1 << 20,
   waitingCommands: 10_000,
-  /** What KEYS answers. */
+  /** Max bytes of a reply to KEYS. */
   keysBytes: 64 << 20,
-  /** Replies that a client does not fetch; beyond it no more of its commands are run. All clients together have a bound, too (`Crowd`). */
+  /** Max bytes of unread replies per client; beyond it the client's commands are paused. `Crowd` also limits the total of all clients. */
   unsentBytes: 16 << 20,
-  /** What one log entry or one query gathers of a pipeline. */
+  /** Max bytes of a pipeline that are batched into one log entry or one query. */
   batchBytes: 256 << 10,
   batchCommands: 1_000,
 } as const;

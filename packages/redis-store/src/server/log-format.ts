@@ -5,20 +5,23 @@ import type { Failure } from '../store/reply.js';
 import type { Backend } from './backend.js';
 import { unavailable } from './outcome.js';
 
-/** The node's status is too expensive to compute for every command of a cluster that is not upgraded yet. */
+/**
+ * How long the format read from the node's status is cached. The status is too expensive to compute for every command of a cluster that is
+ * not upgraded yet.
+ */
 const STATUS_CACHE_MS = 1;
 
-/** Every format has this command, and it changes nothing. */
+/** The command for a round trip through the cluster. Every format supports it, and it has no side effects. */
 const PROBE = [{ command: STORE_COMMANDS.get('DBSIZE')!, args: [] }];
 
 const UNKNOWN_FORMAT = unavailable('this node has not reached a majority since it started; nothing happened');
 
 /**
- * The format of the log, which decides which commands may be proposed. A node that has just started reports a format that is too low until it has executed
- * the log. So a low format counts only after a round trip through the cluster has confirmed it.
+ * Tracks the format of the log, which determines which commands may be proposed. A node that has just started reports too low a format
+ * until it has executed the log. So a low format is trusted only after a round trip through the cluster has confirmed it.
  */
 export class LogFormat {
-  /** Never decreases. */
+  /** The highest format seen so far. Never decreases. */
   #format = 1;
   #readAt = Number.NEGATIVE_INFINITY;
   #isConfirmed = false;
@@ -26,24 +29,27 @@ export class LogFormat {
 
   constructor(private readonly backend: Backend) {}
 
-  /** EPaxos has no log, so nothing shows when the last old node is gone. It keeps the commands of its first release. */
+  /**
+   * The current format. It is fixed for EPaxos, which has no log to show when the last old node is gone, and so keeps the commands of its
+   * first release.
+   */
   get current(): number {
     if (this.backend.protocol === 'epaxos') return NEW;
     if (this.#format < RULES_2_FORMAT && performance.now() - this.#readAt >= STATUS_CACHE_MS) this.#read();
     return this.#format;
   }
 
-  /** The version of the command that all nodes execute; undefined if some may not know it. */
+  /** Returns the version of the command that all nodes execute, or undefined if some node may not support it. */
   versionOf(command: StoreCommand): StoreCommand | undefined {
     return needsNewFormat(command) ? commandForFormat(command, this.current) : command;
   }
 
-  /** Whether a command must wait for `confirm` before it is refused or given an older version. */
+  /** True if a command must wait for `confirm` before it is refused or downgraded to an older version. */
   get isInDoubt(): boolean {
     return !this.#isConfirmed && this.backend.protocol !== 'epaxos' && this.current < RULES_2_FORMAT;
   }
 
-  /** Resolves with the reply for the client if the cluster does not answer. */
+  /** Confirms the format with a round trip. Resolves with an error reply for the client if the cluster does not answer. */
   confirm(): Promise<Failure | undefined> {
     this.#confirming ??= this.#probe()
       .then(

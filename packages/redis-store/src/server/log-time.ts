@@ -3,17 +3,21 @@ import type { Reply } from '../store/reply.js';
 import type { Call } from '../store/request.js';
 import type { Backend } from './backend.js';
 
-/** ms for which it is known how far log time is ahead: it comes closer to the clocks by an eighth of that, at most. */
+/**
+ * Time in ms for which a measured offset of log time stays valid. Meanwhile log time approaches the wall clock by at most an eighth of
+ * this.
+ */
 const GOOD_FOR = 10_000;
-/** ms: less is no wrong clock, but what a reply takes. */
+/** Min offset in ms that counts as clock skew. A smaller one is attributed to reply latency. */
 const FAR = 2_000;
 
 /**
- * How far the log's time is ahead of this machine's clock. A wrong clock may have put it there once, and it never goes back: until it has found
- * back, deadlines that clients give by their clocks are moved by as much, or they would have passed already.
+ * Compensates for clock skew between log time and this machine's clock. A wrong clock may once have pushed log time ahead, and log time
+ * never goes back. Until the two converge, absolute expiry times from clients are shifted by the offset; otherwise they would already have
+ * passed.
  */
 export class LogTime {
-  /** ms; 0 if it is right. */
+  /** How far log time is ahead of the wall clock, in ms; 0 if there is no significant skew. */
   #ahead = 0;
   #knownAt = Number.NEGATIVE_INFINITY;
   #looking: Promise<boolean> | undefined;
@@ -23,12 +27,15 @@ export class LogTime {
     private readonly takesNewCommands: () => boolean,
   ) {}
 
-  /** Without a log the time is that of the clocks. */
+  /** True if the offset was measured recently. Always true without a log, where the store uses the wall clocks. */
   get isKnown(): boolean {
     return this.backend.protocol === 'epaxos' || performance.now() - this.#knownAt < GOOD_FOR;
   }
 
-  /** Asks the log, or in its first format, which has no command for that, this replica. False if nobody answers: then it is not known. */
+  /**
+   * Measures the offset by submitting TIME to the log. The first log format lacks that command, so there it queries the local replica.
+   * Resolves with false if there is no reply, and the offset stays unknown.
+   */
   look(): Promise<boolean> {
     this.#looking ??= this.#look().finally(() => {
       this.#looking = undefined;
@@ -51,7 +58,7 @@ export class LogTime {
     return true;
   }
 
-  /** The same call with its deadline in log time. */
+  /** Returns the call with its absolute expiry time converted to log time. */
   dated(call: Call): Call {
     const at = placeOfDate(call);
     const date = call.args[at] ?? '';
@@ -60,16 +67,19 @@ export class LogTime {
     return { ...call, args: call.args.with(at, String(Number(date) + Math.ceil(this.#ahead / (isInMs ? 1 : 1_000)))) };
   }
 
-  /** What EXPIRETIME or PEXPIRETIME answers, by the clocks: below 0 it is no time. */
+  /**
+   * Converts the reply of EXPIRETIME or PEXPIRETIME from log time to wall-clock time. Negative replies are not times, and stay unchanged.
+   */
   answered({ command }: Call, reply: Reply): Reply {
     if (typeof reply !== 'number' || reply < 0) return reply;
     return reply - Math.ceil(this.#ahead / (command.name === 'PEXPIRETIME' ? 1 : 1_000));
   }
 }
 
+/** True if the command replies with an absolute time. */
 export const answersDate = ({ command }: Call): boolean => command.name === 'EXPIRETIME' || command.name === 'PEXPIRETIME';
 
-/** Where among its words a command has a date, as seconds or milliseconds since the epoch; 0 if it has none. */
+/** Returns the index of the argument that holds a Unix time, in seconds or milliseconds; 0 if there is none. */
 export const placeOfDate = ({ command, args }: Call): number => {
   switch (command.name) {
     case 'EXPIREAT':
@@ -89,7 +99,7 @@ const isDate = (word: string): boolean => /^(EX|PX)AT$/i.test(word);
 const placeInOptions = (args: readonly string[]): number => {
   for (let i = 2; i < args.length - 1; i++) {
     if (isDate(args[i]!)) return i + 1;
-    // What follows is no option.
+    // Skip the option's value, which could look like an option.
     if (/^(EX|PX|IFEQ|IFNE)$/i.test(args[i]!)) i++;
   }
   return 0;

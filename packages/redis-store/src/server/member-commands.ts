@@ -4,7 +4,7 @@ import { Failure, type Reply, Status } from '../store/reply.js';
 import type { Subcommand } from './door-command.js';
 import { failureOfChange } from './outcome.js';
 
-/** ms that a client waits for a change; whoever asks again for the same is told how far it is. */
+/** Max time in ms that a client waits for a membership change. The client can repeat the command to get its progress. */
 const PATIENCE = 1500;
 
 const changing =
@@ -19,7 +19,7 @@ const changing =
       if (!(error instanceof RefusedError)) return failureOfChange(error);
       if (error.code === 'FIXED_MEMBERS')
         return new Failure(`ERR ${error.message}; of a store with "protocol": "multi-paxos" members can change`);
-      // Perhaps of somebody who has gone meanwhile: then it ends with his patience.
+      // The other change may belong to a client that has since disconnected. In that case its call ends at its timeout.
       if (error.code === 'BUSY') return new Status('waiting: this node is at another change of members');
       return error.code === 'UNAVAILABLE' ? new Status(`waiting: ${waitsFor}`) : new Failure(`ERR ${error.message}`);
     }
@@ -28,7 +28,10 @@ const changing =
 const remove = changing((remove) => ({ remove }));
 const replace = changing((replace) => ({ replace }));
 
-/** Whoever misspells a name must not hear that it is done: he would turn off a member. */
+/**
+ * Returns an error if any node is unknown. A misspelled name must not be answered with `done`, or the operator would shut down a node that
+ * is still a member.
+ */
 const unknownAmong = (nodes: readonly string[], members: Members): Failure | undefined => {
   const unknown = nodes.filter((node) => !members.knows(node));
   if (unknown.length === 0) return undefined;
@@ -36,14 +39,18 @@ const unknownAmong = (nodes: readonly string[], members: Members): Failure | und
   return new Failure(`ERR no node ${unknown.join(', ')} is known; the members are ${names.join(', ')}`);
 };
 
-/** Changes of the cluster's members. Each answers `done`, or `waiting` with what it waits for: then it is to be sent again. */
+/**
+ * The SYNOD subcommands for reconfiguration. A change replies `done`, or `waiting` with the reason, in which case the client should send it
+ * again.
+ */
 export const MEMBER_COMMANDS: readonly Subcommand[] = [
   {
     name: 'MEMBERS',
     arity: 2,
     run: (_args, _session, { backend: { members } }) => [...members.list().map(memberText), ...members.leaving().map(leavingText)],
   },
-  // With `d=learner,proposer` it has these roles. A single node cannot grow but by force; of more than one, a majority stays.
+  // An argument such as `d=learner,proposer` also sets the node's roles. Adding one node to a single-node cluster requires `force`; in a
+  // larger cluster the existing members remain a majority.
   {
     name: 'ADD',
     arity: -3,
@@ -68,7 +75,7 @@ export const MEMBER_COMMANDS: readonly Subcommand[] = [
 
 const nameIn = (text: string): string => text.split('=')[0] as string;
 
-/** Whatever is no role is refused where the change is asked for. */
+/** Parses the roles from `node=role,role` arguments. Invalid roles are refused later, when the change is requested. */
 const rolesIn = (nodes: readonly string[]): NonNullable<MemberChanges['roles']> =>
   Object.fromEntries(
     nodes.filter((text) => text.includes('=')).map((text) => [nameIn(text), (text.split('=')[1] as string).split(',') as MemberRole[]]),

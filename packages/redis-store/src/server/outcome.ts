@@ -1,23 +1,26 @@
 import { QueryError, RefusedError, StoppedError, UnknownOutcomeError } from '@synod/core';
 import { Failure } from '../store/reply.js';
 
-/** Advice for callers of Synod: a Redis client has no deadline to give. */
+/** Advice that is stripped from Synod's error messages, because a Redis client cannot set a deadline. */
 const ADVICE = '; calls with a longer { deadline } wait for that';
 
 /**
- * What a client is told when the group gave no result: above all, whether its command may have happened. The first word says it for
- * programs, and Synod's own message for people.
+ * Converts an error from the group into a Redis error reply, which above all shows whether the command may have been executed. The first
+ * word is the machine-readable code, followed by Synod's human-readable message.
  */
 export const failureFrom = (thrown: unknown): Failure => {
   if (thrown instanceof UnknownOutcomeError) return perhaps(thrown);
-  // As Redis says when it cannot write to its disk.
+  // MISCONF is the error that Redis returns when it cannot write to its disk.
   if (thrown instanceof RefusedError && thrown.code === 'NO_ROOM') return new Failure(`MISCONF ${thrown.message}`);
   if (thrown instanceof RefusedError || thrown instanceof StoppedError) return unavailable(thrown.message.replace(ADVICE, ''));
   if (thrown instanceof QueryError) return new Failure(`ERR ${thrown.message}`);
   return new Failure(`ERR ${thrown instanceof Error ? thrown.message : String(thrown)}`);
 };
 
-/** The same for what the cluster goes on with, whether anybody waits for it or not: another format of the log, or other members. */
+/**
+ * Like `failureFrom`, for a format upgrade or membership change. The cluster continues these even after the caller stops waiting, so the
+ * outcome may be unknown.
+ */
 export const failureOfChange = (thrown: unknown): Failure =>
   thrown instanceof Error && GOES_ON.has((thrown as Partial<RefusedError>).code) ? perhaps(thrown) : failureFrom(thrown);
 
@@ -25,5 +28,5 @@ const GOES_ON: ReadonlySet<string | undefined> = new Set(['UNAVAILABLE', 'STOPPE
 
 const perhaps = ({ message }: Error): Failure => new Failure(`TIMEOUT ${message.replace(ADVICE, '')}`);
 
-/** `reason` says too that nothing happened. */
+/** Returns an UNAVAILABLE error. `reason` must also state that the command had no effect. */
 export const unavailable = (reason: string): Failure => new Failure(`UNAVAILABLE ${reason}`);

@@ -6,24 +6,27 @@ import { Connection } from './connection.js';
 import { Door } from './door.js';
 import { DEFAULT_SETTINGS, type DoorSettings, KEEP_ALIVE } from './settings.js';
 
-/** ms in which commands under way are answered when the server closes: about as long as another leader takes. */
+/** Grace period in ms for commands in flight when the server closes: about as long as a leader failover takes. */
 const FAREWELL = 2_500;
-/** ms for a client to agree on TLS. */
+/** TLS handshake timeout in ms. */
 const HANDSHAKE = 10_000;
 
 export interface ListenAt {
   readonly host: string;
-  /** 0 for any that is free. */
+  /** The TCP port; 0 picks any free port. */
   readonly port: number;
 }
 
-/** Speaks RESP to Redis clients in front of the replicated store. */
+/** The TCP or TLS server that accepts Redis clients and speaks RESP in front of the replicated store. */
 export class RedisServer {
   readonly #door: Door;
   readonly #server: Server;
-  /** Each from the moment when it connects: by TLS it is nobody's client for a while. */
+  /** All open sockets, from the moment they connect. A TLS socket has no session until its handshake completes. */
   readonly #connected = new Set<Socket>();
-  /** Those of them that have not agreed on TLS yet, by where they come from: that is all that their two sockets have in common. */
+  /**
+   * Sockets that have not completed the TLS handshake, by remote address and port: the only thing that links a raw socket to its TLS
+   * socket.
+   */
   readonly #strangers = new Map<string, Socket>();
   #checks: NodeJS.Timeout | undefined;
 
@@ -34,16 +37,16 @@ export class RedisServer {
     this.#server = tls === undefined ? createServer(options) : createTlsServer({ ...options, ...tls, handshakeTimeout: HANDSHAKE });
     this.#server.on('connection', (socket) => this.#connect(socket));
     this.#server.on(tls === undefined ? 'connection' : 'secureConnection', (socket) => this.#serve(socket));
-    // Node leaves open what comes to nothing.
+    // Node leaves the socket open after a failed handshake.
     this.#server.on('tlsClientError', (_error, socket: Socket) => socket.destroy());
   }
 
-  /** Why this node is not ready for clients, beyond what its status shows. */
+  /** Why this node is not ready for clients, in addition to any reason in its status; undefined if there is none. */
   get whyNotReady(): string | undefined {
     return this.#door.availability.probeFailure;
   }
 
-  /** Resolves with the port. Rejects with what the system said: `EADDRINUSE` if somebody else listens there. */
+  /** Starts listening, and resolves with the port. Rejects with the system's error, such as `EADDRINUSE` if the port is in use. */
   listen({ host, port }: ListenAt): Promise<number> {
     return new Promise((resolve, reject) => {
       this.#server.once('error', reject);
@@ -58,12 +61,12 @@ export class RedisServer {
     });
   }
 
-  /** Takes no more clients, and lets go of those that are there once they have the replies to what is under way. */
+  /** Stops accepting clients, and closes each connection once its commands in flight are answered. */
   async close(): Promise<void> {
     clearInterval(this.#checks);
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     for (const { line } of this.#door.sessions) line.end();
-    // Nothing of theirs is under way.
+    // Clients that are still in the TLS handshake have no commands in flight.
     for (const socket of this.#strangers.values()) socket.destroy();
     const patience = setTimeout(() => {
       for (const socket of this.#connected) socket.destroy();
@@ -77,7 +80,7 @@ export class RedisServer {
     if (this.#connected.size >= this.#door.settings.maxclients && !this.#door.dismissStranger()) {
       this.#door.traffic.refused++;
       socket.on('error', () => socket.destroy());
-      // Whoever expects TLS cannot read it.
+      // A TLS client could not read a plaintext error.
       if (this.#door.settings.tls !== undefined) socket.destroy();
       else socket.end('-ERR max number of clients reached\r\n', () => socket.destroy());
       return;
@@ -93,7 +96,7 @@ export class RedisServer {
 
   #serve(socket: Socket): void {
     this.#strangers.delete(placeOf(socket));
-    // It may have agreed on TLS only after the server was closed.
+    // The TLS handshake may have completed after the server was closed.
     if (!this.#server.listening) socket.destroy();
     else if (!socket.writableEnded) new Connection(this.#door, socket);
   }

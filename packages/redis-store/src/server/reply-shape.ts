@@ -6,7 +6,7 @@ import { type DoorReply, DoubleReply, MapReply, NO_ARRAY, PairsReply, SetReply }
 type Words = readonly string[];
 type Shape = (replies: readonly Reply[], args: Words) => DoorReply;
 
-/** Names and values, one after the other, as pairs. */
+/** Groups a flat array of alternating names and values into pairs. */
 const paired = (words: readonly Reply[], value: (word: Reply) => DoorReply = (word) => word): readonly (readonly [Reply, DoorReply])[] =>
   Array.from({ length: words.length >> 1 }, (_, i) => [words[2 * i]!, value(words[2 * i + 1]!)] as const);
 
@@ -14,7 +14,7 @@ const double = (score: Reply): DoorReply => (typeof score === 'string' ? new Dou
 
 const withScores = (words: readonly Reply[]): DoorReply => new PairsReply(paired(words, double));
 const scoresIfAsked: Shape = (words, args) => (args.slice(2).some((word) => /^WITHSCORES$/i.test(word)) ? withScores(words) : words);
-/** A lone member is no pair within an array. */
+/** Shapes the reply of ZPOPMIN and ZPOPMAX. Without a count, the member and its score are returned flat, not as a nested pair. */
 const popped: Shape = (words, args) => (args.length > 1 ? withScores(words) : words.map((word, i) => (i === 1 ? double(word) : word)));
 const poppedFirst: Shape = ([key, pairs]) => [
   key!,
@@ -23,7 +23,7 @@ const poppedFirst: Shape = ([key, pairs]) => [
 const ranked: Shape = ([rank, score]) => [rank!, double(score!)];
 const set: Shape = (members) => new SetReply(members);
 
-/** What XINFO tells: names with values, and among these groups and consumers, of whom the same is told. */
+/** Converts a reply of XINFO into a map, including the nested groups and consumers. */
 const facts = (words: readonly Reply[]): MapReply =>
   new MapReply(
     paired(words).map(([name, value]) =>
@@ -33,7 +33,7 @@ const facts = (words: readonly Reply[]): MapReply =>
     ),
   );
 
-/** What a client gets of replies for which RESP3 has more than the store says. */
+/** For each command, the conversion of the store's array reply into the richer RESP3 types. */
 const SHAPES: ReadonlyMap<string, Shape> = new Map<string, Shape>([
   ['HGETALL', (words) => new MapReply(paired(words))],
   ['LCS', (told) => new MapReply(paired(told))],
@@ -56,7 +56,7 @@ const SHAPES: ReadonlyMap<string, Shape> = new Map<string, Shape>([
   ['XINFO', (told, [word]) => (/^STREAM$/i.test(word!) ? facts(told) : /^HELP$/i.test(word!) ? told : (told as Reply[][]).map(facts))],
 ]);
 
-/** Those that answer, where there is nothing, that there is no array: if they have more words than these. */
+/** Commands whose empty result is a null array rather than a null string, if they have more than the given number of arguments. */
 const ARRAYS: ReadonlyMap<string, number> = new Map([
   ...['LMPOP', 'BLMPOP', 'ZMPOP', 'BZMPOP', 'BLPOP', 'BRPOP', 'BZPOPMIN', 'BZPOPMAX', 'XREAD', 'XREADGROUP'].map(
     (name) => [name, 0] as const,
@@ -65,12 +65,15 @@ const ARRAYS: ReadonlyMap<string, number> = new Map([
   ...['ZRANK', 'ZREVRANK'].map((name) => [name, 2] as const),
 ]);
 
-/** Those that answer a score alone. */
+/** Commands whose string reply is a single score. */
 const SCORES: ReadonlySet<string> = new Set(['ZSCORE', 'ZINCRBY', 'ZADD']);
 
 const SCRIPTS: ReadonlySet<string> = new Set(['EVAL', 'EVALSHA']);
 
-/** In the log it says that nothing happened, as in all versions: that is true of the command alone. */
+/**
+ * Prefix of the error for an oversized reply within a script. The replicated text, which is fixed across versions, claims that nothing
+ * happened, but that holds only for the one command.
+ */
 const TOO_LARGE_WITHIN = `${REPLY_TOO_LARGE.error} script:`;
 
 const ofScript = (failure: Failure): Failure =>
@@ -81,11 +84,11 @@ const ofScript = (failure: Failure): Failure =>
       )
     : failure;
 
-/** Whether `shaped` may change what the store answers. */
+/** True if `shaped` may change the store's reply to this call. */
 export const hasShape = ({ command: { name } }: Call): boolean =>
   SHAPES.has(name) || ARRAYS.has(name) || SCORES.has(name) || SCRIPTS.has(name);
 
-/** What a client is answered to a call. An error stays one. */
+/** Converts the store's reply to a call into the RESP types that the client expects. An error remains an error. */
 export const shaped = ({ command, args }: Call, reply: Reply): DoorReply => {
   if (reply === null) return args.length > (ARRAYS.get(command.name) ?? Number.POSITIVE_INFINITY) ? NO_ARRAY : null;
   if (reply instanceof Failure) return SCRIPTS.has(command.name) ? ofScript(reply) : reply;

@@ -1,62 +1,61 @@
 import { wordsOf } from './inline.js';
 import { LIMITS } from './limits.js';
 
-/** What came in is no RESP request. The connection is beyond repair. */
+/** The input is not a valid RESP request. The connection cannot recover. */
 export class ProtocolError extends Error {}
 
 const [STAR, DOLLAR, MINUS, ZERO, CR, LF] = [0x2a, 0x24, 0x2d, 0x30, 0x0d, 0x0a] as const;
 
-/** A number that has more is refused, whatever it is. */
+/** Max digits of a count or length. A longer number is refused regardless of its value. */
 const MAX_DIGITS = 15;
 
-/** Where the next part of a request begins, if this one is not all there. */
+/** Returned instead of the next offset when an element of a request is incomplete. */
 const NOT_YET = -1;
 
-/** How large a command may be. */
+/** Size limits for one command. */
 export type CommandBounds = Readonly<Record<'words' | 'commandBytes' | 'inlineBytes', number>>;
 
 const wrongCount = ({ words }: CommandBounds): string => `invalid multibulk length (at most ${words} words)`;
 const wrongLength = ({ commandBytes }: CommandBounds): string => `invalid bulk length (a command has at most ${commandBytes} bytes)`;
 
 /**
- * A connection's bytes to the words of its commands: RESP arrays of strings (`*2 $3 GET $1 k`), and lines typed by hand (`PING`).
- * Anyone may send them, so nothing is kept for a length before the bytes are there.
- *
- * What comes in becomes text at once, a char a byte: a call into C++ for each word would cost more than reading the words.
+ * Incremental RESP parser. Splits a connection's bytes into commands, given as RESP arrays of strings (`*2 $3 GET $1 k`) or inline
+ * (`PING`). The input is untrusted, so no memory is reserved for a declared length before the bytes arrive. Each chunk is decoded to a
+ * latin1 string at once, because a call into C++ per argument would cost more than the parsing.
  */
 export class RequestReader {
-  /** The part of a request that has begun. */
+  /** Buffered input of the incomplete element. */
   #begun = '';
-  /** So long it must be before it is worth looking at. */
+  /** Min length of the buffered input before parsing is worth retrying. */
   #enough = 0;
-  /** Of the array under way. */
+  /** The words of the array being parsed. */
   #words: string[] = [];
-  /** How many of them there are, and how many there will be; both are 0 between requests. */
+  /** Number of words parsed (`#read`) and expected (`#count`). Both are 0 between requests. */
   #read = 0;
   #count = 0;
-  /** Of its words. */
+  /** Total bytes of the words parsed so far. */
   #bytes = 0;
-  /** What `#readNumber` has read. */
+  /** The result of the last `#readNumber`. */
   #number = 0;
 
-  /** `bounds` may be others from the next part of a command on. */
+  /** `bounds` may be changed at any time, and applies from the next element of a command. */
   constructor(
     private readonly received: (words: readonly string[]) => void,
     public bounds: CommandBounds = LIMITS,
   ) {}
 
-  /** Bytes of the command under way that are there. */
+  /** Bytes buffered for the incomplete command. */
   get held(): number {
     return this.#begun.length + this.#bytes;
   }
 
-  /** Forgets what it has; nothing more must be pushed. */
+  /** Discards the buffered input. `push` must not be called afterwards. */
   clear(): void {
     this.#begun = '';
     this.#words = [];
   }
 
-  /** Throws `ProtocolError`, after which nothing more must be pushed. */
+  /** Parses a chunk of input. Throws `ProtocolError` if it is invalid, after which `push` must not be called again. */
   push(chunk: Buffer): void {
     const text = this.#begun + chunk.toString('latin1');
     this.#begun = text;
@@ -71,7 +70,7 @@ export class RequestReader {
     this.#begun = text.slice(at);
   }
 
-  /** Each part begins at `at`; what reads it returns where the next one does. */
+  /** Parses the element at offset `at`. Like the other `#read…` methods, returns the offset of the next element, or `NOT_YET`. */
   #readPart(text: string, at: number): number {
     if (this.#count > 0) return this.#readWord(text, at);
     return text.charCodeAt(at) === STAR ? this.#readCount(text, at) : this.#readLine(text, at);
@@ -81,9 +80,9 @@ export class RequestReader {
     const next = this.#readNumber(text, at + 1, wrongCount);
     if (next === NOT_YET) return NOT_YET;
     if (this.#number > this.bounds.words) throw new ProtocolError(wrongCount(this.bounds));
-    // An empty array is no command and gets no answer, as in Redis.
+    // As in Redis, an empty array is not a command and gets no reply.
     this.#count = Math.max(0, this.#number);
-    // An array that grows by itself begins with room for seventeen.
+    // Preallocate small arrays, because an empty array grows to a capacity of 17 on its first write.
     this.#words = this.#count < 17 ? new Array(this.#count) : [];
     return next;
   }

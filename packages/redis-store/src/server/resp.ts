@@ -1,9 +1,9 @@
 import { Failure, OK, type Reply, Status } from '../store/reply.js';
 
-/** The version of RESP that a connection speaks: 2 until it says HELLO 3. */
+/** The RESP version of a connection: 2 until the client sends HELLO 3. */
 export type Protocol = 2 | 3;
 
-/** What the door answers: the store's replies, and those for which only RESP3 has a type. */
+/** Any reply that the server can send: the store's replies, plus the types that only RESP3 distinguishes. */
 export type DoorReply =
   | Reply
   | MapReply
@@ -17,7 +17,7 @@ export type DoorReply =
   | typeof NO_REPLY
   | readonly DoorReply[];
 
-/** Pairs; RESP2 has them one after the other, or as arrays of two (`nested`). */
+/** A RESP3 map. RESP2 encodes it as a flat array, or as an array of pairs (`nested`). */
 export class MapReply {
   constructor(
     readonly pairs: readonly (readonly [DoorReply, DoorReply])[],
@@ -25,43 +25,43 @@ export class MapReply {
   ) {}
 }
 
-/** Pairs that RESP3 has as arrays of two, since a name may come twice; RESP2 has them one after the other. */
+/** Pairs that RESP3 encodes as two-element arrays, because a name may repeat. RESP2 encodes them as a flat array. */
 export class PairsReply {
   constructor(readonly pairs: readonly (readonly [DoorReply, DoorReply])[]) {}
 }
 
-/** RESP2 has an array. */
+/** A RESP3 set; an array in RESP2. */
 export class SetReply {
   constructor(readonly members: readonly DoorReply[]) {}
 }
 
-/** Comes without being asked for; RESP2 has an array like any other. */
+/** A RESP3 push, which the server sends unsolicited; an ordinary array in RESP2. */
 export class PushReply {
   constructor(readonly parts: readonly Reply[]) {}
 }
 
-/** Replies of one command, written one after the other. */
+/** Several replies to one command, written consecutively. */
 export class SeveralReplies {
   constructor(readonly replies: readonly DoorReply[]) {}
 }
 
-/** A number with a fraction, as text; RESP2 has a string like any other. */
+/** A RESP3 double, already formatted; a bulk string in RESP2. */
 export class DoubleReply {
   constructor(readonly text: string) {}
 }
 
-/** Text for people; RESP2 has a string like any other. */
+/** Human-readable text: a verbatim string in RESP3, a bulk string in RESP2. */
 export class TextReply {
   constructor(readonly text: string) {}
 }
 
-/** Where there is no array: RESP2 tells it from no string. */
+/** The null array, which RESP2 distinguishes from the null string. */
 export const NO_ARRAY = Symbol('no array');
 
-/** The client is told nothing, or has been already. */
+/** Sends nothing, because no reply is due or it was already sent. */
 export const NO_REPLY = Symbol('no reply');
 
-/** Latin1 in, latin1 out: written to the socket with that encoding, every char is its byte. */
+/** Encodes a reply as RESP. Input and output are latin1 strings, so each char becomes one byte on the socket. */
 export const toResp = (reply: DoorReply, protocol: Protocol): string => {
   if (reply === OK) return '+OK\r\n';
   if (reply === null) return protocol === 3 ? '_\r\n' : '$-1\r\n';
@@ -86,5 +86,5 @@ export const toResp = (reply: DoorReply, protocol: Protocol): string => {
 
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
 
-/** A command's own words may stand in an error; nothing above one byte may. */
+/** Replaces line breaks and chars above 0xff in a status or error, which may quote a command's arguments. */
 const oneLine = (text: string): string => text.replace(/[\r\n]/g, ' ').replace(/[^\0-\xff]/g, '?');

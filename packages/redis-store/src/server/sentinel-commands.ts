@@ -5,7 +5,7 @@ import { type DoorReply, MapReply, NO_ARRAY } from './resp.js';
 import type { Session } from './session.js';
 import type { Place } from './settings.js';
 
-/** redis-py looks its name up in SENTINEL MASTERS. All other subcommands accept any name. */
+/** The master name that redis-py looks up in SENTINEL MASTERS. All other subcommands accept any name. */
 const MASTER_NAME = 'synod';
 
 /** Redis Sentinel's flags for an instance that clients must avoid. */
@@ -14,13 +14,13 @@ const DOWN = 's_down,disconnected';
 const described = (name: string, { host, port }: Omit<Place, 'id'>, flags: string, more: Readonly<Record<string, string>> = {}): MapReply =>
   new MapReply(Object.entries({ name, ip: host, port: String(port), runid: name, flags, ...more }));
 
-/** The announced address, or else the one at which this connection arrived. */
+/** Returns this node's announced address, or else the local address of the connection. */
 const ownAddress = ({ localAddress }: Session, { settings, port }: Door): Omit<Place, 'id'> => ({
   host: settings.announce?.host ?? localAddress.slice(0, localAddress.lastIndexOf(':')).replace(/^::ffff:/, ''),
   port: settings.announce?.port ?? port,
 });
 
-/** The other nodes that serve Redis clients. What a node has announced itself overrides the configuration. */
+/** Returns the other nodes that serve Redis clients. An address that a node has announced overrides the configured one. */
 const otherNodes = ({ settings, backend, cluster }: Door): readonly (Place & { readonly isUp: boolean })[] => {
   const { node, peers } = backend.status();
   const members = backend.members.list();
@@ -46,7 +46,7 @@ const masters = (session: Session, door: Door, flags?: string): DoorReply =>
 
 const replicas: RunAtDoor = (_args, _session, door) => others(door, 'slave', { 'master-link-status': 'ok', 'slave-priority': '100' });
 
-/** A subcommand that names this node as the master if it serves. */
+/** Builds a subcommand that names this node as the master if it is serving, and calls `refuse` otherwise. */
 const naming =
   (answer: RunAtDoor, refuse: (reason: string, session: Session, door: Door) => DoorReply): RunAtDoor =>
   (args, session, door) => {
@@ -57,8 +57,8 @@ const naming =
   };
 
 /**
- * Lets Sentinel clients fail over between nodes. Every node takes writes, so each names itself as the master. A node that does not serve
- * names none, and the client asks the next one.
+ * Redis Sentinel emulation, which lets Sentinel clients fail over between nodes. Every node accepts writes, so each names itself as the
+ * master. A node that is not serving names no master, and the client asks the next node.
  */
 export const SENTINEL: DoorCommand = containerOf('sentinel')('SENTINEL', 'tells clients where the nodes are', [
   {

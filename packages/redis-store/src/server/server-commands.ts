@@ -18,7 +18,10 @@ const configOf = (patterns: readonly string[], door: Door): MapReply => {
 
 const keys: RunAtDoor = ([pattern], { database }, door) => door.keys(pattern!, database);
 
-/** Every node that serves is a master without replicas. Any other looks like a replica that has lost its master. */
+/**
+ * Implements ROLE. Every serving node reports itself as a master without replicas, and any other node as a replica that has lost its
+ * master.
+ */
 const role: RunAtDoor = (_args, _session, { availability }) =>
   availability.whyNotServing === undefined ? ['master', 0, []] : ['slave', '?', 0, 'connect', -1];
 
@@ -27,7 +30,7 @@ const upgrade: RunAtDoor = async (_args, _session, { backend }) => {
     return new Status(`format ${await backend.client.upgrade()}`);
   } catch (error) {
     const failure = failureOfChange(error);
-    // Nodes may be gone for good.
+    // The error suggests removing nodes that are permanently gone. Translate that API call into the SYNOD command.
     const remove = (_: string, nodes: string): string => `SYNOD REMOVE ${nodes.replace(/[',]/g, '')}`;
     return new Failure(failure.error.replace(/node\.members\.change\(\{ remove: \[([^\]]+)\] \}\)/, remove));
   }
@@ -35,6 +38,7 @@ const upgrade: RunAtDoor = async (_args, _session, { backend }) => {
 
 const server = doorCommandsOf('server');
 
+/** Redis's server commands (INFO, ROLE, CONFIG), plus SYNOD and KEYS. */
 export const SERVER_COMMANDS: readonly DoorCommand[] = [
   server('INFO', -1, '', async (args, _session, door) => new TextReply(await door.info(args)), 'tells of this node, and of all databases'),
   server('ROLE', 1, 'fast', role, 'tells whether this node takes writes'),

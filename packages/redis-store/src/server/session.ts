@@ -3,43 +3,43 @@ import type { DoorReply, Protocol } from './resp.js';
 import { Subscriptions } from './subscriptions.js';
 import { TransactionState } from './transaction.js';
 
-/** The user of whoever has not said who it is. */
+/** The user name of a client that has not given one. */
 export const DEFAULT_USER = 'default';
 
-/** What others may do with a client's connection. */
+/** A handle through which other components control a client's connection. */
 export interface Line extends Member {
-  /** Once the reply to the command under way is out. */
+  /** Closes the connection once the reply to the command in flight is sent. */
   end(): void;
-  /** At once. */
+  /** Closes the connection immediately. */
   cut(): void;
-  /** Tells the client something that it has not asked for. */
+  /** Sends an unsolicited message to the client. */
   push(reply: DoorReply): void;
 }
 
-/** What a node knows of one client. */
+/** The state of one client connection: user, database, protocol version, transaction and subscriptions. */
 export class Session {
   readonly since = Date.now();
   readonly transaction = new TransactionState();
   readonly subscriptions = new Subscriptions();
   name = '';
-  /** What CLIENT SETINFO told. */
+  /** The client library, as set by CLIENT SETINFO. */
   library = { name: '', version: '' };
-  /** The number of the database that it has selected. */
+  /** The index of the selected database. */
   database = 0;
   protocol: Protocol = 2;
-  /** Undefined until it has given a password, where one is required. */
+  /** The authenticated user; undefined until the client has sent a required password. */
   user: string | undefined;
-  /** So many replies are left out: CLIENT REPLY. */
+  /** Number of upcoming replies to suppress, as set by CLIENT REPLY. */
   silence = 0;
-  /** Ends the command that waits, if one does, with this reply. */
+  /** Ends the blocked command with the given reply; undefined if the client is not blocked. */
   unblock: ((reply: DoorReply) => void) | undefined;
-  /** The last command, and when it came. */
+  /** The name of the last command. `activeAt` is its time. */
   command = 'NULL';
   activeAt = this.since;
 
   constructor(
     readonly id: number,
-    /** `HOST:PORT` of the client, and of this end. */
+    /** `HOST:PORT` of the client. `localAddress` is that of the server's end. */
     readonly address: string,
     readonly localAddress: string,
     private readonly firstUser: string | undefined,
@@ -48,7 +48,7 @@ export class Session {
     this.user = firstUser;
   }
 
-  /** As if it had just come in, except for its subscriptions (`PubSub.drop`). */
+  /** Resets the session to the state of a new connection, except for its subscriptions (see `PubSub.drop`). */
   reset(): void {
     this.transaction.close();
     this.name = '';
@@ -58,7 +58,7 @@ export class Session {
     this.user = this.firstUser;
   }
 
-  /** A line of CLIENT LIST. */
+  /** Returns this client's line in CLIENT LIST. */
   describe(now: number): string {
     const seconds = (from: number): number => Math.floor((now - from) / 1000);
     return `${Object.entries({

@@ -1,41 +1,41 @@
 import type { TlsOptions } from 'node:tls';
 
-/** Where Redis clients find a node. */
+/** The address at which Redis clients reach a node. */
 export interface Place {
   readonly id: string;
   readonly host: string;
   readonly port: number;
 }
 
-/** Without a port, the one at which the node listens. */
+/** An address that a node announces to clients. `port` defaults to the port that the node listens on. */
 export interface AnnouncedAddress {
   readonly host: string;
   readonly port?: number | undefined;
 }
 
-/** What the configuration says about the Redis port of every node. */
+/** The configuration of a node's Redis server. */
 export interface DoorSettings {
-  /** Passwords by user; `default` is who gives none. Without any, everybody may come in. */
+  /** Passwords by user name; `default` applies to clients that give no name. If empty, no authentication is required. */
   readonly users: Readonly<Record<string, string>>;
-  /** With it the port speaks TLS alone. */
+  /** If set, the port accepts only TLS connections. */
   readonly tls?: TlsOptions;
   /** Seconds after which a client that sends nothing is disconnected; 0 for never. */
   readonly timeout: number;
-  /** Beyond so many a client is told so and disconnected. */
+  /** Max number of clients. Further clients get an error and are disconnected. */
   readonly maxclients: number;
-  /** What all clients of a node together may keep it from forgetting: commands that are not complete, and replies that they do not read. */
+  /** Max bytes that a node buffers for all clients together, in incomplete commands and unread replies. */
   readonly heldBytes?: number;
-  /** Where Sentinel replies send clients of this node. By default, to the address and port at which they came in. */
+  /** The address that this node's Sentinel replies give for it. Defaults to the address and port that the client connected to. */
   readonly announce?: AnnouncedAddress | undefined;
-  /** Where the other nodes send them: `announce`, or the best guess without it. */
+  /** The address that the other nodes' Sentinel replies give for this node: `announce`, or else the best guess. */
   readonly address?: AnnouncedAddress | undefined;
   /** The other nodes with a Redis port. */
   readonly others?: readonly Place[];
-  /** Whether the node has a port for operators, at which the command "synod" asks. */
+  /** True if the node has an operator port, which the `synod` command connects to. */
   readonly hasOperators?: boolean;
 }
 
 export const DEFAULT_SETTINGS: DoorSettings = { users: {}, timeout: 0, maxclients: 1_000 };
 
-/** Seconds of silence after which the system asks whether a client is still there. One that is gone is found out a little later. */
+/** TCP keepalive: idle time in seconds before the OS probes a client. A dead client is detected shortly afterwards. */
 export const KEEP_ALIVE = 300;

@@ -19,13 +19,13 @@ const subscribing =
     return pubsub.change(session, 'subscribe', kind, names, isLocal);
   };
 
-/** Without a name, from all. */
+/** Returns the handler for UNSUBSCRIBE or PUNSUBSCRIBE. Without names, it ends all subscriptions of that kind. */
 const unsubscribing =
   (kind: Kind): RunAtDoor =>
   (names, session, { pubsub }) =>
     pubsub.change(session, 'unsubscribe', kind, names);
 
-/** A linearizable read first brings the replica up to every subscription that any node has confirmed. */
+/** Wraps a PUBSUB subcommand in a linearizable read, so that the replica first sees every subscription that any node has confirmed. */
 const counting =
   (answer: (args: readonly string[], door: Door) => Reply): RunAtDoor =>
   (args, _session, door) =>
@@ -33,6 +33,7 @@ const counting =
 
 const command = doorCommandsOf('pubsub');
 
+/** The pub/sub commands that the server handles: (P)SUBSCRIBE, (P)UNSUBSCRIBE and PUBSUB. */
 export const SUBSCRIPTION_COMMANDS: readonly DoorCommand[] = [
   command('SUBSCRIBE', -2, 'pubsub', subscribing('channels'), 'listens to channels'),
   command('UNSUBSCRIBE', -1, 'pubsub', unsubscribing('channels'), 'listens to channels no more'),
@@ -49,5 +50,5 @@ export const SUBSCRIPTION_COMMANDS: readonly DoorCommand[] = [
   ]),
 ];
 
-/** What a client may send in RESP2 while it listens: it could not tell other replies from messages. */
+/** The commands that a subscribed RESP2 client may send. It could not distinguish other replies from messages. */
 export const WHILE_LISTENING = /^(P?(UN)?SUBSCRIBE|PING|QUIT|RESET)$/;

@@ -7,14 +7,14 @@ import type { Session } from './session.js';
 
 /** The channels and patterns of one client. Only `PubSub` changes them. */
 export class Subscriptions {
-  /** Confirmed to the client. */
+  /** The channels whose subscription has been confirmed to the client. */
   readonly channels = new Set<string>();
   readonly patterns = new Set<string>();
-  /** What they will be when all its commands are confirmed. */
+  /** The channels and patterns that the client will have once all its commands are confirmed. */
   requested: Readonly<Record<Kind, Set<string>>> | undefined;
-  /** Resolves when its latest (UN)SUBSCRIBE is confirmed; undefined if all are. */
+  /** Resolves when the client's latest (UN)SUBSCRIBE is confirmed; undefined if none is pending. */
   pending: Promise<void> | undefined;
-  /** The client is being disconnected, because its subscriptions cannot be served. */
+  /** True if the client is being disconnected because its subscriptions cannot be served. */
   hasFailed = false;
 
   get size(): number {
@@ -38,7 +38,10 @@ export class PubSub {
     return this.#sessions;
   }
 
-  /** (P)SUBSCRIBE and (P)UNSUBSCRIBE. There is one reply for each name: it is pushed, or within EXEC returned. With `isLocal`, does not wait for the log. */
+  /**
+   * Implements (P)SUBSCRIBE and (P)UNSUBSCRIBE. Each name gets one reply, which is pushed, or returned if within EXEC. With `isLocal`, the
+   * change does not wait for the log.
+   */
   change(
     session: Session,
     action: 'subscribe' | 'unsubscribe',
@@ -90,7 +93,7 @@ export class PubSub {
     this.cluster?.announcer.flush();
   }
 
-  /** A closed connection is the only way to let subscribers know that they may have missed messages. */
+  /** Disconnects all subscribers. Closing the connection is the only way to signal that they may have missed messages. */
   disconnectAll(): void {
     for (const session of this.#sessions) this.#disconnect(session);
   }
@@ -100,13 +103,13 @@ export class PubSub {
     const matcher = new GlobMatcher();
     for (const [pattern, sessions] of this.#subscribers.patterns) {
       const isMatch = matcher.matches(pattern, channel);
-      // The pattern is too slow to decide, so its subscribers may miss the message.
+      // Matching the pattern was too expensive to finish, so its subscribers may miss the message. Disconnect them.
       if (isMatch === undefined) for (const session of sessions) this.#disconnect(session);
       else if (isMatch) for (const { line } of sessions) line.push(new PushReply(['pmessage', pattern, channel, message]));
     }
   }
 
-  /** The reply to PUBLISH. */
+  /** Returns the number of subscriptions on all nodes that match a channel, which is the reply to PUBLISH. */
   receivers(channel: string): number {
     let total = this.#subscribers.channels.get(channel)?.size ?? 0;
     const matcher = new GlobMatcher();
@@ -115,14 +118,14 @@ export class PubSub {
     return total;
   }
 
-  /** Subscribers of a channel, without patterns. */
+  /** Returns the number of subscribers of a channel on all nodes, not counting patterns. */
   count(channel: string): number {
     let total = this.#subscribers.channels.get(channel)?.size ?? 0;
     for (const [, counts] of this.cluster?.peers.live() ?? []) total += counts.get('channels', channel);
     return total;
   }
 
-  /** The channels or patterns that have subscribers. */
+  /** Returns the channels or patterns that have subscribers on any node. */
   names(kind: Kind): ReadonlySet<string> {
     const names = new Set(this.#subscribers[kind].keys());
     for (const [, counts] of this.cluster?.peers.live() ?? []) for (const name of counts[kind].keys()) names.add(name);

@@ -1,7 +1,4 @@
-/**
- * What stands behind the name of a command, for people who type: COMMAND DOCS tells it, and redis-cli shows it. Words in capitals stand for themselves,
- * `[…]` may be left out, `a|b` is one of both, `…` may come again.
- */
+/** The expiry options of SET and GETEX, in the notation of `SYNTAX`. */
 const EXPIRY = 'EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds';
 const CONDITION = '[NX|XX|GT|LT]';
 const SCAN = '[MATCH pattern] [COUNT count]';
@@ -10,6 +7,10 @@ const SORTING = `[BY pattern] ${LIMIT} [GET pattern…] [ASC|DESC] [ALPHA]`;
 const WEIGHTS = '[WEIGHTS weight…] [AGGREGATE (SUM|MIN|MAX)]';
 const TRIM = 'MAXLEN|MINID [=|~] threshold';
 
+/**
+ * The argument syntax of each command, which COMMAND DOCS reports and redis-cli shows as hints. Words in capitals are literals, `[…]` is
+ * optional, `a|b` is a choice, and `…` marks repetition.
+ */
 export const SYNTAX: Readonly<Record<string, string>> = {
   GET: 'key',
   SET: `key value [NX|XX|IFEQ comparison|IFNE comparison] [GET] [${EXPIRY}|KEEPTTL]`,

@@ -3,38 +3,39 @@ import type { Request } from '../store/request.js';
 import { Batch } from './batch.js';
 import type { DoorReply } from './resp.js';
 
-/** What a command comes to when its turn has come. */
+/** An interpreted command, ready to run in the store or in the server. */
 export type Task = StoreTask | DoorTask;
 
-/** Goes to the store, with its neighbours if it can. */
+/** A task that is sent to the store, batched with adjacent tasks if possible. */
 export interface StoreTask {
   readonly access: 'write' | 'read' | 'local';
   readonly request: Request;
   readonly bytes: number;
-  /** Nothing may go together with it that comes behind it. */
+  /** True if no later task may join this task's batch. */
   readonly alone?: boolean;
-  /** Makes the client's reply of the store's. */
+  /** Converts the store's reply into the reply for the client. */
   readonly finish?: (reply: Reply) => DoorReply | Promise<DoorReply>;
 }
 
-/** Is answered at the door. */
+/** A task that the server runs locally. */
 export interface DoorTask {
   readonly access: 'door';
   readonly run: () => DoorReply | Promise<DoorReply | Instead>;
-  /** The door only prepares what the store is to do. */
+  /** True if the task only prepares a request to the store. */
   readonly forStore?: boolean;
 }
 
-/** No reply yet: this comes next, before all that waits. */
+/** Returned by a task in place of a reply: `task` runs next, ahead of all queued commands. */
 export class Instead {
   constructor(readonly task: Task) {}
 }
 
 const isForStore = (task: Task): boolean => task.access !== 'door' || task.forStore === true;
 
+/** Returns a task that only sends the given reply. */
 export const answer = (reply: DoorReply): DoorTask => ({ access: 'door', run: () => reply });
 
-/** A command as it came in, or what is done in place of one. */
+/** A queue entry: an uninterpreted command, or a task that takes the place of one. */
 type Waiting = readonly string[] | DoorTask;
 
 const weigh = (waiting: Waiting): number => {
@@ -45,15 +46,15 @@ const weigh = (waiting: Waiting): number => {
 };
 
 /**
- * Commands of a connection in order. Each is interpreted when all that could change its meaning is done: SELECT, AUTH and MULTI
- * count for what stands behind them, however fast it came in.
+ * The ordered command queue of a connection. A command is interpreted only after every earlier command that could change its meaning has
+ * run. So SELECT, AUTH and MULTI apply to the commands after them, even in a pipeline.
  */
 export class TaskQueue {
   #waiting: Waiting[] = [];
-  /** Interpreted, and not done. */
+  /** Tasks that are interpreted but have not run. */
   #ready: Task[] = [];
   #bytes = 0;
-  /** So many of those that wait must not reach the store; it is answered instead. */
+  /** Number of queued commands that must not reach the store, and get `#refusal` instead. */
   #refused = 0;
   #refusal: DoorTask | undefined;
 
@@ -63,7 +64,7 @@ export class TaskQueue {
     return this.#waiting.length + this.#ready.length;
   }
 
-  /** Of what waits. */
+  /** Total bytes of the commands that are not interpreted yet. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -73,9 +74,9 @@ export class TaskQueue {
     this.#bytes += weigh(waiting);
   }
 
-  /** One door task, or the longest run of store tasks that can go together. There must be one. */
+  /** Dequeues one local task, or the longest run of store tasks that can be batched. The queue must not be empty. */
   take(): readonly [DoorTask] | readonly StoreTask[] {
-    // Most clients send a command when they have the reply to the one before.
+    // Fast path: most clients send a command only after the reply to the previous one.
     if (this.#waiting.length === 1 && this.#ready.length === 0) return [this.#next(this.#waiting.pop()!)] as [DoorTask] | [StoreTask];
     const batch = new Batch();
     let used = 0;
@@ -95,12 +96,12 @@ export class TaskQueue {
     return batch.tasks;
   }
 
-  /** Tasks that were taken and not done, or that come first, go to the head. */
+  /** Puts tasks at the head of the queue, because they were dequeued but not run, or must run next. */
   putBack(tasks: readonly Task[]): void {
     for (const task of tasks.toReversed()) this.#ready.push(task);
   }
 
-  /** Answers this to all that waits and is for the store. */
+  /** Answers every queued command that is bound for the store with `reply`, instead of running it. */
   refuse(reply: Reply): void {
     this.#refusal = answer(reply);
     this.#refused = this.#waiting.length;

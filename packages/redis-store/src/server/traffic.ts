@@ -1,27 +1,27 @@
-/** Keys that reads found and did not find, and keys that have expired: as DEBUG TALLY tells them. */
+/** Counts of keyspace hits, misses and expired keys, as DEBUG TALLY reports them. */
 export type Lookups = readonly [hits: number, misses: number, expired: number];
 
-/** What clients have done at this node since it started, or since CONFIG RESETSTAT: what INFO stats tells. */
+/** Client statistics for the `stats` section of INFO, counted since this node started or since CONFIG RESETSTAT. */
 export class Traffic {
   connections = 0;
   refused = 0;
   commands = 0;
-  /** Seconds since the epoch, with the commands that came in it and in the one before. */
+  /** The current second of Unix time. `#now` counts the commands in this second, and `#before` counts the commands in the previous one. */
   #second = 0;
   #now = 0;
   #before = 0;
 
-  /** `before`: what was counted by then. */
+  /** `before` holds the replica's counts at the time of the reset, which are subtracted in reports. */
   constructor(private readonly before: Lookups = [0, 0, 0]) {}
 
-  /** `at`: ms since the epoch. */
+  /** Counts a command received at `at`, in ms since the Unix epoch. */
   command(at: number): void {
     this.#goTo(at);
     this.commands++;
     this.#now++;
   }
 
-  /** By the names that tools for Redis know. */
+  /** Returns the statistics under their Redis field names. */
   told(at: number, lookups: Lookups): Readonly<Record<string, number>> {
     this.#goTo(at);
     const [hits, misses, expired] = lookups.map((count, i) => Math.max(0, count - this.before[i]!));

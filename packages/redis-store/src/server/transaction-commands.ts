@@ -21,12 +21,13 @@ const unwatch = (_args: readonly string[], { transaction }: Session): Reply => {
 
 const transactions = doorCommandsOf('transactions');
 
+/** The transaction commands: MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
 export const TRANSACTION_COMMANDS: readonly DoorCommand[] = [
   transactions('MULTI', 1, 'fast', multi, 'queues what follows'),
-  // Where there is a transaction, EXEC is the store's.
+  // This handler runs only outside a transaction. Within one, `interpret` sends EXEC to the store.
   transactions('EXEC', 1, '', () => new Failure('ERR EXEC without MULTI'), 'does at once what is queued'),
   transactions('DISCARD', 1, 'fast', discard, 'forgets what is queued'),
-  // Outside of one, WATCH is.
+  // This handler runs only within a transaction. Outside one, `interpret` sends WATCH to the store.
   transactions('WATCH', -2, 'fast', () => new Failure('ERR WATCH inside MULTI is not allowed'), 'lets EXEC do nothing if a key changes'),
   transactions('UNWATCH', 1, 'fast', unwatch, 'forgets what is watched'),
 ];

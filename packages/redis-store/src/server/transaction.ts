@@ -9,46 +9,48 @@ import type { Task } from './tasks.js';
 const QUEUED = new Status('QUEUED');
 const ABORTED = new Failure('EXECABORT Transaction discarded because of previous errors.');
 
-/** A command that the store does, and what the door answers in place of the store if it knows better. */
+/** A queued store command. If `answer` is set, the server uses its result instead of the store's reply. */
 export interface QueuedCall extends Call {
   readonly answer?: () => DoorReply;
 }
 
-/** A queued command: the store's, or what the door answers to it once the store has done the others. */
+/** A command queued by MULTI: a store command, or a function that the server calls after the store has executed the others. */
 export type Queued = QueuedCall | (() => DoorReply | Promise<DoorReply>);
 
-/** A WATCH, and what it has EXEC check: absent until the store has answered. */
+/** A WATCH. `check` is the call with which EXEC verifies its keys, and is absent until the store has answered. */
 interface Watch {
   check?: Call;
 }
 
-/** MULTI … EXEC of one connection. Commands queue here; EXEC sends them as one command, so nothing comes between them. */
+/**
+ * The MULTI … EXEC state of one connection. Commands are queued here, and EXEC sends them as one command, so that they execute atomically.
+ */
 export class TransactionState {
   #queued: Queued[] | undefined;
   #bytes = 0;
   #broken = false;
-  /** What EXEC must find true. */
+  /** The watches that must still hold at EXEC. */
   #watched: Watch[] = [];
-  /** The database that a SELECT within it has chosen for what comes behind. */
+  /** The database chosen by a SELECT within the transaction, which applies to the commands queued after it. */
   database: number | undefined;
 
-  /** Whether a queued command of the door is running. */
+  /** True while a queued local command is running. */
   isExecuting = false;
-  /** Whether a queued command changes subscriptions. */
+  /** True if a queued command changes subscriptions. */
   subscribes = false;
 
   get open(): boolean {
     return this.#queued !== undefined;
   }
 
-  /** Commands in it; -1 if there is none. */
+  /** Number of queued commands; -1 if no transaction is open. */
   get length(): number {
     return this.#queued?.length ?? -1;
   }
 
   /**
-   * Asks the store for the versions of the keys, for EXEC to bring along. If they are not told, an EXEC that was sent before its client could read so
-   * does nothing, as if a key had changed.
+   * Returns a task that fetches the versions of the keys for EXEC to check. If that fails, an EXEC that was sent before the client could
+   * see the error aborts, as if a key had changed.
    */
   watch(keys: readonly string[], database: number): Task {
     const request: Call = { command: WATCH_KEYS, args: keys, database };
@@ -66,7 +68,10 @@ export class TransactionState {
     this.#watched = [];
   }
 
-  /** The client has nothing more under way: it knows which WATCH has failed, and whoever uses the connection next need not. */
+  /**
+   * Drops failed watches. Called when the client has no more commands in flight: it knows of the failure by then, and the next user of the
+   * connection should not be affected.
+   */
   allTold(): void {
     if (this.#watched.length > 0) this.#watched = this.#watched.filter(({ check }) => check !== undefined);
   }
@@ -83,7 +88,7 @@ export class TransactionState {
     return QUEUED;
   }
 
-  /** Queues a command that the door answers. */
+  /** Queues a command that the server runs locally. */
   queueAtDoor(run: () => DoorReply | Promise<DoorReply>): Reply {
     return this.queue(() => {
       this.isExecuting = true;
@@ -95,7 +100,7 @@ export class TransactionState {
     });
   }
 
-  /** A command that cannot be queued: EXEC will do nothing. Outside of a transaction it is an error like any other. */
+  /** Records that a command could not be queued, so that EXEC aborts. Outside a transaction, only returns the error. */
   fail(failure: Failure): Failure {
     if (this.open) {
       this.#broken = true;
@@ -105,7 +110,7 @@ export class TransactionState {
     return failure;
   }
 
-  /** What EXEC does; the transaction is closed. */
+  /** Closes the transaction, and returns the task for EXEC. */
   take(): Task {
     const [queued, broken, watched, subscribes] = [this.#queued!, this.#broken, this.#watched, this.subscribes];
     this.close();
@@ -114,7 +119,7 @@ export class TransactionState {
     return checks.length < watched.length ? { access: 'door', run: () => NO_ARRAY } : execution(queued, checks, subscribes);
   }
 
-  /** Nothing is watched behind it either. */
+  /** Closes the transaction and clears all watches. */
   close(): void {
     this.unwatch();
     this.#queued = undefined;
@@ -127,14 +132,15 @@ export class TransactionState {
 
 const execution = (queued: readonly Queued[], watched: readonly Call[], subscribes: boolean): Task => {
   const calls = queued.filter((each) => typeof each === 'object');
-  // A connection holds back messages only during a task of the store, and none may come before its confirmation.
+  // A transaction that subscribes always goes to the store: only then does the connection hold back messages, which must not precede the
+  // confirmation.
   if (calls.length + watched.length === 0 && !subscribes) return { access: 'door', run: () => answersTo(queued, []) };
   const request: Transaction = { transaction: [...watched, ...calls] };
   return {
     access: request.transaction.some(({ command }) => command.access === 'write') ? 'write' : 'read',
     request,
     bytes: requestSize(request),
-    // What the door does here, such as SELECT, may change what the next command means.
+    // A local command such as SELECT may change the meaning of the next command, so the batch ends here.
     alone: calls.length < queued.length,
     finish: (reply) => {
       if (reply === null) return NO_ARRAY;
@@ -143,7 +149,7 @@ const execution = (queued: readonly Queued[], watched: readonly Call[], subscrib
   };
 };
 
-/** The store's replies, with the door's in their places. */
+/** Builds the reply to EXEC: merges the store's replies with the replies of local commands, in queue order. */
 const answersTo = (queued: readonly Queued[], replies: readonly Reply[]): DoorReply | Promise<DoorReply> => {
   let next = 0;
   const answers = queued.map((each) => {

@@ -5,18 +5,20 @@ import { LIMITS } from '../limits.js';
 import type { Place } from '../settings.js';
 import { encodePeerMessage, type PeerMessageOf } from './peer-channel.js';
 
-/** For an announcement to be executed by the local replica, and for the read that replaces it. */
+/** Timeout for the local replica to execute an announcement, and for the fallback read if that fails. */
 const DEADLINE_MS = 5_000;
 
-/** Called with true at the point of the log at which a change takes effect, or with false if the cluster did not answer. */
+/**
+ * Callback for a subscription change. Gets true at the log position where the change takes effect, or false if the cluster did not answer.
+ */
 export type Confirm = (isConfirmed: boolean) => void;
 
 export interface AnnouncerOptions {
   readonly node: string;
   readonly client: StoreClient;
-  /** Whether the log accepts announcements. */
+  /** Returns true if the log accepts announcements. */
   readonly isEnabled: () => boolean;
-  /** The format of the log. */
+  /** Returns the current format of the log. */
   readonly format: () => number;
   readonly address: () => Omit<Place, 'id'> | undefined;
 }
@@ -46,14 +48,14 @@ export class Announcer {
     this.#isDue = true;
   }
 
-  /** Announces all counts again. With `sync`, also asks the other nodes for theirs. */
+  /** Marks all counts to be announced again. With `sync`, also asks the other nodes for their counts. */
   repeatAll(sync: boolean): void {
     for (const kind of KINDS) for (const name of this.#counts[kind].keys()) this.#changed[kind].add(name);
     this.#needsSync ||= sync;
     this.#isDue = true;
   }
 
-  /** Sends what is due. Confirmations are called in the order of the calls. */
+  /** Sends any pending announcement. `confirm` callbacks run in the order in which they were passed. */
   flush(confirm?: Confirm): void {
     const format = this.options.format();
     // The replicated state ignores announcements from before an upgrade.
@@ -63,19 +65,19 @@ export class Announcer {
     if (!this.#isSending && (this.#isDue || this.#waiting.length > 0)) void this.#sendAll();
   }
 
-  /** The local replica has executed an announcement of this process. */
+  /** Records that the local replica has executed an announcement of this process. */
   executed({ sequence }: PeerMessageOf<'subscriptions'>): void {
     if (this.#inFlight?.sequence === sequence) this.#inFlight.settle(true);
   }
 
-  /** The announcement in flight will not be seen, for example because a snapshot contains it. */
+  /** Fails the announcement in flight, because the replica will not report it, for example if a snapshot contains it. */
   abort(): void {
     this.#inFlight?.settle(false);
   }
 
   async #sendAll(): Promise<void> {
     this.#isSending = true;
-    // Leaves the call stack of the replica, and batches the changes of this turn.
+    // Yield to leave the replica's call stack, and to batch the changes of this turn.
     await undefined;
     for (let isSent = true; this.#waiting.length > 0 || (isSent && this.#isDue); ) {
       const waiting = this.#waiting;
@@ -128,7 +130,10 @@ export class Announcer {
     return payloads;
   }
 
-  /** Resolves with true when the local replica has executed it. The reply to `submit` may come earlier, from another replica. */
+  /**
+   * Submits one announcement, and resolves with true when the local replica has executed it. The reply to `submit` is not enough: it may
+   * come earlier, from another replica.
+   */
   #send(payload: readonly string[], sync: boolean, onExecuted?: () => void): Promise<boolean> {
     const { node, client, address, format } = this.options;
     const sequence = ++this.#sequence;

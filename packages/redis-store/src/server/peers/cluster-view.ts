@@ -7,13 +7,14 @@ import { Announcer, type AnnouncerOptions } from './announcer.js';
 import { encodePeerMessage, type PeerChannel, type PeerMessage, type PeerMessageOf } from './peer-channel.js';
 import { PeerTable } from './peer-table.js';
 
-/** CLIENT LIST leaves out a node that has not answered by then. */
+/** CLIENT LIST omits a node that does not answer within this time. */
 const LIST_TIMEOUT_MS = 2_000;
 
+/** The interface that `ClusterView` needs from the local Redis server. */
 export interface LocalServer extends Pick<AnnouncerOptions, 'isEnabled' | 'format' | 'address'> {
-  /** CLIENT LIST of this node. */
+  /** Returns the CLIENT LIST output of this node. */
   listClients(args: readonly string[]): string;
-  /** The replica has skipped log entries. */
+  /** Called when the replica has skipped log entries. */
   onGap(): void;
 }
 
@@ -24,9 +25,15 @@ export class ClusterView {
   readonly announcer: Announcer;
   readonly #subscription = new Subscription();
   readonly #listRequests = new Map<string, (reply: PeerMessageOf<'clients'>) => void>();
-  /** Until the replica has executed an announcement of this process it replays history, and requests in it must not be answered. */
+  /**
+   * True once the replica has executed an announcement of this process. Until then it is replaying old entries, and requests in them must
+   * not be answered.
+   */
   #isCurrent = false;
-  /** By node, the process that this node has reported as down. Once is enough: a process that only this node cannot reach announces its counts again. */
+  /**
+   * For each node, the process that this node has reported as down. Each is reported only once, because a process that only this node
+   * cannot reach announces its counts again.
+   */
   readonly #reportedRuns = new Map<string, string>();
 
   constructor(
@@ -46,7 +53,7 @@ export class ClusterView {
     this.#subscription.add(channel.gaps$.subscribe(() => this.#onGap()));
   }
 
-  /** Call it periodically while the node can reach the cluster: it tracks which nodes are up, and retries announcements. */
+  /** Tracks which nodes are up, and retries announcements. Call it periodically while the node can reach the cluster. */
   refresh(): void {
     const members = this.backend.members.list();
     if (this.peers.observe(members)) this.announcer.repeatAll(true);
@@ -59,7 +66,7 @@ export class ClusterView {
     this.announcer.abort();
   }
 
-  /** CLIENT LIST of all other nodes that answer in time. */
+  /** Returns the CLIENT LIST output of all other nodes that answer in time. */
   listClients(args: readonly string[]): Promise<string> {
     const missing = new Set(Array.from(this.peers.live(), ([node]) => node));
     if (missing.size === 0) return Promise.resolve('');
@@ -100,7 +107,7 @@ export class ClusterView {
 
   #receiveCounts(message: PeerMessageOf<'subscriptions'>): void {
     if (message.node === this.node) {
-      // A late announcement of an earlier process replaces the counts of this one.
+      // A late announcement from an earlier process of this node has replaced the current counts, so announce them again.
       if (message.run !== this.announcer.run) return this.announcer.repeatAll(false);
       this.#isCurrent = true;
       this.announcer.executed(message);
@@ -115,7 +122,7 @@ export class ClusterView {
   #answer({ id, payload }: PeerMessageOf<'list clients'>): void {
     const text = this.server.listClients(payload);
     const lines = text.slice(0, text.lastIndexOf('\n', MAX_VALUE_BYTES) + 1);
-    // If this fails, the node that asked times out.
+    // If the reply cannot be sent, the requesting node times out.
     this.#send({ type: 'clients', node: this.node, id, payload: [lines] }).catch(() => {});
   }
 

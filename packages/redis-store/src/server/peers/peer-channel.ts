@@ -10,32 +10,33 @@ import type { Requests } from '../../store/request.js';
 import { type Origin, PEER_MESSAGE } from '../../store/subscribers.js';
 
 const header = z.discriminatedUnion('type', [
-  /** Payload: kind, name and number of subscribers, for each channel and pattern whose count has changed. */
+  /** Announces subscriber counts. Payload: kind, name and number of subscribers, for each channel and pattern whose count has changed. */
   z.object({
     type: z.literal('subscriptions'),
     node: z.string(),
-    /** Identifies the process. */
+    /** Random id of the sending process. */
     run: z.string(),
     sequence: z.number(),
     /** Asks all other nodes for their complete counts. */
     sync: z.boolean(),
     address: z.object({ host: z.string(), port: z.number() }).optional(),
   }),
-  /** Another node cannot reach this process, so scripts no longer count its subscribers. */
+  /** Reports that another node cannot reach the process `run`, so that scripts stop counting its subscribers. */
   z.object({ type: z.literal('down'), node: z.string(), run: z.string() }),
-  /** Payload: the arguments of CLIENT LIST. */
+  /** Requests the client lists of the other nodes. Payload: the arguments of CLIENT LIST. */
   z.object({ type: z.literal('list clients'), node: z.string(), id: z.string() }),
-  /** Payload: the text of CLIENT LIST. */
+  /** The response to `list clients`. Payload: the output of CLIENT LIST. */
   z.object({ type: z.literal('clients'), node: z.string(), id: z.string() }),
 ]);
 
+/** A message between the Redis servers of two nodes, sent through the log. */
 export type PeerMessage = z.infer<typeof header> & { readonly payload: readonly string[] };
 export type PeerMessageOf<Type extends PeerMessage['type']> = Extract<PeerMessage, { type: Type }>;
 
 /**
- * Messages between the Redis servers of the nodes travel through the log, which orders them with every PUBLISH. A message is a
+ * The command that carries messages between the nodes' Redis servers through the log, which orders them with every PUBLISH. A message is a
  * `DEBUG PEER header payload…` call. It changes no state, every release can execute it, and clients cannot forge it, because their DEBUG
- * reaches the log only within a transaction. Once all nodes know it, `PEER_MESSAGE` takes its place.
+ * reaches the log only within a transaction. `PEER_MESSAGE` replaces it once all nodes support that command.
  */
 const CARRIER = STORE_COMMANDS.get('DEBUG')!;
 const SUBCOMMAND = 'PEER';
@@ -47,7 +48,7 @@ export const encodePeerMessage = ({ payload, ...fields }: PeerMessage, format: n
   },
 ];
 
-/** Undefined for ordinary commands, and for message types of later releases. */
+/** Decodes a peer message. Returns undefined for ordinary commands, and for message types of later releases. */
 const decodePeerMessage = ([request]: Requests): PeerMessage | undefined => {
   if (request === undefined || !('command' in request) || (request.command.op !== CARRIER.op && request.command !== PEER_MESSAGE))
     return undefined;
@@ -60,16 +61,16 @@ const decodePeerMessage = ([request]: Requests): PeerMessage | undefined => {
   }
 };
 
-/** What the local replica reports to the Redis server of its node, synchronously and in log order. */
+/** Events from the local replica to its node's Redis server, delivered synchronously and in log order. */
 export class PeerChannel {
   readonly messages$ = new Subject<PeerMessage>();
-  /** The state was replaced by a snapshot, so log entries were skipped or will be executed again. */
+  /** Emits when a snapshot replaces the state, which means that log entries were skipped or will be executed again. */
   readonly gaps$ = new Subject<void>();
-  /** The processes whose subscribers the replicated state counts. */
+  /** Returns the processes whose subscribers are counted in the replicated state. */
   countedNodes: () => readonly Origin[] = () => [];
 }
 
-/** The state machine of the store, reporting to a `PeerChannel`. */
+/** The store's state machine, extended to report peer messages and log gaps to a `PeerChannel`. */
 export class ObservedMachine extends KeyValueMachine {
   readonly #countedNodes = (): readonly Origin[] => this.databases.subscribers.active();
 
@@ -82,7 +83,8 @@ export class ObservedMachine extends KeyValueMachine {
   }
 
   override apply(requests: Requests, at: At): readonly Reply[] {
-    // Core also creates short-lived copies, for example to try a skip. The channel must not keep one.
+    // Core also creates short-lived copies of the machine, for example to try a skip. Rebind, so that the channel does not keep such a
+    // copy.
     this.channel.countedNodes = this.#countedNodes;
     const replies = super.apply(requests, at);
     const message = decodePeerMessage(requests);

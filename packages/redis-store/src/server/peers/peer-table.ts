@@ -8,15 +8,18 @@ interface Peer {
   readonly counts: SubscriptionCounts;
   sequence: number;
   address: Omit<Place, 'id'> | undefined;
-  /** `returned`: it is reachable again, but has not confirmed its counts since. */
+  /** The peer's liveness. `returned` means that it is reachable again, but has not confirmed its counts since. */
   state: 'up' | 'down' | 'returned';
 }
 
-/** What the Redis servers of the other nodes have announced. This is soft state: it is in no snapshot, and is requested again when lost. */
+/**
+ * The subscriber counts and addresses that the other nodes' Redis servers have announced. This is soft state: it is not in snapshots, and
+ * is requested again when lost.
+ */
 export class PeerTable {
   readonly #peers = new Map<string, Peer>();
 
-  /** Returns false if earlier announcements of this process are missing. */
+  /** Applies an announcement. Returns false if earlier announcements of the sending process are missing. */
   update({ node, run, sequence, sync, address, payload }: PeerMessageOf<'subscriptions'>): boolean {
     const known = this.#peers.get(node);
     const peer: Peer = known?.run === run ? known : { run, sequence: 0, counts: new SubscriptionCounts(), address, state: 'up' };
@@ -27,7 +30,7 @@ export class PeerTable {
     return known === undefined || known === peer || sync;
   }
 
-  /** Stops counting nodes that are down or are no members. Returns true if one has returned, and must be asked for its counts. */
+  /** Stops counting nodes that are down or are not members. Returns true if a node has come back and must be asked for its counts. */
   observe(members: readonly Member[]): boolean {
     let hasReturned = false;
     for (const [node, peer] of this.#peers) {
@@ -40,12 +43,12 @@ export class PeerTable {
     return hasReturned;
   }
 
-  /** Forgets all counts, and keeps the addresses. */
+  /** Clears all counts, but keeps the addresses. */
   invalidate(): void {
     for (const [node, peer] of this.#peers) this.#peers.set(node, { ...peer, counts: new SubscriptionCounts() });
   }
 
-  /** By node, the counts of the nodes that are up. */
+  /** Yields each node that is up, with its counts. */
   *live(): Iterable<readonly [node: string, counts: SubscriptionCounts]> {
     for (const [node, { state, counts }] of this.#peers) if (state === 'up') yield [node, counts];
   }
