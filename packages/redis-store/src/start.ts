@@ -45,7 +45,7 @@ try {
       console.error(`ignoring ${ignored.join(', ')}: only "redis-store node" reads its deployment from the environment`);
     const file = await chosenDeployment(choice, '.synod');
     const described = file === undefined ? defaultConfig() : readConfig(file);
-    // As each node will do.
+    // Apply the security settings from the environment, as each node will.
     const config = withGuards(described, described.nodes[0]!, process.env);
     console.log(`starting ${config.nodes.map(({ id }) => `node ${id}`).join(', ')}`);
     serveWithoutOutput();

@@ -3,18 +3,18 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { dataOf, type KvConfig, type NodeConfig } from './config.js';
 
-/** Transports that need nothing besides the nodes. */
+/** Transports that need no external service. */
 export const UNAIDED = ['zmq', 'tcp'] as const;
 type Unaided = (typeof UNAIDED)[number];
 
-/** What a new deployment talks over, unless it is told. */
+/** The default transport of a new deployment. */
 export const USUAL_TRANSPORT = 'tcp';
-/** What all did before there was a note, and what nodes may still do that run an earlier version. */
+/** The default transport before marker files existed. Nodes of earlier versions may still use it. */
 const EARLIER = 'zmq';
-/** ms in which a node says something to whoever connects. */
+/** Max time in ms to wait for a node's first bytes after connecting to it. */
 const PATIENCE = 3_000;
 
-/** Beside the data of a node: what it talks over when it is not told. */
+/** Returns the path of the marker file beside a node's data directory, which records the transport to use if none is configured. */
 const noteIn = (data: string, node: string): string => join(data, `${node}.transport`);
 
 const notedIn = (data: string, node: string): Unaided | undefined => {
@@ -32,24 +32,29 @@ const note = (data: string, node: string, transport: Unaided): void => {
     mkdirSync(data, { recursive: true });
     writeFileSync(noteIn(data, node), `${transport}\n`, { flush: true });
   } catch {
-    // Of a disk that cannot be written the storage tells.
+    // Ignore the error: the storage reports a disk that cannot be written.
   }
 };
 
-/** To be called before a node opens its data: who finds data without a note takes them for old. */
+/**
+ * Writes the transport marker for a node that has no data yet. Call it before the node opens its data, because data without a marker is
+ * assumed to be from an earlier version.
+ */
 export const noteIfNew = (config: KvConfig, self: NodeConfig): void => {
   if (config.storage === 'memory' || existsSync(dataOf(config, self))) return;
   note(config.data, self.id, config.transport === 'nats' ? USUAL_TRANSPORT : config.transport);
 };
 
-/** To be called once a node runs: before that, another may run on the same data. */
+/**
+ * Records the node's transport in its marker file. Call it only once the node runs: until then, another process may be using the same data.
+ */
 export const noteTransport = ({ storage, data, transport }: KvConfig, { id }: NodeConfig): void => {
   if (storage !== 'memory' && transport !== 'nats') note(data, id, transport);
 };
 
 /**
- * What nodes talk over that have their data in `data` and are not told: the same as before. Members that came later know the others by
- * addresses of that transport alone.
+ * Returns the default transport for nodes whose data is in `data`: the one that they used before. Members that joined later know the others
+ * only by addresses of that transport.
  */
 export const transportOfData = (data: string, nodes: readonly string[]): Unaided => {
   const old = nodes.filter((node) => existsSync(join(data, node)));
@@ -57,7 +62,7 @@ export const transportOfData = (data: string, nodes: readonly string[]): Unaided
   return old.map((node) => notedIn(data, node)).find((noted) => noted !== undefined) ?? EARLIER;
 };
 
-/** What a node talks over that joins the members at `places` and is not told: the same as they, and later the same as before. */
+/** Returns the default transport for a node that joins the members at `places`: theirs at first, and the recorded one on later starts. */
 export const transportOfMembers = async (places: readonly string[], data: string, node: string): Promise<Unaided> => {
   const isOld = existsSync(join(data, node));
   const noted = isOld ? notedIn(data, node) : undefined;
@@ -69,7 +74,10 @@ export const transportOfMembers = async (places: readonly string[], data: string
   return isOld ? EARLIER : USUAL_TRANSPORT;
 };
 
-/** Nodes speak first: over ZeroMQ they begin with 0xff, over TCP with the length of a hello, which is short. */
+/**
+ * Detects the transport of the node at an address. Nodes send first: ZeroMQ starts with 0xff, and TCP with the length of a hello, which is
+ * small.
+ */
 const spokenAt = (place: string): Promise<Unaided | undefined> => {
   const [, host, port] = /^(?:tcp:\/\/)?\[?(.+?)\]?:(\d{1,5})$/.exec(place) ?? [];
   if (host === undefined || Number(port) > 65_535) return Promise.resolve(place.startsWith('ipc:') ? 'zmq' : undefined);
