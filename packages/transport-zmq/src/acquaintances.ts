@@ -11,16 +11,19 @@ import type { ZmqOptions } from './options.js';
 import { Peers } from './peers.js';
 import { ANSWER, HERE, MY_NAME, QUESTION, WHO } from './signs.js';
 
-/** Once the transport can connect. */
+/** The components that become available once the transport can connect. */
 export interface Ways {
   readonly dialer: Dialer;
   readonly callers: Callers;
   readonly door: Door | undefined;
-  /** Where other nodes reach this one. */
+  /** This node's advertised endpoint. */
   readonly here: string | undefined;
 }
 
-/** Whom this node can send to: peers that it was told of, callers that were heard, clients at its door. They talk in signals. */
+/**
+ * Connection manager: tracks every destination that this node can send to, namely known peers, unknown nodes that contacted it, and clients
+ * at its `door` endpoint. Also handles their control frames (signals).
+ */
 export class Acquaintances {
   readonly peers: Peers;
   readonly #self: string;
@@ -39,13 +42,13 @@ export class Acquaintances {
     this.peers = new Peers(others, (node, reason) => report({ status: 'disconnected', node, reason }));
   }
 
-  /** Connects, and from then on can be asked. */
+  /** Connects to the peers, and enables `whoIs`. */
   open(ways: Ways): void {
     this.#ways = ways;
     this.peers.open(ways.dialer.toPeer);
   }
 
-  /** False if the frame was dropped. */
+  /** Sends a frame to a node or client. Returns false if it was dropped. */
   send(node: string, frame: Uint8Array): boolean {
     const connection = this.peers.get(node);
     if (connection !== undefined) return connection.outbox.send(frame);
@@ -81,7 +84,7 @@ export class Acquaintances {
     return this.#inquiries.ask(at, silence, dialer.waysTo(endpoint));
   }
 
-  /** False if the frame is no signal, but for the node itself. */
+  /** Handles a control frame. Returns false if the frame is an ordinary one, to be delivered to the node. */
   hear(frame: Uint8Array, signals = this.#signals): boolean {
     const signal = signals.read(frame);
     if (signal === undefined) return false;
@@ -94,7 +97,7 @@ export class Acquaintances {
     return true;
   }
 
-  /** To be called every `PULSE_HEARTBEATS`. */
+  /** Runs the connections' liveness checks. Call it every `PULSE_HEARTBEATS` heartbeat intervals. */
   beat(): void {
     this.peers.beat();
     this.#ways?.callers.beat();
@@ -118,7 +121,10 @@ export class Acquaintances {
     else if (this.#ways?.door?.knows(node)) this.#ways.door.send(node, answer);
   }
 
-  /** A peer's address is what this node was told: he may be mistaken for a former life of his. */
+  /**
+   * Records the endpoint that an unknown node announced. A known peer keeps its configured address, since the announcement could be from a
+   * previous incarnation.
+   */
   #isAt(node: string, endpoint = ''): void {
     if (isConnectable(endpoint) && !this.peers.has(node)) this.#ways?.callers.heard(node, endpoint);
   }

@@ -3,18 +3,18 @@ import { badAddress } from '@synod/core/transport';
 import { endpointAt, hostAndPort, isConnectable, isWildcard } from './endpoint.js';
 import type { ZmqServerOptions } from './options.js';
 
-/** Whom the two endpoints of an address are for: what listed nodes bind, and their doors. */
+/** Selects one of an address's two endpoints: nodes connect to `bind`, and clients to `door`. */
 export type Caller = 'node' | 'client';
 
 const MAX_BYTES = 1_024;
-/** What follows the endpoint for nodes, unless a person typed it. */
+/** Suffixes that follow the node endpoint in an advertised address. A manually entered address has neither. */
 const DOOR = ' door ';
 const NO_DOOR = ' no door';
 const EXPECTED = 'tcp://<host>:<port>, tcp://[<IPv6>]:<port> or ipc://<path>, at which others can connect';
 
 /**
- * Which endpoint of an address to connect to; undefined if the node has none for this caller. A single endpoint, as a person types it, is
- * for whoever asks. Throws `SynodError` `BAD_ADDRESS`.
+ * Returns the endpoint of an address that this kind of caller connects to, or undefined if the node has none for it. A single, manually
+ * entered endpoint serves both kinds. Throws `SynodError` `BAD_ADDRESS`.
  */
 export const endpointIn = (address: string, caller: Caller): string | undefined => {
   if (typeof address !== 'string' || Buffer.byteLength(address) > MAX_BYTES) throw badAddress(address, EXPECTED);
@@ -26,7 +26,7 @@ export const endpointIn = (address: string, caller: Caller): string | undefined 
   return caller === 'node' ? forNodes : forClients;
 };
 
-/** What others connect to, where `bound` is listened at; undefined while no host or no port is known. */
+/** Returns the endpoint at which others reach a socket bound to `bound`; undefined while the host or port is unknown. */
 const outside = (bound: string, host: string | undefined): string | undefined => {
   const at = hostAndPort(bound);
   if (at === undefined) return bound;
@@ -35,28 +35,31 @@ const outside = (bound: string, host: string | undefined): string | undefined =>
   return endpointAt(named, at.port);
 };
 
-/** Where a node listens, once it does. */
+/** The endpoints that a node has actually bound, once it is listening. */
 export interface Bound {
   readonly bind?: string | null | undefined;
   readonly door?: string | null | undefined;
 }
 
-/** What a signal has room for, in characters of ASCII. */
+/** Matches endpoints that fit in a control frame: up to 170 printable ASCII characters. */
 const SIGNALLED = /^[ -~]{1,170}$/;
 
-/** Where other nodes reach this one, if that can be signalled to them. */
+/** Returns this node's advertised endpoint, if it fits in a control frame. */
 export const signalledEndpoint = (options: ZmqServerOptions, self: string, bound: Bound): string | undefined => {
   const endpoint = ownEndpoint(options, self, bound);
   return endpoint !== undefined && SIGNALLED.test(endpoint) ? endpoint : undefined;
 };
 
-/** Where other nodes reach this one: what `peers` says of itself, or what it binds, under the name of `host` where that is every address. */
+/**
+ * Returns the endpoint at which other nodes reach this one: its own entry in `peers`, or else its bound endpoint, with `host` replacing a
+ * wildcard.
+ */
 const ownEndpoint = ({ bind, peers, host }: ZmqServerOptions, self: string, bound: Bound): string | undefined => {
   const said = peers?.[self];
   return said !== undefined && isConnectable(said) ? said : outside(bound.bind ?? bind, host);
 };
 
-/** The address of this node; undefined while it cannot be told. */
+/** Returns this node's advertised address, or undefined while it is unknown. */
 export const ownAddress = (options: ZmqServerOptions, self: string, bound: Bound = {}): string | undefined => {
   const forNodes = ownEndpoint(options, self, bound);
   if (forNodes === undefined) return undefined;

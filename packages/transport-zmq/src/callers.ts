@@ -1,9 +1,9 @@
 import type { Connection } from './connection.js';
 import type { Connect } from './peers.js';
 
-/** How many are remembered, each with a connection of its own at most; the one heard least recently is forgotten first. */
+/** Max number of unknown nodes to track, each with at most one connection. The least recently seen is evicted first. */
 const MAX_CALLERS = 64;
-/** Beats after which a connection that nothing was sent over is closed. */
+/** Number of `beat` calls without a send after which a connection is closed. */
 const IDLE_BEATS = 12;
 
 interface Caller {
@@ -13,8 +13,8 @@ interface Caller {
 }
 
 /**
- * Nodes that came in at `bind` and said where they are reached, and that nobody has told this one of: they are new, or were forgotten.
- * There is a connection to one of them only while it is answered.
+ * Unknown nodes that connected to `bind` and announced their endpoint: they are new, or were removed with `forget`. A connection to such a
+ * node stays open only while replies are being sent to it.
  */
 export class Callers {
   readonly #callers = new Map<string, Caller>();
@@ -32,12 +32,12 @@ export class Callers {
     if (this.#callers.size > MAX_CALLERS) this.forget(this.#callers.keys().next().value!);
   }
 
-  /** The connection, if one is open. */
+  /** Returns the connection to the node, if one is open. */
   get(node: string): Connection | undefined {
     return this.#callers.get(node)?.connection;
   }
 
-  /** Undefined if nobody of that name was heard, or can be connected to now; false if the frame was dropped. */
+  /** Sends a frame. Returns undefined if the node is unknown or cannot be connected to now, and false if the frame was dropped. */
   send(node: string, frame: Uint8Array): boolean | undefined {
     const caller = this.#callers.get(node);
     if (caller === undefined) return undefined;
@@ -45,19 +45,19 @@ export class Callers {
     try {
       caller.connection ??= this.#connect(node, caller.endpoint);
     } catch {
-      // Too many sockets are open. The next frame tries again.
+      // Too many sockets are open. The next frame triggers another attempt.
     }
     return caller.connection?.outbox.send(frame);
   }
 
-  /** Returns the frames that waited. */
+  /** Removes the node and closes its connection. Returns the queued frames. */
   forget(node: string): readonly Uint8Array[] {
     const waiting = this.#callers.get(node)?.connection?.close() ?? [];
     this.#callers.delete(node);
     return waiting;
   }
 
-  /** To be called every `PULSE_HEARTBEATS`. */
+  /** Checks liveness and closes idle connections. Call it every `PULSE_HEARTBEATS` heartbeat intervals. */
   beat(): void {
     for (const caller of this.#callers.values()) {
       if (caller.idle++ < IDLE_BEATS) caller.connection?.beat();

@@ -8,13 +8,15 @@ import { Route } from './route.js';
 import { HANDSHAKE_TIMEOUT } from './sockets.js';
 import { Dealer, type Push } from './zeromq.js';
 
-/** ms after which a connection that ZeroMQ gave up is dialled again. */
+/** Delay in ms before redialing a connection that ZeroMQ does not retry itself. */
 const REDIAL_DELAY = 1_000;
 
-/** ms in which no attempt reaches anybody, after which that is told: a node that starts at the same time, or again, needs less. */
+/** Time in ms for which attempts must fail before a node is reported as unreachable. A node that is starting or restarting needs less. */
 const UNANSWERED = 2_000;
 
-/** From a client to a door: whoever answers it need not be whom it asks. */
+/**
+ * An empty frame that registers a client with a node on connect, because the node that replies may not be the one that the client asked.
+ */
 const HERE_I_AM = new Uint8Array();
 
 export interface ConnectionParts {
@@ -23,35 +25,35 @@ export interface ConnectionParts {
   readonly socket: Push | Dealer;
   readonly outbox: Outbox;
   readonly pulse: Pulse;
-  /** Said once the connection stands, and again and again: where this node is, and the question whether the other is there. */
+  /** Control frames sent on connect and then periodically: this node's endpoint, and a ping. */
   readonly greetings: readonly Uint8Array[];
   readonly curve: CurveKeys | undefined;
-  /** With CURVE: the node's public keys, of which it has one. */
+  /** With CURVE, the remote node's candidate public keys. It uses one of them. */
   readonly keys: readonly string[];
-  /** Hears why the other end does not let this node in: what it said, if anything, and what else it may be. */
+  /** Called when the remote end rejects this node. `said` is the reported reason, if any, and `guess` lists the likely causes. */
   readonly refused: (said: string | undefined, guess: string) => void;
   readonly report: (status: TransportStatus) => void;
   readonly logger: Logger;
 }
 
-/** The connection to one node, and what waits for it. */
+/** The outbound connection to one node, with its send queue. */
 export class Connection {
   readonly outbox: Outbox;
   readonly socket: Push | Dealer;
   readonly #parts: ConnectionParts;
   readonly #route: Route;
-  /** The endpoint that ZeroMQ was told, once there is one. */
+  /** The resolved endpoint that was passed to ZeroMQ, once there is one. */
   #at: string | undefined;
-  /** Why the node cannot be looked for, as it was told last. */
+  /** The last reported reason why the node cannot be located. */
   #lost: string | undefined;
   #phase: 'away' | 'reached' | 'connected' = 'away';
-  /** When somebody took the connection last. */
+  /** The time at which the remote end last accepted the connection. */
   #reachedAt = 0;
-  /** Since when attempts reach nobody; infinite once that was told. */
+  /** The time since which connection attempts have been failing; `Infinity` once that was reported. */
   #unanswered: number | undefined;
-  /** Why ZeroMQ ended the handshake, if it said. */
+  /** The reason why the handshake failed, if ZeroMQ reported one. */
   #why: string | undefined;
-  /** Which of the node's keys is tried. */
+  /** Index of the node's public key that is being tried. */
   #key = 0;
   #keyFailed = false;
   #redial: ReturnType<typeof setTimeout> | undefined;
@@ -83,12 +85,12 @@ export class Connection {
     this.#route.open();
   }
 
-  /** Sends the greetings before anything else, so that the node can answer the first frame already. */
+  /** Queues the greetings ahead of any frame, so that the node can reply to the very first one. */
   introduce(): void {
     for (const greeting of this.#parts.greetings) this.outbox.send(greeting);
   }
 
-  /** From then on nothing is told of it. Returns the frames that waited. */
+  /** Closes the connection and stops reporting status. Returns the queued frames. */
   close(): readonly Uint8Array[] {
     this.#closed = true;
     this.#route.settled();
@@ -96,24 +98,24 @@ export class Connection {
     return this.outbox.close();
   }
 
-  /** To be called every `PULSE_HEARTBEATS`. */
+  /** Pings the node, or reconnects if it has stopped answering. Call it every `PULSE_HEARTBEATS` heartbeat intervals. */
   beat(): void {
     if (this.#phase !== 'connected') return;
     if (this.#parts.pulse.beat(this.outbox.sent)) this.#greet();
     else this.#renew('it is connected, and answers no more');
   }
 
-  /** Nothing that waits for an absent node makes room for a signal. */
+  /** Sends a control frame only while connected, so that it never evicts a frame queued for a disconnected node. */
   signal(frame: Uint8Array): void {
     if (this.#phase === 'connected') this.outbox.send(frame);
   }
 
-  /** The node has read what was sent to it. */
+  /** Records a ping reply, which shows that the node has read the frames sent to it. */
   answered(): void {
     this.#parts.pulse.answered(this.outbox.sent);
   }
 
-  /** Hears the events of the socket. */
+  /** Handles the socket's monitor events. */
   readonly on = (event: Event): void => {
     if (this.#closed) return;
     switch (event.type) {
@@ -137,7 +139,7 @@ export class Connection {
         this.#why = `${this.#parts.endpoint} does not let in the key of this node`;
         return;
       case 'handshake:error:protocol':
-        // ZeroMQ reads no more from a connection that brought what cannot be decrypted, and keeps it.
+        // After data that cannot be decrypted, ZeroMQ stops reading from the connection but keeps it open, so reconnect.
         if (this.#phase === 'connected') return this.#renew('what it sends cannot be decrypted');
         if (event.error.code === 'ERR_ZMTP_MECHANISM_MISMATCH')
           this.#why = `${this.#parts.endpoint} ${this.#parts.curve ? 'has no' : 'wants'} CURVE`;
@@ -185,13 +187,13 @@ export class Connection {
         : `${kind}, or one with CURVE, ${others}`;
       refused(this.#why, `${endpoint} closes the connection: is it ${guess}?`);
     }
-    // After a connection broke ZeroMQ tries again, and says so; but not after it got an answer that is an error of the protocol, such
-    // as that its key is refused; and never with another key.
+    // ZeroMQ retries a broken connection, and emits an event for that. But it does not retry after a protocol error, such as a rejected
+    // key, and it never tries another key.
     this.#keyFailed = was === 'reached' && keys.length > 1;
     this.#redial ??= setTimeout(this.#again, REDIAL_DELAY).unref();
   }
 
-  /** Gives up a connection that ZeroMQ would keep. */
+  /** Drops and redials a connection that ZeroMQ would keep open. */
   #renew(reason: string): void {
     this.#phase = 'away';
     this.outbox.disconnected();
@@ -226,7 +228,7 @@ export class Connection {
     try {
       this.socket.disconnect(this.#at);
     } catch {
-      // ZeroMQ has forgotten the endpoint already.
+      // ZeroMQ has already removed the endpoint.
     }
   }
 

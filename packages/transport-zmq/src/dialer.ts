@@ -14,7 +14,7 @@ export interface DialerParts {
   readonly shared: Shared;
   readonly self: string;
   readonly cluster: string;
-  /** Where others reach this node, if it is not a client. */
+  /** This node's advertised endpoint; undefined on a client. */
   readonly here: string | undefined;
   readonly isClient: boolean;
   readonly sockets: OpenSockets;
@@ -22,11 +22,11 @@ export interface DialerParts {
   readonly refusals: Refusals;
   readonly logger: Logger;
   readonly report: (status: TransportStatus) => void;
-  /** Hands on what comes in over a client's connection; signals as `signals` read them. */
+  /** Starts receiving on a client's connection, using `signals` to decode control frames. */
   readonly read: (dealer: Dealer, signals: Signals) => void;
 }
 
-/** Opens connections to other nodes, each with its socket and its queue. */
+/** Opens connections to other nodes, each with its own socket and queue. */
 export class Dialer {
   readonly #parts: DialerParts;
   readonly #signals: Signals;
@@ -37,13 +37,13 @@ export class Dialer {
     this.#signals = new Signals(parts.self, parts.cluster);
   }
 
-  /** To a node whose coming and going is told. Undefined, and told, if there is no key for it. */
+  /** Connects to a known node, and reports its status changes. If there is no key for the node, reports that and returns undefined. */
   readonly toPeer = (node: string, endpoint: string): Connection | undefined => this.#toNode(node, endpoint, this.#parts.report);
 
-  /** To a node that nobody has told this one of. */
+  /** Connects to an unknown node that contacted this one, without status reports. */
   readonly toCaller = (node: string, endpoint: string): Connection | undefined => this.#toNode(node, endpoint, () => {});
 
-  /** Ways to ask whoever is there for his name: one for each key that he may have. */
+  /** Returns the probes that ask the node at an endpoint for its name: one for each key that it may have. */
   waysTo(endpoint: string): readonly Ask[] {
     const { curve } = this.#parts.shared;
     if (curve === undefined) return [(number, events) => this.#ask(endpoint, [], number, events)];
@@ -52,7 +52,8 @@ export class Dialer {
 
   #ask(endpoint: string, keys: readonly string[], number: string, events: InquiryEvents): Connection {
     const { cluster, here, isClient, self } = this.#parts;
-    // A door would take a second connection of one name for the next life of the first.
+    // A client probes under a unique name, because the server would treat a second connection with the same name as a replacement for the
+    // first.
     const name = isClient ? `${self.slice(0, 40)}-asks-${process.pid}-${++this.#inquiries}` : self;
     const signals = new Signals(name, cluster);
     const question = signals.write(WHO, '', isClient ? number : `${number} ${here}`);

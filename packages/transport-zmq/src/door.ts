@@ -1,12 +1,15 @@
 import { isPlainName, type Tally } from '@synod/core/transport';
 import type { Router } from 'zeromq';
 
-/** The clients that came in at this server's door, learnt from their frames, the first of which is empty; least recently heard first. */
+/**
+ * Routes frames to the clients connected to this server's `door` endpoint. It learns of clients from their frames, the first of which is
+ * empty, and keeps them in least-recently-seen order.
+ */
 export class Door {
   readonly #clients = new Map<string, Buffer>();
   readonly #socket: Router;
   readonly #maxClients: number;
-  /** Nodes come in at `bind`; a client under the name of one is refused. */
+  /** True for the name of a node. Nodes connect to `bind`, so a client that uses such a name is refused. */
   readonly #isNode: (name: string) => boolean;
   readonly #tally: Tally;
 
@@ -17,7 +20,10 @@ export class Door {
     this.#tally = tally;
   }
 
-  /** Remembers who sent it; the frame, or undefined if it is refused, or empty: a client says so that it is there. */
+  /**
+   * Registers the sender of a message and returns its frame. Returns undefined if the message is refused, or is the empty frame with which
+   * a client announces itself.
+   */
   admit([id, frame, ...more]: readonly Buffer[]): Uint8Array | undefined {
     const client = id!.toString('latin1');
     if (frame === undefined || more.length > 0 || !isPlainName(client)) this.#tally.refused('at the door: not a frame of a client');
@@ -35,7 +41,7 @@ export class Door {
     return this.#clients.has(client);
   }
 
-  /** False if no client of that name is known. */
+  /** Sends a frame to a client. Returns false if the client is unknown or the send throws. */
   send(client: string, frame: Uint8Array): boolean {
     const id = this.#clients.get(client);
     if (id === undefined) {

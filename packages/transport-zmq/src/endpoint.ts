@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { ConfigurationError } from '@synod/core';
 
-/** What an endpoint is for: a wildcard address can be bound, but not connected to. */
+/** How an endpoint is used. A wildcard address can be bound, but not connected to. */
 export type EndpointUse = 'bind' | 'connect';
 
 const FORMS = {
@@ -10,13 +10,13 @@ const FORMS = {
 };
 const TCP = /^tcp:\/\/(\*|\[[0-9A-Fa-f:.%\w]+\]|[A-Za-z0-9_.-]+):(\*|\d{1,5})$/;
 const ANY_ADDRESS = new Set(['*', '0.0.0.0', '[::]']);
-/** `sun_path` of a UNIX domain socket, without its closing zero. */
+/** Max length in bytes of a UNIX domain socket path: `sun_path` without its terminating NUL. */
 const MAX_PATH_BYTES = 107;
 
 const bad = (key: string, found: unknown, allowed: string): ConfigurationError =>
   new ConfigurationError('BAD_ENDPOINT', `zmqTransport: ${key} is ${JSON.stringify(found)}; allowed: ${allowed}`);
 
-/** Throws `ConfigurationError` `BAD_ENDPOINT`, naming `key`, what was found and what is allowed. */
+/** Validates an endpoint. Throws `ConfigurationError` `BAD_ENDPOINT`, naming `key`, the invalid value and the allowed forms. */
 export const checkEndpoint = (key: string, endpoint: unknown, use: EndpointUse): void => {
   if (typeof endpoint !== 'string') throw bad(key, endpoint, FORMS[use]);
   if (endpoint.startsWith('ipc://')) {
@@ -43,16 +43,16 @@ export const isConnectable = (endpoint: string): boolean => {
 
 export const endpointAt = (host: string, port: string): string => `tcp://${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
 
-/** Whether a checked endpoint is every address of the machine. */
+/** True if a validated endpoint has a wildcard address. */
 export const isWildcard = (endpoint: string): boolean => ANY_ADDRESS.has(TCP.exec(endpoint)?.[1] ?? '');
 
-/** The path of an `ipc` endpoint. */
+/** Returns the path of an `ipc` endpoint, or undefined for any other endpoint. */
 export const ipcPath = (endpoint: string): string | undefined => (endpoint.startsWith('ipc://') ? endpoint.slice(6) : undefined);
 
-/** Names and IPv4 addresses resolve as IPv4; brackets ask for IPv6. */
+/** True for a bracketed IPv6 endpoint. Host names and IPv4 addresses resolve as IPv4. */
 export const isIpv6 = (endpoint: string): boolean => endpoint.startsWith('tcp://[');
 
-/** The host, without brackets, and the port of a checked `tcp` endpoint. */
+/** Returns the host, without brackets, and the port of a validated `tcp` endpoint. */
 export const hostAndPort = (endpoint: string): { readonly host: string; readonly port: string } | undefined => {
   const [, host, port] = TCP.exec(endpoint) ?? [];
   return host === undefined || port === undefined ? undefined : { host: host.replace(/^\[|\]$/g, ''), port };

@@ -18,12 +18,12 @@ export interface EntranceParts {
   readonly tally: Tally;
   readonly refusals: Refusals;
   readonly logger: Logger;
-  /** Whether a node comes in at `bind`, so that no client may have its name. */
+  /** True if the name belongs to a node, which connects to `bind`. No client may use such a name. */
   readonly isNode: (name: string) => boolean;
   readonly listening: (at: string) => void;
 }
 
-/** Where others come in: nodes at `bind`, clients at `door`; and with CURVE, who asks for their keys. */
+/** A node's listening sockets: `bind` for nodes, `door` for clients and, with CURVE, the ZAP handler that checks their keys. */
 export class Entrances {
   pull: Pull | undefined;
   router: Router | undefined;
@@ -39,7 +39,7 @@ export class Entrances {
     return { bind: this.pull?.lastEndpoint, door: this.router?.lastEndpoint };
   }
 
-  /** Rejects with `SynodError` `BIND_FAILED`. */
+  /** Binds the sockets. Rejects with `SynodError` `BIND_FAILED`. */
   async open(): Promise<void> {
     const { options, shared, sockets, tally, refusals, logger, isNode } = this.#parts;
     if (shared.curve !== undefined) {
@@ -54,7 +54,7 @@ export class Entrances {
     await this.#listen('door', this.router, options.door);
   }
 
-  /** From now on frames come in. */
+  /** Starts receiving frames. */
   read(deliver: (frame: Uint8Array) => void): void {
     const { tally, logger } = this.#parts;
     const { pull, router, door } = this;

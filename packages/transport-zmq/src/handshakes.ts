@@ -1,7 +1,7 @@
 import type { Event } from 'zeromq';
 import type { CurveKeys } from './curve.js';
 
-/** Why the handshake with somebody failed, unless he was refused for his key, or broke off. */
+/** Returns the reason why an inbound handshake failed. Undefined if the remote end's key was rejected, or it aborted the handshake. */
 export const whyNoHandshake = (event: Event, curve: CurveKeys | undefined): string | undefined => {
   if (event.type !== 'handshake:error:protocol') return undefined;
   switch (event.error.code) {
@@ -14,5 +14,5 @@ export const whyNoHandshake = (event: Event, curve: CurveKeys | undefined): stri
   }
 };
 
-/** A failed bind is told by `start`, a refused key by the list that it is not on. */
+/** Socket events that are reported elsewhere: a failed bind by `start`, and a rejected key by the allow-list. */
 export const TOLD_ELSEWHERE = new Set<Event['type']>(['bind:error', 'handshake:error:auth']);

@@ -2,29 +2,32 @@ import { StoppedError, SynodError } from '@synod/core';
 import { nobodyAnswers, type TransportStatus } from '@synod/core/transport';
 import type { Connection } from './connection.js';
 
-/** ms for an answer. */
+/** Timeout in ms for an answer. */
 const PATIENCE = 5_000;
 
-/** What an inquiry hears of its connection. */
+/** Callbacks through which an identity probe observes its connection. */
 export interface InquiryEvents {
   readonly report: (status: TransportStatus) => void;
   readonly refused: (said: string | undefined, guess: string) => void;
 }
 
-/** Connects to somebody whose name is not known, and asks for it under this number. */
+/** Connects to an endpoint and asks for the name of the node there, using `number` as the request id. */
 export type Ask = (number: string, events: InquiryEvents) => Connection;
 
-/** Questions who is at an address, each with connections of its own for as long as it takes. */
+/** Identity probe: finds out which node is at an address. Each probe uses its own temporary connections. */
 export class Inquiries {
   readonly #open = new Map<string, { answer(node: string): void; fail(error: Error): void }>();
   #last = 0;
 
-  /** `ways` are tried at once: with CURVE one for each key that the node may have. `silence`: why somebody may be there and not answer. */
+  /**
+   * Resolves to the name of the node at `at`. All `ways` are tried concurrently: with CURVE, one per key that the node may have. `silence`
+   * is the reason to report if a connection succeeds but gets no answer.
+   */
   async ask(at: string, silence: string, ways: readonly Ask[]): Promise<string> {
     const number = String(++this.#last);
     let why = 'no connection came about';
     const refused = new Set<Ask>();
-    /** With one key of several the node may say more. */
+    /** The first explicit refusal reason. Only one of several keys may produce one. */
     let heard: string | undefined;
     const connections: Connection[] = [];
     let late: ReturnType<typeof setTimeout> | undefined;

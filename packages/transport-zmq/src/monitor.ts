@@ -1,6 +1,8 @@
 import type { Event, Socket } from 'zeromq';
 
-/** Completes when the socket and all below it (listener, connections) are gone, so that its port is free again. */
+/**
+ * Passes a socket's events to `on`. Resolves when the socket, its listener and its connections are gone, so that its port is free again.
+ */
 export const monitor = async (socket: Socket, on: (event: Event) => void): Promise<void> => {
   const observer = socket.events;
   // The last event, `end`, closes the observer.

@@ -2,12 +2,12 @@ import type { Logger } from '@synod/core';
 import type { Event, Socket } from 'zeromq';
 import { monitor } from './monitor.js';
 
-/** ms that are waited for ZeroMQ's threads to close what is open; it takes a few. */
+/** Max time in ms to wait for ZeroMQ's threads to close all sockets. It normally takes a few ms. */
 export const CLOSE_TIMEOUT = 2_000;
 
-/** The sockets of a transport that are not gone yet: a closed one goes a little later, and its port with it. */
+/** Tracks a transport's sockets until they are fully gone. ZeroMQ releases a closed socket and its port asynchronously. */
 export class OpenSockets {
-  /** Each tells when one socket is gone; false if it never will. */
+  /** One promise per socket, which resolves to true when the socket is gone, or to false if its events were lost. */
   readonly #closing = new Set<Promise<boolean>>();
   readonly #logger: Logger;
 
@@ -15,7 +15,7 @@ export class OpenSockets {
     this.#logger = logger;
   }
 
-  /** `on` hears what happens to the socket. */
+  /** Tracks a socket, and passes its events to `on`. */
   watch(socket: Socket, on: (event: Event) => void): void {
     const closing = monitor(socket, on).then(
       () => {
@@ -30,7 +30,7 @@ export class OpenSockets {
     this.#closing.add(closing);
   }
 
-  /** False if a socket is not gone in time. To be asked once all are closed. */
+  /** Waits until all sockets are gone, and returns false on timeout. Call it after closing all of them. */
   async gone(): Promise<boolean> {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const late = new Promise<false>((resolve) => {

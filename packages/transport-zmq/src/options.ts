@@ -4,45 +4,57 @@ import type { ZmqCurve, ZmqServerCurve } from './curve.js';
 import { checkEndpoint, endpointAt, isConnectable, isWildcard } from './endpoint.js';
 import { quoted, refuse } from './refuse.js';
 
-/** Bounds and times. All have defaults. */
+/** Limits and intervals of the ZeroMQ transport. All have defaults. */
 export interface ZmqLimits {
-  /** The largest frame in bytes, sent or received. A peer that sends a larger one is disconnected. Default 16 MiB. */
+  /**
+   * Max size in bytes of a sent or received frame. A larger incoming frame is dropped, and if it also exceeds 16 MiB its sender is
+   * disconnected. Default: 16 MiB.
+   */
   readonly maxFrameBytes?: number;
-  /** How many frames wait for one peer that takes them too slowly. Default 1,000. */
+  /** Max number of frames queued for one slow peer. Default: 1,000. */
   readonly queueFrames?: number;
-  /** How many bytes of frames wait for one peer. At least `maxFrameBytes`. Default 64 MiB. */
+  /** Max bytes of frames queued for one peer. Must be at least `maxFrameBytes`. Default: 64 MiB. */
   readonly queueBytes?: number;
-  /** How many clients a server remembers at its door, least recently heard forgotten first. Default 1,024. */
+  /** Max number of clients that a server tracks at `door`. The least recently seen is evicted first. Default: 1,024. */
   readonly maxClients?: number;
-  /** ms between heartbeats; a connection that is silent for five of them is dead. Default 1,000. */
+  /** Heartbeat interval in ms. A connection that is silent for five intervals is considered dead. Default: 1,000. */
   readonly heartbeat?: number;
-  /** ZeroMQ's I/O threads. Default 1, enough for gigabytes a second. */
+  /** Number of ZeroMQ I/O threads. Default: 1, which is enough for gigabytes per second. */
   readonly ioThreads?: number;
 }
 
-/** A node that others connect to: the topology lists it, or it joins a cluster that runs. */
+/** Options for a node that accepts connections: one that the topology lists, or that joins a running cluster. */
 export interface ZmqServerOptions extends ZmqLimits {
-  /** Where this node receives from other nodes. */
+  /** The endpoint on which this node receives frames from other nodes. */
   readonly bind: string;
   /**
-   * Node id to where others reach it, for every other node of the topology; for a node that is not listed yet it may be left out. This
-   * node's own entry is what it tells to nodes that come later.
+   * Maps node ids to the endpoints at which others reach them, for every other node in the topology. A node that is not listed yet may omit
+   * it. This node's own entry is the endpoint that it advertises to nodes that join later.
    */
   readonly peers?: Readonly<Record<string, string>>;
-  /** The host name or address of this machine, for nodes that come later, where `bind` is every address and `peers` does not say it. */
+  /**
+   * This machine's host name or address, advertised to nodes that join later. Needed if `bind` is a wildcard address and `peers` has no
+   * entry for this node.
+   */
   readonly host?: string;
-  /** Where this node receives from clients. None: it serves no client over the network. */
+  /** The endpoint on which this node accepts clients. If omitted, it serves no clients over the network. */
   readonly door?: string;
-  /** Encrypts, and lets in the keys that it lists alone. All nodes and clients have it, or none. None: whoever reaches them may send. */
+  /**
+   * Enables CURVE encryption, and accepts only the listed keys. Either all nodes and clients use it, or none. Without it, anyone who can
+   * reach the endpoints can send frames.
+   */
   readonly curve?: ZmqServerCurve;
   readonly doors?: never;
 }
 
-/** A node that the topology does not list: a client, which needs no port. */
+/** Options for a client: a node that the topology does not list, and that needs no listening port. */
 export interface ZmqClientOptions extends ZmqLimits {
-  /** Node id to the endpoint of its door. Nodes left out cannot be reached. A client with `join` has none: it is told where the nodes are. */
+  /**
+   * Maps node ids to their `door` endpoints. Omitted nodes cannot be reached. A client with `join` lists none, because it learns the nodes'
+   * addresses from the cluster.
+   */
   readonly doors?: Readonly<Record<string, string>>;
-  /** Encrypts. All nodes and clients have it, or none. */
+  /** Enables CURVE encryption. Either all nodes and clients use it, or none. */
   readonly curve?: ZmqCurve;
   readonly bind?: never;
   readonly peers?: never;
@@ -50,13 +62,13 @@ export interface ZmqClientOptions extends ZmqLimits {
   readonly host?: never;
 }
 
-/** `listen` is what `tcpTransport` calls `bind`. */
+/** Server options with `listen` in place of `bind`, as in `tcpTransport`. */
 export interface ZmqListenOptions extends Omit<ZmqServerOptions, 'bind'> {
   readonly listen: string;
   readonly bind?: never;
 }
 
-/** What `zmqTransport` takes: those of a node of the cluster, or of a client. */
+/** Options of `zmqTransport`, for either a cluster node or a client. */
 export type ZmqOptions = ZmqServerOptions | ZmqClientOptions;
 
 const withProtocol = (endpoint: unknown): unknown =>
@@ -67,7 +79,10 @@ const eachWithProtocol = (endpoints: unknown): unknown =>
     ? Object.fromEntries(Object.entries(endpoints).map(([node, endpoint]) => [node, withProtocol(endpoint)]))
     : endpoints;
 
-/** The options as `tcpTransport` takes them, too: with `listen`, and with endpoints that do not say `tcp://`. Throws `ConfigurationError`. */
+/**
+ * Normalizes options written in the style of `tcpTransport`: renames `listen` to `bind`, and adds a missing `tcp://` to endpoints. Throws
+ * `ConfigurationError`.
+ */
 export const inOwnWords = (given: ZmqOptions | ZmqListenOptions): ZmqOptions => {
   const options = underOwnName<object>(given, 'bind', 'listen', (message) => refuse('BAD_OPTION', message));
   const worded = Object.entries(options).map(([name, value]) => {
@@ -139,7 +154,10 @@ const checkClient = (doors: Readonly<Record<string, string>>, identity: NodeIden
     refuse('BAD_OPTION', `node ${quoted([self])} has a storage, so it may become a member: give bind; or, to a client, no storage`);
 };
 
-/** Throws `ConfigurationError`, naming the option, unless the options suit this node; returns the limits with their defaults. */
+/**
+ * Validates the options for this node, and returns the limits with defaults filled in. Throws `ConfigurationError`, naming the invalid
+ * option.
+ */
 export const checkOptions = (options: ZmqOptions, identity: NodeIdentity): Required<ZmqLimits> => {
   const unknown = Object.keys(options).filter((key) => !KEYS.includes(key));
   if (unknown.length > 0) refuse('BAD_OPTION', `unknown option ${quoted(unknown)}; known are ${KEYS.join(', ')}`);

@@ -1,10 +1,10 @@
 import type { Tally } from '@synod/core/transport';
 import type { Dealer, Push } from 'zeromq';
 
-/** How many frames wait for a peer that is not connected: enough for a connection to come up, few enough to be fresh. */
+/** Max frames queued for a disconnected peer: enough to cover connection setup, and few enough not to go stale. */
 const ABSENT_FRAMES = 64;
 
-/** ms until a connected socket that had no room is tried again, if nothing else says that it has. */
+/** Delay in ms before retrying a send on a connected socket that was full, unless an event triggers the retry earlier. */
 const RETRY_DELAY = 2;
 
 export interface OutboxBounds {
@@ -13,10 +13,11 @@ export interface OutboxBounds {
 }
 
 /**
- * What waits for one peer. The socket has room for a few frames and one send under way; the rest waits here, bounded by count and
- * bytes. When it is full,
- * - a connected peer is too slow: the new frame is dropped;
- * - an absent peer gets, once it is back, the newest frames: the oldest is dropped.
+ * The send queue for one peer. The socket holds a few frames plus one send in flight. Further frames wait here, bounded by count and bytes.
+ * When the queue is full:
+ *
+ * - if the peer is connected, it is too slow, and the new frame is dropped;
+ * - if the peer is disconnected, the oldest frame is dropped, so that it gets the newest ones when it returns.
  */
 export class Outbox {
   readonly #node: string;
@@ -25,9 +26,9 @@ export class Outbox {
   readonly #tally: Tally;
   readonly #queue: Uint8Array[] = [];
   #queuedBytes = 0;
-  /** The frame that the socket is taking: zeromq.js allows one send at a time. */
+  /** The frame whose send is in flight. zeromq.js allows only one send at a time. */
   #sending: Uint8Array | undefined;
-  /** The socket gave it back for lack of room. */
+  /** True if the socket rejected the in-flight frame because its buffer was full. */
   #stuck = false;
   #retry: ReturnType<typeof setTimeout> | undefined;
   #connected = false;
@@ -41,12 +42,12 @@ export class Outbox {
     this.#tally = tally;
   }
 
-  /** Bytes that were taken, since the start. */
+  /** Total bytes accepted for sending so far. */
   get sent(): number {
     return this.#bytesSent;
   }
 
-  /** False if the frame was dropped. */
+  /** Sends or queues a frame. Returns false if it was dropped. */
   send(frame: Uint8Array): boolean {
     if (this.#closed) return false;
     if (this.#sending === undefined) {
@@ -75,7 +76,7 @@ export class Outbox {
     this.#dropStale();
   }
 
-  /** Returns what waited, oldest first. */
+  /** Closes the socket and returns the unsent frames, oldest first. */
   close(): readonly Uint8Array[] {
     this.#closed = true;
     clearTimeout(this.#retry);
@@ -92,7 +93,7 @@ export class Outbox {
     if (count > 0) this.#tally.dropped(this.#node, 'not connected', count);
   }
 
-  /** An idle socket takes the frame at once; a full one, when it has room. */
+  /** Passes a frame to the socket. An idle socket accepts it immediately, and a full one once it has capacity. */
   #hand(frame: Uint8Array): void {
     this.#sending = frame;
     try {

@@ -5,13 +5,12 @@ import type { ZmqListenOptions, ZmqOptions } from './options.js';
 import { ZmqTransport } from './zmq-transport.js';
 
 /**
- * The transport over ZeroMQ, as a part of a deployment.
+ * A part that provides the ZeroMQ transport.
  *
- * A node that the topology lists: `zmqTransport({ bind, peers, door })`, where `door` is for clients and may be left out.
- * A client: `zmqTransport({ doors })`, or `zmqTransport()` if it has `join`.
- * Both take `curve`, for encryption and a list of who may come in.
+ * - A node that the topology lists: `zmqTransport({ bind, peers, door })`, where `door` is the optional endpoint for clients.
+ * - A client: `zmqTransport({ doors })`, or `zmqTransport()` if it has `join`.
  *
- * Wrong options fail with a `ConfigurationError` when the node is created.
+ * Both accept `curve`, for encryption and an allow-list of keys. Invalid options cause a `ConfigurationError` when the node is created.
  */
 export const zmqTransport = (options: ZmqOptions | ZmqListenOptions = {}): ContainerModule =>
   new ContainerModule(({ bind }) => {

@@ -1,21 +1,21 @@
 import type { Connection } from './connection.js';
 
-/** Opens a connection; undefined if this node has no key for the other. Throws if no more sockets may be open just now. */
+/** Opens a connection. Returns undefined if this node has no key for the remote node. Throws if the limit on open sockets is reached. */
 export type Connect = (node: string, endpoint: string) => Connection | undefined;
 
-/** The nodes that this one was told of, by its options or since, and the connection to each once there may be any. */
+/** The known nodes, from the options or added later, and the connection to each once the transport is open. */
 export class Peers {
-  /** Undefined for a node that has no endpoint for this one. */
+  /** Endpoints by node id. The value is undefined if the node has no endpoint that this one may connect to. */
   readonly #endpoints: Map<string, string | undefined>;
-  /** Those that this node was told of since it was created. They may not know it. */
+  /** Nodes that were added after this one was created, and so may not know it. */
   readonly #later = new Set<string>();
   readonly #connections = new Map<string, Connection>();
-  /** Those that have no connection yet because too many sockets are open. */
+  /** Nodes that have no connection yet because too many sockets are open. */
   readonly #delayed = new Set<string>();
   readonly #away: (node: string, why: string) => void;
   #connect: Connect | undefined;
 
-  /** `away` hears why a connection has ended, or cannot be opened just now. */
+  /** `away` is called with the reason when a connection ends, or cannot be opened at the moment. */
   constructor(endpoints: Readonly<Record<string, string>>, away: (node: string, why: string) => void) {
     this.#endpoints = new Map(Object.entries(endpoints));
     this.#away = away;
@@ -33,13 +33,13 @@ export class Peers {
     return this.#connections.get(node);
   }
 
-  /** Connects to all, and from now on to those that it is told of. */
+  /** Connects to all known nodes, and from then on to each node that is added. */
   open(connect: Connect): void {
     this.#connect = connect;
     for (const [node, endpoint] of this.#endpoints) this.#open(node, endpoint);
   }
 
-  /** What waited for the node at another endpoint goes to this one, and so do the frames `waiting`. */
+  /** Sets a node's endpoint. Frames queued for its old endpoint are sent to the new one, followed by `waiting`. */
   reach(node: string, endpoint: string | undefined, waiting: readonly Uint8Array[] = []): void {
     const old = this.#connections.get(node);
     if (!this.#endpoints.has(node) || this.#endpoints.get(node) !== endpoint) {
@@ -61,7 +61,7 @@ export class Peers {
     this.#connections.delete(node);
   }
 
-  /** To be called every `PULSE_HEARTBEATS`. */
+  /** Retries delayed connections and checks liveness. Call it every `PULSE_HEARTBEATS` heartbeat intervals. */
   beat(): void {
     for (const node of [...this.#delayed]) this.#open(node, this.#endpoints.get(node));
     for (const connection of this.#connections.values()) connection.beat();

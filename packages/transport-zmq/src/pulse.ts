@@ -1,27 +1,32 @@
-/** Heartbeats between two questions to a node that is connected. */
+/** Heartbeat intervals between pings to a connected node. */
 export const PULSE_HEARTBEATS = 5;
-/** Questions without an answer after which a connection is dialled anew. */
+/** Number of unanswered pings after which a connection is redialed. */
 const MAX_UNANSWERED = 6;
-/** Bytes a second of the slowest line: until they can have passed, what is under way is no silence. */
+/** Slowest assumed link speed in bytes per second. The ping timeout is extended by the time that the bytes in flight need at this speed. */
 const SLOWEST_LINE = 64 * 1024;
 
 /**
- * Whether somebody still reads what a connection carries. TCP knows only that the other end's system takes it: behind it a process may
- * stand still, or ZeroMQ may have given the connection up on one side, as a door does with the older of two clients of one name. So the
- * node is asked, and answers as soon as it has read all before. One that has never answered may be of a version that does not.
+ * Connection monitor: detects whether the remote process is still reading. TCP only shows that the remote OS accepts data. The process may
+ * have stalled, or ZeroMQ may have dropped the connection on one side, as a server does with the older of two clients with the same name.
+ *
+ * So the node is pinged, and replies once it has read all earlier frames. A node that has never replied is not timed out, since it may run
+ * a version without pings.
  */
 export class Pulse {
   readonly #beatSeconds: number;
   #answers = false;
   #unanswered = 0;
-  /** Bytes that had been sent when the last answer came. */
+  /** Total bytes that had been sent when the last reply arrived. */
   #passed = 0;
 
   constructor(heartbeat: number) {
     this.#beatSeconds = (heartbeat * PULSE_HEARTBEATS) / 1_000;
   }
 
-  /** To be called every `PULSE_HEARTBEATS`, with all that was sent so far. False if nobody reads it. */
+  /**
+   * Returns false if the remote end has stopped reading. Call it every `PULSE_HEARTBEATS` heartbeat intervals, with the total bytes sent so
+   * far.
+   */
   beat(sent: number): boolean {
     const passing = (sent - this.#passed) / SLOWEST_LINE / this.#beatSeconds;
     return this.#unanswered++ < MAX_UNANSWERED + passing || !this.#answers;
@@ -33,7 +38,7 @@ export class Pulse {
     this.#passed = sent;
   }
 
-  /** The connection is a new one, and who is behind it may be, too. */
+  /** Resets the monitor for a new connection, which may also lead to a different process. */
   begin(sent: number): void {
     this.#answers = false;
     this.#unanswered = 0;

@@ -2,7 +2,7 @@ import type { Logger } from '@synod/core';
 import type { Tally } from '@synod/core/transport';
 import type { Dealer, Pull, Router } from 'zeromq';
 
-/** Takes a message of one part for a frame, and refuses others. */
+/** Returns a function that accepts a single-part ZeroMQ message as a frame, and refuses multipart messages. */
 export const frameOf =
   (tally: Tally) =>
   (parts: readonly Buffer[]): Uint8Array | undefined => {
@@ -11,7 +11,7 @@ export const frameOf =
     return undefined;
   };
 
-/** Hands on what comes in, until the socket is closed. `take` takes a message apart; undefined if it is not a frame. */
+/** Delivers incoming frames until the socket is closed. `take` extracts the frame from a message, or returns undefined if there is none. */
 export const receive = async (
   socket: Pull | Router | Dealer,
   take: (parts: Buffer[]) => Uint8Array | undefined,
@@ -23,7 +23,7 @@ export const receive = async (
       const frame = take(await socket.receive());
       if (frame !== undefined) deliver(frame);
     } catch (error) {
-      // Closing a socket rejects the receive under way. `EAGAIN`: zeromq.js saw a message that was gone when it looked.
+      // Closing a socket rejects the pending receive. `EAGAIN` means that zeromq.js saw a message that was gone by the time it read.
       if (socket.closed || (error as { code?: string }).code === 'EAGAIN') continue;
       logger.error('transport-zmq: receiving failed, no frame will come in here any more', { error });
       return;

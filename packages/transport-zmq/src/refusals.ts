@@ -1,10 +1,10 @@
 import type { Logger } from '@synod/core';
 import type { Tally } from '@synod/core/transport';
 
-/** How many lines a transport logs of refusals; a stranger may come under ever new keys. */
+/** Max number of distinct refusals to log, since an unknown client may keep connecting with new keys. */
 const MAX_LINES = 1_000;
 
-/** Whom this transport refused, and who refused it: counted each time, logged once, for whoever is refused comes again for ever. */
+/** Records refusals by and of this transport. Each is counted, but logged only once, because a refused peer retries forever. */
 export class Refusals {
   readonly #logged = new Set<string>();
   readonly #tally: Tally;
@@ -15,7 +15,7 @@ export class Refusals {
     this.#logger = logger;
   }
 
-  /** `details` say who; the log has one line for each reason and `who`. */
+  /** Records a refusal. The log gets one line per combination of `reason` and `who`, with `details` identifying the peer. */
   tell(reason: string, who = '', details?: object): void {
     this.#tally.refused(reason);
     const line = `${reason} ${who}`;

@@ -1,6 +1,6 @@
 import { ConfigurationError } from '@synod/core';
 
-/** Throws `ConfigurationError`. */
+/** Throws a `ConfigurationError` for an invalid option of `zmqTransport`. */
 export const refuse = (code: string, message: string): never => {
   throw new ConfigurationError(code, `zmqTransport: ${message}`);
 };

@@ -3,24 +3,30 @@ import { isIP } from 'node:net';
 import { HostNames, whyNoAddress } from '@synod/core/transport';
 import { hostAndPort } from './endpoint.js';
 
-/** ZeroMQ would look names up on the thread that serves all connections, so that a silent name server stops them all. */
+/**
+ * Host names are resolved here, because ZeroMQ would resolve them on the I/O thread, where an unresponsive name server would stall all
+ * connections.
+ */
 const hostNames = new HostNames(async (host) => (await lookup(host, { family: 4, all: true })).map(({ address }) => address));
 
-/** ms between two lookups of a name. */
+/** Delay in ms between lookups of a host name. */
 const PAUSE = 1_000;
 
 export interface RouteEvents {
-  /** Where to connect: an endpoint without a host name. Another than before if the node has moved. */
+  /** Called with the resolved endpoint to connect to, and again with a new one if the node has moved. */
   readonly found: (endpoint: string) => void;
-  /** The node cannot be looked for now; it is tried again. */
+  /** Called when the host name cannot be resolved. The lookup is retried. */
   readonly lost: (why: string) => void;
 }
 
-/** Where a node is. Its host name is looked up before the first connection, and again while attempts fail: the node may have moved. */
+/**
+ * Resolves a node's endpoint. Its host name is looked up before the first connection, and again while attempts fail, because the node may
+ * have moved.
+ */
 export class Route {
   readonly #endpoint: string;
   readonly #events: RouteEvents;
-  /** Absent where there is no name to look up. */
+  /** The host name and port; undefined if the endpoint has no name to resolve. */
   readonly #name: { readonly host: string; readonly port: string } | undefined;
   #address: string | undefined;
   #state: 'known' | 'waiting' | 'looking' = 'known';
@@ -33,13 +39,13 @@ export class Route {
     this.#name = at === undefined || isIP(at.host) !== 0 ? undefined : at;
   }
 
-  /** To be called once, at first. */
+  /** Starts resolving. Call it once, before any other method. */
   open(): void {
     if (this.#name === undefined) this.#events.found(this.#endpoint);
     else void this.#look(this.#name);
   }
 
-  /** An attempt to connect failed. */
+  /** Schedules another lookup after a failed connection attempt. */
   failed(): void {
     const name = this.#name;
     if (name === undefined || this.#state !== 'known') return;
@@ -47,7 +53,7 @@ export class Route {
     this.#timer = setTimeout(() => void this.#look(name), PAUSE).unref();
   }
 
-  /** The node is connected, or nobody wants it any more: what is found out from now on does not matter. */
+  /** Cancels pending lookups, because the node is connected or the connection was closed. */
   settled(): void {
     clearTimeout(this.#timer);
     this.#state = 'known';
@@ -62,7 +68,7 @@ export class Route {
       this.#events.lost(`the host name ${JSON.stringify(host)} of ${this.#endpoint} ${whyNoAddress(found)}`);
       return this.failed();
     }
-    // Of several, the one after that which failed.
+    // If there are several addresses, try the one after the address that failed.
     const address = found[(found.indexOf(this.#address ?? '') + 1) % found.length]!;
     if (address === this.#address) return;
     this.#address = address;

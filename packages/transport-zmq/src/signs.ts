@@ -1,12 +1,12 @@
-/** What the signals mean that nodes send each other. A node that does not know one ignores it. */
+/** The types of control frame (signal) that nodes exchange. A node ignores types that it does not know. */
 
-/** Are you there? */
+/** Ping: asks whether the receiver is still reading. */
 export const QUESTION = '?';
-/** I am. */
+/** Pong: the reply to `QUESTION`. */
 export const ANSWER = '!';
-/** I am reached at the endpoint that follows. */
+/** Announces the sender's endpoint, which follows as the payload. */
 export const HERE = '@';
-/** To nobody by name: who are you? A number follows, and where this node is reached, unless it is a client. */
+/** Asks an unnamed receiver for its name. The payload is a request number and, unless the sender is a client, its endpoint. */
 export const WHO = '*';
-/** The answer to that; the number follows. */
+/** The reply to `WHO`. The payload is the request number. */
 export const MY_NAME = '=';

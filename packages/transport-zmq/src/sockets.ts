@@ -8,28 +8,31 @@ import type { Entrance } from './zap.js';
 import { Context, Dealer, Pull, Push, Router } from './zeromq.js';
 
 /**
- * Frames between our queue and the network, per connection. ZeroMQ bounds by count alone, so a stalled peer holds this many frames
- * and `queueBytes`; below 256, waiting for its I/O thread costs throughput (measured: a sixth of 40,000 frames a second at 128).
+ * Max frames per connection between this transport's queue and the network. ZeroMQ limits only the count, so a stalled peer holds this many
+ * frames plus `queueBytes`. Below 256, waiting for the I/O thread costs throughput (measured: a sixth of 40,000 frames per second at 128).
  */
 const SEND_HIGH_WATER_MARK = 256;
 const RECEIVE_HIGH_WATER_MARK = 64;
-/** A door has no queue of ours before it: one slow client must not hold up the others. */
+/**
+ * Max frames that ZeroMQ queues per client. The `door` socket has no application queue in front of it, so that one slow client cannot block
+ * the others.
+ */
 const CLIENT_HIGH_WATER_MARK = 1_000;
 const MIN_RECONNECT = 20;
 const MAX_RECONNECT = 1_000;
-/** ms for the other end to say who it is, after which ZeroMQ ends the connection. */
+/** Handshake timeout in ms, after which ZeroMQ closes the connection. */
 export const HANDSHAKE_TIMEOUT = 5_000;
 const SILENT_HEARTBEATS = 5;
 const SECOND = 1_000;
-/** What CURVE adds to a message: command name, nonce, authenticator, flags. */
+/** Bytes that CURVE adds to a message: command name, nonce, authenticator and flags. */
 const CURVE_BYTES = 33;
 /**
- * ZeroMQ ends the connection over which a longer message comes, and tells nobody why. So it lets those pass that nodes send by default: where this
- * node has a lower limit, it can say so.
+ * Lower bound for ZeroMQ's message size limit. ZeroMQ silently closes a connection that carries a longer message. So frames up to the
+ * default max size are let through, and a node with a lower limit can report them itself.
  */
 const LEAST_MESSAGE_LIMIT = 16 * 1024 * 1024;
 
-/** A context's threads live until the process ends, so the next transport of the process takes over those of a stopped one. */
+/** Pool of unused contexts. A context's threads live until the process exits, so a new transport reuses the context of a stopped one. */
 const idleContexts: Context[] = [];
 
 export const takeContext = (ioThreads: number): Context => {
@@ -37,12 +40,12 @@ export const takeContext = (ioThreads: number): Context => {
   return at < 0 ? new Context({ ioThreads, blocky: false }) : idleContexts.splice(at, 1)[0]!;
 };
 
-/** Only once all its sockets are gone. */
+/** Returns a context to the pool. Call it only after all its sockets are gone. */
 export const returnContext = (context: Context): void => {
   idleContexts.push(context);
 };
 
-/** What all sockets of a transport have in common. */
+/** Settings shared by all sockets of a transport. */
 export interface Shared {
   readonly context: Context;
   readonly limits: Required<ZmqLimits>;
@@ -50,12 +53,12 @@ export interface Shared {
 }
 
 /**
- * TCP finds out that the other end is gone: by probes while nothing is under way, and while something is by nobody acknowledging it.
- * So what is large or slow is no silence, as long as it goes on.
+ * Returns the socket options with which TCP detects a dead peer: keepalive probes while idle, and a retransmission timeout while data is in
+ * flight. A large or slow transfer therefore does not time out as long as it makes progress.
  *
- * ZeroMQ's own heartbeats stay off (`heartbeatInterval`, `heartbeatTimeout`, `heartbeatTimeToLive`): libzmq ends the process (`Assertion
- * failed: !_io_error`) when one is due on a connection that broke while its reading was suspended, because this process was busy or stood
- * still, or because a client had come again under its name.
+ * ZeroMQ's own heartbeats (`heartbeatInterval`, `heartbeatTimeout`, `heartbeatTimeToLive`) must stay off. libzmq aborts the process
+ * (`Assertion failed: !_io_error`) when one is due on a connection that broke while reading was suspended. That happens when this process
+ * is busy or stalled, or when a client reconnects under the same name.
  */
 const alive = (heartbeat: number) => {
   const seconds = Math.max(1, Math.round(heartbeat / SECOND));
@@ -77,9 +80,9 @@ const common = ({ context, limits: { maxFrameBytes, heartbeat }, curve }: Shared
   ...alive(heartbeat),
 });
 
-/** The key of the node at the other end is set before connecting. */
+/** Returns the options for outbound sockets. The remote node's key is set separately, before connecting. */
 const connecting = ({ curve }: Shared) => ({
-  // Without it ZeroMQ queues for absent peers, and delivers what is stale.
+  // Without this, ZeroMQ queues frames for disconnected peers and later delivers stale ones.
   immediate: true,
   sendHighWaterMark: SEND_HIGH_WATER_MARK,
   reconnectInterval: MIN_RECONNECT,
@@ -91,7 +94,8 @@ const connecting = ({ curve }: Shared) => ({
 const accepting = ({ curve }: Shared, entrance: Entrance) => ({
   backlog: 512,
   receiveHighWaterMark: RECEIVE_HIGH_WATER_MARK,
-  // A CURVE server lets any key in that its ZAP handler does not refuse; `zapEnforceDomain`: nobody, without a handler.
+  // A CURVE server accepts any key that its ZAP handler does not reject. `zapEnforceDomain` makes it reject all keys if there is no
+  // handler.
   ...(curve && { curveServer: true, curveSecretKey: curve.secretKey, zapDomain: entrance, zapEnforceDomain: true }),
 });
 
@@ -106,9 +110,9 @@ export const routerSocket = (shared: Shared, endpoint: string): Router =>
     ...accepting(shared, 'door'),
     sendHighWaterMark: CLIENT_HIGH_WATER_MARK,
     sendTimeout: 0,
-    // A frame to a client that is gone is an error, not silence.
+    // Make a send to a disconnected client fail instead of dropping the frame silently.
     mandatory: true,
-    // A client that comes again under its name replaces its older connection.
+    // A client that reconnects under the same name replaces its older connection.
     handover: true,
   });
 
@@ -117,8 +121,8 @@ export const dealerSocket = (shared: Shared, endpoint: string, self: string): De
     ...common(shared, endpoint),
     ...connecting(shared),
     receiveHighWaterMark: RECEIVE_HIGH_WATER_MARK,
-    // zeromq.js must not wait for room on a socket that also receives: looking for the one, it loses the wake-up for the other, and
-    // the reply stays unread. At 0 it gives the frame back, and after every send it looks whether there is something to read.
+    // zeromq.js must not block on send for a socket that also receives: while polling for capacity it can lose the wake-up for a receive,
+    // and the reply stays unread. With a timeout of 0 it rejects the send instead, and checks for input after every send.
     sendTimeout: 0,
     routingId: self,
   });
@@ -134,7 +138,9 @@ const REMEDIES: Readonly<Record<string, string>> = {
 const bindError = (key: string, endpoint: string, code: string, cause?: unknown): SynodError =>
   new SynodError('BIND_FAILED', `${key}: cannot listen at ${endpoint}: ${REMEDIES[code] ?? code}`, { cause });
 
-/** ZeroMQ unlinks whatever is at an `ipc` path and takes its place: a running node, or a file that is no socket. */
+/**
+ * Throws if an `ipc` path is in use. ZeroMQ would unlink and replace anything at that path, even a running node's socket or a regular file.
+ */
 const checkPath = async (key: string, endpoint: string, path: string): Promise<void> => {
   const found = await lstat(path).catch(() => undefined);
   if (found === undefined) return;
@@ -146,7 +152,7 @@ const checkPath = async (key: string, endpoint: string, path: string): Promise<v
   if (inUse) throw bindError(key, endpoint, 'EADDRINUSE');
 };
 
-/** Rejects with `SynodError` `BIND_FAILED`, naming the option, the endpoint and what to do. */
+/** Binds a socket. Rejects with `SynodError` `BIND_FAILED`, naming the option, the endpoint and the remedy. */
 export const bindSocket = async (key: string, socket: Pull | Router, endpoint: string): Promise<void> => {
   const path = ipcPath(endpoint);
   if (path !== undefined) await checkPath(key, endpoint, path);

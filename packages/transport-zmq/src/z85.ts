@@ -1,7 +1,7 @@
-/** Z85, ZeroMQ's text for keys (its RFC 32): five characters stand for four bytes, most significant first. */
+/** The alphabet of Z85, ZeroMQ's string encoding for keys (ZeroMQ RFC 32). Five characters encode four bytes, most significant first. */
 const ALPHABET = '0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.-:+=^!/*?&<>()[]{}@%$#';
 
-/** Of bytes whose number is a multiple of four. */
+/** Encodes bytes as Z85. Their length must be a multiple of four. */
 export const toZ85 = (bytes: Uint8Array): string => {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let text = '';
@@ -12,7 +12,7 @@ export const toZ85 = (bytes: Uint8Array): string => {
   return text;
 };
 
-/** Undefined if it is not Z85. */
+/** Decodes a Z85 string. Returns undefined if it is invalid. */
 export const fromZ85 = (text: string): Uint8Array | undefined => {
   if (text.length % 5 !== 0) return undefined;
   const bytes = new Uint8Array((text.length / 5) * 4);

@@ -5,12 +5,12 @@ import type { Refusals } from './refusals.js';
 import { toZ85 } from './z85.js';
 import { type Context, Router } from './zeromq.js';
 
-/** Where ZeroMQ asks, once in every handshake with a CURVE server of the context, whether the key may come in. */
+/** The endpoint at which ZeroMQ requests authorization of a key, once per handshake with any CURVE server in the context. */
 const ADDRESS = 'inproc://zeromq.zap.01';
-/** ms after which a failed receive is tried again. */
+/** Delay in ms before retrying a failed receive. */
 const RETRY_DELAY = 100;
 
-/** The socket that somebody comes in at; also the ZAP domain. */
+/** The listening socket that a peer connects to. It is also the ZAP domain. */
 export type Entrance = 'bind' | 'door';
 
 interface Verdict {
@@ -20,12 +20,13 @@ interface Verdict {
 }
 
 /**
- * The allow-list, asked by ZeroMQ's authentication protocol (ZAP, its RFC 27): listed nodes come in at `bind`, clients at `door`.
- * Every request is answered, or the peer would hang. If this handler were gone ZeroMQ would let nobody in (`zapEnforceDomain`).
+ * The key allow-list, implemented as a handler for ZeroMQ's authentication protocol (ZAP, ZeroMQ RFC 27). Listed nodes are accepted at
+ * `bind`, and clients at `door`. Every request must be answered, or the peer would hang. Without this handler, ZeroMQ would reject all
+ * connections (`zapEnforceDomain`).
  */
 export class Zap {
   readonly #keys: CurveKeys;
-  /** Public key to the node that it is of. */
+  /** Maps each public key to its node. */
   readonly #nodes: ReadonlyMap<string, string>;
   readonly #refusals: Refusals;
   readonly #logger: Logger;
@@ -37,7 +38,7 @@ export class Zap {
     this.#logger = logger;
   }
 
-  /** Opens its socket and binds it; before the sockets that it guards. Requests are answered until it is closed. */
+  /** Binds the handler's socket, and answers requests until it is closed. Call it before binding the sockets that it guards. */
   async open(context: Context): Promise<Router> {
     const socket = new Router({ context, linger: 0 });
     await socket.bind(ADDRESS);
@@ -56,7 +57,7 @@ export class Zap {
       }
   }
 
-  /** The reply to any message, behind the same envelope. */
+  /** Returns the reply to a request, even a malformed one, with the same routing envelope. */
   answer(message: readonly Buffer[]): (Buffer | string)[] {
     const end = message.findIndex((part) => part.length === 0);
     const [version, id, ...rest] = message.slice(end + 1);

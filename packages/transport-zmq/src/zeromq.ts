@@ -3,7 +3,7 @@ import { ConfigurationError, errorFrom } from '@synod/core';
 import type * as ZeroMQ from 'zeromq';
 
 /**
- * Loads the library with `require`, which hides it from bundlers: they would inline its code and leave its binary behind. A CommonJS bundle has no
+ * Loads the library with `require`, which hides it from bundlers. They would inline its code but omit its binary. A CommonJS bundle has no
  * `import.meta.url`.
  */
 const load = (): typeof ZeroMQ => {

@@ -23,22 +23,22 @@ import { frameOf, receive } from './receive.js';
 import { Refusals } from './refusals.js';
 import { returnContext, type Shared, takeContext } from './sockets.js';
 
-/** What `unwrap()` returns. Sending or receiving on these sockets, or closing them, breaks the transport. With CURVE they know its keys. */
+/** The sockets that `unwrap()` returns. Sending on, receiving from or closing them breaks the transport. With CURVE, they hold its keys. */
 export interface ZmqSockets {
   readonly context: Context;
-  /** Frames of nodes; absent on a client. */
+  /** Receives frames from nodes; absent on a client. */
   readonly pull?: Pull;
-  /** Frames of clients, and the replies to them; absent without `door`. */
+  /** Receives frames from clients and sends the replies; absent without `door`. */
   readonly router?: Router;
-  /** ZeroMQ asks here whether a key may come in; absent without `curve`, and on a client. */
+  /** The ZAP handler's socket, on which ZeroMQ requests authorization of keys. Absent without `curve`, and on a client. */
   readonly zap?: Router;
-  /** One connection to each node that this one was told of. */
+  /** One connection to each known node. */
   readonly connections: ReadonlyMap<string, Push | Dealer>;
 }
 
 /**
- * Frames over ZeroMQ. Nodes push to each other's `bind`; a client connects to their `door`s, and replies return over the connection that
- * it opened. One ZeroMQ message is one frame.
+ * A transport over ZeroMQ. Nodes push frames to each other's `bind` endpoint. A client connects to their `door` endpoints, and gets replies
+ * over the same connection. One ZeroMQ message is one frame.
  */
 export class ZmqTransport implements Transport {
   readonly inbound$: Observable<Uint8Array>;
@@ -64,13 +64,13 @@ export class ZmqTransport implements Transport {
     () => this.#close(),
   );
 
-  /** Throws `ConfigurationError`, naming the option, if the options do not suit the node. Opens nothing. */
+  /** Validates the options without opening any socket. Throws `ConfigurationError`, naming the invalid option. */
   constructor(identity: NodeIdentity, given: ZmqOptions | ZmqListenOptions, logger: Logger = silentLogger) {
     const options = inOwnWords(given);
     this.#identity = identity;
     this.#options = options;
     this.#limits = checkOptions(options, identity);
-    // Given and empty it is a mistake, and must not mean plain text.
+    // An empty `curve` option is an error, and must not fall back to plain text.
     this.#curve = options.curve === undefined ? undefined : checkCurve(options.curve, identity, options);
     this.kind = this.#curve === undefined ? 'ZeroMQ' : 'ZeroMQ with CURVE';
     this.#logger = logger;
@@ -89,13 +89,13 @@ export class ZmqTransport implements Transport {
     return this.#identity.self;
   }
 
-  /** Undefined on a client, and while no host or no port is known: see the options `peers` and `host`. */
+  /** This node's advertised address. Undefined on a client, and while the host or port is unknown: see the options `peers` and `host`. */
   get reachedAt(): string | undefined {
     const options = this.#options;
     return options.bind === undefined ? undefined : ownAddress(options, this.#identity.self, this.#entrances?.bound);
   }
 
-  /** Rejects with `SynodError` `BIND_FAILED` if an endpoint cannot be bound; then nothing is left open. */
+  /** Starts the transport. If an endpoint cannot be bound, rejects with `SynodError` `BIND_FAILED` and leaves nothing open. */
   start(): Promise<void> {
     return this.#lifetime.start();
   }
@@ -107,7 +107,7 @@ export class ZmqTransport implements Transport {
     return false;
   }
 
-  /** A client goes to the node's door. */
+  /** Sets a node's address. A client connects to that node's `door` endpoint. */
   reach(node: string, at: string): void {
     this.#others.reach(node, at);
   }
@@ -116,7 +116,7 @@ export class ZmqTransport implements Transport {
     this.#others.forget(node);
   }
 
-  /** A client types the address of a door, a node what another binds. */
+  /** Resolves to the name of the node at an address. A client passes a `door` endpoint, and a node passes a `bind` endpoint. */
   whoIs(at: string): Promise<string> {
     return this.#others.whoIs(at);
   }
@@ -125,7 +125,7 @@ export class ZmqTransport implements Transport {
     return this.#lifetime.stop();
   }
 
-  /** Throws `StoppedError` before `start` and after `stop`. */
+  /** Returns the underlying ZeroMQ sockets. Throws `StoppedError` before `start` and after `stop`. */
   unwrap(): ZmqSockets {
     if (this.#context === undefined) throw new StoppedError('NOT_RUNNING', 'this transport has no sockets: it is not started, or stopped');
     const { pull, router, zap } = this.#entrances ?? {};
