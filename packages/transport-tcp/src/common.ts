@@ -4,29 +4,29 @@ import type { Connection } from './connection.js';
 import type { TcpLimits } from './options.js';
 import type { Certificates } from './tls.js';
 
-/** How many refusals are logged; a stranger may come from ever new places. */
+/** Max number of distinct refusals to log, since an unknown client may keep connecting from new addresses. */
 const MAX_LINES = 1_000;
 
 export interface CommonParts {
   readonly cluster: string;
-  /** What each connection says first. */
+  /** The hello message that each connection sends first. */
   readonly hello: Uint8Array;
   readonly limits: Required<TcpLimits>;
-  /** Absent where nothing is encrypted. */
+  /** The TLS certificates; undefined if TLS is off. */
   readonly certificates: Certificates | undefined;
   readonly tally: Tally;
   readonly logger: Logger;
 }
 
-/** What the connections of a transport have in common. */
+/** State shared by all connections of a transport. */
 export class Common {
-  /** Those that are open. */
+  /** The open connections. */
   readonly connections = new Set<Connection>();
   readonly #logged = new Set<string>();
 
   constructor(readonly parts: CommonParts) {}
 
-  /** Counted each time, logged once: whoever is refused comes again for ever. */
+  /** Counts a refusal, but logs each reason only once, because a refused peer retries forever. */
   refused(reason: string): void {
     this.parts.tally.refused(reason);
     if (this.#logged.size >= MAX_LINES || this.#logged.has(reason)) return;

@@ -6,32 +6,35 @@ import { SendQueue } from './send-queue.js';
 import { checkName, checkSender } from './tls.js';
 import { checkRefusal, type Frame, HEARTBEAT, type Hello, prefix, prefixed, readHello, WireError, writeRefusal } from './wire.js';
 
-/** What the socket holds before it is offered more, in bytes: enough to keep the network busy. */
+/** Bytes buffered in the socket at which writing pauses. It is enough to keep the network busy. */
 const PORTION = 256 * 1024;
-/** A connection is dead if nothing came over it for so many heartbeats. */
+/** Number of heartbeat intervals without any input after which a connection is considered dead. */
 export const SILENT_HEARTBEATS = 5;
 
 export interface ConnectionEvents {
-  /** Who the other end is. Throws `WireError` if it is not welcome. */
+  /** Called with the remote end's identity. Throws `WireError` to reject it. */
   hello(hello: Hello): void;
   frame(frame: Uint8Array, connection: Connection): void;
-  /** `why`: an error of the system or of the other end; undefined if that just closed it, or fell silent. */
+  /**
+   * Called when the connection ends. `why` is an OS error or an error of the remote end. It is undefined if the remote end simply closed
+   * the connection or timed out.
+   */
   closed(why: Error | undefined): void;
 }
 
-/** One TCP connection, whoever opened it: both ends say hello at once, and then send frames. */
+/** One TCP connection, inbound or outbound. Both ends immediately send a hello, followed by frames. */
 export class Connection {
   readonly #reader = new FrameReader();
   readonly #queue = new SendQueue();
   #flushing = false;
   #node: string | undefined;
-  /** Heartbeats since anything came, the hello first of all. */
+  /** Heartbeat intervals since the last input. Only input from the hello onwards counts. */
   #silence = 0;
   #why: Error | undefined;
-  /** Whether this end gave it up because nothing came. */
+  /** True if this end closed the connection because the remote end was silent. */
   fellSilent = false;
 
-  /** `name`: as refusals call the other end. */
+  /** `name` identifies the remote end in refusal messages. */
   constructor(
     readonly socket: Socket,
     private readonly name: string,
@@ -41,18 +44,18 @@ export class Connection {
     common.connections.add(this);
     socket.on('data', (chunk: Buffer) => this.#take(chunk));
     socket.on('drain', () => this.#flush());
-    // `close` follows.
+    // Only record the error, since a `close` event follows.
     socket.on('error', (error) => {
       this.#why ??= error;
     });
     socket.on('close', () => this.#closed());
     const sayHello = (): void => void socket.write(prefixed(common.parts.hello));
-    // Not to somebody who has shown no certificate yet.
+    // Do not send the hello until the remote end has presented its certificate.
     if (socket instanceof TLSSocket && !socket.authorized) socket.once('secureConnect', sayHello);
     else sayHello();
   }
 
-  /** False if the frame was dropped. */
+  /** Queues a frame. Returns false if it was dropped. */
   send(frame: Frame): boolean {
     const { limits, tally } = this.common.parts;
     const waiting = this.#queue.bytes + this.socket.writableLength + frame.length;
@@ -68,7 +71,7 @@ export class Connection {
     return true;
   }
 
-  /** To be called at every heartbeat. */
+  /** Sends a heartbeat, or closes the connection if it has been silent too long. Call it once per heartbeat interval. */
   beat(): void {
     if (this.#silence++ >= SILENT_HEARTBEATS) {
       this.fellSilent = true;
@@ -76,39 +79,39 @@ export class Connection {
     } else if (this.socket.writableLength === 0) this.socket.write(prefix(HEARTBEAT));
   }
 
-  /** Who is at the other end, once it said hello. */
+  /** The remote end's node id, once its hello has arrived. */
   get node(): string | undefined {
     return this.#node;
   }
 
-  /** Heartbeats since anything came. */
+  /** Heartbeat intervals since the last input. */
   get silence(): number {
     return this.#silence;
   }
 
-  /** Ends it, and says why. */
+  /** Sends the reason for a refusal, and closes the connection. */
   refuse(reason: string): void {
     this.common.refused(`${this.name}: ${reason}`);
     this.socket.end(writeRefusal(reason));
   }
 
-  /** Ends it at once, and returns the frames that waited: they are not counted as lost. */
+  /** Destroys the connection and returns the queued frames, which are not counted as dropped. */
   abandon(): readonly Frame[] {
     this.socket.destroy();
     return this.#queue.takeAll();
   }
 
-  /** Completes when the socket is gone, which takes no other end. */
+  /** Destroys the socket and resolves once it is closed. This does not depend on the remote end. */
   async close(): Promise<void> {
     const gone = new Promise((done) => this.socket.once('close', done));
     this.socket.destroy();
     await gone;
   }
 
-  /** What a turn has to say leaves together. What the socket has no room for waits until it is empty. */
+  /** Writes the frames queued during one turn together. Frames that do not fit in the socket's buffer wait until it drains. */
   #flush(): void {
     this.#flushing = false;
-    // What waits is counted when the socket is gone.
+    // Queued frames are counted as dropped when the socket closes.
     if (this.socket.destroyed) return;
     this.socket.cork();
     while (this.socket.writableLength < PORTION) {
@@ -122,7 +125,7 @@ export class Connection {
   }
 
   #take(chunk: Buffer): void {
-    // Whoever keeps the hello to himself is silent, whatever else he says.
+    // Input before a complete hello does not reset the timeout.
     if (this.#node !== undefined) this.#silence = 0;
     try {
       for (const frame of this.#reader.read(chunk)) {

@@ -7,13 +7,19 @@ import type { Certificates } from './tls.js';
 
 const hostNames = new HostNames(async (host) => (await lookUp(host, { all: true })).map(({ address }) => address));
 
-/** ms for each address of a host but the last: for a far one, and for one that is asked again since the first packet was lost. */
+/**
+ * Connect timeout in ms for each of a host's addresses except the last. It allows for a distant host, and for retransmitting a lost first
+ * packet.
+ */
 const ATTEMPT = 1_500;
 
-/** By host, how often nobody was reached there, one time after the other: each time another address comes first, and has time. */
+/**
+ * Consecutive failed connection attempts per host. The count rotates the address list, so that each address gets a turn at being tried
+ * first.
+ */
 const missed = new Map<string, number>();
 
-/** Names that no server answers for hold up no others. */
+/** DNS lookup in which a name that gets no response does not delay other names. */
 const lookup: LookupFunction = (host, { all }, done) => {
   hostNames.addresses(host).then(
     (found) => {
@@ -27,8 +33,8 @@ const lookup: LookupFunction = (host, { all }, done) => {
 };
 
 /**
- * A connection that is coming about. A host name is looked up for each anew, and all its addresses are tried: the node may have moved. The
- * certificate of the other end must name a node, not its machine.
+ * Starts connecting to an endpoint. A host name is resolved again for every connection, and all its addresses are tried, because the node
+ * may have moved. The remote certificate must name a node rather than its machine.
  */
 export const dial = (endpoint: Endpoint, certificates: Certificates | undefined): Socket => {
   const { host } = endpoint;

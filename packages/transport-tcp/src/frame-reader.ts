@@ -1,39 +1,39 @@
 import { HEARTBEAT, MAX_HELLO_BYTES, MOST_FRAME_BYTES, PART, PART_HEAD, PREFIX_BYTES, UNKNOWN, WireError } from './wire.js';
 
-/** A frame of which something is still to come. */
+/** A partially received frame. */
 interface Begun {
   readonly bytes: Buffer;
   filled: number;
 }
 
 /**
- * Takes the stream of a connection apart. Frames are views of what the socket gave, which Node never reuses; only one that came in pieces
- * is put together.
+ * Splits a connection's byte stream into frames. Frames are views of the socket's buffers, which Node never reuses. Only a frame that spans
+ * several reads is copied.
  */
 export class FrameReader {
-  /** Undefined until the hello is heard. */
+  /** Max frame size in bytes; undefined until the hello has been received. */
   #limit: number | undefined;
-  /** Less than a prefix. */
+  /** Leftover bytes of an incomplete length prefix. */
   #rest: Buffer = Buffer.alloc(0);
-  /** What the next bytes belong to, and how far. */
+  /** The frame that the next bytes belong to. `#until` is the offset up to which they fill it. */
   #frame: Begun | undefined;
   #until = 0;
-  /** The frame that comes in parts. */
+  /** The large frame that is arriving in fragments. */
   #large: Begun | undefined;
-  /** How much is still to come of a frame that is too long, or of its part. */
+  /** Bytes still to skip of an oversized frame or of its current fragment. */
   #ignored = 0;
   #tooLong = (): void => {};
 
   /**
-   * From now on frames may be so long. Of a longer one nothing is kept, and `tooLong` is called: a node with a higher limit may send it again and
-   * again, and to end the connection each time would lose all that it says besides.
+   * Sets the max frame size. A longer frame is skipped, and `tooLong` is called. The connection stays open, because a node with a higher
+   * limit may resend the frame repeatedly, and disconnecting each time would lose its other frames too.
    */
   allow(bytes: number, tooLong = this.#tooLong): void {
     this.#limit = bytes;
     this.#tooLong = tooLong;
   }
 
-  /** The frames that are whole with this chunk. Throws `WireError`. */
+  /** Yields the frames that this chunk completes. Throws `WireError`. */
   *read(chunk: Buffer): Generator<Uint8Array> {
     let at = Math.min(this.#ignored, chunk.length);
     this.#ignored -= at;
@@ -81,14 +81,14 @@ export class FrameReader {
     this.#rest = bytes.subarray(at);
   }
 
-  /** Returns where what does not belong to it begins. */
+  /** Copies bytes into a partial frame. Returns the offset in `from` of the first byte not consumed. */
   #fill(frame: Begun, from: Buffer, at: number): number {
     const copied = from.copy(frame.bytes, frame.filled, at, at + this.#until - frame.filled);
     frame.filled += copied;
     return at + copied;
   }
 
-  /** If what the last bytes belong to has ended, it is let go; returns the frame if that is whole. */
+  /** Finishes the current frame or fragment if all its bytes have arrived. Returns the frame if it is complete. */
   #ended(): Uint8Array | undefined {
     const frame = this.#frame;
     if (frame === undefined || frame.filled < this.#until) return undefined;
@@ -98,7 +98,7 @@ export class FrameReader {
     return frame.bytes;
   }
 
-  /** Returns how many of `here` bytes are to be passed over. */
+  /** Returns how many of the `here` available bytes to skip. */
   #ignore(here: number): number {
     const passed = Math.min(this.#ignored, here);
     this.#ignored -= passed;

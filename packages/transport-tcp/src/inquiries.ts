@@ -9,17 +9,17 @@ import { notReached } from './not-reached.js';
 import { checkName } from './tls.js';
 import { readHello, WireError } from './wire.js';
 
-/** ms for an answer; and until somebody takes the connection who is to be near, if he is there at all. */
+/** Timeout in ms for an answer. `SHORTLY` is the shorter connect timeout for a node that must be nearby if it exists at all. */
 const PATIENCE = 5_000;
 const SHORTLY = 1_000;
 
-/** Questions who is at an address. Whoever is there says hello to everybody, so it is enough to listen. */
+/** Identity probe: finds out which node is at an address. A node sends its hello on every connection, so the probe only has to read. */
 export class Inquiries {
   readonly #open = new Set<Socket>();
 
   constructor(private readonly common: Common) {}
 
-  /** Whether a node of that name is up there. It does not wait for long for machines that are gone. */
+  /** True if a node with this name is running at the endpoint. Uses a short timeout, to avoid waiting for machines that are gone. */
   async isUp(node: string, endpoint: Endpoint): Promise<boolean> {
     return this.ask(endpoint, SHORTLY).then(
       (found) => found === node,
@@ -27,7 +27,9 @@ export class Inquiries {
     );
   }
 
-  /** `shortly`: ms until the connection stands. Rejects with `SynodError` `NOBODY_ANSWERS`. */
+  /**
+   * Resolves to the name of the node at an endpoint. `shortly` is the connect timeout in ms. Rejects with `SynodError` `NOBODY_ANSWERS`.
+   */
   async ask(endpoint: Endpoint, shortly = PATIENCE): Promise<string> {
     const socket = dial(endpoint, this.common.parts.certificates);
     this.#open.add(socket);

@@ -14,16 +14,16 @@ const REMEDIES: Readonly<Record<string, string>> = {
 export interface PortOptions {
   readonly maxConnections: number;
   readonly certificates: Certificates | undefined;
-  /** ms that somebody may take to show his certificate. */
+  /** TLS handshake timeout in ms. */
   readonly patience: number;
   readonly accept: (socket: Socket) => void;
-  /** Hears of connections that are not taken. */
+  /** Called with the reason whenever a connection is refused. */
   readonly refused: (reason: string) => void;
 }
 
-/** Where a node listens. */
+/** A node's listening socket. */
 export class Port {
-  /** All that came in, also those that have shown no certificate yet. */
+  /** All inbound sockets, including any that are still in the TLS handshake. */
   readonly #sockets = new Set<Socket>();
 
   private constructor(readonly server: Server) {
@@ -37,7 +37,7 @@ export class Port {
     return (this.server.address() as AddressInfo).port;
   }
 
-  /** Rejects with `SynodError` `BIND_FAILED`, and leaves nothing open. */
+  /** Starts listening. On failure, rejects with `SynodError` `BIND_FAILED` and leaves nothing open. */
   static async open(endpoint: Endpoint, options: PortOptions): Promise<Port> {
     const { maxConnections, certificates, accept, refused } = options;
     const server = certificates === undefined ? createServer({ noDelay: true }, accept) : secureServer(certificates, options);
@@ -50,10 +50,10 @@ export class Port {
         const why = REMEDIES[cause.code ?? ''] ?? cause.message;
         failed(new SynodError('BIND_FAILED', `listen: cannot listen at ${textOf(endpoint)}: ${why}`, { cause }));
       });
-      // `*` is both families.
+      // For `*`, omit the host to listen on both IPv4 and IPv6.
       server.listen({ port: number, exclusive: true, ...(host !== '*' && { host }) }, bound);
     });
-    // Of what goes wrong with a single connection, such as too many open files.
+    // Later errors concern a single connection, such as too many open files.
     server.on('error', (error) => refused(`a connection: ${error.message}`));
     return port;
   }
@@ -69,7 +69,7 @@ const whyNoHandshake = (error: Error): string =>
   isPlain(error) ? `it does not use TLS, and this node does: ${ALL_OR_NONE}` : `TLS does not come about: ${wordsOf(error)}`;
 
 const secureServer = (certificates: Certificates, { patience, accept, refused }: PortOptions): Server => {
-  /** Who is not let in yet: a TLS socket that was closed does not say any more whose it was. */
+  /** Remote addresses with a TLS handshake in progress. They are tracked here because a closed TLS socket does not report its address. */
   const awaited = new Set<string>();
   const placeOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
   const refuse = (socket: TLSSocket, why: string): void => {
@@ -78,7 +78,7 @@ const secureServer = (certificates: Certificates, { patience, accept, refused }:
   };
   let shown = certificates.current();
   const server = createSecureServer(
-    // Node would send whoever is not authorized away by itself, without a word on who it was.
+    // Check authorization here, because Node would reject unauthorized clients without reporting their address.
     { ...shown, noDelay: true, requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3', handshakeTimeout: patience },
     (socket) => {
       awaited.delete(placeOf(socket));
@@ -86,7 +86,7 @@ const secureServer = (certificates: Certificates, { patience, accept, refused }:
       else refuse(socket, `no certificate that this node believes: ${socket.authorizationError}`);
     },
   );
-  // Before the server itself hears of the connection.
+  // Prepend the listener, so that it runs before the TLS server handles the connection.
   server.prependListener('connection', (socket: Socket) => {
     const current = certificates.current();
     if (current !== shown) server.setSecureContext({ ...current, minVersion: 'TLSv1.3' });

@@ -3,14 +3,18 @@ import { type Endpoint, textOf } from './endpoint.js';
 import { ALL_OR_NONE, isPlain, wordsOf } from './tls-errors.js';
 import { WireError } from './wire.js';
 
+/** The reason why a connection attempt failed. */
 export interface NotReached {
-  /** A sentence. */
+  /** A human-readable sentence. */
   readonly reason: string;
-  /** Nobody need wait whether it goes away by itself. */
+  /** True if the cause is definite, so there is no need to wait and see whether it is transient. */
   readonly certain: boolean;
 }
 
-/** Why a connection did not come about. `taken`: somebody was there. `silent`: and said nothing until this node gave up. `secure`: this node uses TLS. */
+/**
+ * Explains why a connection attempt failed. `taken`: the TCP connection was accepted. `silent`: the remote end then sent nothing until the
+ * timeout. `secure`: this node uses TLS.
+ */
 export const notReached = (
   error: NodeJS.ErrnoException | undefined,
   endpoint: Endpoint,
@@ -22,7 +26,7 @@ export const notReached = (
     return { reason: `the host name ${JSON.stringify(endpoint.host)} of ${at} ${whyNoAddress(error)}`, certain: true };
   if (error !== undefined && isPlain(error))
     return { reason: `whoever is at ${at} does not use TLS, and this node does: ${ALL_OR_NONE}`, certain: true };
-  // TLS has codes such as CERT_HAS_EXPIRED, the system such as ECONNRESET.
+  // TLS error codes contain an underscore (CERT_HAS_EXPIRED), while OS error codes do not (ECONNRESET).
   if (error?.code?.includes('_')) return { reason: `no trust between this node and ${at}: ${wordsOf(error)}`, certain: true };
   if (!taken) return { reason: `nobody answers at ${at}`, certain: false };
   if (silent)

@@ -5,45 +5,53 @@ import { type Endpoint, endpointIn, FORMS, isConnectable, isEveryAddress, textOf
 import type { TcpTls } from './tls.js';
 import { MOST_FRAME_BYTES } from './wire.js';
 
-/** Bounds and times. All have defaults. */
+/** Limits and intervals of the TCP transport. All have defaults. */
 export interface TcpLimits {
-  /** The largest frame in bytes, sent or received. Give all nodes the same. Default 16 MiB. */
+  /** Max size in bytes of a sent or received frame. Use the same value on all nodes. Default: 16 MiB. */
   readonly maxFrameBytes?: number;
-  /** How many frames wait for one node or client that takes them too slowly. Default 1,000. */
+  /** Max number of frames queued for one slow node or client. Default: 1,000. */
   readonly queueFrames?: number;
-  /** How many bytes of frames wait for one node or client. At least `maxFrameBytes`. Default 64 MiB. */
+  /** Max bytes of frames queued for one node or client. Must be at least `maxFrameBytes`. Default: 64 MiB. */
   readonly queueBytes?: number;
-  /** How many connections a node accepts, of nodes and clients together. Default 1,024. */
+  /** Max number of inbound connections, from nodes and clients combined. Default: 1,024. */
   readonly maxConnections?: number;
-  /** ms between heartbeats; a connection that is silent for five of them is dead. Give all nodes the same. Default 1,000. */
+  /**
+   * Heartbeat interval in ms. A connection that is silent for five intervals is considered dead. Use the same value on all nodes. Default:
+   * 1,000.
+   */
   readonly heartbeat?: number;
 }
 
+/** Options of `tcpTransport`. */
 export interface TcpOptions extends TcpLimits {
-  /** Where this node listens, for nodes and clients: `host:port`. A client has none. */
+  /** The `host:port` on which this node listens for nodes and clients. Omit it on a client. */
   readonly listen?: string;
-  /** The same as `listen`: what `zmqTransport` calls it. */
+  /** Alias of `listen`, under the name that `zmqTransport` uses. */
   readonly bind?: string;
   /**
-   * Node id to where others reach it: `host:port`. A node needs that of every other in the topology, a client those that it is to use. With
-   * `join` there are none. This node's own entry is what it tells to nodes that come later.
+   * Maps node ids to the `host:port` at which others reach them. A node needs an entry for every other node in the topology, and a client
+   * for the nodes that it should use. Omit them with `join`. This node's own entry is the address that it advertises to nodes that join
+   * later.
    */
   readonly peers?: Readonly<Record<string, string>>;
-  /** The host name or address of this machine, for nodes that come later, where `listen` is every address and `peers` does not say it. */
+  /**
+   * This machine's host name or address, advertised to nodes that join later. Needed if `listen` is a wildcard address and `peers` has no
+   * entry for this node.
+   */
   readonly host?: string;
   /**
-   * Encrypts, and lets in those alone whose certificate the same authority has signed, and who are whom it names. A function is asked at
-   * every connection, so that certificates are renewed without a restart. All nodes and clients have it, or none.
+   * Enables mutual TLS. Only peers whose certificate is signed by the same authority and names their id are accepted. A function is called
+   * for every connection, so that certificates can be renewed without a restart. Either all nodes and clients use TLS, or none.
    */
   readonly tls?: TcpTls | (() => TcpTls);
 }
 
-/** The options of one node, checked. */
+/** The validated options of one node. */
 export interface Settings {
   readonly listen: Endpoint | undefined;
-  /** The others. */
+  /** Endpoints of the other nodes, by id. */
   readonly peers: ReadonlyMap<string, Endpoint>;
-  /** Where others reach this node; port 0 stands for the one that it listens at. Undefined if it was not told. */
+  /** This node's advertised endpoint, where port 0 stands for the port that it listens on. Undefined if the options do not specify it. */
   readonly here: Endpoint | undefined;
   readonly limits: Required<TcpLimits>;
 }
@@ -73,7 +81,7 @@ const refuse = (code: string, message: string): never => {
 const endpointOf = (key: string, text: unknown): Endpoint =>
   endpointIn(text) ?? refuse('BAD_ENDPOINT', `${key} is ${JSON.stringify(text)}; expected ${FORMS}`);
 
-/** Who the node is must go with `listen`. */
+/** Checks that `listen` is set for a listed or joining node, and not for a client. */
 const checkPlace = ({ self, topology, join, joins = false }: NodeIdentity, { listen }: TcpOptions): void => {
   const listed = topology.nodes.includes(self);
   if (listed && listen === undefined)
@@ -112,7 +120,7 @@ const peersOf = ({ self, topology, join }: NodeIdentity, { listen, peers }: TcpO
   return found;
 };
 
-/** Where others reach this node, as far as it can be told before it listens. */
+/** Returns this node's advertised endpoint, as far as it is known before listening. */
 const hereOf = ({ self }: NodeIdentity, { peers, host }: TcpOptions, listen: Endpoint): Endpoint | undefined => {
   const named = host === undefined ? undefined : endpointIn(isIPv6(host) ? `[${host}]:0` : `${host}:0`);
   if (host !== undefined && (named === undefined || isEveryAddress(named)))
@@ -123,7 +131,7 @@ const hereOf = ({ self }: NodeIdentity, { peers, host }: TcpOptions, listen: End
   return named && { host: named.host, port: listen.port };
 };
 
-/** Throws `ConfigurationError`, naming the option, unless the options suit this node. */
+/** Validates the options for this node. Throws `ConfigurationError`, naming the invalid option. */
 export const settingsOf = (given: TcpOptions, identity: NodeIdentity): Settings => {
   const options = underOwnName(given, 'listen', 'bind', (message) => refuse('BAD_OPTION', message));
   const unknown = Object.keys(options).find((key) => !KEYS.includes(key));

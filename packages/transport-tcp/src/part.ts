@@ -5,12 +5,13 @@ import type { TcpOptions } from './options.js';
 import { TcpTransport } from './tcp-transport.js';
 
 /**
- * The transport over TCP, as a part of a deployment.
+ * A part that provides the TCP transport.
  *
- * A node that the topology lists: `tcpTransport({ listen, peers })`. One that joins a running cluster: `tcpTransport({ listen })`.
- * A client: `tcpTransport({ peers })`, or `tcpTransport()` if it has `join`.
+ * - A node that the topology lists: `tcpTransport({ listen, peers })`.
+ * - A node that joins a running cluster: `tcpTransport({ listen })`.
+ * - A client: `tcpTransport({ peers })`, or `tcpTransport()` if it has `join`.
  *
- * Wrong options fail with a `ConfigurationError` when the node is created.
+ * Invalid options cause a `ConfigurationError` when the node is created.
  */
 export const tcpTransport = (options: TcpOptions = {}): ContainerModule =>
   new ContainerModule(({ bind }) => {

@@ -6,14 +6,14 @@ import { type Endpoint, textOf } from './endpoint.js';
 import { type NotReached, notReached } from './not-reached.js';
 import { type Frame, WireError } from './wire.js';
 
-/** ms until the first attempt to connect again; each later one waits for twice as long, up to the most. */
+/** Initial reconnect delay in ms. It doubles with each attempt, up to `MAX_DELAY`. */
 const MIN_DELAY = 20;
 const MAX_DELAY = 1_000;
-/** How many frames wait for a node that is away: enough for a connection to come up, few enough to be fresh. */
+/** Max frames queued for a disconnected node: enough to cover connection setup, and few enough not to go stale. */
 const ABSENT_FRAMES = 64;
-/** ms for which somebody who was there is taken to be there still, whatever another attempt comes to. */
+/** Time in ms after a definite connection failure during which vaguer reasons from other attempts are not reported. */
 const STAYS = 10_000;
-/** ms in which no attempt reaches anybody, after which that is told: a node that starts at the same time, or again, needs less. */
+/** Time in ms for which attempts must fail before a node is reported as unreachable. A node that is starting or restarting needs less. */
 const UNANSWERED = 2_000;
 
 export interface PeerEvents {
@@ -21,21 +21,21 @@ export interface PeerEvents {
   frame(frame: Uint8Array, connection: Connection): void;
 }
 
-/** A node that this one was told of: dials it, again whenever the connection is lost. */
+/** The outbound connection to a known node. Reconnects with backoff whenever the connection is lost. */
 export class Peer {
-  /** The attempt that is under way, or what came of it. */
+  /** The connection attempt in progress, or the connection that it established. */
   #dialled: Connection | undefined;
-  /** The connection over which it said hello. */
+  /** The established connection, set once the node's hello has arrived. */
   #connection: Connection | undefined;
   #waiting: Frame[] = [];
   #waitingBytes = 0;
   #delay = MIN_DELAY;
   #redial: ReturnType<typeof setTimeout> | undefined;
-  /** Since when attempts reach nobody. */
+  /** The time since which connection attempts have been failing. */
   #awaySince: number | undefined;
-  /** Why it is not reached, as it was told last. */
+  /** The last reported reason why the node is unreachable. */
   #told: string | undefined;
-  /** When something was there last that is not the node. */
+  /** The time of the last definite failure, such as finding something other than the node at its address. */
   #strangerAt = Number.NEGATIVE_INFINITY;
   #closed = false;
 
@@ -50,7 +50,7 @@ export class Peer {
     return this.#connection !== undefined;
   }
 
-  /** Connects now, unless it is connected or about to be. */
+  /** Connects immediately, unless already connected or connecting. */
   dial(): void {
     if (this.#dialled !== undefined || this.#closed) return;
     clearTimeout(this.#redial);
@@ -70,7 +70,10 @@ export class Peer {
     this.#dialled = connection;
   }
 
-  /** False if the frame was dropped. While the node is away the newest frames wait: it will have no use for older ones. */
+  /**
+   * Sends a frame, and returns false if it was dropped. While disconnected, only the newest frames are queued, since older ones would be
+   * stale.
+   */
   send(frame: Frame): boolean {
     if (this.#connection !== undefined) return this.#connection.send(frame);
     const { limits, tally } = this.common.parts;
@@ -83,7 +86,7 @@ export class Peer {
     return true;
   }
 
-  /** From then on nothing is told of it. Returns the frames that waited. */
+  /** Closes the connection and stops reporting status. Returns the queued frames. */
   close(): readonly Frame[] {
     this.#closed = true;
     clearTimeout(this.#redial);
@@ -112,12 +115,12 @@ export class Peer {
       this.#notReached(
         notReached(why, this.endpoint, { taken, silent: taken && silent, secure: this.common.parts.certificates !== undefined }),
       );
-    // Not all that lost the same node come back to it at the same moment.
+    // Add jitter, so that the peers of a failed node do not all reconnect at once.
     this.#redial = setTimeout(() => this.dial(), this.#delay * (0.5 + Math.random() / 2));
     this.#delay = Math.min(2 * this.#delay, MAX_DELAY);
   }
 
-  /** Tells why once it is certain, and again when it is for another reason. */
+  /** Reports why the node is unreachable once the failure is definite or persistent, and again if the reason changes. */
   #notReached({ reason, certain }: NotReached): void {
     const now = performance.now();
     this.#awaySince ??= now;

@@ -1,50 +1,53 @@
 import type { Connection } from './connection.js';
 
-/** Heartbeats without a sign of life after which a connection is one of a former life of its node. */
+/** Heartbeat intervals of silence after which a connection is attributed to a previous incarnation of its node. */
 const SILENT = 3;
-/** Heartbeats without a sign of life after which a connection may be dead. */
+/** Heartbeat intervals of silence after which a connection is suspected to be dead. */
 const QUIET = 2;
-/** Heartbeats for which two connections of one name go on side by side until they are those of two nodes. */
+/** Heartbeat intervals for which two connections with the same node name may both stay live before they count as duplicate nodes. */
 const BOTH = 4;
-/** What is kept of a connection until it is certain whose it is; more is dropped, as frames may be. */
+/** Max frames held back from a connection whose identity is undecided. Further frames are dropped, which a transport is allowed to do. */
 const MOST_FRAMES = 64;
 const MOST_BYTES = 1024 * 1024;
 
 interface Trial {
-  /** The connection that stood already. */
+  /** The existing connection with the same node name. */
   readonly first: Connection;
   readonly held: Uint8Array[];
   bytes: number;
   beats: number;
-  /** It is that of a second node, and about to end: nothing more of it is heard. */
+  /** True if the connection belongs to a duplicate node and is being closed. None of its frames are delivered. */
   isLost: boolean;
 }
 
 /**
- * A node opens one connection to another at a time. If a second comes while the first stands, it has begun again, or its way was cut, and the
- * first is about to end. If both go on, there are two nodes of one name, since a machine or a disk was copied: the first goes on, and nothing
- * that the second says may be heard.
+ * Duplicate node detection. A node opens only one connection at a time to each peer. If a second arrives while the first is open, usually
+ * the node has restarted or its route was cut, and the first will soon end. If both stay live, two nodes have the same name because a
+ * machine or disk was cloned. The first then wins, and no frame from the second may be delivered.
  */
 export class Rivals {
   readonly #trials = new Map<Connection, Trial>();
 
-  /** `deliver` gets what was held back of a connection that may speak. `refuse` is called for that of a second node, with that of the first. */
+  /**
+   * `deliver` receives the held-back frames of a connection once it is accepted. `refuse` is called with a duplicate node's connection and
+   * the original node's.
+   */
   constructor(
     private readonly deliver: (frame: Uint8Array, connection: Connection) => void,
     private readonly refuse: (connection: Connection, first: Connection) => void,
   ) {}
 
-  /** `first`: one of the same name that stands. */
+  /** Starts holding back a new connection's frames. `first` is an open connection with the same node name. */
   came(connection: Connection, first: Connection): void {
     this.#trials.set(connection, { first, held: [], bytes: 0, beats: 0, isLost: false });
   }
 
-  /** Whether the connection may be dead, or that of a second node of the same name. */
+  /** True if the connection may be dead, or may belong to a duplicate node. */
   doubts(connection: Connection): boolean {
     return this.#trials.has(connection) || connection.silence >= QUIET;
   }
 
-  /** Whether the frame is held back. */
+  /** Holds the frame back if its connection is undecided, and returns true if so. */
   holds(frame: Uint8Array, connection: Connection): boolean {
     const trial = this.#trials.get(connection);
     if (trial === undefined) return false;
@@ -60,7 +63,7 @@ export class Rivals {
     for (const [other, { first, isLost }] of this.#trials) if (first === connection && !isLost) this.#accept(other);
   }
 
-  /** To be called at every heartbeat. */
+  /** Accepts or refuses undecided connections. Call it once per heartbeat interval. */
   beat(): void {
     for (const [connection, trial] of this.#trials) {
       if (trial.isLost) continue;

@@ -1,23 +1,23 @@
 import { type Frame, FrameInPieces, partHead, prefix, prefixed } from './wire.js';
 
-/** Up to so many bytes it is cheaper to copy a frame behind its length than to write two pieces. */
+/** Up to this many bytes, copying a frame after its length prefix is cheaper than two writes. */
 const SHORT = 4 * 1024;
-/** Longer frames leave in parts of this size, if the other end takes them. */
+/** Fragment size in bytes. Longer frames are sent in fragments, if the remote end supports that. */
 export const PART_BYTES = 256 * 1024;
-/** ms for which others wait for a large frame. Then they pass it: a heartbeat must not come late because a value takes long. */
+/** Max time in ms that small frames wait for a large one before overtaking it, so that a large value cannot delay a heartbeat. */
 const PATIENCE = 20;
 
 const piecesOf = (frame: Frame): readonly Uint8Array[] => (frame instanceof FrameInPieces ? frame.pieces : [frame]);
 
-/** What a socket had no room for yet. */
+/** Queue of outgoing frames that do not fit in the socket's buffer yet. */
 export class SendQueue {
-  /** Whether the other end takes frames in parts. */
+  /** True if the remote end accepts fragmented frames. */
   takesParts = false;
   #frames: Frame[] = [];
-  /** Frames of the list that have left. */
+  /** Number of frames at the front of `#frames` that have already been sent. */
   #taken = 0;
   #bytes = 0;
-  /** The frame that leaves in parts, how much of it has left, and since when. */
+  /** The frame that is being sent in fragments, the bytes sent so far, and the start time. */
   #large: { readonly frame: FrameInPieces; sent: number; readonly since: number } | undefined;
 
   constructor(private readonly now: () => number = () => performance.now()) {}
@@ -35,7 +35,7 @@ export class SendQueue {
     this.#bytes += frame.length;
   }
 
-  /** What is to be written next, or nothing. */
+  /** Returns the next bytes to write, or undefined if the queue is empty. */
   next(): readonly Uint8Array[] | Uint8Array | undefined {
     if (this.#large !== undefined) return this.#passing() ?? this.#part();
     const frame = this.#frames[this.#taken];
@@ -48,14 +48,14 @@ export class SendQueue {
     return this.#whole(frame);
   }
 
-  /** Forgets what has left. To be called after some calls of `next`. */
+  /** Removes the sent frames from the list. Call it after a series of `next` calls. */
   tidy(): void {
     if (this.#taken === 0) return;
     this.#frames.splice(0, this.#taken);
     this.#taken = 0;
   }
 
-  /** Empties it. What has left in part is to be sent again. */
+  /** Empties the queue and returns its frames. A partially sent frame is returned whole, to be sent again. */
   takeAll(): readonly Frame[] {
     this.tidy();
     const all = this.#large === undefined ? this.#frames : [this.#large.frame, ...this.#frames];
@@ -80,7 +80,7 @@ export class SendQueue {
     return [partHead(frame.length, start, end), ...frame.between(start, end)];
   }
 
-  /** The first that may pass the large frame, if that has taken too long. */
+  /** If the large frame has taken too long, dequeues the first frame that is small enough to overtake it. */
   #passing(): readonly Uint8Array[] | Uint8Array | undefined {
     if (this.#frames.length === this.#taken || this.now() - this.#large!.since < PATIENCE) return undefined;
     this.tidy();

@@ -23,16 +23,16 @@ import { Certificates } from './tls.js';
 import { Visitors } from './visitors.js';
 import { type Frame, FrameInPieces, WireError, writeHello } from './wire.js';
 
-/** What `unwrap()` returns. Whoever writes to these sockets, or reads from them, breaks the transport. */
+/** The sockets that `unwrap()` returns. Reading from or writing to them breaks the transport. */
 export interface TcpSockets {
-  /** Absent on a client. */
+  /** The listening server; absent on a client. */
   readonly server?: Server;
   readonly connections: readonly Socket[];
 }
 
 /**
- * Frames over TCP. A node dials every other for what it sends itself, so two nodes have two connections, and neither needs to agree with the
- * other which one to keep. Whoever this node was not told of, or cannot reach, is answered over the connection that he opened.
+ * A transport over TCP. Each node dials every other node for its own outgoing frames, so a pair has two connections and need not agree on
+ * which to keep. A peer that is unknown or unreachable is answered over the connection that it opened.
  */
 export class TcpTransport implements Transport {
   readonly inbound$: Observable<Uint8Array>;
@@ -44,9 +44,9 @@ export class TcpTransport implements Transport {
   readonly #settings: Settings;
   readonly #outlets: Outlets;
   readonly #common: Common;
-  /** The nodes that this one was told of. */
+  /** Outbound connections to the known nodes. */
   readonly #peers = new Map<string, Peer>();
-  /** Nodes that came in, told of or not. */
+  /** Inbound connections from nodes, whether known or not. */
   readonly #callers = new Visitors((connection) => !this.#rivals.doubts(connection));
   readonly #clients = new Visitors();
   readonly #rivals = new Rivals(
@@ -56,10 +56,10 @@ export class TcpTransport implements Transport {
   readonly #inquiries: Inquiries;
   /** The connection whose frame is being delivered. */
   #speaking: Connection | undefined;
-  /** Where this node was in its last life. */
+  /** This node's address in its previous incarnation. */
   #before: Endpoint | undefined;
   #port: Port | undefined;
-  /** Of the port, known from the start on. */
+  /** The listening port number, known once the transport has started. */
   #number = 0;
   #heartbeat: ReturnType<typeof setInterval> | undefined;
   readonly #lifetime = new Lifetime(
@@ -67,7 +67,7 @@ export class TcpTransport implements Transport {
     () => this.#close(),
   );
 
-  /** Throws `ConfigurationError`, naming the option, if the options do not suit the node. Opens nothing. */
+  /** Validates the options without opening any socket. Throws `ConfigurationError`, naming the invalid option. */
   constructor(identity: NodeIdentity, options: TcpOptions, logger: Logger = silentLogger) {
     const { self, cluster } = identity;
     this.self = self;
@@ -75,7 +75,7 @@ export class TcpTransport implements Transport {
     const { limits, listen, peers } = this.#settings;
     this.#outlets = new Outlets('transport-tcp', logger);
     const hello = writeHello({ node: self, kind: listen === undefined ? 'client' : 'node', takesParts: true }, cluster);
-    // Given and empty it is a mistake, and must not mean plain text.
+    // An empty `tls` option is an error, and must not fall back to plain text.
     const certificates =
       options.tls === undefined
         ? undefined
@@ -84,7 +84,7 @@ export class TcpTransport implements Transport {
       this.certificates = () => {
         const current = certificatesOf(certificates.current());
         const { refusal: notReplaced } = certificates;
-        // One word on it is enough.
+        // Attach the reload error to the first certificate only, so that it is reported once.
         return notReplaced === undefined ? current : current.map((each, i) => (i === 0 ? { ...each, notReplaced } : each));
       };
     this.#common = new Common({ cluster, hello, limits, certificates, tally: this.#outlets.tally, logger });
@@ -96,7 +96,7 @@ export class TcpTransport implements Transport {
     this.status$ = this.#outlets.status$;
   }
 
-  /** Undefined on a client, and while no host or no port is known: see the options `peers` and `host`. */
+  /** This node's advertised address. Undefined on a client, and while the host or port is unknown: see the options `peers` and `host`. */
   get reachedAt(): string | undefined {
     const { here } = this.#settings;
     const endpoint = here && { host: here.host, port: here.port || this.#number };
@@ -108,8 +108,8 @@ export class TcpTransport implements Transport {
   }
 
   /**
-   * Rejects with `SynodError` `BIND_FAILED` if it cannot listen, and `DUPLICATE_NODE` if a node of this name is up where this one is to be reached,
-   * or was before; then nothing is left open.
+   * Starts the transport. Rejects with `SynodError` `BIND_FAILED` if it cannot listen, and with `DUPLICATE_NODE` if a node with this name
+   * is running at this node's current or previous address. Nothing is left open after a rejection.
    */
   start(): Promise<void> {
     return this.#lifetime.start();
@@ -153,7 +153,7 @@ export class TcpTransport implements Transport {
   }
 
   stop(): Promise<void> {
-    // A start may still ask, and waits for whoever takes connections and says nothing.
+    // Abort probes first, because `start` may still be waiting for an endpoint that accepts connections but never responds.
     this.#inquiries.close();
     return this.#lifetime.stop();
   }
@@ -182,7 +182,7 @@ export class TcpTransport implements Transport {
   async #open(): Promise<void> {
     const { listen, limits } = this.#settings;
     if (listen !== undefined) {
-      // Before it listens: an address may lead here.
+      // Probe before listening, because otherwise the probe could reach this node itself.
       const twin = await this.#twin();
       this.#port = await Port.open(listen, {
         maxConnections: limits.maxConnections,
@@ -203,7 +203,7 @@ export class TcpTransport implements Transport {
     }, limits.heartbeat);
   }
 
-  /** Where another node of this name is up. */
+  /** Returns the endpoint at which another node with this name is running, if any. */
   async #twin(): Promise<Endpoint | undefined> {
     const { here } = this.#settings;
     const isHere = this.#before !== undefined && here !== undefined && textOf(here) === textOf(this.#before);
@@ -227,7 +227,7 @@ export class TcpTransport implements Transport {
           visitors.left(node, connection);
           this.#rivals.left(connection);
         };
-        // A node that is up again need not wait for the next attempt.
+        // The node is back up, so reconnect now instead of waiting for the backoff.
         peer?.dial();
       },
       frame: this.#frame,
@@ -235,7 +235,7 @@ export class TcpTransport implements Transport {
     });
   }
 
-  /** There are two nodes of that name. */
+  /** Refuses the connection of a duplicate node, whose name is already used by `first`. */
   #refuseTwin(connection: Connection, first: Connection): void {
     const { node = '' } = first;
     const peer = this.#peers.get(node);

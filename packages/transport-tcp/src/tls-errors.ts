@@ -1,9 +1,10 @@
-/** What OpenSSL says when the other end's first bytes are none of TLS. */
+/** OpenSSL error codes which mean that the remote end's first bytes were not TLS. */
 const NOT_TLS: readonly (string | undefined)[] = ['ERR_SSL_WRONG_VERSION_NUMBER', 'ERR_SSL_PACKET_LENGTH_TOO_LONG', 'ERR_SSL_HTTP_REQUEST'];
 
+/** True if the error means that the remote end does not use TLS. */
 export const isPlain = ({ code }: NodeJS.ErrnoException): boolean => NOT_TLS.includes(code);
 
 export const ALL_OR_NONE = 'all nodes and clients have it, or none';
 
-/** In words: the message of an error of OpenSSL names its source files, and ends with a new line. */
+/** Returns a human-readable reason. The raw message of an OpenSSL error names source files and ends with a newline. */
 export const wordsOf = (error: Error & { readonly reason?: string }): string => error.reason ?? error.message.trim();

@@ -6,18 +6,21 @@ import { pemOfFile } from '@synod/core/text';
 import { senderOf } from '@synod/core/transport';
 import { WireError } from './wire.js';
 
-/** What a node or client shows the others, and whom it believes: PEM. */
+/** The key and certificate that a node or client presents, and the authority that it trusts, all in PEM format. */
 export interface TcpTls {
   readonly key: string | Buffer;
-  /** Has the id of the node or client as a DNS name or as its common name, and may be used by servers and by clients. */
+  /**
+   * The certificate. It must have the node's or client's id as a DNS name or as its common name, and be valid for both server and client
+   * use.
+   */
   readonly cert: string | Buffer;
-  /** The authority that has signed the certificates of all nodes and clients. Nobody else's are believed. */
+  /** The certificate authority that signed the certificates of all nodes and clients. No other authority is trusted. */
   readonly ca: string | Buffer;
 }
 
 const PARTS = ['key', 'cert', 'ca'] as const;
 
-/** As files are read that an editor has saved with a byte order mark or in UTF-16. What is missing stays so. */
+/** Normalizes PEM data that an editor saved with a byte order mark or as UTF-16. Missing fields stay missing. */
 const plain = (given: TcpTls): TcpTls => {
   const part = (found: string | Buffer): string | Buffer =>
     Buffer.isBuffer(found) ? Buffer.from(pemOfFile(found)) : typeof found === 'string' ? found.replace(/^\ufeff/, '') : found;
@@ -27,7 +30,7 @@ const plain = (given: TcpTls): TcpTls => {
 const checked = (given: TcpTls): TcpTls => {
   for (const part of PARTS) {
     const found: unknown = given?.[part];
-    // Without an authority Node would believe all those that browsers do.
+    // Require all three, because without `ca` Node would trust all public certificate authorities.
     if ((typeof found !== 'string' && !Buffer.isBuffer(found)) || found.length === 0)
       throw new Error(`tls.${part} is missing; give the PEM text, or a Buffer with it`);
   }
@@ -41,7 +44,7 @@ const checked = (given: TcpTls): TcpTls => {
     createSecureContext({ key, cert, ca });
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    // Whoever renews one of them has this.
+    // This mismatch typically happens when only one of the two was renewed.
     if (code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH')
       throw new Error(
         'tls.key and tls.cert do not belong together: give the certificate that was made for this key, or the key that it was made for',
@@ -54,15 +57,18 @@ const checked = (given: TcpTls): TcpTls => {
 const isSame = (one: TcpTls | undefined, other: TcpTls): boolean =>
   PARTS.every((part) => Buffer.from(one?.[part] ?? '').equals(Buffer.from(other[part])));
 
-/** The certificates as they are now. */
+/** Provides the current TLS certificates, and reloads them when they change. */
 export class Certificates {
   readonly #read: () => TcpTls;
   readonly #failed: (why: string) => void;
   #last: TcpTls;
-  /** Why they could not be read the last time. */
+  /** The error message of the last reload, if it failed. */
   #told: string | undefined;
 
-  /** Throws `ConfigurationError`. `failed` hears why later ones cannot be used: then the last go on. */
+  /**
+   * Throws `ConfigurationError` if the initial certificates are invalid. If later ones are invalid, `failed` is called with the reason and
+   * the previous ones stay in use.
+   */
   constructor(given: TcpTls | (() => TcpTls), failed: (why: string) => void) {
     this.#read = () => plain(typeof given === 'function' ? given() : given);
     this.#failed = failed;
@@ -73,12 +79,12 @@ export class Certificates {
     }
   }
 
-  /** Why those that are there now cannot be used. */
+  /** The reason why the newest certificates were rejected, if they were. */
   get refusal(): string | undefined {
     return this.#told;
   }
 
-  /** To be asked for each connection. The same object as long as nothing has changed. */
+  /** Returns the current certificates; call it for each connection. The result is the same object as long as nothing has changed. */
   current(): TcpTls {
     try {
       const found = this.#read();
@@ -93,16 +99,19 @@ export class Certificates {
   }
 }
 
-/** Throws `WireError` if the other end has shown a certificate, and it is another's. */
+/** Throws `WireError` if the remote end of a TLS connection presented a certificate that does not name `node`. */
 export const checkName = (socket: Socket, node: string): void => {
   if (!(socket instanceof TLSSocket)) return;
   const certificate = socket.getPeerX509Certificate();
-  // It is compared without regard to case, and ids are not.
+  // Compare the matched name exactly, because `checkHost` ignores case and node ids are case-sensitive.
   if (certificate?.checkHost(node, { subject: 'always', wildcards: false }) !== node)
     throw new WireError(`it says that it is ${node}, and its certificate (${certificate?.subject.replaceAll('\n', ', ')}) does not`);
 };
 
-/** Throws `WireError` if a frame says that it is from another than whom the certificate names. What says nothing no node takes anyway. */
+/**
+ * Throws `WireError` if a frame claims a sender other than the node that the certificate names. A frame without a sender passes, since no
+ * node accepts it anyway.
+ */
 export const checkSender = (frame: Uint8Array, node: string): void => {
   const sender = senderOf(frame);
   if (sender !== undefined && sender !== node) throw new WireError(`node ${node} sends in the name of ${JSON.stringify(sender)}`);

@@ -1,9 +1,9 @@
 import type { Connection } from './connection.js';
 import type { Frame } from './wire.js';
 
-/** Who came in at the port, by name: clients, and nodes. Each is answered over the connection that it opened last, if that is not in doubt. */
+/** Inbound connections of clients or nodes, by name. Replies go over the newest connection of that name that is not suspect. */
 export class Visitors {
-  /** The newest last. Never empty. */
+  /** Open connections by name, oldest first. A list is never empty. */
   readonly #open = new Map<string, readonly Connection[]>();
 
   constructor(private readonly isCertain: (connection: Connection) => boolean = () => true) {}
@@ -13,13 +13,16 @@ export class Visitors {
     return open?.findLast(this.isCertain) ?? open?.at(-1);
   }
 
-  /** To every connection of that name: clients that share a certificate share it, and each knows its own replies. Undefined if there is none. */
+  /**
+   * Sends a frame over every connection with this name. Clients that share a certificate share a name, and each recognizes its own replies.
+   * Returns undefined if there is no connection.
+   */
   sendAll(node: string, frame: Frame): boolean | undefined {
     const sent = this.#open.get(node)?.map((connection) => connection.send(frame));
     return sent?.includes(true);
   }
 
-  /** The connection of that node which has stood the longest. */
+  /** Returns the node's oldest open connection. */
   first(node: string): Connection | undefined {
     return this.#open.get(node)?.[0];
   }
@@ -34,7 +37,7 @@ export class Visitors {
     else this.#open.set(node, others);
   }
 
-  /** Closes its connections. It may come again. */
+  /** Closes the node's connections. The node may connect again. */
   forget(node: string): void {
     const connections = this.#open.get(node) ?? [];
     this.#open.delete(node);

@@ -2,20 +2,25 @@ import { ConfigurationError } from '@synod/core';
 import { isPlainName } from '@synod/core/transport';
 
 /**
- * What goes over a connection, either way: a hello, then frames. Each is preceded by its length in bytes, as u32. The length
- * 0xffffffff stands alone: a heartbeat. Who only asks for the other's name says no hello.
+ * Length prefix that marks a heartbeat.
  *
- * A large frame may come in parts, one after the other, with others between them. A part is preceded by 0xfffffffe and three u32: the length of
- * the frame, where in it the part begins, and the length of the part. Only those get parts who say in their hello that they know them.
+ * The wire format is the same in both directions: a hello, then frames, each preceded by its length in bytes as a u32. The length
+ * 0xffffffff is a heartbeat, and has no payload. A probe that only asks for the remote name sends no hello.
+ *
+ * A large frame may be sent as in-order fragments, interleaved with other frames. A fragment is preceded by 0xfffffffe and three u32 values:
+ * the frame's length, the fragment's offset, and the fragment's length. Fragments are sent only to peers that announce support in their
+ * hello.
  */
 export const HEARTBEAT = 0xffffffff;
+/** Length prefix that marks a fragment of a large frame. */
 export const PART = 0xfffffffe;
+/** Size in bytes of a fragment header. */
 export const PART_HEAD = 16;
 
-/** A frame, in one piece or in several. */
+/** A frame, either contiguous or split across several buffers. */
 export type Frame = Uint8Array | FrameInPieces;
 
-/** A large one. */
+/** A large frame that consists of several buffers. */
 export class FrameInPieces {
   readonly length: number;
 
@@ -23,7 +28,7 @@ export class FrameInPieces {
     this.length = pieces.reduce((sum, { length }) => sum + length, 0);
   }
 
-  /** What it has in `[start, end)`. */
+  /** Returns views of the frame's bytes in `[start, end)`. */
   between(start: number, end: number): readonly Uint8Array[] {
     const found: Uint8Array[] = [];
     let at = 0;
@@ -38,13 +43,13 @@ export class FrameInPieces {
 const VERSION = 'synod-tcp/2';
 export const UNKNOWN = `it does not speak ${VERSION}: another program is there, or a node with another transport`;
 export const PREFIX_BYTES = 4;
-/** Until somebody said hello, no more is taken from him. */
+/** Max size in bytes of a hello. No larger frame is accepted before the hello. */
 export const MAX_HELLO_BYTES = 1_024;
 
-/** No node has a higher limit: what announces more is no frame. */
+/** Upper bound of any node's frame size limit. A larger length prefix is a protocol error. */
 export const MOST_FRAME_BYTES = 1024 ** 3;
 
-/** What came in is not of this transport, or not for this node. */
+/** The received data is not in this transport's protocol, or is not meant for this node. */
 export class WireError extends Error {}
 
 export const prefix = (length: number): Buffer => {
@@ -53,14 +58,14 @@ export const prefix = (length: number): Buffer => {
   return bytes;
 };
 
-/** What comes before the bytes `[start, end)` of a frame. */
+/** Returns the header of the fragment that holds bytes `[start, end)` of a frame. */
 export const partHead = (length: number, start: number, end: number): Buffer => {
   const bytes = Buffer.allocUnsafe(PART_HEAD);
   for (const [i, value] of [PART, length, start, end - start].entries()) bytes.writeUInt32BE(value, 4 * i);
   return bytes;
 };
 
-/** A short frame with its length, in one piece. */
+/** Copies a short frame and its length prefix into one buffer. */
 export const prefixed = (frame: Uint8Array): Buffer => {
   const bytes = Buffer.allocUnsafe(PREFIX_BYTES + frame.length);
   bytes.writeUInt32BE(frame.length);
@@ -68,30 +73,36 @@ export const prefixed = (frame: Uint8Array): Buffer => {
   return bytes;
 };
 
-/** Instead of a frame, before the connection is ended: why. Versions that do not know it take it for a malformed frame. */
+/**
+ * Prefix of a refusal message, which is sent in place of a frame to explain why the connection is closing. Versions without it see a
+ * malformed frame.
+ */
 const REFUSAL = `${VERSION} refused: `;
 
 export const writeRefusal = (reason: string): Buffer => prefixed(Buffer.from(`${REFUSAL}${reason}`));
 
-/** Throws `WireError` if the other end says why it does not listen. */
+/** Throws `WireError` with the remote end's reason if the frame is a refusal message. */
 export const checkRefusal = (frame: Uint8Array): void => {
   if (frame[0] !== REFUSAL.charCodeAt(0) || frame.length > MAX_HELLO_BYTES) return;
   const text = Buffer.from(frame).toString();
   if (text.startsWith(REFUSAL)) throw new WireError(text.slice(REFUSAL.length));
 };
 
-/** Who speaks. */
+/** The handshake message, which identifies the sender. */
 export interface Hello {
   readonly node: string;
-  /** A node listens; a client does not. */
+  /** The sender's kind. A node listens for connections; a client does not. */
   readonly kind: 'node' | 'client';
-  /** It takes frames in parts. */
+  /** True if the sender accepts fragmented frames. */
   readonly takesParts?: boolean;
 }
 
 const TAKES_PARTS = 'parts';
 
-/** A line each for the version, the name and the kind, after which later versions may say more; then the cluster's name. */
+/**
+ * Encodes a hello: one line each for the version, node name and kind, then the cluster name. Later versions may append words to the kind
+ * line.
+ */
 export const writeHello = ({ node, kind, takesParts }: Hello, cluster: string): Uint8Array => {
   const hello = Buffer.from(`${VERSION}\n${node}\n${kind}${takesParts ? ` ${TAKES_PARTS}` : ''}\n${cluster}`);
   if (hello.length > MAX_HELLO_BYTES)
@@ -99,7 +110,7 @@ export const writeHello = ({ node, kind, takesParts }: Hello, cluster: string): 
   return hello;
 };
 
-/** Throws `WireError` if it is not one of this cluster. */
+/** Decodes a hello. Throws `WireError` if it is invalid or from another cluster. */
 export const readHello = (hello: Uint8Array, cluster: string): Hello => {
   const [version, node = '', kind = '', ...name] = Buffer.from(hello).toString().split('\n');
   if (version !== VERSION) throw new WireError(UNKNOWN);
