@@ -1,30 +1,34 @@
-/** Bytes after which the server is asked how far it is. */
+/** Bytes sent between the PINGs that measure the server's progress. */
 const ASK_EVERY = 256 * 1024;
-/** What the client adds to a frame: verb, length, line ends, beside the subject. */
+/** Bytes that the client adds to each frame besides the subject: verb, length and line endings. */
 const OVERHEAD = 32;
 
 /**
- * What was handed to the client and the server is not known to have taken. The client keeps all of it, however much, when the server
- * is slow. A server answers a PING once it has read all before it, so each answer tells of the bytes before its PING.
+ * Backpressure for a NATS connection: counts the bytes passed to the client that the server has not confirmed. The client itself buffers
+ * without limit when the server is slow. A server answers a PING only after reading everything before it, so each reply confirms the bytes
+ * sent before its PING.
  */
 export class Backlog {
   readonly #flush: () => Promise<void>;
   readonly #most: number;
   readonly #askEvery: number;
   #bytes = 0;
-  /** Of them, those after the last PING. */
+  /** Backlog bytes sent since the last PING. */
   #unasked = 0;
   #asked = 0;
   #heartbeats = 0;
 
-  /** `flush` sends a PING and completes with its answer. */
+  /** `flush` sends a PING and resolves on the reply. */
   constructor(flush: () => Promise<void>, most: number) {
     this.#flush = flush;
     this.#most = most;
     this.#askEvery = Math.min(ASK_EVERY, most / 4);
   }
 
-  /** False if the frame would be too much. Then the server is asked, so that there will be room if it has taken the others. */
+  /**
+   * Returns false if the frame would exceed the limit. In that case it also pings the server, so that space frees up if the earlier frames
+   * have arrived.
+   */
   hasRoom(frame: Uint8Array): boolean {
     if (this.#bytes + frame.length <= this.#most) return true;
     if (this.#unasked > 0) this.#ask();
@@ -38,13 +42,15 @@ export class Backlog {
     if (this.#unasked >= this.#askEvery) this.#ask();
   }
 
-  /** How many heartbeats the server has been silent, this one included. */
+  /**
+   * Counts a heartbeat tick, pinging the server if no PING is pending. Returns the number of earlier ticks since the server last responded.
+   */
   heartbeat(): number {
     if (this.#asked === 0) this.#ask();
     return this.#heartbeats++;
   }
 
-  /** The server was heard: it is slow at most. */
+  /** Resets the silence counter after a message from the server, which proves that it is alive, even if slow. */
   heard(): void {
     this.#heartbeats = 0;
   }
@@ -53,7 +59,7 @@ export class Backlog {
     const size = this.#unasked;
     this.#unasked = 0;
     this.#asked++;
-    // Rejected when the connection is lost, and the backlog with it.
+    // The flush rejects when the connection is lost, and this backlog is then discarded.
     this.#flush().then(
       () => {
         this.#bytes -= size;

@@ -10,21 +10,21 @@ import { probe } from './probe.js';
 import { tlsFor } from './secure.js';
 import { hostAndPort } from './servers.js';
 
-/** ms for one server to take a connection, with TLS and over a slow network. */
+/** Max time in ms to connect to one server, allowing for TLS and a slow network. */
 export const CONNECT_TIMEOUT = 3_000;
-/** ms between two rounds through the servers: doubled from the least to the most, and at random from half of it. */
+/** Backoff in ms between rounds over all servers. It doubles from the min to the max, with jitter between half and the full value. */
 const MIN_PAUSE = 20;
 const MAX_PAUSE = 1_000;
 
 const hostNames = new HostNames(async (host) => (await lookup(host, { all: true })).map(({ address }) => address));
 
-/** A server that did not take us, and why. */
+/** A failed connection attempt: the server and the error. */
 export interface Failure {
   readonly server: string;
   readonly error: Error;
 }
 
-/** What is wrong with the options, if trying again cannot help. */
+/** Returns the configuration error that caused a failure, or undefined if retrying may help. */
 export const permanent = ({ server, error }: Failure): SynodError | undefined => {
   if (isUnauthorized(error))
     return new SynodError(
@@ -46,37 +46,40 @@ export const permanent = ({ server, error }: Failure): SynodError | undefined =>
 };
 
 /**
- * Connects to one of the servers. Every connection is a new one, of a client that does not reconnect by itself: what such a client
- * does after a server stood still, or about frames that wait, cannot be told to it.
+ * Connects to one of the NATS servers. Each connection uses a new client with automatic reconnection disabled, because the client's
+ * handling of a stalled server and of buffered frames cannot be configured.
  */
 export class Dialer {
   readonly #access: Access;
   readonly #name: string;
   readonly #random = systemRandom();
-  /** Servers that the last one told of. */
+  /** Servers advertised by the most recently connected server. */
   #told: readonly string[] = [];
-  /** Those that did not take us when they were tried last. */
+  /** Servers whose last connection attempt failed. */
   readonly #failed = new Set<string>();
-  /** Rounds without a connection that lasted. */
+  /** Number of rounds since the last stable connection. */
   #rounds = 0;
 
-  /** `name` is what the server shows of the connection. */
+  /** `name` is the connection name that the server displays. */
   constructor(access: Access, name: string) {
     this.#access = access;
     this.#name = name;
   }
 
-  /** Those of the options. */
+  /** The configured servers, as a comma-separated list. */
   get servers(): string {
     return this.#access.servers.join(', ');
   }
 
-  /** What the connected server says of others: they may be all that is left. */
+  /** Records the servers that the connected server advertises, since they may be the only ones left later. */
   told(servers: readonly string[] | undefined): void {
     if (servers !== undefined) this.#told = servers;
   }
 
-  /** Tries the servers, round after round, until one takes us; undefined if `signal` ends it. `failed` may throw. */
+  /**
+   * Tries the servers in rounds until one accepts the connection. Returns undefined if `signal` aborts. `failed` is called after each
+   * failed round, and may throw.
+   */
   async dial(signal: AbortSignal, failed: (failures: readonly Failure[]) => void): Promise<NatsConnection | undefined> {
     while (!signal.aborted) {
       await this.#pause(signal);
@@ -98,7 +101,7 @@ export class Dialer {
     return undefined;
   }
 
-  /** The connection lasted: after the next loss the first round is at once. */
+  /** Resets the backoff once a connection has proved stable, so that the first round after the next disconnect starts immediately. */
   settled(): void {
     this.#rounds = 0;
   }
@@ -121,7 +124,7 @@ export class Dialer {
     });
   }
 
-  /** Any of them: what does not answer now is tried again. */
+  /** Resolves a host name to one of its addresses at random. If that one does not respond, a later round picks again. */
   async #addressOf(host: string, signal: AbortSignal): Promise<string> {
     const late = new AbortController();
     const addresses = await Promise.race([
@@ -135,7 +138,10 @@ export class Dialer {
     return addresses[randomBelow(this.#random, addresses.length)]!;
   }
 
-  /** First those that have not failed, and of them those that were given: a server may tell of others that we cannot reach, or not trust. */
+  /**
+   * Returns the servers in the order to try. Servers that have not failed come first, and configured ones precede advertised ones, which
+   * may be unreachable or untrusted.
+   */
   #candidates(): string[] {
     const rank = (server: string): number => (this.#failed.has(server) ? 2 : 0) + (this.#access.servers.includes(server) ? 0 : 1);
     const order = [...new Set([...this.#access.servers, ...this.#told])];

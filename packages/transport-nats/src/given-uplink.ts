@@ -4,10 +4,10 @@ import type { NatsConnection } from './connection.js';
 import { Link, type Turn } from './link.js';
 import { checkPayload, duplicate, listening, type Uplink, type UplinkContext, warnOfDuplicate, warnOfPayload } from './uplink.js';
 
-/** ms between two looks at a connection that has no server. */
+/** Interval in ms for polling a connection that has no server. */
 const RETRY = 50;
 
-/** Uses a connection of the caller's: it is not closed, and reconnects as the caller has it. */
+/** An uplink over a connection that the caller supplied. The transport never closes it, and it reconnects as the caller configured it. */
 export class GivenUplink implements Uplink {
   readonly link: Link;
   readonly #context: UplinkContext;
@@ -17,7 +17,10 @@ export class GivenUplink implements Uplink {
     this.link = new Link(connection, context);
   }
 
-  /** Waits until the connection has a server. Rejects if it is closed, cannot carry the frames, or somebody of this id is there. */
+  /**
+   * Waits until the connection has a server. Rejects if it is closed, its payload limit is too small for the frames, or another node with
+   * this id is running.
+   */
   async start(): Promise<void> {
     const { link } = this;
     const { signal, self, tell } = this.#context;
@@ -47,7 +50,7 @@ export class GivenUplink implements Uplink {
     return this.link.leave();
   }
 
-  /** However often the connection is lost meanwhile. */
+  /** Waits until the server has confirmed all earlier operations, retrying across any number of disconnects. */
   async #settled(): Promise<void> {
     const { connection } = this.link;
     for (let told = false; ; told = true) {

@@ -6,14 +6,14 @@ import type { NatsLimits } from './options.js';
 import { forbidden, Presence } from './presence.js';
 import type { Subjects } from './subjects.js';
 
-/** ms that a drain may take: the server answers at once, unless it stands still. */
+/** Max time in ms for a drain. The server responds immediately unless it has stalled. */
 const DRAIN_TIMEOUT = 2_000;
 
-/** What a transport's links have in common. */
+/** State shared by all links of a transport. */
 export interface LinkContext {
   readonly subjects: Subjects;
   readonly limits: Required<NatsLimits>;
-  /** Names this life of the node among all that ever bore its id. */
+  /** Unique id of this incarnation of the node, among all that ever had the same node id. */
   readonly life: string;
   readonly tally: Tally;
   /** Aborted when the transport stops. */
@@ -21,7 +21,7 @@ export interface LinkContext {
   deliver(frame: Uint8Array): void;
 }
 
-/** What an event of the client may hold, by version. */
+/** An event of the NATS client. Which fields are set depends on the client version. */
 interface ClientEvent {
   readonly type: string;
   readonly data?: unknown;
@@ -29,9 +29,10 @@ interface ClientEvent {
   readonly error?: Error;
 }
 
+/** A change in a connection's state. `updated` means that the server advertised other servers. */
 export type Turn = 'online' | 'offline' | 'updated';
 
-/** A node on one connection: what it subscribes to, and what it publishes. */
+/** A node's subscriptions and publishing on one NATS connection. */
 export class Link {
   readonly connection: NatsConnection;
   readonly #context: LinkContext;
@@ -49,17 +50,20 @@ export class Link {
     this.#backlog = this.#emptyBacklog();
   }
 
-  /** The largest frame that the connected server takes. */
+  /** Size in bytes of the largest frame that the connected server accepts. */
   get maxPayload(): number {
     return this.connection.info?.max_payload ?? Number.POSITIVE_INFINITY;
   }
 
-  /** True if another of this id is up. Where the connection hears itself, ask before `answer`: else nobody but oneself is found, late. */
+  /**
+   * True if another node with this id is running. If the connection echoes its own messages, call this before `answer`. Otherwise it only
+   * finds this node itself, and slowly.
+   */
   taken(): Promise<boolean> {
     return this.whileOpen(this.#presence.taken());
   }
 
-  /** Rejects with `SynodError` `NOBODY_ANSWERS` if no node of this name is up. */
+  /** Rejects with `SynodError` `NOBODY_ANSWERS` if no node with this name is running. */
   async find(node: string): Promise<void> {
     try {
       await this.whileOpen(this.#presence.find(node));
@@ -68,19 +72,22 @@ export class Link {
     }
   }
 
-  /** From now on others of this id that start are kept from it, unless they have precedence. */
+  /** Starts answering presence requests, which prevents other nodes with this id from starting unless they have precedence. */
   answer(): void {
     this.#subscriptions.push(this.#presence.answer((error) => this.#deny(error)));
   }
 
-  /** Frames come in once the server has heard of it: the id is this node's. */
+  /** Claims the node id and subscribes to its subject. Frames arrive once the server has processed the subscription. */
   listen(): void {
     this.#presence.hold();
     const callback = (error: Error | null, message: NatsMessage): void => this.#receive(error, message);
     this.#subscriptions.push(this.connection.subscribe(this.#context.subjects.own, { callback }));
   }
 
-  /** Broadcasts come in, this node's own too if the connection hears itself. A server that does not allow it says so, and nothing else ends. */
+  /**
+   * Subscribes to broadcasts, including this node's own if the connection echoes them. If the server denies the subscription, it reports an
+   * error and everything else keeps working.
+   */
   hearBroadcasts(): void {
     const callback = (error: Error | null, message: NatsMessage): void => {
       if (error === null) this.#receive(error, message);
@@ -88,13 +95,15 @@ export class Link {
     this.#subscriptions.push(this.connection.subscribe(this.#context.subjects.all, { callback }));
   }
 
-  /** Completes when the server has heard of all before. Rejects with `SynodError` `NOT_AUTHORIZED` if it does not allow it. */
+  /**
+   * Resolves when the server has processed all earlier operations. Rejects with `SynodError` `NOT_AUTHORIZED` if it denied a subscription.
+   */
   async settled(): Promise<void> {
     await this.whileOpen(this.connection.flush());
     if (this.#denied !== undefined) throw this.#denied;
   }
 
-  /** False if the frame was dropped. */
+  /** Publishes a frame. Returns false if the frame was dropped. */
   send(node: string, subject: string, frame: Uint8Array): boolean {
     const { tally } = this.#context;
     const reason = this.#obstacle(frame);
@@ -113,14 +122,17 @@ export class Link {
   }
 
   /**
-   * Follows the client, until the connection is closed or left: `turned` hears when it has lost its server, found one, and when the
-   * server has told of others.
+   * Watches the client's status until the connection is closed or left. Calls `turned` when the client disconnects, reconnects, or learns
+   * of other servers.
    */
   follow(turned: (state: Turn) => void): void {
     this.#follow(turned).catch((error: unknown) => this.#context.tally.refused(`the client’s events ended: ${error}`));
   }
 
-  /** What the client promises may stay open for ever once it is closed. Rejects when it is, or the transport stops. */
+  /**
+   * Awaits `promise`, but rejects if the connection closes or the transport stops. The client's promises may never settle once it is
+   * closed.
+   */
   async whileOpen<T>(promise: Promise<T>): Promise<T> {
     const { signal } = this.#context;
     let stopped: (() => void) | undefined;
@@ -137,12 +149,12 @@ export class Link {
     }
   }
 
-  /** How many heartbeats the server has been silent. */
+  /** Counts a heartbeat tick, and returns for how many ticks the server has been silent. */
   heartbeat(): number {
     return this.#backlog.heartbeat();
   }
 
-  /** Lets what was published reach the server, then closes the connection. Bounded in time. */
+  /** Drains published frames to the server, then closes the connection. Both steps have a timeout. */
   async close(): Promise<void> {
     this.#unfollow();
     if (this.connection.isClosed()) return;
@@ -150,7 +162,7 @@ export class Link {
     await inTime(this.connection.close());
   }
 
-  /** Ends the subscriptions, and leaves the connection to whose it is. Bounded in time. */
+  /** Ends the subscriptions, with a timeout, and leaves the connection open for its owner. */
   async leave(): Promise<void> {
     this.#unfollow();
     if (this.connection.isClosed()) return;
@@ -166,18 +178,20 @@ export class Link {
       const state = event.type === 'disconnect' ? 'offline' : event.type === 'reconnect' ? 'online' : undefined;
       if (state === undefined) continue;
       this.#online = state === 'online';
-      // The client has thrown away what waited.
+      // The client has discarded its buffered frames.
       this.#backlog = this.#emptyBacklog();
       turned(state);
     }
   }
 
-  /** Both versions of the client can end the loop; elsewhere it ends with the connection. */
+  /**
+   * Stops watching the client's status. Both client versions support this; with other clients, the loop ends when the connection closes.
+   */
   #unfollow(): void {
     this.#events?.stop?.();
   }
 
-  /** Why the frame cannot be sent now. */
+  /** Returns the reason why the frame cannot be sent now, if any. */
   #obstacle(frame: Uint8Array): string | undefined {
     const { info } = this.connection;
     if (info === undefined || !this.#online) return 'not connected';
@@ -189,7 +203,7 @@ export class Link {
     return new Backlog(() => this.connection.flush(), this.#context.limits.queueBytes);
   }
 
-  /** Never throws: the client would read no more, and say nothing. */
+  /** Handles an incoming message. It must never throw, because the client would silently stop reading. */
   #receive(error: Error | null, message: NatsMessage): void {
     try {
       if (error !== null) return this.#deny(error);
@@ -209,7 +223,7 @@ export class Link {
   }
 }
 
-/** False if it did not end in time, or failed. */
+/** Waits for `end`, and returns false if it timed out or failed. */
 const inTime = async (end: Promise<unknown>): Promise<boolean> => {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const late = new Promise<false>((resolve) => {

@@ -17,10 +17,12 @@ import { certificatesIn } from './secure.js';
 import { Subjects } from './subjects.js';
 import type { Uplink, UplinkContext } from './uplink.js';
 
-/** In place of a node, where dropped broadcasts are counted. */
+/** Placeholder node name under which dropped broadcasts are counted. */
 const EVERYBODY = '*';
 
-/** Frames over NATS. Every node, listed or not, subscribes to a subject of its own; one NATS message is one frame. */
+/**
+ * A transport over NATS. Every node, whether or not the topology lists it, subscribes to its own subject. One NATS message is one frame.
+ */
 export class NatsTransport implements Transport {
   readonly inbound$: Observable<Uint8Array>;
   readonly status$: Observable<TransportStatus>;
@@ -40,7 +42,7 @@ export class NatsTransport implements Transport {
   #isOpen = false;
   #hears = false;
 
-  /** Throws `ConfigurationError`, naming the option, if the options cannot be used. Opens nothing. */
+  /** Validates the options without opening any connection. Throws `ConfigurationError`, naming the invalid option. */
   constructor(identity: NodeIdentity, options: NatsOptions, logger: Logger = silentLogger) {
     const { limits, connection, access } = checkOptions(options);
     this.self = identity.self;
@@ -74,9 +76,8 @@ export class NatsTransport implements Transport {
   }
 
   /**
-   * Completes when a server is there and frames can be received, however long that takes. Rejects with `SynodError`
-   * `NOT_AUTHORIZED`, `TLS_FAILED`, `MAX_PAYLOAD`, `DUPLICATE_NODE` or, for a connection that is closed, `CONNECT_FAILED`; then
-   * nothing is left open.
+   * Resolves once a server is connected and frames can be received, with no timeout. Rejects with `SynodError` `NOT_AUTHORIZED`,
+   * `TLS_FAILED`, `MAX_PAYLOAD`, `DUPLICATE_NODE` or, for a closed connection, `CONNECT_FAILED`. Nothing is left open after a rejection.
    */
   start(): Promise<void> {
     return this.#lifetime.start();
@@ -90,7 +91,10 @@ export class NatsTransport implements Transport {
     return this.#uplink.link?.send(node, subject, frame) ?? this.#drop(node, 'not connected');
   }
 
-  /** To one subject that all who hear broadcasts subscribe to: a server hands on what it gets in nearly the same order to all. */
+  /**
+   * Publishes a frame to the single subject that all broadcast receivers subscribe to. The server delivers frames to all of them in nearly
+   * the same order.
+   */
   broadcast(frame: Uint8Array): boolean {
     if (!this.#lifetime.running) return false;
     if (frame.length > this.#maxFrameBytes) return this.#drop(EVERYBODY, 'frame too large');
@@ -102,7 +106,7 @@ export class NatsTransport implements Transport {
     this.#hears = true;
   }
 
-  /** A node is reached by its name, whichever server it is connected to. */
+  /** This node's address, which is its name, regardless of the server that it is connected to. */
   get reachedAt(): string {
     return this.self;
   }
@@ -116,7 +120,7 @@ export class NatsTransport implements Transport {
     this.#outlets.tally.forget(node);
   }
 
-  /** Finds out whether a node of this name is up. */
+  /** Checks that a node named `at` is running, and resolves to that name. */
   async whoIs(at: string): Promise<string> {
     this.#subjects.hereOf(at);
     if (!this.#lifetime.running) throw new StoppedError('NOT_RUNNING', 'this transport asks nobody: it is not started, or stopped');
@@ -131,7 +135,10 @@ export class NatsTransport implements Transport {
     return this.#lifetime.stop();
   }
 
-  /** The connection to NATS. Throws `StoppedError` while there is none: before `start`, after `stop`, and with no server. */
+  /**
+   * Returns the underlying NATS connection. Throws `StoppedError` if there is none: before `start`, after `stop`, or while no server is
+   * reachable.
+   */
   unwrap(): NatsConnection {
     const { link } = this.#uplink;
     if (link === undefined || !this.#lifetime.running)

@@ -4,23 +4,23 @@ import { type Authenticator, credsAuthenticator, nkeyAuthenticator, nkeys, type 
 import type { NatsConnection } from './connection.js';
 import { checkServers } from './servers.js';
 
-/** Bounds and times. All have defaults. */
+/** Limits and intervals of the NATS transport. All have defaults. */
 export interface NatsLimits {
-  /** The largest frame in bytes; a server whose `max_payload` is smaller is refused. Default 1 MiB, as servers have it. */
+  /** Max frame size in bytes. A server with a smaller `max_payload` is refused. Default: 1 MiB, as on NATS servers. */
   readonly maxFrameBytes?: number;
-  /** How many bytes may be on their way to the server. At least `maxFrameBytes`. Default 64 MiB. */
+  /** Max bytes in flight to the server. Must be at least `maxFrameBytes`. Default: 64 MiB. */
   readonly queueBytes?: number;
-  /** ms between heartbeats; a server that is silent for five of them is given up. Default 1,000. */
+  /** Heartbeat interval in ms. A server that misses five heartbeats is dropped, unless it still greets new connections. Default: 1,000. */
   readonly heartbeat?: number;
 }
 
-/** A connection of the transport's own. One way to authenticate at most. */
+/** Options for a connection that the transport opens itself. Specify at most one authentication method. */
 export interface NatsServersOptions extends NatsLimits {
-  /** `nats://<host>:<port>`, one or more: which of them is connected to does not matter. */
+  /** One or more servers, as `nats://<host>:<port>`. The transport may connect to any of them. */
   readonly servers: string | readonly string[];
   /**
-   * Certificates, as the client takes them. `{}` asks for TLS with the authorities that Node trusts. Unless given, TLS is used where the server offers
-   * it; `null` wants plain text there, too.
+   * TLS options, in the NATS client's format. `{}` requires TLS with the certificate authorities that Node trusts. By default, TLS is used
+   * if the server offers it; `null` uses plain text even then.
    */
   readonly tls?: TlsOptions | null;
   readonly user?: string;
@@ -28,30 +28,33 @@ export interface NatsServersOptions extends NatsLimits {
   readonly token?: string;
   /** The seed of an nkey: `SU…`. */
   readonly nkey?: string;
-  /** What is in a credentials file. */
+  /** The contents of a credentials file. */
   readonly creds?: string;
-  /** One of the client's authenticators, for what is not covered above. */
+  /** A NATS client authenticator, for methods that the other options do not cover. */
   readonly authenticator?: Authenticator;
   readonly connection?: never;
 }
 
-/** A connection of the caller's, who closes it. It should reconnect without end, and keep no `pingInterval` of minutes. */
+/**
+ * Options for a connection that the caller supplies and closes. It should reconnect indefinitely, and its `pingInterval` should not be as
+ * long as minutes.
+ */
 export interface NatsConnectionOptions extends Omit<NatsLimits, 'heartbeat'> {
   readonly connection: NatsConnection;
   readonly servers?: never;
 }
 
-/** What `natsTransport` takes: addresses of servers, or a connection. */
+/** Options of `natsTransport`: either server addresses or an existing connection. */
 export type NatsOptions = NatsServersOptions | NatsConnectionOptions;
 
-/** The options, checked: what both kinds need, and how to connect if that is ours. */
+/** Validated options: the limits, plus either the caller's connection or the settings for opening one. */
 export interface CheckedOptions {
   readonly limits: Required<NatsLimits>;
   readonly connection?: NatsConnection;
   readonly access?: Access;
 }
 
-/** Where to connect, and as whom. */
+/** The servers to connect to, with TLS settings and credentials. */
 export interface Access {
   readonly servers: readonly string[];
   readonly tls?: TlsOptions | null;
@@ -69,7 +72,7 @@ const BOUNDS: LimitBounds<keyof NatsLimits> = {
   heartbeat: [100, 60_000, 'ms'],
 };
 
-/** What says who a user is. */
+/** The options that identify a user, one per authentication method. */
 export const IDENTITIES = ['user', 'token', 'nkey', 'creds', 'authenticator'] as const;
 const SERVERS_KEYS = ['servers', 'tls', 'pass', ...IDENTITIES, ...Object.keys(BOUNDS)];
 const CONNECTION_KEYS = ['connection', 'maxFrameBytes', 'queueBytes'];
@@ -91,7 +94,7 @@ const checkText = (options: NatsServersOptions, key: 'user' | 'pass' | 'token' |
   if (value !== undefined && (typeof value !== 'string' || value === '')) refuse(`${key} is empty or no text`);
 };
 
-/** What is refused here is a secret: it is not repeated. */
+/** Builds the authenticator for the options. Error messages omit the rejected value, because it is a secret. */
 const authenticatorOf = ({ nkey, creds, authenticator }: NatsServersOptions): Authenticator | undefined => {
   const encoder = new TextEncoder();
   if (nkey !== undefined) {
@@ -137,7 +140,7 @@ const checkAccess = (options: NatsServersOptions): Access => {
   };
 };
 
-/** Throws `ConfigurationError`, naming the option and not repeating a secret, unless the options can be used. */
+/** Validates the options. Throws `ConfigurationError`, naming the invalid option without revealing secrets. */
 export const checkOptions = (options: NatsOptions): CheckedOptions => {
   if (options.connection !== undefined) {
     if (options.servers !== undefined) refuse('connection and servers are given; give the one or the other');

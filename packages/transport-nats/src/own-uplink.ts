@@ -5,19 +5,22 @@ import type { Access } from './options.js';
 import { type FirstWord, probe } from './probe.js';
 import { checkPayload, duplicate, listening, type Uplink, type UplinkContext, warnOfDuplicate, warnOfPayload } from './uplink.js';
 
-/** Silent heartbeats after which a server is asked, over another connection, whether it is there; and after which it is given up anyway. */
+/**
+ * Missed heartbeats after which the server is probed over a second connection. After `MAX_SILENT_HEARTBEATS`, the connection is closed
+ * regardless.
+ */
 const SILENT_HEARTBEATS = 5;
 const MAX_SILENT_HEARTBEATS = 30;
-/** ms after which a connection has lasted: the next is tried for at once when it is lost. */
+/** Time in ms after which a connection counts as stable. Losing a stable connection triggers an immediate reconnect. */
 const LASTING = 1_000;
 
 type Time = 'first' | 'again';
 
-/** This connection is the node's: frames for it come in, unless somebody else has its id. */
+/** Sets up a connection as the node's own, so that it receives the node's frames. The first time, throws if another node has this id. */
 const openForNode = async (context: UplinkContext, link: Link, time: Time): Promise<void> => {
   if (time === 'first') checkPayload(context, link);
   else warnOfPayload(context, link);
-  // What the connection publishes does not come back to it, so both that start at once are heard and hear.
+  // The connection does not echo its own messages, so it can answer before asking. Two nodes that start at once then see each other.
   link.answer();
   if (time === 'first' && (await link.taken())) throw duplicate(context.self, link);
   link.listen();
@@ -25,19 +28,19 @@ const openForNode = async (context: UplinkContext, link: Link, time: Time): Prom
   if (time === 'again') warnOfDuplicate(context, link);
 };
 
-/** Connects by itself, and again whenever the connection is lost. */
+/** An uplink that opens its own connection, and reconnects whenever it is lost. */
 export class OwnUplink implements Uplink {
   link: Link | undefined;
-  /** What this node publishes does not come back on its connection, so it hears broadcasts, also its own, over another. */
+  /** A second connection for receiving broadcasts, including this node's own, which the main connection does not echo. */
   #ear: OwnUplink | undefined;
   readonly #context: UplinkContext;
   readonly #dialer: Dialer;
   readonly #firstWord: FirstWord;
   #staying: Promise<void> | undefined;
-  /** The trouble that was told last. */
+  /** The last reported connection problem, used to suppress repeats. */
   #trouble: string | undefined;
 
-  /** `name` is what the server shows of the connection. `open`: what is done first with each. */
+  /** `name` is the connection name that the server displays. `open` sets up each new connection. */
   constructor(
     context: UplinkContext,
     private readonly access: Access,
@@ -49,7 +52,9 @@ export class OwnUplink implements Uplink {
     this.#firstWord = access.tls?.handshakeFirst === true ? 'client' : 'server';
   }
 
-  /** Tries until a server is there. Rejects if it does not let us in, cannot carry the frames, or knows another of this id. */
+  /**
+   * Retries until a server is reachable. Rejects if the server denies access, its payload limit is too small, or another node has this id.
+   */
   async start(): Promise<void> {
     const link = await this.#connect('first');
     if (link !== undefined) this.#staying = this.#stay(link);
@@ -60,7 +65,7 @@ export class OwnUplink implements Uplink {
     const told = new Promise<void>((resolve) => {
       toldOnce = resolve;
     });
-    // The other connection tells the operator of servers that come and go.
+    // Keep this connection quiet, since the main one already reports server changes to the operator.
     const context = { ...this.#context, logger: { ...silentLogger }, tell: toldOnce };
     const ear = new OwnUplink(context, this.access, `${this.name} broadcasts`, async (link) => {
       link.hearBroadcasts();
@@ -71,7 +76,7 @@ export class OwnUplink implements Uplink {
     await Promise.race([told, ear.#staying]);
   }
 
-  /** The transport's signal is aborted before. */
+  /** Closes the connections. The transport's signal must already be aborted. */
   async stop(): Promise<void> {
     await Promise.all([this.link?.close(), this.#ear?.stop()]);
     await this.#staying;
@@ -93,7 +98,7 @@ export class OwnUplink implements Uplink {
     }
   }
 
-  /** Undefined once the transport stops. */
+  /** Connects and sets up a link, retrying as needed. Returns undefined if the transport stops. */
   async #connect(time: Time): Promise<Link | undefined> {
     const { signal, tell } = this.#context;
     for (;;) {
@@ -104,7 +109,7 @@ export class OwnUplink implements Uplink {
       this.#watch(link);
       try {
         await this.open(link, time);
-        // `stop` did not find this link.
+        // If the transport stopped in the meantime, `stop` did not see this link, so close it here.
         signal.throwIfAborted();
         this.link = link;
         this.#trouble = undefined;
@@ -120,8 +125,8 @@ export class OwnUplink implements Uplink {
   }
 
   /**
-   * Gives up a server that stands still: the client itself would wait for it. One that greets others is only slow: it holds up who
-   * publishes to a subscriber that does not read, until it has cut that one off.
+   * Closes the connection if the server stalls, since the client itself would keep waiting. A server that still greets new connections is
+   * only slow: it blocks publishers while a subscriber is not reading, until it disconnects that subscriber.
    */
   #watch(link: Link): void {
     const { connection } = link;
@@ -175,7 +180,7 @@ export class OwnUplink implements Uplink {
     const { logger } = this.#context;
     const sentence = `transport-nats: waits for a NATS server: ${reason}; start one, or correct the option servers, which names ${at}`;
     logger.warn(sentence);
-    // Nobody has a node yet whose events would tell why it does not start.
+    // During startup without a logger, the caller has no node yet whose events could explain the delay.
     if (logger === silentLogger && this.#staying === undefined) process.emitWarning(sentence);
   }
 }

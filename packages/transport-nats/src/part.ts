@@ -5,11 +5,8 @@ import { NatsTransport } from './nats-transport.js';
 import { IDENTITIES, type NatsOptions } from './options.js';
 
 /**
- * The transport over NATS, as a part of a deployment; the same for listed nodes and for clients.
- *
- * `natsTransport({ servers })` connects by itself, `natsTransport({ connection })` uses a connection of the caller's.
- *
- * Wrong options fail with a `ConfigurationError` when the node is created.
+ * A part that provides the NATS transport, for both listed nodes and clients. `natsTransport({ servers })` opens its own connection, and
+ * `natsTransport({ connection })` uses the caller's. Invalid options cause a `ConfigurationError` when the node is created.
  */
 export const natsTransport = (options: NatsOptions): ContainerModule =>
   new ContainerModule(({ bind }) => {
@@ -22,6 +19,9 @@ export const natsTransport = (options: NatsOptions): ContainerModule =>
       .inSingletonScope();
   });
 
-/** Whether servers may have a list of what this user may subscribe to: then a client needs its name, and a second of that name is refused. */
+/**
+ * True if the servers may restrict which subjects this user can subscribe to. A client must then keep its configured name, and a second
+ * client with that name is refused.
+ */
 const isKnown = (options: NatsOptions | undefined): boolean =>
   options?.connection !== undefined || IDENTITIES.some((key) => options?.[key] !== undefined) || Boolean(options?.tls);

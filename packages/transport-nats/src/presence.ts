@@ -3,7 +3,7 @@ import { nobodyAnswers } from '@synod/core/transport';
 import { isDeserted, isForbidden, isUnanswered, type NatsConnection, type NatsMessage, type NatsSubscription } from './connection.js';
 import type { Subjects } from './subjects.js';
 
-/** ms for another of this id to answer; the server says at once if nobody has subscribed. */
+/** Max time in ms to wait for another node with this id to answer. If there is no subscriber, the server reports that immediately. */
 const ANSWER_TIMEOUT = 2_000;
 
 const LIFE = /^[0-9a-f]{32}$/;
@@ -11,15 +11,16 @@ const NOTHING = new Uint8Array(0);
 const MAX_WAITING = 64;
 
 /**
- * NATS lets any number subscribe to a subject. So whoever bears a node's id answers on a subject beside the node's own, and whoever
- * starts subscribes there, then asks. Each life of a node has a random name: of those that start at once the least goes on.
+ * Duplicate node detection, needed because NATS allows any number of subscribers per subject. A node that holds an id answers requests on a
+ * subject next to its own. A starting node subscribes to that subject, then sends a request. Each incarnation has a random id, and among
+ * nodes that start at once the lowest wins.
  */
 export class Presence {
   readonly #connection: NatsConnection;
   readonly #subjects: Subjects;
   readonly #life: string;
   #holds = false;
-  /** Where those that are to be told, should this one hold the id, wait for it. */
+  /** Reply subjects of pending requests, to be answered if this node gets the id. */
   readonly #waiting: string[] = [];
 
   constructor(connection: NatsConnection, subjects: Subjects, life: string) {
@@ -28,7 +29,7 @@ export class Presence {
     this.#life = life;
   }
 
-  /** From now on whoever asks is answered. `denied` hears if the server does not allow it. */
+  /** Starts answering presence requests. Calls `denied` if the server rejects the subscription. */
   answer(denied: (error: Error) => void): NatsSubscription {
     return this.#connection.subscribe(this.#subjects.here, {
       callback: (error: Error | null, message: NatsMessage) => {
@@ -36,13 +37,13 @@ export class Presence {
           if (error !== null) denied(error);
           else this.#asked(message);
         } catch {
-          // The connection is closing. A throw would end the client's reading.
+          // The connection is closing. Throwing here would stop the client's read loop.
         }
       },
     });
   }
 
-  /** True if another of this node's id is up, or starts and has precedence. */
+  /** True if another node with this id is running, or is starting and has precedence. */
   async taken(): Promise<boolean> {
     const { here } = this.#subjects;
     try {
@@ -56,7 +57,7 @@ export class Presence {
     }
   }
 
-  /** Completes if a node of this name is up. Rejects with `SynodError` `NOBODY_ANSWERS`, which says why. */
+  /** Resolves if a node with this name is running. Otherwise rejects with `SynodError` `NOBODY_ANSWERS`, which gives the reason. */
   async find(node: string): Promise<void> {
     const { here } = this.#subjects;
     const question = randomHex(systemRandom(), 16);
@@ -68,7 +69,7 @@ export class Presence {
     }
   }
 
-  /** The id is this node's: whoever asks from now on, or has asked since `answer`, is told so. */
+  /** Claims the id for this node. Answers the requests received since `answer`, and all later ones. */
   hold(): void {
     this.#holds = true;
     for (const reply of this.#waiting.splice(0)) this.#connection.publish(reply, NOTHING);

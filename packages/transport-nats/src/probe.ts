@@ -1,12 +1,12 @@
 import { connect } from 'node:net';
 import { hostAndPort } from './servers.js';
 
-/** Whose turn it is to speak once the connection stands: the server, unless TLS comes first. */
+/** Which side sends first on a new connection: the server, unless the TLS handshake comes first. */
 export type FirstWord = 'server' | 'client';
 
 /**
- * Resolves if somebody at this server says a line in time. The client leaves a connection open that it gives up, so it is not let at a
- * server that stands still.
+ * Checks that a server is responsive: resolves if it sends a line in time. The NATS client leaks the socket of an attempt that times out,
+ * so it is never pointed at a stalled server.
  */
 export const probe = (server: string, firstWord: FirstWord, timeout: number, signal: AbortSignal): Promise<void> =>
   new Promise((resolve, reject) => {
@@ -25,7 +25,7 @@ export const probe = (server: string, firstWord: FirstWord, timeout: number, sig
     if (signal.aborted) return aborted();
     const spoken = end(resolve);
     if (firstWord === 'client') socket.once('connect', spoken);
-    // All of its first line: the client waits for that, too.
+    // Wait for the complete first line, as the client does.
     else socket.on('data', (bytes) => void (bytes.includes('\n') && spoken()));
     socket.once('close', fail('the connection was closed'));
     socket.once('error', (error: NodeJS.ErrnoException) => fail(error.message || `connect ${error.code}`)());

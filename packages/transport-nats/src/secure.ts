@@ -5,13 +5,16 @@ import { pemOfFile } from '@synod/core/text';
 import { type Certificate, certificatesOf } from '@synod/core/transport';
 import type { TlsOptions } from 'nats';
 
-/** What Node's TLS takes besides; the client hands it on. */
+/** Additional options of Node's TLS, which the NATS client passes through. */
 interface NodeTlsOptions extends TlsOptions {
   readonly servername?: string;
   readonly host?: string;
 }
 
-/** Those that the node shows the servers, and by which it knows them. Of files that cannot be read the next connection complains. */
+/**
+ * Returns the certificates that the node presents to servers and uses to verify them. Unreadable files are skipped; the next connection
+ * attempt reports them.
+ */
 export const certificatesIn = ({ cert, certFile, ca, caFile }: TlsOptions): readonly Certificate[] => {
   const found = (text: string | undefined, path: string | undefined): string | undefined => {
     try {
@@ -32,11 +35,11 @@ const read = async (option: string, path: string): Promise<string> => {
 };
 
 /**
- * The option `tls` for one server, whose certificate must be for its own host. The client would compare that of a server given by
- * address with `localhost`.
+ * Builds the `tls` option for one server, so that its certificate is verified against its own host. For a server given by IP address, the
+ * client would verify against `localhost`.
  *
- * Files are read here, before there is a connection: while the client reads them it listens to no error of its socket, and such an error
- * ends the process.
+ * Files are read here, before connecting. While the client reads them it has no error listener on its socket, so a socket error would crash
+ * the process.
  */
 export const tlsFor = async (
   { certFile, keyFile, caFile, ...tls }: TlsOptions,

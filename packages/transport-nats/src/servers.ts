@@ -8,15 +8,15 @@ const bad = (found: unknown, allowed: string): ConfigurationError =>
   new ConfigurationError('BAD_SERVER', `natsTransport: servers holds ${JSON.stringify(found)}; allowed: ${allowed}`);
 
 /**
- * The servers as `host:port`, and whether one of them asks for TLS. Throws `ConfigurationError` `BAD_SERVER`, naming what was found
- * and what is allowed.
+ * Validates the servers, and returns them as `host:port` along with whether any requires TLS. Throws `ConfigurationError` `BAD_SERVER`,
+ * naming the invalid value and the allowed forms.
  */
 export const checkServers = (given: unknown): { readonly servers: readonly string[]; readonly secure: boolean } => {
   const list: readonly unknown[] = Array.isArray(given) ? given : [given];
   if (list.length === 0) throw bad(list, `at least one server: ${FORM}`);
   let secure = false;
   const servers = list.map((server) => {
-    // Its password must not be repeated.
+    // Do not echo the value, because it may contain a password.
     if (typeof server === 'string' && server.includes('@'))
       throw bad('<user>@<host>', 'no user in a server; give the options user and pass, or token');
     const [, scheme, host, port = `${DEFAULT_PORT}`] = (typeof server === 'string' && SERVER.exec(server)) || [];
@@ -28,7 +28,7 @@ export const checkServers = (given: unknown): { readonly servers: readonly strin
   return { servers: [...new Set(servers)], secure };
 };
 
-/** The parts of a checked server. */
+/** Splits a validated server address into host and port. */
 export const hostAndPort = (server: string): { readonly host: string; readonly port: number } => {
   const colon = server.lastIndexOf(':');
   return { host: server.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(server.slice(colon + 1)) };

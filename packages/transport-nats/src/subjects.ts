@@ -1,25 +1,25 @@
 import { ConfigurationError, type NodeIdentity } from '@synod/core';
 import { badAddress, isPlainName, senderOf } from '@synod/core/transport';
 
-/** The server takes control lines of 4 KiB. */
+/** Max size in bytes of the encoded cluster name. The server limits control lines to 4 KiB. */
 const MAX_CLUSTER_BYTES = 512;
 
-/** A name as one token of a subject: no two names become the same. */
+/** Escapes a name as a single subject token. Distinct names give distinct tokens. */
 const token = (name: string): string => encodeURIComponent(name).replace(/[.*]/g, (found) => (found === '.' ? '%2E' : '%2A'));
 
-/** One subject a node, `synod.<cluster>.<node>`, beside it one that asks whether the node is here, and one for all nodes. */
+/** The NATS subjects of a cluster: `synod.<cluster>.<node>` for each node, a presence subject next to it, and one broadcast subject. */
 export class Subjects {
-  /** Frames for this node. */
+  /** The subject for frames to this node. */
   readonly own: string;
-  /** Where a node that starts asks whether somebody bears its id already. */
+  /** The presence subject, on which a starting node asks whether its id is already in use. */
   readonly here: string;
-  /** Frames for all nodes at once. No node has such a name. */
+  /** The broadcast subject. It cannot collide with a node name. */
   readonly all: string;
   readonly #prefix: string;
   readonly #self: string;
-  /** Subjects of the nodes that this one was told of, so that they need not be built for each frame. */
+  /** Cached subjects of known nodes, to avoid building one for each frame. */
   readonly #known: Map<string, string>;
-  /** Nodes that were forgotten and have sent nothing since. */
+  /** Nodes that were removed with `forget` and have sent nothing since. */
   readonly #forgotten = new Set<string>();
 
   /** Throws `ConfigurationError` if the cluster's name cannot be part of a subject. */
@@ -38,27 +38,29 @@ export class Subjects {
     this.#known = new Map(topology.nodes.map((node) => [node, this.#prefix + node]));
   }
 
-  /** Where another node receives; undefined for this one, for one that was forgotten, and for what is no node id. */
+  /** Returns another node's subject. Undefined for this node, a node removed with `forget`, or an invalid node id. */
   of(node: string): string | undefined {
     if (node === this.#self || this.#forgotten.has(node)) return undefined;
     return this.#known.get(node) ?? (isPlainName(node) ? this.#prefix + node : undefined);
   }
 
-  /** Where another node answers whether it is up. Throws `SynodError` `BAD_ADDRESS` for what is no node id. */
+  /** Returns another node's presence subject. Throws `SynodError` `BAD_ADDRESS` for an invalid node id. */
   hereOf(node: string): string {
     if (typeof node !== 'string' || !isPlainName(node))
       throw badAddress(node, 'the name of a node; NATS servers belong in the option servers');
     return `${this.#prefix}${node}.here`;
   }
 
-  /** Whether a node of this cluster may ask to be answered there: a stranger does not choose where this one publishes. */
+  /**
+   * True if `subject` is a valid reply subject for a node of this cluster. This keeps outsiders from choosing where this node publishes.
+   */
   isReply(subject: string | undefined, question: string): subject is string {
     if (!subject?.startsWith(this.#prefix)) return false;
     const [node = '', ...rest] = subject.slice(this.#prefix.length).split('.');
     return isPlainName(node) && rest.join('.') === `here.${question}`;
   }
 
-  /** Throws `SynodError` `BAD_ADDRESS` unless `at` is the node's name. */
+  /** Registers a node. Throws `SynodError` `BAD_ADDRESS` unless `at` is the node's name. */
   reach(node: string, at: string): void {
     this.hereOf(at);
     if (at !== node) throw badAddress(at, `${JSON.stringify(node)}: over NATS a node is reached by its name`);
@@ -71,7 +73,7 @@ export class Subjects {
     this.#forgotten.add(node);
   }
 
-  /** Whoever sends a frame may be answered. */
+  /** Undoes `forget` for the sender of a frame, so that it can be answered. */
   heard(frame: Uint8Array): void {
     if (this.#forgotten.size > 0) this.#forgotten.delete(senderOf(frame) ?? '');
   }

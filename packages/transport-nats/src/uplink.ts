@@ -2,33 +2,33 @@ import { type Logger, SynodError } from '@synod/core';
 import type { TransportStatus } from '@synod/core/transport';
 import type { Link, LinkContext } from './link.js';
 
-/** How a node comes to a connection, and stays on one. */
+/** A strategy for obtaining a NATS connection and staying connected. */
 export interface Uplink {
-  /** Absent while there is no connection. */
+  /** The current link; undefined while there is no connection. */
   readonly link: Link | undefined;
-  /** Completes when frames can be received, or the transport stops. */
+  /** Resolves when frames can be received, or the transport stops. */
   start(): Promise<void>;
-  /** From now on broadcasts come in, whatever becomes of the connection. Called once at most, after `start`. Completes when it has tried. */
+  /** Subscribes to broadcasts, also across reconnects. Call it at most once, after `start`. Resolves after the first attempt. */
   hearBroadcasts(): Promise<void>;
-  /** Completes when nothing is left open. */
+  /** Resolves when everything is closed. */
   stop(): Promise<void>;
 }
 
-/** What an uplink is given of its transport. */
+/** The context that a transport passes to its uplink. */
 export interface UplinkContext extends LinkContext {
   readonly self: string;
   readonly logger: Logger;
   tell(status: TransportStatus): void;
 }
 
-/** Every node has an id of its own. Thrown at start. */
+/** Creates the startup error for a node id that is already in use. */
 export const duplicate = (self: string, link: Link): SynodError =>
   new SynodError(
     'DUPLICATE_NODE',
     `a node ${JSON.stringify(self)} is up already, as the NATS server ${link.connection.getServer()} knows; stop it first, or choose another id`,
   );
 
-/** Throws `SynodError` `MAX_PAYLOAD` if the server does not take the largest frame. */
+/** Throws `SynodError` `MAX_PAYLOAD` if the server's payload limit is below the max frame size. */
 export const checkPayload = ({ limits }: LinkContext, link: Link): void => {
   const { connection, maxPayload } = link;
   if (maxPayload < limits.maxFrameBytes)
@@ -38,7 +38,7 @@ export const checkPayload = ({ limits }: LinkContext, link: Link): void => {
     );
 };
 
-/** For a server that was found later: frames that it does not take are dropped, and the operator hears of it. */
+/** Logs a warning if a server connected after startup has too small a payload limit. Frames above that limit are dropped. */
 export const warnOfPayload = (context: UplinkContext, link: Link): void => {
   try {
     checkPayload(context, link);
@@ -47,7 +47,7 @@ export const warnOfPayload = (context: UplinkContext, link: Link): void => {
   }
 };
 
-/** A node of the same id that came while this one had no connection can no longer be kept from starting. */
+/** Logs an error if another node with this id started while this one was disconnected, since it is too late to stop it from starting. */
 export const warnOfDuplicate = ({ self, logger, tally }: UplinkContext, link: Link): void => {
   link.taken().then(
     (taken) => {
@@ -55,7 +55,7 @@ export const warnOfDuplicate = ({ self, logger, tally }: UplinkContext, link: Li
       tally.refused(`another node ${self}: both answer to the id`);
       logger.error(`transport-nats: ${duplicate(self, link).message}`);
     },
-    // Gone again: the next connection asks too.
+    // The connection was lost again. The next one repeats the check.
     () => {},
   );
 };
