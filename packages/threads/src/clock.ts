@@ -1,13 +1,13 @@
-/** A moment, as a thread knows it by its own clock and by that of the process. */
+/** One instant, read from both a thread's own clock and the process-wide clock. */
 export interface Moment {
   readonly own: number;
-  /** ns. */
+  /** The process-wide high-resolution time in ns. */
   readonly process: bigint;
 }
 
 export const thisMoment = (): Moment => ({ own: performance.now(), process: process.hrtime.bigint() });
 
-/** The clock of the thread that told `moment`: each has one that begins with the thread. */
+/** Returns a clock that matches that of the thread that captured `moment`. Each thread's own clock starts when the thread does. */
 export const clockOf = ({ own, process }: Moment): (() => number) => {
   const here = thisMoment();
   const ahead = own + Number(here.process - process) / 1e6 - here.own;

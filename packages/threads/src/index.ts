@@ -1,3 +1,3 @@
-/** `@synod/threads`: runs the groups of a node in threads. */
+/** `@synod/threads`: runs a node's groups in worker threads. */
 
 export { type ThreadsOptions, threads } from './threads.js';

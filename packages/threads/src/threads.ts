@@ -10,25 +10,27 @@ import { importExports } from './import-exports.js';
 import type { Start } from './worker.js';
 
 const WORKER = new URL('./worker.js', import.meta.url);
-/** More than any machine has processors. */
+/** Max number of threads; more than any machine has processors. */
 const MOST = 1024;
 const DEFAULT_TIMEOUT_MS = 30_000;
 const MIN_TIMEOUT_MS = 1000;
-/** A thread cannot be terminated inside a native call. The node stops without it after this long. */
+/** Max time in ms to wait for a thread to terminate, which is impossible during a native call. After that, the node stops without it. */
 const TERMINATE_TIMEOUT_MS = 5000;
 
 /** The options of `threads`. */
 export interface ThreadsOptions {
-  /** A thread that is blocked for this many ms fails the node (`THREAD_HUNG`). The default is 30,000; `Infinity` never fails it. */
+  /** Time in ms that a thread may be blocked before the node fails with `THREAD_HUNG`. Default: 30,000. `Infinity` disables the check. */
   readonly timeout?: number;
 }
 
 /**
- * Runs groups of the node in so many threads, each with its own event loop, so that the node uses more than one processor. `module`: the one that exports
- * the groups, as `new URL('./groups.js', import.meta.url)`, or as a path in CommonJS, `require.resolve('./groups')`. Each thread imports it, so it must do nothing
- * else. Groups that it does not export run where callers and sockets are.
+ * Runs a node's groups in `count` worker threads, each with its own event loop, so that the node can use more than one processor.
  *
- * The number may be another at each start, and on each node. Throws `ConfigurationError` (`BAD_OPTION`).
+ * `module` is the module that exports the groups: `new URL('./groups.js', import.meta.url)`, or in CommonJS a path such as
+ * `require.resolve('./groups')`. Every thread imports it, so it must have no other side effects. Groups that it does not export run in the
+ * same thread as the callers and sockets. `count` may differ between restarts and between nodes.
+ *
+ * Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export const threads = (count: number, module: URL | string, options: ThreadsOptions = {}): Part => {
   if (!Number.isInteger(count) || count < 1 || count > MOST)
@@ -58,7 +60,10 @@ const timeoutOf = (options: ThreadsOptions): number => {
   throw new ConfigurationError('BAD_OPTION', `"timeout" of threads(…) is ${String(timeout)}; give at least ${MIN_TIMEOUT_MS} ms`);
 };
 
-/** Workers compare times with the main thread, and can reproduce only its `performance.now()`. */
+/**
+ * Throws unless the scheduler's clock is `performance.now()`. Workers compare times with the main thread, and can reproduce only that
+ * clock.
+ */
 const checkClock = (scheduler: SchedulerLike): void => {
   const [before, now, after] = [performance.now(), scheduler.now(), performance.now()];
   if (now < before - 1 || now > after + 1)
@@ -68,7 +73,10 @@ const checkClock = (scheduler: SchedulerLike): void => {
     );
 };
 
-/** The program's arguments. A module that is also the program may start the node if `argv[1]` names it, so it sees the worker's script there. */
+/**
+ * Returns the `argv` for a worker. A module that is also the entry script may start the node when `argv[1]` names it, so that entry is
+ * replaced by the worker's script.
+ */
 const argvFor = (module: string): readonly string[] => {
   const isModule = (path: string): boolean =>
     module.startsWith('file:') && existsSync(path) && realpathSync(path) === realpathSync(fileURLToPath(module));

@@ -4,9 +4,9 @@ import { NEVER, Observable } from 'rxjs';
 import { clockOf, type Moment } from './clock.js';
 import { importExports } from './import-exports.js';
 
-/** What a thread is started with. */
+/** The `workerData` that a thread is started with. */
 export interface Start {
-  /** The URL of the module that has the groups. */
+  /** URL of the module that exports the groups. */
   readonly module: string;
   readonly moment: Moment;
   readonly argv: readonly string[];
