@@ -1,25 +1,25 @@
 import { Contents, type Place, type Steps, sequence } from '@synod/storage-file/log';
 import { lastValueFrom } from 'rxjs';
 
-/** ms from an append until it is on record that it was acknowledged. */
+/** Delay in ms from an append until its acknowledgement is recorded in the manifest. */
 const DELAY = 100;
 
 const done = <T>(steps: () => Steps<T>): Promise<T> => lastValueFrom(sequence(steps));
 
 interface Facts {
-  /** All records at positions below were acknowledged. */
+  /** All records below this position were acknowledged. */
   position: number;
 }
 
 /**
- * Up to where the log was acknowledged, in a file apart from the database: by itself LevelDB takes damage at the end of its log, or a log that is
- * missing, for what a crash tore.
+ * Records how far the log has been acknowledged, in a file outside the database. LevelDB by itself treats corruption at the end of its log,
+ * or a missing log, as a write torn by a crash.
  */
 export class Acknowledged {
   #saved: number;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  /** `run` runs what must end before all is closed. */
+  /** `run` runs work that must finish before the storage closes. */
   private constructor(
     private readonly contents: Contents<Facts>,
     private readonly run: (work: () => Promise<void>) => Promise<void>,
@@ -27,7 +27,7 @@ export class Acknowledged {
     this.#saved = contents.facts.position;
   }
 
-  /** Undefined if there is no such file, or it is damaged. */
+  /** Opens the existing file. Returns undefined if it is missing or corrupt. */
   static async found(place: Place, run: Acknowledged['run']): Promise<Acknowledged | undefined> {
     const names = await lastValueFrom(place.disk.list() as ReturnType<typeof sequence<readonly string[]>>);
     const contents = await done(() => Contents.open<Facts>(place, names));
@@ -42,12 +42,12 @@ export class Acknowledged {
     return this.contents.facts.position;
   }
 
-  /** On record soon, with what is appended until then. */
+  /** Advances the acknowledged position. It is saved after a short delay, together with any later appends. */
   reaches(position: number): void {
     this.contents.facts.position = position;
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
-      // Its failure is the storage's, which says so at the next call.
+      // An error here fails the whole storage, and the next call reports it.
       this.run(() => this.save()).catch(() => {});
     }, DELAY);
   }

@@ -1,12 +1,12 @@
 import type { Range } from './layout.js';
 
-/** Gives back the disk below what was removed, which LevelDB by itself may do late or never. */
+/** Compacts deleted key ranges to reclaim their disk space, which LevelDB by itself may do late or never. */
 export class Compaction {
-  /** Ranges that were removed and not compacted yet, first to last key. A role's later range of records takes the place of its earlier. */
+  /** Deleted ranges that await compaction, as a map from start key to end key. A role's later range of records replaces its earlier one. */
   readonly #freed = new Map<string, string>();
   #running = false;
 
-  /** `compact` rejects when the storage has failed or is closed, which its next call tells. */
+  /** `compact` rejects if the storage has failed or is closed. The storage reports that on its next call. */
   constructor(private readonly compact: (range: Range) => Promise<void>) {}
 
   async free(ranges: readonly Range[]): Promise<void> {
@@ -14,13 +14,13 @@ export class Compaction {
     if (this.#running) return;
     this.#running = true;
     try {
-      // One after another: each takes one of the threads that appends are written by, and LevelDB does one at a time anyway.
+      // Compact sequentially: each compaction occupies a pool thread that appends also need, and LevelDB runs only one at a time anyway.
       for (const [gte, lt] of this.#freed) {
         this.#freed.delete(gte);
         await this.compact({ gte, lt });
       }
     } catch {
-      // The next call tells.
+      // The storage reports the error on its next call.
     } finally {
       this.#running = false;
     }

@@ -9,7 +9,7 @@ interface DatabaseOptions {
 }
 
 /**
- * Loads the library with `require`, which hides it from bundlers: they would inline its code and leave its binary behind. A CommonJS bundle has no
+ * Loads the library with `require`, which hides it from bundlers. They would inline its code but omit its binary. A CommonJS bundle has no
  * `import.meta.url`.
  */
 const load = (): typeof Level => {
@@ -17,7 +17,7 @@ const load = (): typeof Level => {
   return find('classic-level') as typeof Level;
 };
 
-/** LevelDB is loaded when it is needed, so that a program in which it has no binary is told what to do. Throws `StorageError` (`NO_ADDON`). */
+/** Loads LevelDB lazily, so that a missing binary produces an error with instructions. Throws `StorageError` (`NO_ADDON`). */
 const library = (directory: string): typeof Level => {
   try {
     return load();

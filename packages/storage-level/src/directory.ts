@@ -7,25 +7,29 @@ import { firstValueFrom, lastValueFrom } from 'rxjs';
 import { damagedLog, locked, otherStorage } from './errors.js';
 
 /**
- * Locked besides LevelDB's own, which is of the whole process: an attempt that fails within the process, in a worker thread or by
- * another copy of this package, takes it from the first, as does closing any descriptor of that file. This one is of the open file.
+ * Name of a lock file that is used in addition to LevelDB's own. LevelDB's lock belongs to the whole process, so it is dropped by closing
+ * any descriptor of its file, or by a failed attempt to lock it from a worker thread or another copy of this package. This lock belongs to
+ * the open file instead.
  */
 export const LOCK = 'owner.lock';
 
-/** What `@synod/storage-file` calls its files. */
+/** Matches the file names that `@synod/storage-file` uses. */
 const OF_STORAGE_FILE = /^(IDENTITY|(segment|checkpoint)-\d+)$/;
 
 const isLog = (name: string): boolean => name.endsWith('.log');
 const isTable = (name: string): boolean => /\.(ldb|sst)$/.test(name);
 
-/** The directory of a database, taken from all others for as long as the database is open. */
+/** A database directory, locked exclusively for as long as the database is open. */
 export class HeldDirectory {
-  /** Keeps those out who come by another lock, since somebody removed the first; and tells whether the directory is still there. */
+  /**
+   * LevelDB's manifest, held open and locked. This excludes a process that got a new lock file after the original was deleted, and detects
+   * whether the directory has moved.
+   */
   #manifest: NodeFile | undefined;
 
   private constructor(readonly disk: NodeDisk) {}
 
-  /** Creates it if it is absent. Rejects if it is in use, or if LevelDB would begin anew over what is there. */
+  /** Locks the directory, creating it if needed. Rejects if it is in use, or if LevelDB would create a new database over existing data. */
   static async take(directory: string): Promise<HeldDirectory> {
     const disk = new NodeDisk(directory, LOCK);
     if (!(await firstValueFrom(disk.lock()))) throw locked(disk.directory);
@@ -40,26 +44,29 @@ export class HeldDirectory {
     }
   }
 
-  /** Locks the manifest, of which LevelDB begins another whenever it is opened, and none in between. */
+  /** Locks LevelDB's current manifest. LevelDB starts a new manifest each time it is opened, and never in between. */
   async keepManifest(): Promise<void> {
-    // On Windows nobody can remove a file that is open, nor open those of LevelDB.
+    // On Windows, an open file cannot be deleted, and LevelDB's files cannot be opened a second time.
     if (process.platform === 'win32') return;
     const current = await readFile(join(this.disk.directory, 'CURRENT'), 'latin1').catch(() => '');
     const [, name] = /^(MANIFEST-\d+)\n$/.exec(current) ?? [];
-    // What is damaged is LevelDB's to tell.
+    // Leave it to LevelDB to report a corrupt or missing manifest.
     if (name === undefined || this.#manifest?.path.endsWith(name) || !(await readdir(this.disk.directory)).includes(name)) return;
     const older = this.#manifest;
     this.#manifest = await firstValueFrom(this.disk.open(name, 'existing'));
     if (older) await lastValueFrom(older.close());
   }
 
-  /** What became of the database's files, if they are not there any more. Undefined at once if a look was taken just now. */
+  /**
+   * Resolves to an error if the database's files have been moved or removed. Returns undefined synchronously if the last check is recent
+   * enough.
+   */
   check(): Promise<Error | undefined> | undefined {
     return (
       this.#manifest?.place
         .lookAgain()
         ?.then(async (moved) => moved ?? this.#missingLog(await firstValueFrom(this.disk.list())))
-        // A process that may open no more files cannot look just now.
+        // Skip this check if the process is out of file descriptors.
         .catch((error) => (hasTooManyFiles(error) ? undefined : errorFrom(error)))
     );
   }
@@ -73,8 +80,9 @@ export class HeldDirectory {
   }
 
   /**
-   * Where there is no `CURRENT`, which is written before any data, LevelDB would begin anew: it would remove what it finds of its own,
-   * and the node would forget what another storage keeps for it there. Where there is no log, it would go on without.
+   * Rejects a directory in which LevelDB would silently lose data. Without `CURRENT`, which is written before any data, LevelDB would
+   * create a new database: it would delete its own old files, and the node would ignore data that another storage keeps there. Without a
+   * log file, LevelDB would continue without the log's records.
    */
   async #refuseRemains(): Promise<void> {
     const { directory } = this.disk;
@@ -89,7 +97,7 @@ export class HeldDirectory {
     if (other !== undefined) throw otherStorage(directory, other);
   }
 
-  /** LevelDB has one always, and begins the next before it removes one. */
+  /** Returns an error if there is no log file. LevelDB always has one, because it creates the next before removing the previous. */
   #missingLog(names: readonly string[]): Error | undefined {
     return names.some(isLog)
       ? undefined

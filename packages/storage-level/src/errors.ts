@@ -1,7 +1,7 @@
 import { errorFrom, StorageError, SynodError } from '@synod/core';
 import { adviceOn, STAYS_OUT } from '@synod/storage-file/log';
 
-// An older copy would forget promises, which is worse than a node that is away.
+// A node restored from an older copy would have lost Paxos promises, which is worse than a node that is down.
 const WHAT_TO_DO = `this node must not go on with what is left. Bring back the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
 
 export const damagedLog = (directory: string, what: string, cause?: Error): StorageError =>
@@ -21,6 +21,7 @@ export const damagedIdentity = (directory: string, what: string): StorageError =
     `${what}, so whose data ${directory} holds is unknown. Bring back the disk as it was last written; ${STAYS_OUT}`,
   );
 
+/** Creates the error for a directory that holds the files of `@synod/storage-file`. */
 export const otherStorage = (directory: string, name: string): StorageError =>
   new StorageError(
     'FOREIGN_STORAGE',
@@ -35,7 +36,7 @@ export const locked = (directory: string): StorageError =>
       'directory of its own',
   );
 
-/** LevelDB tells what the system said in words only. */
+/** Maps messages to OS error codes, because LevelDB reports OS errors only as text. */
 const WORDS: readonly (readonly [code: string, words: RegExp])[] = [
   ['ENOSPC', /No space left on device|Disk quota exceeded/],
   ['EACCES', /Permission denied/],
@@ -46,10 +47,10 @@ const WORDS: readonly (readonly [code: string, words: RegExp])[] = [
 
 const codeOf = ({ code, message }: Error & { code?: unknown }): unknown => WORDS.find(([, words]) => words.test(message))?.[0] ?? code;
 
-/** The innermost of what was thrown: abstract-level wraps what LevelDB says of an open that failed. */
+/** Returns the innermost cause of an error, because abstract-level wraps LevelDB's error when an open fails. */
 const root = (error: Error): Error & { code?: unknown } => (error.cause instanceof Error ? root(error.cause) : error);
 
-/** What went wrong, and what it means for the storage. */
+/** Converts a thrown value to an error that explains its consequence for the storage, and the remedy. */
 export const storageFailed = (directory: string, thrown: unknown): Error => {
   if (thrown instanceof SynodError) return thrown;
   const cause = root(errorFrom(thrown));
@@ -62,10 +63,10 @@ export const storageFailed = (directory: string, thrown: unknown): Error => {
     : new StorageError('STORAGE_FAILED', `${failed} ${adviceOn(code)}`, { cause });
 };
 
-/** ms that a storage waits, when it is closed, for a disk that does not answer. */
+/** Max time in ms that `close` waits for an unresponsive disk. */
 export const CLOSES_WITHIN = 4_000;
 
-/** Not all that was begun has ended, so the lock is kept: it may yet be written. */
+/** Creates the error for a `close` that timed out. The lock is kept, because pending operations may still write. */
 export const diskHangs = (directory: string): StorageError =>
   new StorageError(
     'DISK_HANGS',

@@ -3,6 +3,7 @@ import type { StorageIdentity } from '@synod/core/storage';
 import { damagedIdentity } from './errors.js';
 import { type Database, DURABLE, FORMAT, IDENTITY, POSITION, type Put, put, sealJson, unsealJson } from './layout.js';
 
+/** The identity record as stored in the database. */
 export interface Written {
   readonly format: number;
   readonly cluster: string;
@@ -12,21 +13,24 @@ export interface Written {
 
 export interface Identified {
   readonly generation: string;
-  /** Nothing says yet, apart from the database, what was acknowledged. */
+  /** True if the data has no file outside the database yet that records the acknowledged position. */
   readonly isOldFormat: boolean;
 }
 
 const write = async (db: Database, written: Written, ...others: readonly Put[]): Promise<void> => {
   await db.batch([put(IDENTITY, sealJson(IDENTITY, written)), ...others], DURABLE);
-  // Into a table: at the end of a log it would be forgotten if it were damaged.
+  // Compact the record into a table, because corruption at the end of LevelDB's log would drop it silently.
   await db.compactRange(IDENTITY, POSITION);
 };
 
-/** These data are of the newest format from now on. */
+/** Marks the data as being in the newest storage format. */
 export const upgrade = (db: Database, { cluster, node }: StorageIdentity, generation: string): Promise<void> =>
   write(db, { format: FORMAT, cluster, node, generation });
 
-/** Once it is sure that the data are this node's. Makes a new database this node's, at first in the old format. */
+/**
+ * Verifies that the database belongs to this node, and returns its generation. Claims a new database for this node, initially in the old
+ * format.
+ */
 export const identify = async (db: Database, { cluster, node, newGeneration }: StorageIdentity, directory: string): Promise<Identified> => {
   const bytes = await db.get(IDENTITY);
   if (bytes === undefined) {

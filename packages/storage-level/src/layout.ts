@@ -2,23 +2,23 @@ import { crc32 } from 'node:zlib';
 import type { ClassicLevel } from 'classic-level';
 
 /**
- * The keys, which are text, so that LevelDB's order is the order of replay and its tools show what is there:
+ * The LevelDB database. Keys are strings, so that LevelDB's key order is the replay order and its tools show readable contents:
  *
- * | key                              | value                                                                     |
- * | -------------------------------- | ------------------------------------------------------------------------- |
- * | `identity`                       | JSON: format, cluster, node, generation                                   |
- * | `position`                       | JSON: the position after the last record; a part of every batch           |
- * | `record/ROLE/POSITION`           | how many records the role appended before this one (6 bytes); the record  |
- * | `checkpoint/ROLE`                | JSON: which pieces, how many, what they cover; the switch from old to new |
- * | `piece/NUMBER/INDEX`             | a piece of a checkpoint                                                   |
+ * | key                    | value                                                                                   |
+ * | ---------------------- | --------------------------------------------------------------------------------------- |
+ * | `identity`             | JSON: format, cluster, node, generation                                                 |
+ * | `position`             | JSON: the position after the last record; written with every batch                      |
+ * | `record/ROLE/POSITION` | the number of records that the role appended before this one (6 bytes), then the record |
+ * | `checkpoint/ROLE`      | JSON: the active checkpoint's number, chunk count and coverage; writing it activates it |
+ * | `piece/NUMBER/INDEX`   | one chunk of a checkpoint                                                               |
  *
- * Roles are percent-encoded, so that they hold no slash; numbers have 16 digits. Each value is preceded by a CRC-32 of key and value.
+ * Roles are percent-encoded, so that they contain no slash. Numbers have 16 digits. Each value is preceded by a CRC-32 of key and value.
  */
 export type Database = ClassicLevel<string, Uint8Array>;
 
 /**
- * Every write that anything stands on. A write without it is not made durable by a later one with it: LevelDB may have begun
- * another log between the two, and syncs only that.
+ * Options for every write that must be durable. A later synced write does not make an earlier unsynced one durable, because LevelDB may
+ * have switched logs in between, and syncs only the new log.
  */
 export const DURABLE = { sync: true } as const;
 
@@ -30,19 +30,19 @@ export interface Put {
 
 export const put = (key: string, value: Uint8Array): Put => ({ type: 'put', key, value });
 
-/** Of format 1 are data beside which there is no file yet that says what was acknowledged. */
+/** The current storage format. Format 1 has no separate file that records the acknowledged position. */
 export const FORMAT = 2;
 export const IDENTITY = 'identity';
 export const POSITION = 'position';
 
-/** A checkpoint that is in force. */
+/** Describes a role's active checkpoint. */
 export interface Head {
-  /** Of its pieces. */
+  /** The number under which the checkpoint's chunks are stored. */
   readonly number: number;
   readonly pieces: number;
-  /** It replaces the role's records at positions below. */
+  /** The checkpoint replaces the role's records below this position. */
   readonly covers: number;
-  /** How many those were, since the role's first. */
+  /** Number of records that the checkpoint replaces, counted from the role's very first record. */
   readonly records: number;
 }
 
@@ -57,7 +57,7 @@ export interface Range {
   readonly lt: string;
 }
 
-/** All keys below `prefix` and a slash; the character after a slash is 0. */
+/** Returns the range of all keys that start with `prefix` and a slash. The character after a slash in ASCII is `0`. */
 export const below = (prefix: string): Range => ({ gte: `${prefix}/`, lt: `${prefix}0` });
 
 export const allPieces = (number: number): Range => below(`piece/${digits(number)}`);
@@ -68,7 +68,7 @@ export const recordsFrom = (role: string, covers: number): Range => ({
 });
 
 export const roleOf = (key: string): string => decodeURIComponent(key.split('/')[1] as string);
-/** The last number in a key. */
+/** Parses the number in a key's slash-separated component `part`, by default the last one. */
 export const numberOf = (key: string, part = 2): number => Number(key.split('/')[part]);
 
 const CHECKSUM_BYTES = 4;
@@ -76,19 +76,20 @@ const COUNT_BYTES = 6;
 
 const checksum = (key: string, value: Uint8Array): number => crc32(value, crc32(key));
 
-/** `value` behind its checksum, as the value of `key`. */
+/** Writes the checksum of `key` and the value into the first four bytes of `bytes`, which the value follows. */
 const sealed = (key: string, bytes: Buffer): Uint8Array => {
   bytes.writeUInt32BE(checksum(key, bytes.subarray(CHECKSUM_BYTES)));
   return bytes;
 };
 
+/** Prefixes a value with a checksum of its key and contents. */
 export const seal = (key: string, value: Uint8Array): Uint8Array => {
   const bytes = Buffer.allocUnsafe(CHECKSUM_BYTES + value.length);
   bytes.set(value, CHECKSUM_BYTES);
   return sealed(key, bytes);
 };
 
-/** The value, or undefined if it is not what was written under `key`. */
+/** Verifies the checksum and returns the value, or undefined if it is not the value that was written under `key`. */
 export const unseal = (key: string, bytes: Uint8Array | undefined): Uint8Array | undefined => {
   if (bytes === undefined || bytes.length < CHECKSUM_BYTES) return undefined;
   const value = bytes.subarray(CHECKSUM_BYTES);
@@ -102,7 +103,7 @@ export const unsealJson = <T>(key: string, bytes: Uint8Array | undefined): T | u
   return value && (JSON.parse(Buffer.from(value).toString()) as T);
 };
 
-/** `count`: how many records the role appended before. */
+/** Encodes a record with its checksum. `count` is the number of records that the role appended before it. */
 export const sealRecord = (key: string, count: number, record: Uint8Array): Uint8Array => {
   const bytes = Buffer.allocUnsafe(CHECKSUM_BYTES + COUNT_BYTES + record.length);
   bytes.writeUIntBE(count, CHECKSUM_BYTES, COUNT_BYTES);

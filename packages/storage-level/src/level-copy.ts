@@ -11,9 +11,10 @@ import { IDENTITY, unsealJson } from './layout.js';
 import { LevelStorage } from './level-storage.js';
 
 /**
- * The database of a node that does not run, or a copy of it, to be read alone: for `readData` and `restoreNode` of `@synod/core`. LevelDB writes
- * whenever it opens, so it is given a directory of its own among the system's temporary ones, which takes the space of its log: the tables,
- * which LevelDB never changes, are only pointed to. Nothing in the directory itself is changed.
+ * Gives read-only access to the database of a stopped node, or to a copy of it, for `readData` and `restoreNode` of `@synod/core`.
+ *
+ * LevelDB writes whenever it opens a database, so it runs in a temporary directory, which needs as much space as LevelDB's log. The tables
+ * are immutable, so they are only symlinked. The original directory is not modified.
  */
 export const levelCopy = ({ directory }: { readonly directory: string }): DataCopy => {
   const label = resolve(directory);
@@ -24,7 +25,7 @@ const readCopy = async (directory: string): Promise<LeftData> => {
   const names = await readdir(directory).catch((): string[] => []);
   if (!names.includes('CURRENT'))
     throw new StorageError('NO_DATA', `${directory} holds no data of a node: there is no file CURRENT of LevelDB in it`);
-  // Who runs there has made it.
+  // A running node would have created the lock file.
   const held = names.includes(LOCK) ? await HeldDirectory.take(directory) : undefined;
   let temporary = directory;
   try {

@@ -28,23 +28,27 @@ import {
 import { type LevelStorageOptions, withDefaults } from './options.js';
 import { type Found, recover } from './recovery.js';
 
-/** LevelDB writes a batch in one piece, and holds it in memory. */
+/** Max size in bytes of one batch. LevelDB holds a batch in memory and writes it whole. */
 const MAX_BATCH_BYTES = 1 << 30;
 
-/** LevelDB writes again what it has written, to sort it: several buffers, with what it has sorted before in the same place. */
+/**
+ * Bytes of disk space to allow for LevelDB's compaction, which rewrites several write buffers together with the sorted data that they
+ * overlap.
+ */
 const SORTED_AT_ONCE = 8 << 20;
 
-/** Pieces of a checkpoint are written together up to this size; other work goes on between. */
+/** Checkpoint chunks are written in batches of about this many bytes, and other work runs between batches. */
 const PIECES_BYTES = 256 << 10;
 
 /**
- * Records and checkpoints in LevelDB. One `append` is one batch, and one sync of LevelDB's log.
+ * Stores records and checkpoints in LevelDB. One `append` is one batch, and one sync of LevelDB's log.
  *
- * Errors are `StorageError`s, by code: `STORAGE_LOCKED`, `FOREIGN_STORAGE`, `UNKNOWN_FORMAT`, `DAMAGED_IDENTITY`,
- * `DAMAGED_CHECKPOINT` from `open`; `BATCH_TOO_LARGE` from `append`; `INVALID_CHECKPOINT` from `checkpoint`; `DAMAGED_LOG`,
- * `NO_SPACE` and `STORAGE_FAILED` from any; `DISK_HANGS` from `close`. After an error of one call, or of what runs behind them, every call fails with that
- * same error: after a failed write LevelDB's log may hold half a batch, and it would write the next one behind it. After `close`,
- * which abandons checkpoints that are being written, they fail with a `StoppedError`.
+ * Errors are `StorageError`s, by code: `STORAGE_LOCKED`, `FOREIGN_STORAGE`, `UNKNOWN_FORMAT`, `DAMAGED_IDENTITY`, `DAMAGED_CHECKPOINT` from
+ * `open`; `BATCH_TOO_LARGE` from `append`; `INVALID_CHECKPOINT` from `checkpoint`; `DAMAGED_LOG`, `NO_SPACE` and `STORAGE_FAILED` from any
+ * call; `DISK_HANGS` from `close`.
+ *
+ * Once a call or background task has failed, every call fails with that same error. A failed write may leave half a batch in LevelDB's log,
+ * and LevelDB would append the next batch after it. `close` abandons checkpoints in progress, and later calls fail with a `StoppedError`.
  */
 export class LevelStorage implements Storage {
   readonly capabilities: StorageCapabilities = { durable: true };
@@ -53,7 +57,7 @@ export class LevelStorage implements Storage {
   #database: Database | undefined;
   #directory: HeldDirectory | undefined;
   #acknowledged: Acknowledged | undefined;
-  /** Gives data of the old format the new one, once nobody goes back to a version that knows only the old. */
+  /** Upgrades old-format data to the new format, once a rollback to a version that only reads the old format is ruled out. */
   #upgrade: (() => Promise<void>) | undefined;
   #room: Room<{ check: () => void }> | undefined;
   #found: Omit<Found, 'roles' | 'sizes'> = { position: 0, counts: new Map(), heads: new Map(), nextNumber: 0 };
@@ -61,7 +65,7 @@ export class LevelStorage implements Storage {
   #failure: Error | undefined;
   #closed: Promise<void> | undefined;
 
-  /** Throws `ConfigurationError` (`BAD_OPTION`). */
+  /** Throws `ConfigurationError` (`BAD_OPTION`) for invalid options. */
   constructor(options: LevelStorageOptions) {
     this.#options = withDefaults(options);
   }
@@ -90,14 +94,16 @@ export class LevelStorage implements Storage {
       });
       if (this.#room) await lastValueFrom(this.#room.until(length), { defaultValue: undefined });
       await this.#inPlace(db.batch([...batch, put(POSITION, sealJson(POSITION, position))], DURABLE));
-      // Only what is durable counts.
+      // Update the counters only after the batch is durable.
       this.#found.position = position;
       this.#acknowledged?.reaches(position);
       for (const [role, count] of counts) this.#found.counts.set(role, count);
     });
   }
 
-  /** The pieces, under a new number; then one write that lets them replace the older ones, and the records; then those go. */
+  /**
+   * Writes the chunks under a new number, activates them with a single write, then deletes the previous checkpoint and the covered records.
+   */
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): Promise<void> {
     return this.#run(async () => {
       const db = this.#db;
@@ -114,7 +120,7 @@ export class LevelStorage implements Storage {
       await this.#inPlace(db.put(headKey(role), sealJson(headKey(role), { number, pieces, covers, records }), DURABLE));
       const older = heads.get(role);
       heads.set(role, { number, pieces, covers, records });
-      // What a crash leaves of this is removed by the next `open`.
+      // If a crash interrupts this cleanup, the next `open` finishes it.
       const freed = [recordsBelow(role, covers), ...(older ? [allPieces(older.number)] : [])];
       for (const range of freed) await db.clear(range);
       void this.#compaction.free(freed);
@@ -199,9 +205,9 @@ export class LevelStorage implements Storage {
     return this.#found.counts.get(role) ?? 0;
   }
 
-  /** How many records of the role are at positions below `covers`, all of which are durable. */
+  /** Returns the number of the role's records below position `covers`. All of them are durable. */
   async #countBelow(role: string, covers: number): Promise<number> {
-    // Now, before an append completes: what is not durable yet is not below.
+    // Read the count before awaiting, because an append that completes in the meantime adds records at or above `covers`.
     const all = this.#countOf(role);
     const [first] = await this.#db.iterator({ ...recordsFrom(role, covers), limit: 1 }).all();
     if (first === undefined) return all;
@@ -210,7 +216,7 @@ export class LevelStorage implements Storage {
     return found.count;
   }
 
-  /** Pulls `state`, and resolves to how many pieces it had when all are durable. */
+  /** Writes the chunks of `state`, and resolves to their count once all are durable. */
   async #writePieces(role: string, number: number, state: Iterable<Uint8Array>): Promise<number> {
     const db = this.#db;
     const room = this.#room as Room<{ check: () => void }>;
@@ -222,7 +228,7 @@ export class LevelStorage implements Storage {
       let batch: Put[] = [];
       const flush = function* () {
         written += bytes;
-        // LevelDB fails for good where there is no room. Larger ones have theirs.
+        // LevelDB fails permanently on a full disk, so wait for space first. Larger checkpoints already have theirs reserved.
         if (written <= SMALL) yield* wait(room.until(bytes));
         yield* take(bytes, () => db.batch(batch, DURABLE));
       };
@@ -250,13 +256,13 @@ export class LevelStorage implements Storage {
     return pieces;
   }
 
-  /** Runs what must end before the database is closed. Its failure is everybody's. */
+  /** Runs work that must finish before the database closes. If it fails, the whole storage fails. */
   #run<T>(work: () => Promise<T>): Promise<T> {
     const run = async (): Promise<T> => {
       this.#check();
       try {
         const result = await work();
-        // What LevelDB failed at meanwhile may be what this stands on.
+        // If LevelDB failed in the meantime, the failed operation may be one that this work depends on.
         if (this.#failure) throw this.#failure;
         return result;
       } catch (error) {
@@ -270,14 +276,14 @@ export class LevelStorage implements Storage {
     return running;
   }
 
-  /** Throws why nothing more may be done, if so. */
+  /** Throws if the storage has failed or is closed. */
   #check(): void {
     if (this.#failure) throw this.#failure;
     if (this.#closed) throw new StoppedError('STOPPED', 'the storage is closed');
   }
 
   #fail(thrown: unknown): Error {
-    // Neither of these tells anything of the data.
+    // Neither of these errors indicates a problem with the data.
     if (thrown instanceof StoppedError || (thrown instanceof StorageError && thrown.code === 'STORAGE_NOT_OPEN')) return thrown;
     this.#failure ??= storageFailed(this.#options.directory, thrown);
     return this.#failure;
@@ -286,10 +292,10 @@ export class LevelStorage implements Storage {
   async #shut(): Promise<void> {
     while (this.#running.size > 0) await Promise.allSettled(this.#running);
     try {
-      // Its tables are checked better than its log, at whose end damage looks like a batch that a crash tore.
+      // Flush LevelDB's log into a table. Tables are checked more strictly, while corruption at the end of the log looks like a torn batch.
       if (this.#failure === undefined) await this.#database?.compactRange(POSITION, POSITION);
       await this.#database?.close();
-      // Not that it must be: where a full disk has no room for it, the next start finds the end without it.
+      // This save is best effort: if the disk is full, the next start finds the end of the log without it.
       await this.#acknowledged?.save().catch(() => {});
     } finally {
       await this.#acknowledged?.close();

@@ -5,8 +5,7 @@ import { LevelStorage } from './level-storage.js';
 import type { LevelStorageOptions } from './options.js';
 
 /**
- * A node's storage in a LevelDB database, whose directory is created if it is absent, as a part of a deployment. Each node needs a
- * directory of its own.
+ * A part that provides a node's storage in a LevelDB database, whose directory is created if needed. Each node needs its own directory.
  *
  *     startNode({ self: 'a', cluster }, zmqTransport({ … }), levelStorage({ directory: './data/a' }), counters);
  */

@@ -1,13 +1,13 @@
 import { resolve } from 'node:path';
 import { ConfigurationError, type Logger, silentLogger } from '@synod/core';
 
-/** What `levelStorage` takes. */
+/** Options of `levelStorage`. */
 export interface LevelStorageOptions {
-  /** Where the database is; created if it is absent. */
+  /** The database directory. It is created if needed. */
   readonly directory: string;
-  /** Bytes that LevelDB gathers in memory and in one log before it sorts them into tables. 4 MiB, LevelDB's own, unless said. */
+  /** Bytes that LevelDB buffers in memory and in one log before it sorts them into tables. Default: 4 MiB, as in LevelDB. */
   readonly writeBufferBytes?: number;
-  /** Is told of a disk that fills. The deployment's unless said. */
+  /** Receives warnings about low disk space. Default: the deployment's logger. */
   readonly logger?: Logger;
 }
 
@@ -18,7 +18,10 @@ const refuse = (what: string): never => {
   throw new ConfigurationError('BAD_OPTION', `storage: ${what}`);
 };
 
-/** With the directory in full. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
+/**
+ * Validates the options, fills in defaults, and makes the directory absolute. Throws `ConfigurationError` (`BAD_OPTION`), naming the
+ * option.
+ */
 export const withDefaults = (given: LevelStorageOptions): Required<LevelStorageOptions> => {
   const { directory, writeBufferBytes = 4 << 20, logger = silentLogger, ...unknown } = given;
   for (const name of Object.keys(unknown)) refuse(`there is no option ${name}; there are directory, writeBufferBytes, logger`);

@@ -14,27 +14,28 @@ import {
   unsealRecord,
 } from './layout.js';
 
+/** The state recovered from the database. */
 export interface Found {
   readonly roles: ReadonlyMap<string, RecoveredRole>;
-  /** Of the checkpoints, in bytes. */
+  /** Size in bytes of each role's checkpoint. */
   readonly sizes: ReadonlyMap<string, number>;
   position: number;
-  /** How many records each role ever appended. */
+  /** Total number of records that each role has ever appended. */
   readonly counts: Map<string, number>;
-  /** By role. */
+  /** The active checkpoint of each role. */
   readonly heads: Map<string, Head>;
-  /** No piece has this number or a larger one. */
+  /** The next checkpoint number. No stored chunk has this number or a higher one. */
   nextNumber: number;
 }
 
 const UNCACHED = { fillCache: false } as const;
 
 /**
- * Reads everything, and takes nothing for granted: when LevelDB finds a bad checksum in its log, it leaves out what follows in that
- * block, or all that follows, and says nothing; in its tables it does not look. So each record tells how many its role appended before it, and
- * `position` is how many all roles did. Where these do not add up, something acknowledged is missing.
+ * Reads and verifies the whole database, because LevelDB does not report all corruption. On a bad checksum in its log, it silently drops
+ * the remainder of the block or of the log, and it does not verify the checksums of its tables. So each record stores how many records its
+ * role appended before it, and `position` is the total for all roles. If these do not add up, acknowledged data is missing.
  *
- * `check` throws if the storage was closed meanwhile: reading may take long.
+ * `check` throws if the storage has been closed in the meantime, since recovery may take a long time.
  */
 export const recover = async (db: Database, directory: string, acknowledged: number, check: () => void): Promise<Found> => {
   const position = unsealJson<number>(POSITION, await db.get(POSITION, UNCACHED));
@@ -61,7 +62,7 @@ export const recover = async (db: Database, directory: string, acknowledged: num
   for await (const [key, value] of db.iterator({ ...below('record'), ...UNCACHED })) {
     check();
     const role = roleOf(key);
-    // A crash came before it was removed.
+    // Skip records that a checkpoint covers but a crash left undeleted.
     if (numberOf(key) < (heads.get(role)?.covers ?? 0)) continue;
     const found = unsealRecord(key, value);
     if (found === undefined) throw damagedLog(directory, `${key} is not what was written`);
@@ -89,7 +90,10 @@ const readPieces = async (db: Database, { number, pieces: length }: Head, direct
   return pieces;
 };
 
-/** Removes what a crash left behind: records that a checkpoint replaces, pieces of an older one and of one that never came into force. */
+/**
+ * Deletes leftovers of a crash: records covered by a checkpoint, and chunks of superseded or never activated checkpoints. Returns the next
+ * checkpoint number.
+ */
 const tidy = async (db: Database, heads: ReadonlyMap<string, Head>): Promise<number> => {
   for (const [role, { covers }] of heads) await db.clear(recordsBelow(role, covers));
   const [last] = await db.keys({ ...below('piece'), reverse: true, limit: 1 }).all();
