@@ -6,8 +6,8 @@ import { copyOn } from './log/copy.js';
 import { ReadOnlyDisk } from './read-only-disk.js';
 
 /**
- * The files of a node that does not run, or a copy of them, to be read alone: for `readData` and `restoreNode` of `@synod/core`. Nothing in
- * the directory is changed, so it may be on a medium that cannot be written.
+ * Gives read-only access to the files of a stopped node, or to a copy of them, for `readData` and `restoreNode` of `@synod/core`. The
+ * directory is not modified, so it may be on read-only media.
  */
 export const fileCopy = ({ directory }: { readonly directory: string }): DataCopy => {
   const disk = new ReadOnlyDisk(directory);

@@ -4,24 +4,27 @@ import { StorageError } from '@synod/core';
 import { lockByKeeper } from './lock-keeper.js';
 import { OWN_FILE } from './node-file.js';
 
-/** A lock on a file. The kernel gives it up when its holder dies, and keeps it while that is suspended. */
+/** An exclusive file lock. The kernel releases it when its holder dies, but keeps it while the holder is suspended. */
 export interface FileLock {
-  /** Locks one more file for as long as `fd` is open. False if somebody else holds it. */
+  /** Locks an additional file for as long as `fd` is open. Returns false if that file is already locked. */
   add(fd: number): boolean;
   release(): Promise<void>;
 }
 
 type NativeLocks = typeof import('fs-native-extensions').default;
 
-/** What is used of `node:sqlite`. */
+/** The subset of `node:sqlite` that is used here. */
 interface Sqlite {
   readonly DatabaseSync: new (path: string) => { exec(statements: string): void; close(): void };
 }
 
-/** On Windows nobody can read what another has locked: there a byte is locked that no file has. */
+/** The byte range to lock. Windows locks also block readers, so there the lock covers one byte beyond the end of any file. */
 const RANGE: readonly number[] = process.platform === 'win32' ? [2 ** 52, 1] : [];
 
-/** With a prebuilt addon, where it has one: Node on glibc, macOS and Windows. Bun and Deno end the process when it calls libuv. */
+/**
+ * Loads the prebuilt locking addon where one exists: Node on glibc, macOS and Windows. Skipped on Bun and Deno, which abort the process
+ * when the addon calls libuv.
+ */
 const native = async (): Promise<NativeLocks | undefined> =>
   'bun' in process.versions || 'deno' in process.versions
     ? undefined
@@ -44,14 +47,17 @@ const lockNatively = async (locks: NativeLocks, path: string): Promise<FileLock 
       await file.close();
       throw error;
     }
-    // Removed since it was opened: whoever comes next would lock another.
+    // The file was removed after it was opened, so the next process would lock a different file. Retry.
     await file.close();
   }
 };
 
 /**
- * With SQLite, in this process: for Windows, whose locks belong to who opened the file, and for where no other process can be started. The file
- * stays empty. Nothing else here may open it: on POSIX the lock would go as soon as that is closed. SQLite itself sees to that among its own.
+ * Locks a file with SQLite inside this process. Used on Windows, where locks belong to the file handle, and where no child process can be
+ * started. The file stays empty.
+ *
+ * Nothing else in this process may open the file, because on POSIX closing that descriptor would drop the lock. SQLite handles this itself
+ * among its own connections.
  */
 const lockWithSqlite = async ({ DatabaseSync }: Sqlite, path: string): Promise<FileLock | undefined> => {
   const isThere = await stat(path).then(
@@ -61,7 +67,7 @@ const lockWithSqlite = async ({ DatabaseSync }: Sqlite, path: string): Promise<F
   const database = new DatabaseSync(path);
   try {
     database.exec('PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE');
-    // SQLite would let others read it.
+    // SQLite creates the file readable by other users, so restrict it.
     if (!isThere) await chmod(path, OWN_FILE);
   } catch (error) {
     database.close();
@@ -71,7 +77,10 @@ const lockWithSqlite = async ({ DatabaseSync }: Sqlite, path: string): Promise<F
   return { add: () => true, release: async () => database.close() };
 };
 
-/** Throws what the system says of a file that this user may not write, or make. SQLite would say less, and to open it is not allowed here. */
+/**
+ * Throws the OS error if this user may not write or create the file. SQLite's error would be less specific, and opening the file here could
+ * drop a lock.
+ */
 const checkWritable = async (path: string): Promise<void> => {
   const place = await stat(path).then(
     () => path,
@@ -80,7 +89,7 @@ const checkWritable = async (path: string): Promise<void> => {
   await access(place, constants.R_OK | constants.W_OK);
 };
 
-/** Bundlers put this module into a file of another name, and leave the addon's binary behind. */
+/** True if this module was bundled. Bundlers move it into a file with another name, and omit the addon's binary. */
 const isBundled = !/\/file-lock\.[jt]s$/.test(import.meta.url ?? '');
 
 const whyNoAddon = (): string =>
@@ -91,11 +100,11 @@ const whyNoAddon = (): string =>
       "no SQLite. Run Node 22.13 or later, or an image with glibc (Debian's, not Alpine's)";
 
 /**
- * Locks the file, creating it if it is absent. Undefined if another process holds it, or another part of this one. `lose` is called if the lock is
- * lost before it is released.
+ * Locks the file, creating it if needed. Returns undefined if the lock is already held, by another process or by this one. `lose` is called
+ * if the lock is lost before it is released.
  *
- * Without the addon, another process keeps the lock, with the SQLite that runtimes bring along: it excludes those who use the addon, too. Of
- * other files it locks none.
+ * Without the addon, a helper process holds the lock using the runtime's built-in SQLite. That lock also excludes processes that use the
+ * addon, but it cannot lock additional files.
  */
 export const lockFile = async (path: string, lose: (error: StorageError) => void): Promise<FileLock | undefined> => {
   const locks = await native();

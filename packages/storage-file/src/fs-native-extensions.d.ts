@@ -1,6 +1,8 @@
 declare module 'fs-native-extensions' {
   const extensions: {
-    /** An exclusive lock of the open file description, on all of the file or on a range. False if another holds one. */
+    /**
+     * Takes an exclusive lock on the whole file or a range, owned by the open file description. Returns false if a lock is already held.
+     */
     tryLock(fd: number, offset?: number, length?: number): boolean;
   };
   // biome-ignore lint/style/noDefaultExport: it is a CommonJS module

@@ -4,8 +4,9 @@ import { StorageError } from '@synod/core';
 import type { FileLock } from './file-lock.js';
 
 /**
- * Keeps a file locked with SQLite until whoever started it is gone, however that ended: then its standard input ends. It waits a while for a
- * lock whose last keeper may only just have noticed that.
+ * Returns the source of the helper process that holds a file lock with SQLite. The helper exits when its standard input closes, which
+ * happens however its parent terminates. It waits briefly for the lock, because the previous helper may only just have noticed that its
+ * parent is gone.
  */
 const programFor = (path: string): string => `
   const { DatabaseSync } = process.getBuiltinModule('node:sqlite');
@@ -22,7 +23,10 @@ const programFor = (path: string): string => `
   }
   read(0, new Uint8Array(1), 0, 1, null, () => process.exit());`;
 
-/** How this runtime is told to run a program that is no file. Undefined if it is an application that contains its runtime: that would start anew. */
+/**
+ * Returns the arguments that make this runtime evaluate inline code. Returns undefined for an application with an embedded runtime, where
+ * spawning the executable would start the application again.
+ */
 const evaluating = (): readonly string[] | undefined => {
   const [, runtime] = /^(node|bun|deno)(js)?[-\d.]*(\.exe)?$/.exec(basename(process.execPath)) ?? [];
   const sea = process.getBuiltinModule('node:sea') as { isSea?(): boolean } | undefined;
@@ -32,7 +36,7 @@ const evaluating = (): readonly string[] | undefined => {
 
 const startKeeper = (path: string, args: readonly string[]): ChildProcess => {
   const { PATH, HOME, LD_LIBRARY_PATH } = process.env;
-  // A group of its own: what ends this process, such as Ctrl+C, leaves it time to close its files first.
+  // Use a separate process group, so that a signal such as Ctrl+C does not release the lock before this process has closed its files.
   return spawn(process.execPath, [...args, programFor(path)], {
     cwd: '/',
     detached: true,
@@ -41,7 +45,7 @@ const startKeeper = (path: string, args: readonly string[]): ChildProcess => {
   });
 };
 
-/** What it says first; undefined if it cannot run. */
+/** Resolves to the helper's first output, or undefined if the helper cannot run. */
 const answerOf = (keeper: ChildProcess): Promise<string | undefined> =>
   new Promise((resolve) => {
     keeper.stdout?.once('data', (said) => resolve(String(said)));
@@ -56,10 +60,11 @@ const gone = (path: string): StorageError =>
   );
 
 /**
- * Has another process lock the file. A lock of this one would be lost without a word as soon as anything in it closed a descriptor of that file:
- * a copy of the directory, say. So POSIX has it for `fcntl`, and SQLite has no other locks.
+ * Locks a file from a helper process. SQLite only has POSIX `fcntl` locks, and one held by this process would be dropped silently as soon
+ * as any code here closed a descriptor of that file, for example while copying the directory.
  *
- * Undefined if the file is taken; `'impossible'` if no such process can be started here. `lose` is called if it ends before its time.
+ * Returns undefined if the file is already locked, and `'impossible'` if no helper can be started. `lose` is called if the helper exits
+ * before the lock is released.
  */
 export const lockByKeeper = async (path: string, lose: (error: StorageError) => void): Promise<FileLock | 'impossible' | undefined> => {
   const args = evaluating();
@@ -68,7 +73,7 @@ export const lockByKeeper = async (path: string, lose: (error: StorageError) => 
   try {
     keeper = startKeeper(path, args);
   } catch {
-    // Deno, and Node with --permission, ask for leave first.
+    // Deno, and Node with --permission, require permission to spawn a process.
     return 'impossible';
   }
   const ended = new Promise<void>((resolve) => {
@@ -87,7 +92,7 @@ export const lockByKeeper = async (path: string, lose: (error: StorageError) => 
     throw new StorageError('NO_LOCK', `${path} cannot be locked: ${answer}`);
   }
   keeper.stdin?.on('error', () => {});
-  // Nothing of it keeps this process from its end.
+  // Do not let the helper or its pipes keep this process alive.
   keeper.stdout?.destroy();
   (keeper.stdin as unknown as { unref?(): void } | null)?.unref?.();
   keeper.unref();

@@ -3,8 +3,8 @@ import { type FileStorageOptions, logStorage } from './log/index.js';
 import { NodeDisk } from './node-disk.js';
 
 /**
- * A node's storage in the files of a directory, which is created if it is absent, as a part of a deployment. Each node needs a
- * directory of its own. Logger and scheduler are the deployment's unless given here.
+ * A part that provides a node's storage as files in a directory, which is created if needed. Each node needs its own directory. The logger
+ * and scheduler default to the deployment's.
  *
  *     startNode({ self: 'a', cluster }, zmqTransport({ … }), fileStorage({ directory: './data/a' }), counters);
  */

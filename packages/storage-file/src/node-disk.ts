@@ -10,11 +10,11 @@ import { type FileLock, lockFile } from './file-lock.js';
 import { NodeFile, naming, OWN_DIRECTORY } from './node-file.js';
 import { Place } from './place.js';
 
-/** Windows keeps names durable by itself, and opens no directory. */
+/** Opens a directory for syncing. Returns undefined on Windows, which cannot open directories and makes their entries durable by itself. */
 const openDirectory = async (directory: string): Promise<FileHandle | undefined> =>
   process.platform === 'win32' ? undefined : open(directory, 'r');
 
-/** Under Plug'n'Play of yarn, `handle.sync()` is not implemented. */
+/** Syncs by file descriptor, because `handle.sync()` is not implemented under Yarn Plug'n'Play. */
 const sync = async (handle: FileHandle, directory: string): Promise<void> =>
   promisify(fs.fsync)(handle.fd).catch((error: Error) => {
     throw naming(error, directory);
@@ -26,8 +26,8 @@ const syncDirectory = async (directory: string): Promise<void> => {
 };
 
 /**
- * Creates `directory` and its missing parents. Resolves to the topmost that it made. Node's own way to do that never ends where nobody can make a
- * directory, and the system says that there is none: below `/proc`.
+ * Creates `directory` and its missing parents, and resolves to the topmost one created. Node's recursive `mkdir` is not used, because it
+ * loops forever where directories cannot be created and the OS reports `ENOENT`, such as below `/proc`.
  */
 const makeAll = async (directory: string): Promise<string | undefined> => {
   const make = (): Promise<string | undefined> =>
@@ -49,36 +49,39 @@ const makeAll = async (directory: string): Promise<string | undefined> => {
 };
 
 /**
- * Creates `directory` and its missing parents, and makes all those names durable. One that is there already may be as new: perhaps the power
- * failed, or a start was cut off, before that was done.
+ * Creates `directory` and its missing parents, and syncs all entries on the path. Existing ones are synced too, because a power failure or
+ * an interrupted start may have left them unsynced.
  */
 const makeDirectory = async (directory: string): Promise<void> => {
   let topmost = await makeAll(directory);
   for (let made = directory; made !== dirname(made); made = dirname(made)) {
     const syncing = syncDirectory(dirname(made));
-    // What others made may be closed to this user.
+    // Ignore errors for directories that this call did not create, since this user may not have access to them.
     await (topmost === undefined ? syncing.catch(() => {}) : syncing);
     if (made === topmost) topmost = undefined;
   }
 };
 
 /**
- * A directory of the file system, through Node. Linux and macOS; on Windows as far as its file systems order renames.
+ * A `Disk` backed by a file system directory, through Node's `fs`. Supports Linux and macOS, and Windows to the extent that its file
+ * systems order renames.
  *
- * Who has locked it also locks each file that it opens: a process that comes by a new lock file, since somebody removed the old one,
- * is refused at the first file that is in use.
+ * The holder of the directory lock also locks each file that it opens. So if the lock file is deleted and another process locks a new one,
+ * that process is refused at the first file that is in use.
  */
 export class NodeDisk implements Disk {
   readonly directory: string;
   #lock: FileLock | undefined;
-  /** Of the directory that is locked. */
+  /** Detects whether the locked directory has been moved or replaced. */
   #place: Place | undefined;
-  /** That directory, open to be synced: when it matters the process may have too many files open. */
+  /**
+   * Handle of the locked directory. It is kept open for syncing, because the process may be out of file descriptors when a sync is needed.
+   */
   #handle: FileHandle | undefined;
-  /** Of the files that were opened, by their names: they may be renamed while they are open. */
+  /** Inode guards of the opened files, by name, so that a file can be renamed while it is open. */
   readonly #places = new Map<string, Place>();
 
-  /** `lockName`: the file that is locked for the directory. It is never listed. */
+  /** `lockName` is the name of the directory's lock file, which `list` omits. */
   constructor(
     directory: string,
     readonly lockName = 'LOCK',
@@ -95,7 +98,7 @@ export class NodeDisk implements Disk {
     return defer(async () => {
       await makeDirectory(this.directory);
       this.#place = await Place.of(this.directory);
-      // Before the lock: whoever cannot open it, since too many files are open, keeps none.
+      // Open the directory before taking the lock, so that running out of file descriptors here does not leave the lock held.
       const handle = await openDirectory(this.directory);
       try {
         this.#lock = await lockFile(this.#path(this.lockName), (error) => this.#lose(error));
@@ -107,7 +110,7 @@ export class NodeDisk implements Disk {
     });
   }
 
-  /** The file stays: to remove it would let two processes lock two files of that name. */
+  /** Releases the lock. The lock file stays, because removing it would let two processes lock two different files of that name. */
   unlock(): Observable<void> {
     return defer(async () => {
       const lock = this.#lock;
@@ -126,7 +129,7 @@ export class NodeDisk implements Disk {
     const path = this.#path(name);
     return this.#inPlace(async () => {
       const file = await NodeFile.open(path, mode, (fd) => this.#admit(fd, path));
-      // Once more: what was opened after the first look may be in another directory already.
+      // Check again, because the directory may have been replaced between the first check and the open.
       const moved = await this.#moved();
       if (moved !== undefined) {
         await lastValueFrom(file.close());
@@ -161,7 +164,7 @@ export class NodeDisk implements Disk {
 
   readNow(name: string): Uint8Array {
     const { buffer, byteOffset, length } = fs.readFileSync(this.#path(name));
-    // Parts of a Buffer are Buffers too, which take several times as long to make.
+    // Return a plain Uint8Array: subarrays of a Buffer are also Buffers, which take several times as long to create.
     return new Uint8Array(buffer, byteOffset, length);
   }
 
@@ -173,7 +176,9 @@ export class NodeDisk implements Disk {
     });
   }
 
-  /** Does nothing to a directory that is there instead of the one that is locked: it may be somebody's copy. */
+  /**
+   * Runs `work` only if the locked directory is still at its path. A directory that has replaced it may be a copy, and must not be touched.
+   */
   #inPlace<T>(work: () => Promise<T>): Observable<T> {
     return defer(async () => {
       const moved = await this.#moved();
@@ -181,7 +186,7 @@ export class NodeDisk implements Disk {
       try {
         return await work();
       } catch (error) {
-        // It may have gone in the meantime, and then that is why.
+        // If the directory was moved in the meantime, report that as the real cause.
         throw (await this.#moved()) ?? error;
       }
     });
@@ -191,7 +196,7 @@ export class NodeDisk implements Disk {
     return this.#lock && this.#place?.look();
   }
 
-  /** Another process may be at work there: nothing that was written since counts. */
+  /** Fails all files after the lock is lost. Another process may be using the directory, so later writes must not be acknowledged. */
   #lose(error: Error): void {
     for (const place of [this.#place, ...this.#places.values()]) place?.lose(error);
   }

@@ -7,28 +7,27 @@ import { hasTooManyFiles } from './log/full.js';
 import { Place } from './place.js';
 
 /**
- * Opens a second descriptor for durable writes, which then take one trip through the thread pool: `write` returns when the bytes
- * are on the disk. Measured here (Linux 6, ext4, Node 20, one write at a time onto blocks already written; median, in µs):
+ * Flags for a second descriptor, used for durable writes. Such a write takes one trip through the thread pool, because `write` returns only
+ * when the bytes are on disk. Measured on Linux 6, ext4 and Node 20, one write at a time to already written blocks (median, in µs):
  *
- * |                            | 256 B | 1 KiB | 4 KiB | 16 KiB | 64 KiB |
- * | -------------------------- | ----: | ----: | ----: | -----: | -----: |
+ * |                             | 256 B | 1 KiB | 4 KiB | 16 KiB | 64 KiB |
+ * | --------------------------- | ----: | ----: | ----: | -----: | -----: |
  * | async write, then fdatasync |   148 |   107 |   100 |    111 |    152 |
- * | O_DSYNC write              |   118 |    97 |    90 |    103 |    140 |
- * | writeSync, async fdatasync |   122 |    96 |    94 |    103 |    138 |
+ * | O_DSYNC write               |   118 |    97 |    90 |    103 |    140 |
+ * | writeSync, async fdatasync  |   122 |    96 |    94 |    103 |    138 |
  *
- * `writeSync` is as fast, but when the disk stalls and the page cache is full, or the page is under writeback, it stops the event
- * loop, and heartbeats with it. Elsewhere O_DSYNC is missing (Windows) or does not empty the drive's cache (macOS), where
- * `fdatasync` does.
+ * `writeSync` is as fast, but it blocks the event loop, and so heartbeats, when the disk stalls and the page cache is full, or when the
+ * page is under writeback. Other platforms use `fdatasync`: Windows has no O_DSYNC, and on macOS it does not flush the drive's cache.
  */
 const DURABLE_WRITES = process.platform === 'linux' ? fs.constants.O_RDWR | fs.constants.O_DSYNC : undefined;
 
-/** Who may read and write what a node keeps: its own user alone. */
+/** Mode of a node's data files: readable and writable only by the owner. */
 export const OWN_FILE = 0o600;
 export const OWN_DIRECTORY = 0o700;
 
 type Callback<T> = (error: Error | null, result: T) => void;
 
-/** Of calls that are given a descriptor, Node's errors do not name the file. These do, as its other errors. */
+/** Adds the file's path to an error. Node omits it from the errors of calls that take a descriptor. */
 export const naming = (error: Error, path: string): Error => {
   const { code } = error as NodeJS.ErrnoException;
   return Object.assign(new Error(`${error.message} '${path}'`, { cause: error }), { code, path });
@@ -42,7 +41,7 @@ const writeAll = (fd: number, bytes: Uint8Array, position: number, done: Callbac
 };
 
 const readAll = (fd: number, bytes: Uint8Array, filled: number, position: number, done: Callback<Uint8Array>): void => {
-  // Node reads less than 2 GiB at a time.
+  // Node reads less than 2 GiB per call.
   const length = Math.min(bytes.length - filled, 1 << 30);
   fs.read(fd, bytes, filled, length, position + filled, (error, read) => {
     if (error) done(error, bytes);
@@ -53,16 +52,19 @@ const readAll = (fd: number, bytes: Uint8Array, filled: number, position: number
 
 const openFile = promisify(fs.open);
 
-/** None is left: then durable writes take two trips. Clients may have taken all but the one that a file needs. */
+/**
+ * Opens the second descriptor, or returns undefined if the process is out of descriptors, which client connections may have used up.
+ * Durable writes then take two trips through the thread pool.
+ */
 const openAnother = (path: string, flags: number): Promise<number | undefined> =>
   openFile(path, flags).catch((error: Error) => {
     if (hasTooManyFiles(error)) return undefined;
     throw error;
   });
 
-/** A file that is open. What it makes durable is there under its name too: if not, it fails. */
+/** An open file. Syncs and durable writes also check that the file is still at its path, and fail if it is not. */
 export class NodeFile implements DiskFile {
-  /** Whether there may be something that was written, and not synced, by the other descriptor. */
+  /** True if the plain descriptor may have unsynced writes. */
   #dirty = false;
 
   private constructor(
@@ -72,7 +74,7 @@ export class NodeFile implements DiskFile {
     readonly place: Place,
   ) {}
 
-  /** `admit` is given the descriptor first, and throws if the file must not be used. */
+  /** Opens a file. `admit` is called with the descriptor first, and throws if the file must not be used. */
   static async open(path: string, mode: 'create' | 'existing', admit: (fd: number) => void): Promise<NodeFile> {
     const fd = await openFile(path, mode === 'create' ? 'wx+' : 'r+', OWN_FILE);
     try {
@@ -82,13 +84,13 @@ export class NodeFile implements DiskFile {
       return new NodeFile(fd, durableFd, Number(stats.size), new Place(path, stats));
     } catch (error) {
       await promisify(fs.close)(fd);
-      // It can be made again: who asked for it may try once more.
+      // Remove the new file, so that the caller can retry creating it.
       if (mode === 'create') await promisify(fs.unlink)(path);
       throw error;
     }
   }
 
-  /** As it is called now. */
+  /** The file's current path, which follows renames. */
   get path(): string {
     return this.place.path;
   }
@@ -106,7 +108,7 @@ export class NodeFile implements DiskFile {
 
   sync(): Observable<void> {
     return this.#inPlace((done) => {
-      // What is written from now on need not be covered.
+      // Clear the flag before syncing, because this sync may not cover later writes.
       this.#dirty = false;
       fs.fdatasync(this.fd, (error) => {
         if (error) this.#dirty = true;
@@ -141,7 +143,7 @@ export class NodeFile implements DiskFile {
     );
   }
 
-  /** Both at once: the look at the place takes less time than the disk does. */
+  /** Runs a disk operation, and concurrently checks that the file is still at its path. The check takes less time than the disk does. */
   #inPlace(start: (done: Callback<void>) => void): Observable<void> {
     return this.#call((done) => {
       const looking = this.place.lookAgain();

@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { StorageError } from '@synod/core';
 
-/** ms that a look is good for. One takes a tenth of the time of a durable write, so not each can have its own. */
+/** Time in ms for which an inode check stays valid. A check costs a tenth of a durable write, which is too much to do on every write. */
 const GOOD_FOR = 100;
 
 interface Inode {
@@ -10,15 +10,15 @@ interface Inode {
 }
 
 /**
- * Whether a file or directory is still where it was. Its name, or a directory above, may be removed, moved or replaced by a copy
- * while it is in use: writes go on and succeed, and the next start does not find them.
+ * Inode guard: detects whether a file or directory is still at its path. It, or a parent directory, may be removed, moved or replaced by a
+ * copy while in use. Writes would then keep succeeding, but the next start would not find them.
  */
 export class Place {
   #lookedAt = performance.now();
   #path: string;
-  /** Who uses the file gives it another name just now. */
+  /** The rename that the file's owner has in progress, if any. */
   #renaming: Promise<void> | undefined;
-  /** Why it must not be used any more, wherever it is. */
+  /** The reason why the file must not be used any more, regardless of its location. */
   #lost: Error | undefined;
 
   constructor(
@@ -28,7 +28,7 @@ export class Place {
     this.#path = path;
   }
 
-  /** Of what is at `path` now. */
+  /** Creates a guard for the file or directory that is currently at `path`. */
   static async of(path: string): Promise<Place> {
     return new Place(path, await stat(path, { bigint: true }));
   }
@@ -37,7 +37,7 @@ export class Place {
     return this.#path;
   }
 
-  /** `rename` gives the file this new name. */
+  /** Runs `rename`, which moves the file to `path`, and then tracks the new path. */
   async renamed(path: string, rename: () => Promise<void>): Promise<void> {
     this.#renaming = rename().then(() => {
       this.#path = path;
@@ -49,20 +49,20 @@ export class Place {
     }
   }
 
-  /** From now on every look finds this. */
+  /** Makes every later check return this error. */
   lose(error: Error): void {
     this.#lost = error;
   }
 
-  /** Looks. Resolves to what became of the file, if it is not there any more. */
+  /** Checks the path. Resolves to an error if the file has been moved, replaced or removed. */
   async look(): Promise<Error | undefined> {
     if (this.#lost) return this.#lost;
-    // Whether it failed is told to who renames.
+    // A failed rename is reported to its own caller.
     await this.#renaming?.catch(() => {});
     this.#lookedAt = performance.now();
     const path = this.#path;
     const found = await this.#lookAt(path);
-    // It had another name by the time that the look came to the disk.
+    // Check again if the owner renamed the file while this check was in flight.
     return found !== undefined && (this.#renaming !== undefined || this.#path !== path) ? this.look() : found;
   }
 
@@ -76,7 +76,7 @@ export class Place {
     }
   }
 
-  /** Looks unless it did just now. */
+  /** Like `look`, but returns undefined if the last check is recent enough. */
   lookAgain(): Promise<Error | undefined> | undefined {
     return this.#lost === undefined && performance.now() - this.#lookedAt < GOOD_FOR ? undefined : this.look();
   }

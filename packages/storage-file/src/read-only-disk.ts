@@ -5,12 +5,12 @@ import { defer, EMPTY, lastValueFrom, type Observable, of } from 'rxjs';
 import { NodeDisk } from './node-disk.js';
 
 const LOCK = 'LOCK';
-/** Of a medium, or a copy, that this user may only read: no node runs there. */
+/** Error codes for media or copies that this user may only read, which means that no node is running there. */
 const MAY_NOT_WRITE: readonly unknown[] = ['EROFS', 'EACCES', 'EPERM'];
 
-/** Reads what is there, and lets what is written go. */
+/** A file that serves reads and discards writes. */
 class ReadOnlyFile implements DiskFile {
-  /** Without a handle: a file that was made meanwhile. */
+  /** `handle` is absent for a file that was only nominally created on the read-only disk. */
   constructor(
     readonly size: number,
     private readonly handle?: FileHandle,
@@ -21,7 +21,7 @@ class ReadOnlyFile implements DiskFile {
       const bytes = new Uint8Array(Math.max(0, Math.min(length, this.size - position)));
       let filled = 0;
       while (this.handle !== undefined && filled < bytes.length) {
-        // Node reads less than 2 GiB at a time.
+        // Node reads less than 2 GiB per call.
         const { bytesRead } = await this.handle.read(bytes, filled, Math.min(bytes.length - filled, 1 << 30), position + filled);
         if (bytesRead === 0) return bytes.subarray(0, filled);
         filled += bytesRead;
@@ -52,8 +52,8 @@ class ReadOnlyFile implements DiskFile {
 }
 
 /**
- * A directory that is only read. Whoever writes is told that it is done, and nothing is: the log reads all that it needs before it repairs
- * anything, so it can be opened on this.
+ * A read-only `Disk` whose writes report success but do nothing. The log can be opened on it, because recovery reads all that it needs
+ * before repairing anything.
  */
 export class ReadOnlyDisk implements Disk {
   readonly directory: string;
@@ -63,10 +63,10 @@ export class ReadOnlyDisk implements Disk {
     this.directory = resolve(directory);
   }
 
-  /** Emits false while a node runs there. */
+  /** Emits false if a node is running in the directory. */
   lock(): Observable<boolean> {
     return defer(async () => {
-      // Who runs there has made it.
+      // A running node would have created the lock file.
       if (!(await readdir(this.directory)).includes(LOCK)) return true;
       const disk = new NodeDisk(this.directory);
       try {

@@ -5,7 +5,7 @@ const NO_DIRECTORY = "A file stands where a directory should be: name a director
 const TOO_MANY_FILES = 'Too many files are open: raise the limit (ulimit -n, LimitNOFILE of systemd)';
 const NO_LOCKS = 'This file system has no locks, without which two nodes could write one log: use a local disk';
 
-/** What to do about an error of the system, by its code. */
+/** Operator advice for OS errors, by error code. */
 const ADVICE: Readonly<Record<string, string>> = {
   EACCES: WRONG_USER,
   EPERM: WRONG_USER,
@@ -19,10 +19,13 @@ const ADVICE: Readonly<Record<string, string>> = {
   EIO: 'The disk failed: the log of the kernel says more. If the disk is dying, bring back its contents as they are now, not an older copy',
 };
 
-/** What becomes of a node whose data are not whole. They are set aside, not deleted: if a majority is lost, they are needed to recover. */
+/**
+ * Advice for a node whose data is corrupt or incomplete. The data is moved aside rather than deleted, because recovery needs it if a
+ * majority is lost.
+ */
 export const STAYS_OUT =
   'until then the other nodes serve without this one. If that cannot be done, move the data aside, without deleting them, start ' +
   'the node with an empty directory, and replace it (docs/membership.md)';
 
-/** What to do about an error of the disk, in sentences. */
+/** Returns operator advice for a disk error code, in full sentences. */
 export const adviceOn = (code: unknown): string => `${ADVICE[String(code)] ?? 'See to the cause'}. Then start the node again`;

@@ -5,18 +5,19 @@ import { getUint64, setUint64, viewOf } from './frame.js';
 import { type Steps, wait } from './sequence.js';
 
 /**
- * What a file with a checkpoint in it holds:
+ * The header of a checkpoint file. The file's layout is:
  *
  *     header: SYNC | checksum | covers (8) | length of the role's name (4) | the name
- *     piece:  length (4) | checksum | bytes          as often as there are pieces
- *     footer: ffffffff   | checksum | pieces (8)     and the end of the file
+ *     piece:  length (4) | checksum | bytes          repeated for each chunk
+ *     footer: ffffffff   | checksum | pieces (8)     followed by the end of the file
  *
- * Each checksum also covers the length before it and is seeded by the checksum before, the first by a salt of the node's generation
- * and the file's number. So a piece that is changed, lost, repeated or moved breaks the chain, and a file of another node has none.
+ * Each checksum also covers the length before it, and is seeded with the previous checksum. The first is seeded with a salt derived from
+ * the node's generation and the file number. So a modified, missing, duplicated or reordered chunk breaks the chain, and another node's
+ * file fails validation.
  */
 export interface CheckpointHeader {
   readonly role: string;
-  /** The role's records at positions below are replaced by the checkpoint. */
+  /** The checkpoint replaces the role's records below this position. */
   readonly covers: number;
 }
 
@@ -25,7 +26,10 @@ const FIXED_HEADER_BYTES = 20;
 const BLOCK_HEADER_BYTES = 8;
 const FOOTER_BYTES = 16;
 const FOOTER = 0xffff_ffff;
-/** Small pieces are gathered up to this for one write, in a buffer that begins small: most checkpoints are. 64 KiB fit with their header. */
+/**
+ * Max bytes of small chunks to coalesce into one write: 64 KiB plus a chunk header. The buffer starts small, because most checkpoints are
+ * small.
+ */
 const WRITE_BYTES = (64 << 10) + BLOCK_HEADER_BYTES;
 const FIRST_BUFFER_BYTES = 4 << 10;
 const READ_BYTES = 4 << 20;
@@ -33,7 +37,7 @@ const READ_BYTES = 4 << 20;
 const utf8 = new TextEncoder();
 const text = new TextDecoder();
 
-/** Writes header, pieces and footer, in this order; small ones gathered, one write at a time. */
+/** Writes a checkpoint file: header, chunks, then footer. Small chunks are coalesced, and one write is in flight at a time. */
 export class CheckpointWriter {
   #checksum: number;
   #pieces = 0;
@@ -109,7 +113,7 @@ export class CheckpointWriter {
   }
 }
 
-/** Reads header and pieces, from front to end in windows. What it returns are views of them, so nothing is copied. */
+/** Reads a checkpoint file sequentially, in windows. The returned chunks are views of the windows, so nothing is copied. */
 export class CheckpointReader {
   #checksum: number;
   #window: Uint8Array = new Uint8Array(0);
@@ -119,7 +123,7 @@ export class CheckpointReader {
   constructor(
     readonly file: DiskFile,
     salt: number,
-    /** The error of a file that is damaged at a byte. */
+    /** Creates the error for corruption at a byte offset of the file. */
     readonly damaged: (offset: number) => Error,
   ) {
     this.#checksum = salt;
@@ -152,12 +156,12 @@ export class CheckpointReader {
     }
   }
 
-  /** Offset in the file of what is read next. */
+  /** File offset of the next read. */
   get #position(): number {
     return this.#windowEnd - this.#window.length + this.#at;
   }
 
-  /** The next `length` bytes, of a block that begins at `start`. */
+  /** Returns the next `length` bytes. `start` is the offset of the enclosing block, for error messages. */
   *#take(length: number, start: number): Steps<Uint8Array> {
     if (this.#at + length > this.#window.length) {
       const position = this.#position;

@@ -17,14 +17,13 @@ interface Kept extends CheckpointHeader {
   readonly number: number;
 }
 
-/** Bytes after which a checkpoint is synced: what has gathered until the end would hold up the log, which syncs each record. */
+/** Bytes written between syncs of a checkpoint. One large sync at the end would stall the log, which syncs every record. */
 const SYNC_EVERY = 1 << 20;
 
 /**
- * The newest checkpoint of each role, in a file of its own, under a number that only grows.
- *
- * It is written under a temporary name, synced, renamed, and its directory synced. Then `CONTENTS` puts it in force, and only then the
- * older one goes. A file that is not in force was interrupted, and is removed.
+ * Stores the newest checkpoint of each role in its own file, under an increasing number. A checkpoint is written under a temporary name,
+ * synced and renamed, and the directory is synced. Then `CONTENTS` marks it as active, and only then is the previous one deleted. A file
+ * that is not active is left over from an interruption, and is removed.
  */
 export class CheckpointStore {
   readonly #newest = new Map<string, Kept>();
@@ -43,14 +42,14 @@ export class CheckpointStore {
     return this.room.options.label;
   }
 
-  /** Of those in force. */
+  /** File numbers of the active checkpoints. */
   get numbers(): readonly number[] {
     return Array.from(this.#newest.values(), ({ number }) => number);
   }
 
   /**
-   * The newest checkpoint of every role, of those `inForce`; in data of the old format, of all. `others` gets the names of the rest, which a
-   * crash left, or kept from coming into force.
+   * Loads the newest checkpoint of each role from the files listed in `inForce`, or from all files for old-format data. Appends to `others`
+   * the names of the remaining files, which a crash left undeleted or never activated.
    */
   *recover(names: readonly string[], inForce: readonly number[] | undefined, others: string[]): Steps<Checkpoint[]> {
     const there = checkpointFiles.numbers(names);
@@ -79,7 +78,7 @@ export class CheckpointStore {
     return checkpoints;
   }
 
-  /** Pulls `state` piece by piece. Throws the lifecycle's obstacle as soon as there is one. */
+  /** Writes and activates a checkpoint, pulling `state` chunk by chunk. Throws as soon as the storage has failed or is closing. */
   *write(header: CheckpointHeader, state: Iterable<Uint8Array>, contents: Contents<Held>): Steps<void> {
     const { disk, room } = this;
     const number = ++this.#lastNumber;
@@ -101,7 +100,8 @@ export class CheckpointStore {
   *#draft(header: CheckpointHeader, number: number, pieces: Iterable<Uint8Array>, take: TakeFor): Steps<void> {
     const { scheduler } = this.room.options;
     const file = yield* take(0, () => this.disk.open(checkpointFiles.name(number) + TEMPORARY, 'create'));
-    // A sync that finds no room may lose what it was to keep. Where that cannot be pulled again, each write is durable before the next.
+    // A sync that fails on a full disk may lose the unsynced data. If the state cannot be iterated again, make each write durable before
+    // the next.
     const isDurable = isOnce(pieces);
     const sync = (): Steps<unknown> => take(0, () => (isDurable ? EMPTY : file.sync()));
     try {
@@ -115,7 +115,7 @@ export class CheckpointStore {
         if (unsynced >= SYNC_EVERY) {
           const begun = scheduler.now();
           yield* sync();
-          // Half of the time the disk is the log's.
+          // Pause for as long as the sync took, to leave half of the disk time to the log.
           yield* this.room.rest(scheduler.now() - begun);
           unsynced = 0;
         }

@@ -6,68 +6,76 @@ import { saltOf } from './frame.js';
 import type { Take } from './room.js';
 import { type Steps, wait } from './sequence.js';
 
-/** Of the storage in files. */
+/** The manifest of the file storage: the segments, checkpoints and frames that must exist. */
 export interface Held {
-  /** The first segment of the log. */
+  /** Number of the first segment of the log. */
   from: number;
-  /** Segments in the midst of the log that gave way to a gap, and where it goes on. A later gap, in a copy, leaves a hole. */
+  /**
+   * Segments in the middle of the log that were replaced by a gap marker, each with the segment where the log continues. In a copied
+   * directory, a marker newer than this list leaves a hole in the log.
+   */
   gaps: readonly (readonly [segment: number, next: number])[];
-  /** Of those in force. */
+  /** File numbers of the active checkpoints. */
   checkpoints: readonly number[];
-  /** All frames of a lower sequence were acknowledged. */
+  /** All frames with a lower sequence number were acknowledged. */
   frames: number;
 }
 
-/** Where a record is in the log. */
+/** The location of a manifest: its disk, the owning node's generation, and the policy for a full disk. */
 export interface Place {
   readonly disk: Disk;
-  /** The node's: what another node's storage holds says nothing of this one. */
+  /** The node's generation. It salts the checksum, so that another node's manifest is not accepted. */
   readonly generation: string;
   readonly take: Take;
 }
 
-/** What a copy takes at least: no sector, and no page, has a part of both. */
+/** Min size in bytes of each manifest copy, so that no sector or page holds parts of both copies. */
 const COPY_BYTES = 4096;
 const LAYOUT = /^crc32 ([0-9a-f]{8})\n(\{.*\})\n/;
 const utf8 = new TextEncoder();
 const text = new TextDecoder();
 
 /**
- * Facts about a storage that lie apart from what they tell of, so that no loss takes both: what it must hold, and up to where that was
- * acknowledged. They are written over, in two copies by turns; of a write that was torn, or damaged, the other copy is left. Each is two lines
- * that a person can read: a checksum, and JSON.
+ * The storage's manifest: records which data must exist, and how far it was acknowledged. It is a separate file, so that one loss cannot
+ * destroy both the data and the record of it.
+ *
+ * The file holds two copies that are overwritten alternately, so one survives a torn or corrupt write. Each copy consists of two
+ * human-readable lines, a checksum and JSON.
  */
 export class Contents<Facts extends object> {
-  /** Changes that were asked to be saved, and how many of them are. */
+  /** Number of saves requested (`#asked`), and how many of them are durable (`#saved`). */
   #asked = 0;
   #saved = 0;
   #writing: AsyncSubject<void> | undefined;
   #isWritten = true;
-  /** After it nothing more is written: the copy that it did not concern may be the only whole one. */
+  /** The first write error. Nothing is written after it, because the other copy may be the only intact one. */
   #failure: { readonly error: unknown } | undefined;
 
   private constructor(
     private readonly place: Place,
-    /** What holds now. Whoever changes it then calls `save` or `settle`. */
+    /** The current manifest values. Call `save` or `settle` after changing them. */
     readonly facts: Facts,
-    /** Undefined as long as nothing is written. */
+    /** The open manifest file; undefined until it is first written. */
     private file: DiskFile | undefined,
     private version: number,
   ) {}
 
-  /** Writes nothing until `begin`: somebody may go on with the data who knows no such file, and would not keep it. */
+  /**
+   * Creates a manifest that writes nothing until `begin` is called. Until then the data may be reopened by an older version, which would
+   * not keep this file up to date.
+   */
   static unwritten<Facts extends object>(place: Place, facts: Facts): Contents<Facts> {
     const contents = new Contents(place, facts, undefined, 0);
     contents.#isWritten = false;
     return contents;
   }
 
-  /** In a new file, which takes the place of an older one. */
+  /** Creates the manifest in a new file, replacing any existing one. */
   static *create<Facts extends object>(place: Place, facts: Facts): Steps<Contents<Facts>> {
     return new Contents(place, facts, yield* writeFile(place, encode(place, facts, 1)), 1);
   }
 
-  /** Undefined if there is none, or no copy is whole. */
+  /** Opens the manifest. Returns undefined if the file is missing or neither copy is intact. */
   static *open<Facts extends object>(place: Place, names: readonly string[]): Steps<Contents<Facts> | undefined> {
     if (!names.includes(CONTENTS)) return undefined;
     const bytes = yield* readWhole(place.disk, CONTENTS);
@@ -80,7 +88,7 @@ export class Contents<Facts extends object> {
     return new Contents(place, facts as unknown as Facts, yield* wait(place.disk.open(CONTENTS, 'existing')), version);
   }
 
-  /** Ends when what the facts say now is durable. Those who ask while one writes share the next write. */
+  /** Completes once the current values are durable. Calls made during a write share the next write. */
   *save(): Steps<void> {
     if (!this.#isWritten) return;
     const asked = ++this.#asked;
@@ -90,13 +98,16 @@ export class Contents<Facts extends object> {
     }
   }
 
-  /** The same in both copies: from then on no damage to one brings back what the facts said before, and what that needs may go. */
+  /**
+   * Saves the current values to both copies. After that, corruption of one copy cannot bring back the old values, so the files they
+   * referred to may be deleted.
+   */
   *settle(): Steps<void> {
     yield* this.save();
     yield* this.save();
   }
 
-  /** From now on what the facts say is written. */
+  /** Enables writing, and saves both copies. */
   *begin(): Steps<void> {
     this.#isWritten = true;
     yield* this.settle();
@@ -133,12 +144,12 @@ export class Contents<Facts extends object> {
 }
 
 function* writeFile({ disk, take }: Place, bytes: Uint8Array): Steps<DiskFile> {
-  // With room to grow.
+  // Leave space for the manifest to grow.
   const half = COPY_BYTES * Math.ceil((1.5 * bytes.length) / COPY_BYTES);
   const image = new Uint8Array(2 * half);
   image.set(bytes);
   image.set(bytes, half);
-  // What a crash left of an earlier attempt.
+  // Remove any temporary file that a crash left from an earlier attempt.
   yield* removeDraft({ disk, take }, CONTENTS);
   yield* writeWhole(disk, CONTENTS, image, take);
   return yield* take(() => disk.open(CONTENTS, 'existing'));

@@ -4,13 +4,13 @@ import { FileStorage } from './file-storage.js';
 import { IDENTITY, readWhole } from './files.js';
 import { type Steps, sequence, wait } from './sequence.js';
 
-/** What a node left behind on a disk that lets itself be read alone. */
+/** Returns a `DataCopy` that reads a node's data from a read-only disk. */
 export const copyOn = (disk: Disk, label: string): DataCopy => ({
   label,
   read: () =>
     sequence(function* (): Steps<LeftData> {
       const whose = yield* whoseData(disk, label);
-      // It looks at the rest of what it says, and at all other files.
+      // Opening the storage validates the rest of the identity file, and all other files.
       const storage = new FileStorage(disk, { label });
       try {
         return { ...(yield* wait(storage.open({ ...whose, newGeneration: '' }))), ...whose };
@@ -37,7 +37,7 @@ function* whoseData(disk: Disk, label: string): Steps<{ readonly cluster: string
     const { cluster, node } = JSON.parse(body) as { cluster: string; node: string };
     return { cluster, node };
   } catch {
-    // The storage says what is wrong with it.
+    // Opening the storage will report the problem with the identity file.
     return { cluster: '', node: '' };
   }
 }

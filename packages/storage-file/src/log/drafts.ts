@@ -3,45 +3,46 @@ import { isFull } from './full.js';
 import { AGAIN_AFTER, type Room } from './room.js';
 import { type Steps, wait } from './sequence.js';
 
-/** Runs an operation that writes so many bytes of a checkpoint, once they fit. */
+/** Runs an operation that writes `bytes` bytes of a checkpoint, once there is space for them. */
 export type TakeFor = <T>(bytes: number, operation: () => ObservableInput<T>) => Steps<T>;
 
-/** How a storage writes a checkpoint. */
+/** The callbacks with which a storage writes a checkpoint. */
 export interface Attempt {
-  /** Pulls the pieces, and writes them by way of `take`. */
+  /** Pulls the chunks and writes them through `take`. */
   readonly write: (pieces: Iterable<Uint8Array>, take: TakeFor) => Steps<void>;
-  /** Gives back all room that was taken. */
+  /** Abandons the attempt and frees all disk space that it used. */
   readonly giveUp: () => Steps<void>;
 }
 
-/** Checkpoints of up to so many bytes, as most are, are written at any time. */
+/** Size in bytes up to which a checkpoint is written without waiting for free space. Most checkpoints are this small. */
 export const SMALL = 128 << 10;
-/** How much larger than what was written of it a checkpoint is taken to be that did not fit. */
+/** When a checkpoint does not fit, its size is estimated as this multiple of the bytes written so far. */
 const OUTGROWN = 1.25;
-/** How many times as long as an attempt took the pause after it is: a quota shows only when it is reached. */
+/** The pause after a failed attempt, as a multiple of the attempt's duration. A quota is only detected by hitting it. */
 const PAUSE = 10;
-/** While a state is measured, the node has a pause after each so many bytes. */
+/** While measuring a state's size, yield to other work after this many bytes. */
 const MEASURED_AT_ONCE = 1 << 20;
 
-/** A checkpoint that is being written, or is to be. */
+/** A checkpoint that is being written or is waiting to start. */
 interface Draft {
   readonly state: Iterable<Uint8Array>;
-  /** Its size, as far as is known: Infinity if it never was. */
+  /** Estimated size in bytes; `Infinity` if unknown. */
   expected: number;
   written: number;
-  /** ms until it is worth while to look again. */
+  /** Time in ms to wait before checking again whether the checkpoint fits. */
   pause: number;
 }
 
-/** Whether a state can be pulled only once, as a generator. */
+/** True if the state can be iterated only once, like a generator. */
 export const isOnce = (state: Iterable<Uint8Array>): boolean => 'next' in state;
 
 /**
- * The part of `Room` that is for checkpoints. One begins if it leaves the reserve, or half of it while the log waits, since it frees more than
- * it takes; and it is given up when less than that half is left.
+ * Disk space accounting for pending checkpoints, used by `Room`. A checkpoint starts only if it leaves the reserve free. While the log is
+ * waiting for space, half the reserve is enough, because a checkpoint frees more than it uses. A checkpoint is abandoned when less than
+ * half the reserve is left.
  */
 export class Drafts {
-  /** By role: what its last checkpoint takes. */
+  /** Size in bytes of each role's last checkpoint. */
   readonly #sizes = new Map<string, number>();
   readonly #begun = new Set<Draft>();
   readonly #ended$ = new Subject<void>();
@@ -57,14 +58,14 @@ export class Drafts {
     this.#sizes.set(role, bytes);
   }
 
-  /** What the last checkpoints of all roles take together. */
+  /** Total size in bytes of the last checkpoints of all roles. */
   get all(): number {
     let all = 0;
     for (const size of this.#sizes.values()) all += size;
     return all;
   }
 
-  /** What the largest checkpoint takes when it is written again, beside what is there. */
+  /** Additional bytes needed to write the largest checkpoint again. */
   get next(): number {
     let next = 0;
     for (const size of this.#sizes.values()) next = Math.max(next, size);
@@ -76,7 +77,7 @@ export class Drafts {
     for (;;) {
       const known = this.#sizes.get(role);
       const draft: Draft = { state, expected: known ?? Number.POSITIVE_INFINITY, written: 0, pause: 0 };
-      // Before its first piece is pulled: until then the state may go on changing.
+      // Wait for space before pulling the first chunk, because until then the state is free to keep changing.
       if (known !== undefined && known > SMALL) yield* this.#begin(draft);
       const begunAt = this.#now;
       try {
@@ -108,7 +109,9 @@ export class Drafts {
     });
   }
 
-  /** Comes back when it fits. It counts as begun while the disk is asked, so that of two that would not fit together one begins. */
+  /**
+   * Waits until the checkpoint fits. It counts as started while the disk is queried, so that only one starts if two would not fit together.
+   */
   *#begin(draft: Draft): Steps<void> {
     for (;;) {
       const others = [...this.#begun];
@@ -122,7 +125,10 @@ export class Drafts {
     }
   }
 
-  /** Whether it fits beside `others`, with what they still need. One whose size is not known is written alone. */
+  /**
+   * True if the checkpoint fits in addition to the space that `others` still need. One of unknown size is never written concurrently with
+   * others.
+   */
   *#fits(draft: Draft, others: readonly Draft[]): Steps<boolean> {
     const { room } = this;
     let beside = room.logWaits ? room.reserve / 2 : room.reserve;
@@ -133,7 +139,7 @@ export class Drafts {
     return (yield* room.fits(beside + draft.expected)) || (isAlone && (yield* this.#hasShrunk(draft, room.free - beside)));
   }
 
-  /** Whether the state takes no more than `most` by now, though its last checkpoint does: perhaps much was deleted. */
+  /** True if the state has shrunk to at most `most` bytes since its last checkpoint, for example after large deletions. */
   *#hasShrunk(draft: Draft, most: number): Steps<boolean> {
     if (most <= 0 || isOnce(draft.state)) return false;
     const begunAt = this.#now;
@@ -152,7 +158,7 @@ export class Drafts {
     return true;
   }
 
-  /** Until it is written the log cannot be truncated. */
+  /** Reports that the checkpoint does not fit, and waits. The log cannot be truncated until the checkpoint is written. */
   #waitForRoom(pause?: number): Steps<void> {
     const { label } = this.room.options;
     return this.room.pause(`the disk of ${label} has no room for the next checkpoint, and so the log grows. Make room`, pause);

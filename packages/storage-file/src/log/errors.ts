@@ -2,10 +2,10 @@ import { StorageError } from '@synod/core';
 import { adviceOn, STAYS_OUT } from './advice.js';
 import { isFull } from './full.js';
 
-/** How messages name a file. `label` names its directory. */
+/** Formats a file's path for messages. `label` names its directory. */
 export const pathOf = (label: string, name: string): string => `${label}/${name}`;
 
-// An older copy would forget promises, which is worse than a node that is away.
+// A node restored from an older copy would have lost Paxos promises, which is worse than a node that is down.
 const WHAT_TO_DO = `this node must not go on with what is left. Bring back the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
 
 export const damagedLog = (label: string, name: string, offset: number, what: string): StorageError =>
@@ -14,7 +14,7 @@ export const damagedLog = (label: string, name: string, offset: number, what: st
     `${pathOf(label, name)} is damaged at byte ${offset}: ${what}. Acknowledged records are lost, so ${WHAT_TO_DO}`,
   );
 
-/** `code`: of what is lost with the file. */
+/** Creates the error for a missing file. `code` identifies the kind of data that was lost with it. */
 export const missingFile = (label: string, name: string, code: 'DAMAGED_LOG' | 'DAMAGED_CHECKPOINT'): StorageError =>
   new StorageError(
     code,
@@ -28,13 +28,14 @@ export const damagedCheckpoint = (label: string, name: string, offset: number): 
     `${pathOf(label, name)} is damaged at byte ${offset}: it was acknowledged, and what it replaced is gone, so ${WHAT_TO_DO}`,
   );
 
-// That file is written once.
+// The identity file is written once, so a copy of any age can restore it.
 export const damagedIdentity = (label: string, what: string): StorageError =>
   new StorageError(
     'DAMAGED_IDENTITY',
     `${what}, so whose data ${label} holds is unknown. Restore that file from a copy of any age; ${STAYS_OUT}`,
   );
 
+/** Creates the error for a directory that holds the files of another storage implementation. */
 export const otherStorage = (label: string, name: string, writer: string): StorageError =>
   new StorageError(
     'FOREIGN_STORAGE',
@@ -42,7 +43,7 @@ export const otherStorage = (label: string, name: string, writer: string): Stora
       'storage, or, to change it, give this node an empty directory, and take it in again: members.change({ replace: [its name] }). One node after the other (docs/change-a-deployment.md)',
   );
 
-/** What the disk said, and what it means for the storage. */
+/** Wraps a disk error in a `StorageError` that explains its consequence and the remedy. */
 export const storageFailed = (label: string, cause: Error): StorageError => {
   const failed = `the storage in ${label} failed: ${cause.message}; it acknowledges nothing more.`;
   return isFull(cause)
@@ -50,10 +51,10 @@ export const storageFailed = (label: string, cause: Error): StorageError => {
     : new StorageError('STORAGE_FAILED', `${failed} ${adviceOn((cause as { code?: unknown }).code)}`, { cause });
 };
 
-/** ms that a storage waits, when it is closed, for a disk that does not answer. */
+/** Max time in ms that `close` waits for an unresponsive disk. */
 export const CLOSES_WITHIN = 4_000;
 
-/** Not all that was begun has ended, so the lock is kept: it may yet be written. */
+/** Creates the error for a `close` that timed out. The lock is kept, because pending operations may still write. */
 export const diskHangs = (label: string): StorageError =>
   new StorageError(
     'DISK_HANGS',

@@ -29,8 +29,8 @@ import { type Steps, sequence, start, wait } from './sequence.js';
  *
  * Errors are `StorageError`s, by code: `STORAGE_LOCKED`, `FOREIGN_STORAGE`, `UNKNOWN_FORMAT`, `DAMAGED_IDENTITY`, `DAMAGED_LOG`,
  * `DAMAGED_CHECKPOINT` from `open`; `BATCH_TOO_LARGE` from `append`; `INVALID_CHECKPOINT` from `checkpoint`; `NO_SPACE` and
- * `STORAGE_FAILED` from any; `DISK_HANGS` from `close`. After an error of one call, or of what runs behind them, every call fails with
- * that same error. After `close`, which abandons checkpoints that are being written, they fail with a `StoppedError`.
+ * `STORAGE_FAILED` from any call; `DISK_HANGS` from `close`. Once a call or background task has failed, every call fails with that same
+ * error. `close` abandons checkpoints in progress, and later calls fail with a `StoppedError`.
  */
 export class FileStorage implements Storage {
   readonly capabilities: StorageCapabilities = { durable: true };
@@ -41,10 +41,10 @@ export class FileStorage implements Storage {
   #checkpoints: CheckpointStore | undefined;
   #log: Log | undefined;
   #locked = false;
-  /** Open as long as the storage is, since the disk keeps a file that is open from others. */
+  /** The identity file. It stays open as long as the storage does, because the disk locks open files against other processes. */
   #identity: DiskFile | undefined;
   #contents: Contents<Held> | undefined;
-  /** Gives data of the old format the new one, once nobody goes back to a version that knows only the old. */
+  /** Upgrades old-format data to the new format, once a rollback to a version that only reads the old format is ruled out. */
   #upgrade: (() => Steps<void>) | undefined;
   #closed: Observable<void> | undefined;
 
@@ -124,12 +124,12 @@ export class FileStorage implements Storage {
     const left = yield* wait(disk.list());
     const isNew = !left.includes(IDENTITY);
     const { take } = this.#room;
-    // The names that a crashed process left are acted on below; so they must be as durable as they look.
+    // The code below acts on directory entries that a crashed process may not have synced, so make them durable first.
     yield* (isNew ? takeOrFail : take)(() => disk.syncDirectory());
     if (isNew) yield* this.#create(identity, left);
     this.#identity = yield* wait(disk.open(IDENTITY, 'existing'));
     const { generation, isOldFormat } = yield* readIdentity(this.#identity, identity, label);
-    // Not before it is sure whose they are.
+    // Delete temporary files only after verifying that the directory belongs to this node.
     yield* removeTemporary(disk, yield* wait(disk.list()), take);
     const names = yield* wait(disk.list());
     const place = { disk, generation, take };
@@ -153,7 +153,7 @@ export class FileStorage implements Storage {
     return { generation, position: log.end.position, roles: byRole(recovered, log.records) };
   }
 
-  /** What was found stays as it is, and what was not needed goes. */
+  /** Records the recovered state in the manifest, then deletes the obsolete files. */
   *#settle(
     { sealed, active, end }: RecoveredLog,
     checkpoints: CheckpointStore,
@@ -165,7 +165,7 @@ export class FileStorage implements Storage {
       const { number: from } = sealed[0] ?? active;
       const gaps = sealed.flatMap(({ gap, number, next }) => (gap ? [[number, next] as const] : []));
       const contents = yield* this.#keep({ from, gaps, checkpoints: checkpoints.numbers, frames: end.sequence }, identity, place);
-      // Only now that what took their place was found whole, and is sure to be found again.
+      // Delete obsolete files only after their replacements were found intact and are durably recorded.
       for (const name of others) yield* place.take(() => this.#disk.remove(name));
       return contents;
     } catch (error) {
@@ -174,11 +174,14 @@ export class FileStorage implements Storage {
     }
   }
 
-  /** What was found is on record from now on: data of the old format get a file for that, and then count as new, as soon as nobody goes back. */
+  /**
+   * Saves the recovered state in the manifest. Old-format data has no manifest: it gets one, and is marked as the new format, once a
+   * version rollback is ruled out.
+   */
   *#keep(facts: Held, identity: StorageIdentity, place: Place): Steps<Contents<Held>> {
     if (this.#contents) {
       Object.assign(this.#contents.facts, facts);
-      // Even if nothing changed: perhaps it is the page cache alone that shows what a process wrote before it was killed.
+      // Save even if nothing changed, because the last write of a killed process may exist only in the page cache.
       yield* this.#contents.settle();
       return this.#contents;
     }
@@ -199,10 +202,13 @@ export class FileStorage implements Storage {
     return contents;
   }
 
-  /** A first `open` that was interrupted leaves at most an empty segment, what says so, and temporary files. */
+  /**
+   * Throws if a directory without an identity file contains data. An interrupted first `open` leaves at most an empty segment, its
+   * manifest, and temporary files.
+   */
   *#refuseNobodysData(names: readonly string[]): Steps<void> {
     const { label } = this.#options;
-    // LevelDB writes it before any data. This node would forget what it keeps there.
+    // LevelDB writes CURRENT before any data. Continuing here would ignore the state that this node keeps in LevelDB.
     if (names.includes('CURRENT')) throw otherStorage(label, 'CURRENT', '@synod/storage-level');
     if (checkpointFiles.numbers(names).length > 0) throw nobodysData(label, 'a checkpoint');
     const segments = segmentFiles.numbers(names);
@@ -213,7 +219,7 @@ export class FileStorage implements Storage {
     }
   }
 
-  /** The first segment, then the identity. */
+  /** Initializes a new storage: the first segment, the manifest, and finally the identity file. */
   *#create(identity: StorageIdentity, names: readonly string[]): Steps<void> {
     const disk = this.#disk;
     yield* this.#refuseNobodysData(names);

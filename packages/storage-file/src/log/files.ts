@@ -2,16 +2,16 @@ import type { Disk } from '@synod/core/storage';
 import { type Room, type Take, takeOrFail } from './room.js';
 import { type Steps, wait } from './sequence.js';
 
-/** The names of the files of a storage, and how a small one is written and read whole. */
+/** Name of the file that identifies the cluster and node that own the storage. */
 export const IDENTITY = 'IDENTITY';
-/** Says what else a storage must hold. */
+/** Name of the manifest file, which lists the other data that the storage must contain. */
 export const CONTENTS = 'CONTENTS';
-/** Ends the name of a file that is being written. One that is found was interrupted. */
+/** Name suffix of a file that is being written. Finding one on startup means that the write was interrupted. */
 export const TEMPORARY = '.tmp';
 
 interface NumberedFiles {
   readonly name: (number: number) => string;
-  /** Of those among `names`, ascending. */
+  /** Returns the numbers of the matching files among `names`, in ascending order. */
   readonly numbers: (names: readonly string[]) => number[];
 }
 
@@ -30,7 +30,7 @@ const numbered = (kind: string): NumberedFiles => {
 export const segmentFiles = numbered('segment');
 export const checkpointFiles = numbered('checkpoint');
 
-/** Removes what was being written when a process stopped, and nothing that is not ours. */
+/** Removes the temporary files that a stopped process left. Files that do not belong to this storage are kept. */
 export function* removeTemporary(disk: Disk, names: readonly string[], take: Take = takeOrFail): Steps<void> {
   for (const name of names) {
     if (!name.endsWith(TEMPORARY)) continue;
@@ -41,7 +41,7 @@ export function* removeTemporary(disk: Disk, names: readonly string[], take: Tak
   }
 }
 
-/** Writes `bytes` as the whole of the file `name`, so that after a crash there is the old file or the new one. */
+/** Atomically replaces the file `name` with `bytes`: after a crash, either the old or the new file exists. */
 export function* writeWhole(disk: Disk, name: string, bytes: Uint8Array, take: Take = takeOrFail): Steps<void> {
   const draft = yield* take(() => disk.open(name + TEMPORARY, 'create'));
   try {
@@ -53,7 +53,7 @@ export function* writeWhole(disk: Disk, name: string, bytes: Uint8Array, take: T
   yield* take(() => disk.syncDirectory());
 }
 
-/** What was begun under the temporary name of `name` gives its room back. */
+/** Removes the temporary file for `name`, if there is one, to free its space. */
 export function* removeDraft({ disk, take }: Pick<Room, 'disk' | 'take'>, name: string): Steps<void> {
   if ((yield* take(() => disk.list())).includes(name + TEMPORARY)) yield* take(() => disk.remove(name + TEMPORARY));
 }

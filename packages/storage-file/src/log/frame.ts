@@ -3,68 +3,69 @@ import { crc32 } from './crc32.js';
 import { decodeRole, encodeRole } from './role-names.js';
 
 /**
- * The log is a run of frames, little-endian, each beginning at a multiple of 8 bytes:
+ * The decoded header of a log frame. The log is a sequence of little-endian frames, each aligned to 8 bytes:
  *
- * | offset | bytes | field       | meaning                                                                     |
- * | -----: | ----: | ----------- | --------------------------------------------------------------------------- |
- * |      0 |     4 | magic       | `SYNF`                                                                      |
- * |      4 |     4 | checksum    | of bytes 8 to 48, seeded by the salt of the segment                         |
- * |      8 |     8 | sequence    | frames before it, ever                                                      |
- * |     16 |     8 | durable     | the durable mark: all frames of a lower sequence were durable when it was written |
- * |     24 |     8 | position    | of its first record                                                         |
- * |     32 |     4 | count       | of its records; older versions wrote frames without any, as marks           |
- * |     36 |     4 | length      | of the payload, in bytes                                                    |
- * |     40 |     4 | payload     | checksum of the payload                                                     |
- * |     44 |     4 | previous    | checksum field of the frame before it: a frame belongs to one history       |
- * |     48 |       | payload     | records, then zeros up to a multiple of 8                                   |
+ * | offset | bytes | field    | meaning                                                                           |
+ * | -----: | ----: | -------- | --------------------------------------------------------------------------------- |
+ * |      0 |     4 | magic    | `SYNF`                                                                            |
+ * |      4 |     4 | checksum | checksum of bytes 8 to 48, seeded with the segment's salt                         |
+ * |      8 |     8 | sequence | number of frames ever written before this one                                     |
+ * |     16 |     8 | durable  | durable mark: all frames with a lower sequence were durable when this was written |
+ * |     24 |     8 | position | position of the first record                                                      |
+ * |     32 |     4 | count    | number of records; older versions wrote empty frames as marks                     |
+ * |     36 |     4 | length   | payload length in bytes                                                           |
+ * |     40 |     4 | payload  | checksum of the payload                                                           |
+ * |     44 |     4 | previous | checksum field of the previous frame, which ties this frame to one history        |
+ * |     48 |       | payload  | records, zero-padded to a multiple of 8                                           |
  *
- * A record is the length of its role's name (2 bytes), the length of its bytes (4), the name in UTF-8, the bytes.
+ * A record consists of the length of its role's name (2 bytes), the length of its data (4 bytes), the name in UTF-8, and the data.
  *
- * The salt is a checksum of the node's generation and the number of the segment, so a frame of another node or segment is none.
+ * The salt is a checksum of the node's generation and the segment number, so a frame from another node or segment fails validation.
  */
 export interface FrameHeader {
-  /** Where the log stood before it. */
+  /** The end of the log before this frame. */
   readonly start: LogEnd;
-  /** Where the log stands after it. */
+  /** The end of the log after this frame. */
   readonly end: LogEnd;
   readonly durable: number;
   readonly count: number;
-  /** Of the payload, in bytes. */
+  /** Payload length in bytes. */
   readonly length: number;
   /** The checksum of the payload. */
   readonly payload: number;
 }
 
-/** A place between two frames. */
+/** A boundary between two frames in the log. */
 export interface LogEnd {
-  /** Of the frame that comes next. */
+  /** Sequence number of the next frame. */
   readonly sequence: number;
-  /** Of the record that comes next. */
+  /** Position of the next record. */
   readonly position: number;
-  /** The checksum of the frame that came last; 0 at the start. */
+  /** Checksum of the previous frame; 0 at the start of the log. */
   readonly checksum: number;
 }
 
 export interface EncodedFrame {
   readonly bytes: Uint8Array;
-  /** Where the log stands after it. */
+  /** The end of the log after this frame. */
   readonly end: LogEnd;
 }
 
 export const HEADER_BYTES = 48;
 export const ALIGNMENT = 8;
-/** What a batch takes at most: its length is a 32-bit field, and readers take a frame into memory in one piece. */
+/** Max size in bytes of one batch. Its length is a 32-bit field, and readers load a whole frame into memory. */
 export const MAX_FRAME_BYTES = 0x4000_0000;
 
 const MAGIC = 0x464e_5953;
 const RECORD_HEADER_BYTES = 6;
 const utf8 = new TextEncoder();
 
+/** Returns the checksum seed that ties data to one generation and segment number. */
 export const saltOf = (generation: string, segment: number): number => crc32(utf8.encode(`${generation}/${segment}`));
 
 export const viewOf = (bytes: Uint8Array): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
-/** Integers below 2^53. */
+/** Writes an integer below 2^53 as a little-endian 64-bit value. */
 export const setUint64 = (view: DataView, offset: number, value: number): void => {
   view.setUint32(offset, value >>> 0, true);
   view.setUint32(offset + 4, Math.floor(value / 0x1_0000_0000), true);
@@ -75,10 +76,10 @@ export const getUint64 = (view: DataView, offset: number): number =>
 
 const aligned = (length: number): number => Math.ceil(length / ALIGNMENT) * ALIGNMENT;
 
-/** The bytes that a frame takes, with its padding. */
+/** Returns the size of a frame in bytes, including padding. */
 export const frameBytes = (header: FrameHeader): number => aligned(HEADER_BYTES + header.length);
 
-/** The bytes that a frame of these records takes, with its padding. */
+/** Returns the size in bytes of a frame with these records, including padding. */
 export const batchBytes = (records: readonly LogRecord[]): number => {
   let length = HEADER_BYTES;
   for (const record of records) length += RECORD_HEADER_BYTES + encodeRole(record.role).length + lengthOf(record);
@@ -87,7 +88,7 @@ export const batchBytes = (records: readonly LogRecord[]): number => {
 
 const lengthOf = (record: LogRecord): number => piecesOf(record)?.reduce((sum, { length }) => sum + length, 0) ?? record.bytes.length;
 
-/** A frame of these records. `room` gives the bytes for it, whatever they hold. */
+/** Encodes records as one frame. `room` provides the buffer, which need not be zeroed. */
 export const encodeFrame = (
   records: readonly LogRecord[],
   start: LogEnd,
@@ -124,7 +125,7 @@ export const encodeFrame = (
   return { bytes: frame, end: { sequence: start.sequence + 1, position: start.position + records.length, checksum } };
 };
 
-/** The header at `offset`, if there is one. */
+/** Decodes the frame header at `offset`, or returns undefined if there is no valid one. */
 export const readHeader = (bytes: Uint8Array, view: DataView, offset: number, salt: number): FrameHeader | undefined => {
   if (offset + HEADER_BYTES > bytes.length || view.getUint32(offset, true) !== MAGIC) return undefined;
   const checksum = view.getUint32(offset + 4, true);
@@ -142,14 +143,14 @@ export const readHeader = (bytes: Uint8Array, view: DataView, offset: number, sa
   };
 };
 
-/** Whether the payload that follows a header is the one that was written with it. */
+/** True if the payload after a header is complete and matches the header's checksum. */
 export const isWhole = (bytes: Uint8Array, offset: number, header: FrameHeader): boolean => {
   const start = offset + HEADER_BYTES;
   const end = start + header.length;
   return end <= bytes.length && crc32(bytes, 0, start, end) === header.payload;
 };
 
-/** Visits the records of a whole frame, each at `bytes[start, end)`. A view of each would take longer than all else. */
+/** Visits each record of a valid frame as the range `bytes[start, end)`. Creating a view per record would dominate the cost. */
 export const forEachRecord = (
   bytes: Uint8Array,
   view: DataView,

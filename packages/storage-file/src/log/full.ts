@@ -1,10 +1,10 @@
 const FULL: readonly unknown[] = ['ENOSPC', 'EDQUOT'];
 
-/** Whether the disk, or a quota, has no room. */
+/** True if the error means that the disk is full or a quota is exceeded. */
 export const isFull = (error: unknown): boolean => error instanceof Error && 'code' in error && FULL.includes(error.code);
 
 const TOO_MANY_FILES: readonly unknown[] = ['EMFILE', 'ENFILE'];
 
-/** Whether the process, or the system, may open no more files just now: sockets count too. */
+/** True if the error means that the process or system is out of file descriptors. Sockets count toward that limit. */
 export const hasTooManyFiles = (error: unknown): boolean =>
   error instanceof Error && 'code' in error && TOO_MANY_FILES.includes(error.code);

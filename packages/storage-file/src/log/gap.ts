@@ -2,22 +2,25 @@ import { crc32 } from './crc32.js';
 import { getUint64, type LogEnd, setUint64, viewOf } from './frame.js';
 
 /**
- * A gap stands in the place of segments in the midst of the log whose records all were replaced by checkpoints, while an older
- * segment still holds a record that was not. It says where the log goes on.
+ * A gap marker. It replaces segments in the middle of the log whose records are all covered by checkpoints, while an older segment still
+ * has a live record. It records where the log continues.
  */
 export interface Gap {
-  /** Where the log stood before what was dropped. */
+  /** The end of the log before the dropped segments. */
   readonly start: LogEnd;
-  /** Where the log goes on, */
+  /** The end of the log after the dropped segments. */
   readonly end: LogEnd;
-  /** and in which segment. */
+  /** Number of the segment in which the log continues. */
   readonly next: number;
 }
 
 const GAP_MAGIC = 0x474e_5953; // SYNG
 const GAP_BYTES = 56;
 
-/** `SYNG` | checksum of the rest | next (8) | start: sequence (8), position (8), checksum (4) | end: the same. */
+/**
+ * Encodes a gap marker: `SYNG` | checksum of the remaining bytes | next (8) | start | end. `start` and `end` each consist of sequence (8),
+ * position (8) and checksum (4).
+ */
 export const encodeGap = ({ start, end, next }: Gap, salt: number): Uint8Array => {
   const bytes = new Uint8Array(GAP_BYTES);
   const view = viewOf(bytes);

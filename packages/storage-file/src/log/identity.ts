@@ -7,14 +7,14 @@ import type { Take } from './room.js';
 import { type Steps, wait } from './sequence.js';
 
 /**
- * Whose directory this is, in three lines that a person can read:
+ * The current storage format. It is recorded in the identity file, which names the directory's owner in three human-readable lines:
  *
  *     synod storage, format 2
  *     {"cluster":"shop","node":"a","generation":"5b0e…"}
  *     crc32 0badf00d
  *
- * Written as the last act of the first `open`: so where it is, all else is too. Data of format 1 have no `CONTENTS` yet. This version makes it, and
- * then writes this file again, once nobody can go back to a version that knows format 1 alone.
+ * The file is written last during the first `open`, so its presence implies that the other files exist. Format 1 data has no `CONTENTS`.
+ * This version creates it and rewrites the identity file once a rollback to a version that only reads format 1 is ruled out.
  */
 const FORMAT = 2;
 
@@ -34,7 +34,7 @@ interface Found {
   readonly isOldFormat: boolean;
 }
 
-/** What it says, once it is sure that the data is this node's. `label` names the directory in messages. */
+/** Reads the identity file and verifies that the data belongs to this node. `label` names the directory in messages. */
 export function* readIdentity(file: DiskFile, expected: StorageIdentity, label: string): Steps<Found> {
   const bytes = yield* wait(file.read(0, file.size));
   const [, lines, format, body, checksum] = LAYOUT.exec(text.decode(bytes)) ?? [];
@@ -58,10 +58,11 @@ export function* readIdentity(file: DiskFile, expected: StorageIdentity, label: 
   return { generation: found.generation, isOldFormat: Number(format) < FORMAT };
 }
 
+/** Creates the error for a directory that has data but no identity file. */
 export const nobodysData = (label: string, what: string): StorageError =>
   damagedIdentity(label, `there is ${what}, but no ${pathOf(label, IDENTITY)}`);
 
-/** Takes the directory for this process. */
+/** Locks the directory for this process. */
 export function* lock(disk: Disk, label: string): Steps<void> {
   if (yield* wait(disk.lock())) return;
   throw new StorageError(

@@ -4,33 +4,33 @@ import { storageFailed } from './errors.js';
 import { type Steps, start } from './sequence.js';
 
 /**
- * What all parts of a storage share: whether it may still acknowledge anything. A disk that failed once is not asked again, since
- * what it then holds is unknown: after a failed sync the kernel may take the pages for clean and report success.
+ * State shared by all components of a storage: whether it may still acknowledge writes. A disk that has failed once is not used again,
+ * because its contents are unknown: after a failed sync, the kernel may mark the pages clean and report success on a retry.
  */
 export class Lifecycle {
   #failure: Error | undefined;
   #closing = false;
   readonly #running$ = new BehaviorSubject(0);
 
-  /** `label`: how messages name the directory. */
+  /** `label` names the directory in messages. */
   constructor(readonly label: string) {}
 
   get failed(): boolean {
     return this.#failure !== undefined;
   }
 
-  /** Why nothing more may be done, if so. */
+  /** The error that prevents further work, if the storage has failed or is closing. */
   get obstacle(): Error | undefined {
     return this.#failure ?? (this.#closing ? new StoppedError('STOPPED', 'the storage is closed') : undefined);
   }
 
-  /** Throws the obstacle. */
+  /** Throws if the storage has failed or is closing. */
   check(): void {
     const obstacle = this.obstacle;
     if (obstacle) throw obstacle;
   }
 
-  /** Takes note of what went wrong and returns the error of this and every later call. That the storage was closed is no failure. */
+  /** Records a failure, and returns the error for this and all later calls. A `StoppedError` from closing does not count as a failure. */
   fail(thrown: unknown): Error {
     if (thrown instanceof StoppedError) return thrown;
     if (this.#failure) return this.#failure;
@@ -43,7 +43,7 @@ export class Lifecycle {
     this.#closing = true;
   }
 
-  /** Something began that must end before all is closed. */
+  /** Registers an operation that must finish before the storage closes. */
   begin(): void {
     this.#running$.next(this.#running$.value + 1);
   }
@@ -52,7 +52,10 @@ export class Lifecycle {
     this.#running$.next(this.#running$.value - 1);
   }
 
-  /** Runs steps that must end before all is closed, at once and whether or not anyone stays subscribed. A failure is everybody's. */
+  /**
+   * Runs steps that must finish before the storage closes. They start immediately and continue even without subscribers. If they fail, the
+   * whole storage fails.
+   */
   run<T>(steps: () => Steps<T>): Observable<T> {
     const lifecycle = this;
     this.begin();
@@ -68,7 +71,7 @@ export class Lifecycle {
     return result;
   }
 
-  /** Emits once, when nothing runs. */
+  /** Emits once, when no operation is running. */
   get idle$(): Observable<unknown> {
     return this.#running$.pipe(
       filter((running) => running === 0),

@@ -8,51 +8,54 @@ import { RecordList, RecoveredRecords } from './record-list.js';
 import { findFrame, lastNonZero } from './scan.js';
 import type { SealedSegment } from './segment.js';
 
-/** A segment as it was read. */
+/** The contents of a segment, read into memory. */
 export interface Image {
   readonly number: number;
   readonly bytes: Uint8Array;
   readonly salt: number;
 }
 
-/** Where a frame was looked for and not found. */
+/** The point where scanning a segment stopped, because there was no valid frame. */
 export interface Stop {
   readonly image: Image;
   readonly offset: number;
-  /** Whether the rest of the segment is zeros. */
+  /** True if the remainder of the segment is all zeros. */
   readonly clean: boolean;
 }
 
-/** What a segment has of one role. */
+/** Summary of one role's records in a segment. */
 interface Share {
   readonly role: string;
-  /** Its records at positions below were replaced by a checkpoint. */
+  /** A checkpoint has replaced the role's records below this position. */
   readonly covers: number;
-  /** The position of its last record. */
+  /** Position of the role's last record in the segment. */
   last: number;
-  /** Bytes of the records that no checkpoint replaces, with what each takes in memory. */
+  /** Size in bytes of the records that no checkpoint covers, including their in-memory overhead. */
   live: number;
 }
 
-/** A role that has this part of a segment reads it again when it asks for its records: so no segment is read again by more than as many. */
+/**
+ * A role with at least this fraction of a segment rereads it on demand instead of keeping its records in memory. So at most four roles
+ * reread any segment.
+ */
 const LARGE_SHARE = 1 / 4;
 const RECORD_BYTES = 4;
 
 const START: LogEnd = { sequence: 0, position: 0, checksum: 0 };
 
-/** Takes frames in the order of the log, and keeps what they say. */
+/** Reads frames in log order during recovery, and collects their records. */
 export class LogReader {
   readonly sealed: SealedSegment[] = [];
-  /** By role: the records that no checkpoint covers. */
+  /** The records that no checkpoint covers, by role. */
   readonly records = new Map<string, RecoveredRecords>();
-  /** Undefined before the first frame of a log whose front was dropped. */
+  /** The end of the log read so far. Undefined before the first frame of a log whose oldest segments were dropped. */
   end: LogEnd | undefined;
-  /** Of the segment that was read last, by role. */
+  /** Per-role summaries of the most recently read segment. */
   #shares = new Map<string, Share>();
-  /** Where the frames of this segment begin of which nothing says that they are durable. */
+  /** Offset in the current segment of the first frame that is not known to be durable. */
   unproven: number | undefined;
 
-  /** `durable`: all frames of a lower sequence were acknowledged. */
+  /** All frames with a sequence number below `durable` were acknowledged. */
   constructor(
     readonly covers: ReadonlyMap<string, number>,
     readonly durable: number,
@@ -60,7 +63,7 @@ export class LogReader {
     private readonly disk: Pick<Disk, 'readNow'>,
   ) {}
 
-  /** Of the segment that was read last. */
+  /** Position of each role's last record in the most recently read segment. */
   get lastPositions(): Map<string, number> {
     return new Map(Array.from(this.#shares, ([role, { last }]) => [role, last]));
   }
@@ -69,13 +72,13 @@ export class LogReader {
     return damagedLog(this.label, segmentFiles.name(segment), offset, what);
   }
 
-  /** Whether the log goes on from there. */
+  /** True if `start` matches the end of the log read so far. */
   isAt(start: LogEnd): boolean {
     const { end } = this;
     return !end || (start.sequence === end.sequence && start.position === end.position && start.checksum === end.checksum);
   }
 
-  /** Takes all frames that stand at the front of a segment. Throws `DAMAGED_LOG` if one of them does not continue the log. */
+  /** Reads the valid frames at the start of a segment. Throws `DAMAGED_LOG` if one of them does not continue the log. */
   read(image: Image): Stop {
     const { number, bytes, salt } = image;
     const view = viewOf(bytes);
@@ -93,16 +96,16 @@ export class LogReader {
     return { image, offset, clean: lastNonZero(bytes, offset) === offset };
   }
 
-  /** The segment that was read last was left for another, so it does not change any more. */
+  /** Marks the most recently read segment as sealed: the log has moved on to another, so this one is immutable. */
   seal(image: Image): void {
     const { number } = image;
     this.sealed.push({ number, next: number + 1, lastPositions: this.lastPositions, end: this.end as LogEnd, gap: false });
     this.keep(image, this.disk.readNow ? LARGE_SHARE * image.bytes.length : Number.POSITIVE_INFINITY);
   }
 
-  /** Keeps the records of the segment that was read last. Of roles that have `most` bytes or more there, only where they are. */
+  /** Retains the records of the most recently read segment. For roles with `most` bytes or more in it, retains only their location. */
   keep(image: Image, most = Number.POSITIVE_INFINITY): void {
-    // Apart from the image, which would be kept with what refers to it.
+    // Copy these fields, so that the closure below does not keep the whole image in memory.
     const { number, salt } = image;
     const kept = new Map<Share, RecordList>();
     for (const share of this.#shares.values()) {
@@ -127,7 +130,7 @@ export class LogReader {
     return list;
   }
 
-  /** Goes over a gap. */
+  /** Skips the range covered by a gap marker. */
   skip(number: number, { end, next }: Gap): void {
     this.end = end;
     this.sealed.push({ number, next, lastPositions: new Map(), end, gap: true });
@@ -136,13 +139,14 @@ export class LogReader {
   #take(frame: FrameHeader, bytes: Uint8Array, view: DataView, offset: number): void {
     let share: Share | undefined;
     forEachRecord(bytes, view, offset, frame, (role, position, start, end) => {
-      // Mostly records of one role follow each other.
+      // Consecutive records usually belong to the same role, so skip the lookup.
       if (share?.role !== role) share = this.#shareOf(role);
       share.last = position;
       if (position >= share.covers) share.live += RECORD_BYTES + end - start;
     });
     this.end = frame.end;
-    // Each frame says that those before it are; one of an older version may have overtaken the mark before it.
+    // Each frame proves that the earlier ones are durable. A frame from an older version may not, because it could overtake the preceding
+    // mark frame.
     if (frame.start.sequence < this.durable) this.unproven = undefined;
     else if (this.unproven === undefined || frame.durable === frame.start.sequence) this.unproven = offset;
   }
@@ -154,7 +158,7 @@ export class LogReader {
   }
 }
 
-/** Copies what no checkpoint replaces, into the list of its role. Of how many bytes that was. */
+/** Copies the records that no checkpoint covers into their roles' lists. Returns the number of bytes copied. */
 const copyRecords = ({ bytes, salt }: Image, lists: ReadonlyMap<Share, RecordList>): number => {
   const byRole = new Map(Array.from(lists, ([{ role, covers }, list]) => [role, { covers, list }]));
   const view = viewOf(bytes);

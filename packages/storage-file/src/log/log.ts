@@ -12,35 +12,35 @@ import { type ActiveSegment, createSegmentInTime } from './segment.js';
 import { SegmentDropper } from './segment-dropper.js';
 import { type Steps, sequence, wait } from './sequence.js';
 
-/** What is kept to write frames from, at most. */
+/** Max size in bytes of the reusable frame buffer. */
 const MAX_REUSED = 4 * 1024 * 1024;
 
-/** If frames have so many bytes on average, segments need no zeros before. */
+/** If the average frame exceeds this many bytes, new segments are not pre-filled with zeros. */
 const LARGE = 256 * 1024;
 
-/** A segment that the log has gone on from, and where it stood. `areLarge`: its frames. */
+/** A segment that the log has moved on from, and the log's end at that point. `areLarge` is true if its frames were large on average. */
 interface Left {
   readonly segment: ActiveSegment;
   readonly end: LogEnd;
   readonly areLarge: boolean;
 }
 
-/** The end of the log, where frames are appended. What it may leave on the disk in a crash is what `recovery.ts` judges. */
+/** Appends frames to the write-ahead log. `recovery.ts` describes and validates the states that a crash can leave on disk. */
 export class Log {
   readonly lifecycle: Lifecycle;
   #active: ActiveSegment;
   #end: LogEnd;
   #buffer = new Uint8Array(0);
-  /** What `contents` has on the disk of how far the log was acknowledged. */
+  /** The acknowledged frame count that is durably recorded in the manifest. */
   #marked: number;
   #markTimer: Subscription | undefined;
-  /** The segment that is prepared ahead. */
+  /** The next segment, which is preallocated in the background. */
   #next: Observable<ActiveSegment>;
-  /** What that one takes once it is written, beyond what it has. */
+  /** Unallocated disk space in bytes that the next segment will use once it is written. */
   #owedNext = 0;
-  /** What was written to the active one in this life. */
+  /** Frames and bytes written to the active segment by this incarnation. */
   #written = { frames: 0, bytes: 0 };
-  /** Left for the active one, which holds nothing durable yet. */
+  /** The previous segment, kept until the active one has a durable frame. */
   #left: Left | undefined;
   readonly #dropper: SegmentDropper;
 
@@ -60,12 +60,12 @@ export class Log {
     room.owed = () => this.#owedNext + (this.#active.isHole ? Math.max(0, this.#active.capacity - this.#active.tail) : 0);
   }
 
-  /** Of the record that comes next. */
+  /** Position of the next record. */
   get position(): number {
     return this.#end.position;
   }
 
-  /** Goes on whether or not anyone stays subscribed. */
+  /** Appends the records as one durable frame. The write continues even if the caller unsubscribes. */
   append(records: readonly LogRecord[]): Observable<never> {
     return new Observable((subscriber) => {
       try {
@@ -80,7 +80,7 @@ export class Log {
         if (records.length === 0) subscriber.complete();
         else if (tail === 0 || tail + length <= capacity) this.#write(records, subscriber);
         else {
-          // Its own subscription: the segment is left even if the caller is.
+          // Use a separate subscription, so that the segment switch completes even if the caller unsubscribes.
           sequence(() => this.#leave()).subscribe({
             error: (error) => subscriber.error(this.lifecycle.fail(error)),
             complete: () => this.#write(records, subscriber),
@@ -92,18 +92,19 @@ export class Log {
     });
   }
 
-  /** Records of the role at positions below `covers` are needed no more. */
+  /** Marks the role's records below position `covers` as obsolete. */
   release(role: string, covers: number): void {
     this.#dropper.release(role, covers);
   }
 
-  /** Called when nothing runs any more. */
+  /** Saves the acknowledged mark and closes the files. Call it only when no operation is running. */
   *close(): Steps<void> {
     this.#markTimer?.unsubscribe();
     try {
       if (!this.lifecycle.failed) yield* this.#mark();
     } catch (error) {
-      // A full disk that copies on write has no room for it. Then the next start finds the end without it, as after a crash.
+      // A full copy-on-write file system has no space for the mark. The next start then finds the end of the log without it, as after a
+      // crash.
       if (!(error instanceof StoppedError)) throw error;
     } finally {
       yield* this.#closeFiles();
@@ -113,14 +114,14 @@ export class Log {
   *#closeFiles(): Steps<void> {
     yield* wait(this.#active.file.close());
     if (this.#left) yield* wait(this.#left.segment.file.close());
-    // It has emitted by now, or it failed and left nothing open.
+    // By now `#next` has either emitted, or failed and left no file open.
     let next: ActiveSegment | undefined;
     this.#next.subscribe({ next: (segment) => (next = segment), error: () => {} });
-    // The one whose first frame failed is the active one already, and closed.
+    // If the first write to the next segment failed, that segment is already the active one, and was closed above.
     if (next && next !== this.#active) yield* wait((next as ActiveSegment).file.close());
   }
 
-  /** An append begins when the one before it is done, so they are written from one buffer, unless they are large. */
+  /** Returns a buffer for a frame. Appends are sequential, so all but large frames reuse one buffer. */
   readonly #room = (length: number): Uint8Array => {
     if (length > MAX_REUSED) return new Uint8Array(length);
     if (length > this.#buffer.length) this.#buffer = new Uint8Array(Math.min(MAX_REUSED, 2 * length));
@@ -142,7 +143,7 @@ export class Log {
       this.contents.facts.frames = end.sequence;
       this.#markTimer ??= this.#markSoon();
       if (this.#left) this.#moveOn(this.#left);
-      // What the disk failed at meanwhile may be what this batch stands on.
+      // If the disk failed in the meantime, the failed operation may be one that this batch depends on.
       if (this.lifecycle.failed) subscriber.error(this.lifecycle.obstacle);
       else subscriber.complete();
       this.lifecycle.end();
@@ -153,7 +154,7 @@ export class Log {
     };
     const write = () => active.file.writeDurably(offset, bytes);
     const waitForRoom = (): void => void sequence(() => this.room.take(write)).subscribe({ error: failed, complete: written });
-    // A file system that copies on write needs room even for blocks that a file has. What has failed is written again, from its first byte.
+    // A copy-on-write file system needs free space even to overwrite allocated blocks. A failed write is retried from its first byte.
     from(write()).subscribe({ error: (error) => (isFull(error) ? waitForRoom() : failed(error)), complete: written });
   }
 
@@ -167,7 +168,9 @@ export class Log {
     this.#written = { frames: 0, bytes: 0 };
   }
 
-  /** The active segment holds a durable frame, so the one before it may be dropped, and the one after it prepared. */
+  /**
+   * Completes a segment switch. The active segment has a durable frame, so the previous one may be dropped and the next one preallocated.
+   */
   #moveOn({ segment, end, areLarge }: Left): void {
     this.#left = undefined;
     const { number, lastPositions } = segment;
@@ -187,7 +190,7 @@ export class Log {
     });
   }
 
-  /** One timer at most, so that an append sets none while others go on. */
+  /** Schedules saving the acknowledged mark. There is at most one timer, so a stream of appends does not set one each. */
   #markSoon(): Subscription {
     const { scheduler, markDelay } = this.options;
     return scheduler.schedule(() => {
@@ -196,7 +199,7 @@ export class Log {
     }, markDelay);
   }
 
-  /** Says on the disk, apart from the log, up to where it was acknowledged. Appends go on beside it. */
+  /** Records in the manifest how far the log has been acknowledged. Appends continue concurrently. */
   *#mark(): Steps<void> {
     const { frames } = this.contents.facts;
     if (frames > this.#marked) yield* this.contents.save();

@@ -6,8 +6,8 @@ import { FileStorage } from './file-storage.js';
 import type { FileStorageOptions } from './options.js';
 
 /**
- * A node's storage on a disk of any kind, as a part of a deployment: in a browser, or on the simulated disk. Each node needs a disk
- * of its own. Logger and scheduler are the deployment's unless given here.
+ * A part that provides a node's storage on any `Disk`, such as one in a browser or the simulated disk. Each node needs its own disk. The
+ * logger and scheduler default to the deployment's.
  *
  *     createNode({ self: 'a', cluster }, simulated(parts), logStorage({ disk: parts.disk }), counters);
  */

@@ -2,17 +2,17 @@ import { ConfigurationError, type Logger, silentLogger } from '@synod/core';
 import { asyncScheduler, type SchedulerLike } from 'rxjs';
 import { MAX_FRAME_BYTES } from './frame.js';
 
-/** What `fileStorage` takes. */
+/** Options of `fileStorage`. */
 export interface FileStorageOptions {
-  /** Bytes that one segment of the log is made ready with, hence the step in which disk is taken and given back. 16 MiB unless said. */
+  /** Preallocated size in bytes of one log segment, and so the unit in which disk space is allocated and freed. Default: 16 MiB. */
   readonly segmentBytes?: number;
-  /** ms from an append until it is on record, apart from the log, that it was acknowledged. 100 unless said. */
+  /** Delay in ms from an append until its acknowledgement is recorded in the manifest, outside the log. Default: 100. */
   readonly markDelay?: number;
-  /** Times that. RxJS's `asyncScheduler` unless said. */
+  /** Scheduler for the storage's timers, such as `markDelay`. Default: RxJS's `asyncScheduler`. */
   readonly scheduler?: SchedulerLike;
-  /** Is told of a torn tail that was cut off, and of a disk that fills. Silent unless said. */
+  /** Receives warnings about a torn log tail that was truncated, and about low disk space. Silent by default. */
   readonly logger?: Logger;
-  /** How messages name the data: its directory. */
+  /** Name of the data directory in messages. */
   readonly label?: string;
 }
 
@@ -25,7 +25,7 @@ const DEFAULTS: Required<FileStorageOptions> = {
 };
 
 const BOUNDS = {
-  // A segment is read in one piece, as a frame is.
+  // A segment is read into memory whole, like a frame, so it has the same size limit.
   segmentBytes: [1024, MAX_FRAME_BYTES, 'bytes'],
   markDelay: [1, 3_600_000, 'ms'],
 } as const;
@@ -34,7 +34,7 @@ const refuse = (what: string): never => {
   throw new ConfigurationError('BAD_OPTION', `storage: ${what}`);
 };
 
-/** Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
+/** Validates the options and fills in defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
 export const withDefaults = (given: FileStorageOptions): Required<FileStorageOptions> => {
   for (const name of Object.keys(given)) {
     if (!(name in DEFAULTS)) refuse(`there is no option ${name}; there are ${Object.keys(DEFAULTS).join(', ')}`);

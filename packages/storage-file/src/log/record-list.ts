@@ -2,7 +2,7 @@ import { viewOf } from './frame.js';
 
 const CHUNK_BYTES = 64 << 10;
 const LENGTH_BYTES = 4;
-/** Up to so many bytes, that takes less time than a view of them. */
+/** Up to this many bytes, copying in a loop is faster than creating a view. */
 const COPIED_BY_HAND = 64;
 
 interface Chunk {
@@ -12,15 +12,15 @@ interface Chunk {
 }
 
 /**
- * Recovered records of one role. They are copied, so that a small one does not keep a segment in memory; but into chunks, each
- * record after its length, since hundreds of thousands of little arrays take longer to make and to collect than the whole log to
- * read. Whoever keeps a record keeps its chunk.
+ * An in-memory list of one role's recovered records. Records are copied, so that a small one does not keep a whole segment in memory. They
+ * are packed into chunks with length prefixes, because allocating and collecting hundreds of thousands of small arrays takes longer than
+ * reading the whole log. Retaining a record retains its chunk.
  */
 export class RecordList {
   readonly chunks: Chunk[] = [];
   #last: Chunk = chunkOf(0);
 
-  /** The one at `source[start, end)`. */
+  /** Appends a copy of the record at `source[start, end)`. */
   add(source: Uint8Array, start: number, end: number): void {
     const length = LENGTH_BYTES + end - start;
     if (this.#last.used + length > this.#last.bytes.length) this.chunks.push((this.#last = chunkOf(Math.max(length, CHUNK_BYTES))));
@@ -33,11 +33,11 @@ export class RecordList {
   }
 }
 
-/** Recovered records of one role, in the order of the log: in memory, or read again when they are asked for. */
+/** One role's recovered records, in log order. They are held in memory, or reread from disk on demand. */
 export class RecoveredRecords implements Iterable<Uint8Array> {
   readonly #parts: (RecordList | (() => RecordList))[] = [];
 
-  /** Where those that are kept in memory go. */
+  /** The list to which in-memory records are appended. */
   get kept(): RecordList {
     const last = this.#parts.at(-1);
     if (last instanceof RecordList) return last;
@@ -46,13 +46,13 @@ export class RecoveredRecords implements Iterable<Uint8Array> {
     return list;
   }
 
-  /** `read` is called whenever they are asked for. */
+  /** Appends records that are loaded lazily: `read` is called on every iteration. */
   add(read: () => RecordList): void {
     this.#parts.push(read);
   }
 
   *[Symbol.iterator](): Iterator<Uint8Array> {
-    // In one generator: to pass millions of records on to another takes longer than to read them.
+    // Use a single generator, because delegating millions of records through another takes longer than reading them.
     for (const part of this.#parts)
       for (const { bytes, view, used } of (typeof part === 'function' ? part() : part).chunks)
         for (let at = 0; at < used; ) {

@@ -12,43 +12,44 @@ import { type ActiveSegment, openSegment, type SealedSegment } from './segment.j
 import { type Steps, wait } from './sequence.js';
 
 /**
- * Reads the log at start, and decides where it ends.
+ * The result of crash recovery, which reads the log on startup and decides where it ends.
  *
- * What a crash may leave. An append writes one frame and syncs it, and the next begins after that. A segment is left for the next only
- * once everything in it is durable, prepared only once the one before it holds an acknowledged frame, and zero beyond its last frame,
- * durably, before a node runs. So after a crash all that is wrong is in frames that nobody was told of, at the end. Of their sectors any
- * may be missing; a bad frame may stand before good ones. Whatever else is wrong was acknowledged, and is not ours to cut off.
+ * Possible states after a crash. An append writes one frame and syncs it before the next append starts. The log moves to the next segment
+ * only once the current one is fully durable. A segment is preallocated only once its predecessor holds an acknowledged frame, and is
+ * durably zero beyond its last frame before the node runs. So a crash can only damage unacknowledged frames at the end of the log. Any of
+ * their sectors may be missing, so a bad frame may precede good ones. Any other corruption affects acknowledged data, and must not be
+ * truncated.
  *
- * With q the sequence of the frame that is looked for, and "acknowledged" what `CONTENTS` says of frame q, or a sound header anywhere
- * further on whose `durable` field is above q:
+ * In the table, q is the sequence number of the expected frame. Frame q counts as acknowledged if `CONTENTS` records it, or if any later
+ * valid header has a `durable` field above q.
  *
- * |   | where frame q should be                      | further on                                | decision                               |
- * | - | -------------------------------------------- | ----------------------------------------- | -------------------------------------- |
- * | 1 | frame q, which names frame q-1 its previous  | anything                                  | take it, look for q+1 after it         |
- * | 2 | a sound frame that is not this one           | anything                                  | refuse: frames are missing or misplaced |
- * | 3 | zeros up to the end of the last segment      | nothing                                   | the end                                |
- * | 4 | zeros up to the end of the segment           | the next segment begins with frame q      | go on there                            |
- * | 5 | anything else, the end too                   | frame q was acknowledged                  | refuse                                 |
- * | 6 | anything else, not zeros                     | the next segment was begun                | refuse: this one was all durable       |
- * | 7 | zeros up to the end of the segment           | the next was begun badly, and is not last | refuse: it holds an acknowledged frame |
- * | 8 | anything else, first in the log, and q is not 0 | anything                               | refuse: it was acknowledged            |
- * | 9 | anything else                                | nothing of the above                      | torn: cut off, and said                |
+ * |   | found where frame q should be              | found later                                  | decision                                |
+ * | - | ------------------------------------------ | -------------------------------------------- | --------------------------------------- |
+ * | 1 | frame q, with frame q-1 as its previous    | anything                                     | accept it, and look for q+1 after it    |
+ * | 2 | a different valid frame                    | anything                                     | refuse: frames are missing or misplaced |
+ * | 3 | zeros to the end of the last segment       | nothing                                      | end of the log                          |
+ * | 4 | zeros to the end of the segment            | the next segment starts with frame q         | continue there                          |
+ * | 5 | anything else, including the end           | frame q was acknowledged                     | refuse                                  |
+ * | 6 | anything else but zeros                    | the next segment was started                 | refuse: this segment was fully durable  |
+ * | 7 | zeros to the end of the segment            | the next has a bad start and is not the last | refuse: it holds an acknowledged frame  |
+ * | 8 | anything else, at the log's start, q not 0 | anything                                     | refuse: frame q was acknowledged        |
+ * | 9 | anything else                              | none of the above                            | torn write: truncate and warn           |
  *
- * A number missing between two segments is refused (a gap that we made says so in its place), and so is the loss of the first, which
- * `CONTENTS` names, a gap that it does not know, and a checkpoint above the end.
+ * Recovery also refuses a missing segment number (segments dropped on purpose leave a gap marker), a missing first segment (`CONTENTS`
+ * names it), a gap marker that `CONTENTS` does not list, and a checkpoint beyond the end of the log.
  *
- * Damage to what was acknowledged just before a crash, and is not in `CONTENTS` yet, looks the same as a torn frame (row 9).
+ * Corruption of a frame that was acknowledged just before a crash, and is not yet in `CONTENTS`, looks the same as a torn frame (row 9).
  *
- * Why nothing old comes back. What was cut off is overwritten with zeros, and synced, before anything is appended; so no remnant
- * of a torn batch lies beyond the end of a shorter one. If one did, it would have to continue the new history: it carries its
- * sequence and the checksum of its predecessor (row 2). Segments are not recycled, and frames are salted with their number.
+ * Why stale data cannot reappear. The truncated range is overwritten with zeros and synced before anything is appended, so no remnant of a
+ * torn batch lies beyond the end of a shorter one. Even if one did, it would have to continue the new history, because a frame carries its
+ * sequence number and its predecessor's checksum (row 2). Segments are not recycled, and frames are salted with the segment number.
  *
- * A frame that was found need not be on the disk: the process may have died between write and sync, and it is the page cache that
- * shows it; a sync that failed may have marked such a page clean. So what nothing proves is written again, and synced, before anyone acts
- * on it. If that is interrupted, its sectors hold the same bytes as before.
+ * A frame that recovery reads may exist only in the page cache: the process may have died between write and sync, or a failed sync may have
+ * marked the page clean. So frames that are not known to be durable are rewritten and synced before they are used. If that is interrupted,
+ * their sectors hold the same bytes as before.
  */
 export interface RecoveredLog {
-  /** Oldest first. */
+  /** The sealed segments, oldest first. */
   readonly sealed: SealedSegment[];
   readonly active: ActiveSegment;
   readonly end: LogEnd;
@@ -58,27 +59,30 @@ export interface RecoveredLog {
 export interface RecoverySource {
   readonly disk: Disk;
   readonly generation: string;
-  /** By role: its records below were replaced by a checkpoint. */
+  /** For each role, the position below which a checkpoint has replaced its records. */
   readonly covers: ReadonlyMap<string, number>;
-  /** What the log must hold; absent in data of the old format. */
+  /** The manifest's record of the segments and frames that the log must contain; undefined for old-format data. */
   readonly held: Omit<Held, 'checkpoints'> | undefined;
   readonly take: Take;
-  /** Throws if the storage was closed meanwhile: reading may take long. */
+  /** Throws if the storage has been closed in the meantime, since recovery may take a long time. */
   readonly check: () => void;
-  /** Gets the names of segments that a crash kept from being removed, when they were needed no more. */
+  /** Collects the names of obsolete segments that a crash left undeleted. */
   readonly others: string[];
   readonly logger: Logger;
-  /** How messages name the directory. */
+  /** Name of the directory in messages. */
   readonly label: string;
 }
 
-/** The segment in which frame q was looked for in vain, and those after it. */
+/** The segment in which the next expected frame was not found, and the segments after it. */
 interface Remainder {
   readonly tail: Stop;
   readonly later: readonly Image[];
 }
 
-/** Reads, decides, repairs. `segments` are the numbers of those that there are, ascending; at least one. */
+/**
+ * Recovers the log: reads it, decides where it ends, and repairs its tail. `segments` lists the existing segment numbers in ascending
+ * order, and must not be empty.
+ */
 export function* recoverLog(source: RecoverySource, segments: readonly number[]): Steps<RecoveredLog> {
   const reader = new LogReader(source.covers, source.held?.frames ?? 0, source.label, source.disk);
   const remainder = yield* readFrames(source, reader, segments);
@@ -86,7 +90,7 @@ export function* recoverLog(source: RecoverySource, segments: readonly number[])
   return yield* repair(source, reader, remainder);
 }
 
-/** Takes every frame that continues the log. */
+/** Reads every frame that continues the log. */
 function* readFrames(
   { disk, generation, held, label, others, check }: RecoverySource,
   reader: LogReader,
@@ -107,7 +111,8 @@ function* readFrames(
     const gap = readGap(image.bytes, image.salt);
     const front = gap?.start ?? frontOf(image);
 
-    // One that is to grow is there as it was until another takes its place: on either side it may be smaller than `CONTENTS` says.
+    // A gap marker that is being extended stays unchanged until it is replaced, so it may cover less than `CONTENTS` records, on either
+    // side.
     if (gap && held?.gaps.some(([at, next]) => at <= number && gap.next <= next) === false)
       throw missingFile(label, segmentFiles.name(number), 'DAMAGED_LOG');
     if (later.length > 0) later.push(image);
@@ -132,12 +137,12 @@ function* readFrames(
   return { tail, later };
 }
 
-/** Rows 3 and 5 to 9. */
+/** Decides whether the log ends cleanly, has a torn tail, or is corrupt: rows 3 and 5 to 9 of the table at `RecoveredLog`. */
 const judge = (reader: LogReader, { tail, later }: Remainder, { covers, held, logger, label }: RecoverySource): void => {
   const { sequence, position } = reader.end as LogEnd;
   const { number, bytes, salt } = tail.image;
   const begun = later.find((image) => lastNonZero(image.bytes, 0) > 0);
-  // Zeros hold no mark, and there are megabytes of them.
+  // Skip scanning ranges that are all zeros: they hold no durable mark, and can be megabytes long.
   const mark = Math.max(
     held?.frames ?? 0,
     tail.clean ? 0 : largestMark(bytes, tail.offset, salt),
@@ -168,7 +173,7 @@ const judge = (reader: LogReader, { tail, later }: Remainder, { covers, held, lo
 };
 
 function* repair({ disk, generation, take }: RecoverySource, reader: LogReader, { tail, later }: Remainder): Steps<RecoveredLog> {
-  // The newest first, so that no crash leaves a segment without its predecessor. A prepared one is made anew.
+  // Remove the newest first, so that a crash never leaves a segment without its predecessor. A preallocated segment is recreated later.
   for (const image of [...later].reverse()) {
     yield* take(() => disk.remove(segmentFiles.name(image.number)));
     yield* take(() => disk.syncDirectory());
@@ -184,7 +189,7 @@ function* repair({ disk, generation, take }: RecoverySource, reader: LogReader, 
   return { sealed: reader.sealed, active, end: reader.end as LogEnd, records: reader.records };
 }
 
-/** Makes the end of the log durable, from `unproven` on, with nothing behind it. */
+/** Makes the log's tail durable from offset `unproven` on, and zeroes any remnants after it. */
 function* settle({ file }: ActiveSegment, unproven: number, { image: { bytes }, offset }: Stop, take: Take): Steps<void> {
   const remnants = lastNonZero(bytes, offset) - offset;
   if (remnants > 0) yield* take(() => file.writeDurably(offset, new Uint8Array(remnants)));

@@ -6,7 +6,7 @@ interface RoleName {
 const utf8 = new TextEncoder();
 const text = new TextDecoder();
 
-// Roles are few and fixed for the life of a process.
+// This cache is unbounded, because roles are few and fixed for the lifetime of a process.
 const byRole = new Map<string, RoleName>();
 const known: RoleName[] = [];
 
@@ -18,10 +18,10 @@ const learn = (role: string): RoleName => {
   return name;
 };
 
-/** The name of a role in UTF-8. Not to be changed. */
+/** Returns a role's name in UTF-8. The result is shared and must not be modified. */
 export const encodeRole = (role: string): Uint8Array => (byRole.get(role) ?? learn(role)).bytes;
 
-/** The role whose name is `bytes[start, end)`: to compare it with the few that there are takes a fifth of decoding it. */
+/** Returns the role whose name is at `bytes[start, end)`. Comparing with the few known names takes a fifth of the time of decoding. */
 export const decodeRole = (bytes: Uint8Array, start: number, end: number): string => {
   for (const name of known) if (isAt(name.bytes, bytes, start, end)) return name.role;
   return learn(text.decode(bytes.subarray(start, end))).role;
@@ -29,7 +29,7 @@ export const decodeRole = (bytes: Uint8Array, start: number, end: number): strin
 
 const isAt = (name: Uint8Array, bytes: Uint8Array, start: number, end: number): boolean => {
   if (name.length !== end - start) return false;
-  // From the end: names of one group begin alike.
+  // Compare from the end, because names within one group share a prefix.
   for (let at = name.length - 1; at >= 0; at--) if (name[at] !== bytes[start + at]) return false;
   return true;
 };

@@ -6,60 +6,63 @@ import { hasTooManyFiles, isFull } from './full.js';
 import type { Lifecycle } from './lifecycle.js';
 import { type Steps, sequence, wait } from './sequence.js';
 
-/** Runs an operation that takes space on the disk. */
+/** Runs an operation that allocates disk space. */
 export type Take = <T>(operation: () => ObservableInput<T>) => Steps<T>;
 
-/** Once, whatever comes of it. */
+/** A `Take` that runs the operation once, without retrying on a full disk. */
 export const takeOrFail: Take = (operation) => wait(operation());
 
-/** ms between two attempts on a disk that is full. */
+/** Retry interval in ms while the disk is full. */
 export const AGAIN_AFTER = 1_000;
-/** ms. Pauses are as long as work took, which seems long if the process was suspended in it, or the clock set. */
+/**
+ * Max pause in ms. Pauses are proportional to measured work time, which is inflated if the process was suspended or the clock was changed.
+ */
 const LONGEST_REST = 600_000;
-/** It is told that space runs short when so many segments more would fill the disk; of a small one at a tenth, but not below the least. */
+/** Threshold for the low-space warning, in free segments. It is `most`, or a tenth of a small disk, but never below `least`. */
 const SEGMENTS_LEFT = { most: 64, least: 4 };
 const PART_LEFT = 10;
-/** The part of the reserve that appends leave to a storage that writes everything twice. */
+/** Fraction of the reserve that appends leave free, for a storage that writes everything twice. */
 const LEFT_BY_APPENDS = 3 / 4;
 
 const UNTIL_THEN = 'what still fits the log is taken, then this node votes for nothing more';
 
 interface RoomOptions {
-  /** The step in which the log takes space. */
+  /** The unit in bytes in which the log allocates space. */
   readonly segmentBytes: number;
   readonly scheduler: SchedulerLike;
   readonly logger: Logger;
-  /** How messages name the directory. */
+  /** Name of the directory in messages. */
   readonly label: string;
 }
 
 /**
- * The one place that decides about room on the disk of a node: what may begin, what waits, and what is given up.
+ * Disk space budget of a node: the single place that decides which writes may start, which wait, and which are abandoned. A full disk
+ * causes neither data loss nor failure.
  *
- * Nothing is lost on a disk that fills, and nothing fails. Two segments are the reserve: the log takes its next one while they are free.
- * Checkpoints are written beside the log, as `Drafts` says. Once the last segment is full, appends wait, as on a slow disk: the node's
- * acceptors say nothing until there is room, and then go on. The others serve without it, if they are a majority.
+ * The reserve is two segments: the log allocates its next segment only while that much is free. Checkpoints are written alongside the log,
+ * as described at `Drafts`. Once the last segment is full, appends wait as they would on a slow disk, so the node's acceptors do not
+ * respond until there is space again. The other nodes keep serving if they form a majority.
  */
 export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
   readonly reserve: number;
-  /** The log waits for its next segment. */
+  /** True while the log is waiting for disk space. */
   logWaits = false;
-  /** What the log may still write where the disk has given it no room yet: that is not free for others. */
+  /** Returns the bytes that the log may still write to unallocated parts of its segments. That space is not available to other writers. */
   owed = (): number => 0;
-  /** Bytes that were free when it was last asked. */
+  /** Free bytes at the last check. */
   free = Number.POSITIVE_INFINITY;
   readonly #drafts: Drafts = new Drafts(this as unknown as Room);
   #short = false;
   #waiting = false;
-  /** When the last that waits looks again. What others can do until then does not mean that there is room. */
+  /** The time at which the last waiter retries. Other operations succeeding before then does not prove that space is available. */
   #waitsUntil = Number.NEGATIVE_INFINITY;
   #lookedAt = Number.NEGATIVE_INFINITY;
   #looks = false;
-  /** What the next checkpoint takes, by then. */
+  /** Bytes set aside for the reserve and the next checkpoint, as of the last check. */
   #kept = 0;
-  /** When the disk last had no room though it had said otherwise, or nothing: a quota shows in no other way. */
+  /** The last time that a write failed for lack of space, regardless of the reported free space. A quota can only be detected this way. */
   #fullAt = Number.NEGATIVE_INFINITY;
-  /** Bytes written since the disk was asked whether there is room. */
+  /** Bytes written since the last free-space check. */
   #unasked = Number.POSITIVE_INFINITY;
 
   constructor(
@@ -70,10 +73,10 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     this.reserve = 2 * options.segmentBytes;
   }
 
-  /** Again and again until there is room. Only for operations that may be repeated, and that nothing stands on yet. */
+  /** Retries an operation until there is space. Use it only for operations that are safe to repeat and that nothing depends on yet. */
   readonly take: Take = (operation) => this.repeat(operation, () => this.#waitForSpace());
 
-  /** Completes as soon as `bytes` may be appended. For a storage that cannot repeat what it writes, and writes it again later. */
+  /** Completes as soon as `bytes` may be appended. For a storage that cannot retry a failed write, and that later rewrites its data. */
   until(bytes: number): Observable<unknown> {
     const room = this;
     return sequence(function* () {
@@ -86,7 +89,7 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     });
   }
 
-  /** Makes the next segment of the log as soon as there is room for two. `undo` gives back what an attempt took that failed. */
+  /** Creates the log's next segment as soon as there is space for two. `undo` frees the space used by a failed attempt. */
   *segment<T>(make: () => ObservableInput<T>, undo: () => Steps<void>): Steps<T> {
     for (;;) {
       if (yield* this.fits(this.reserve))
@@ -105,31 +108,31 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
   }
 
   /**
-   * Writes a checkpoint as soon as it fits. If it turns out not to, it is given up, and begun anew when there is more room. A state that can be
-   * pulled only once, as a generator, cannot be given up: it waits with what was written.
+   * Writes a checkpoint as soon as it fits. If it turns out not to fit, it is abandoned, and restarted when there is more space. A state
+   * that can be iterated only once, like a generator, cannot be restarted, so it keeps its partial output and waits.
    */
   *checkpoint(role: string, state: Iterable<Uint8Array>, attempt: Attempt): Steps<void> {
     yield* this.#drafts.write(role, state, attempt);
     this.#hasRoom();
   }
 
-  /** What the checkpoint of a role takes that was found. */
+  /** Records the size of a role's recovered checkpoint. */
   found(role: string, bytes: number): void {
     this.#drafts.found(role, bytes);
   }
 
-  /** What the last checkpoints of all roles take together. */
+  /** Total size in bytes of the last checkpoints of all roles. */
   get stateBytes(): number {
     return this.#drafts.all;
   }
 
   /**
-   * How many bytes groups may still write: beside the reserve, and what the next checkpoint takes, without which the log cannot be truncated.
-   * Cheap: it answers from the last look, and looks again once a second.
+   * Returns how many bytes groups may still write. This excludes the reserve and the space for the next checkpoint, without which the log
+   * cannot be truncated. The call is cheap: it uses the last sample, and refreshes that once a second.
    */
   freeBytes(): number {
     const now = this.options.scheduler.now();
-    // Not before the last look has ended: a disk may hang.
+    // Start no new check until the previous one has finished, because the disk may hang.
     if (!this.#looks && !isWithin(AGAIN_AFTER, this.#lookedAt, now)) {
       this.#looks = true;
       const looked = (): void => {
@@ -137,14 +140,14 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
         this.#lookedAt = now;
         this.#kept = this.reserve + this.#drafts.next;
       };
-      // What is wrong with the disk is told by the next write.
+      // Ignore disk errors here; the next write reports them.
       sequence(() => this.fits(0)).subscribe({ error: looked, complete: looked });
     }
-    // What did not fit is tried again and again.
+    // A write that did not fit is retried continually, so `#fullAt` stays recent for as long as the disk is full.
     return isWithin(2 * AGAIN_AFTER, this.#fullAt, now) ? 0 : Math.max(0, this.free - this.#kept);
   }
 
-  /** Again until it may open the files that it needs. `whenFull` says what is done if the disk has no room. */
+  /** Runs an operation, retrying while too many files are open. If the disk is full, calls `whenFull`, and retries unless that throws. */
   *repeat<T>(operation: () => ObservableInput<T>, whenFull: (error: unknown) => Steps<void>): Steps<T> {
     for (let waited = false; ; waited = true) {
       try {
@@ -167,7 +170,7 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     return this.pause(`the disk of ${this.options.label} is full: ${UNTIL_THEN}. Make room`);
   }
 
-  /** Tells what is short, and what to do; comes back after `ms`, a second at least. Throws if the storage is closed. */
+  /** Logs the shortage and its remedy, then waits for `ms`, but at least a second. Throws if the storage is closed. */
   *pause(what: string, ms = 0): Steps<void> {
     const { logger, scheduler } = this.options;
     if (!this.#waiting) logger.error(`${what}, and it goes on by itself`);
@@ -177,10 +180,10 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     yield* this.rest(pause);
   }
 
-  /** Lets other work go on for so many ms. Throws soon if the storage is closed meanwhile, which waits for this. */
+  /** Yields to other work for `ms` ms. Throws promptly if the storage is closed in the meantime, because `close` waits for this call. */
   *rest(ms: number): Steps<void> {
     const { scheduler } = this.options;
-    // Not by the clock, which may be set back meanwhile.
+    // Count down instead of reading the clock, which may be set back in the meantime.
     let left = Math.min(LONGEST_REST, ms);
     do {
       yield* wait(timer(Math.min(AGAIN_AFTER, left), scheduler));
@@ -189,7 +192,7 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     } while (left > 0);
   }
 
-  /** Whether `bytes` fit, and leave `beside`. The disk is not asked each time that a little is written. */
+  /** True if `bytes` fit and leave `beside` bytes free. Small writes do not each query the disk. */
   *goesOn(bytes: number, beside: number): Steps<boolean> {
     if (this.#unasked + bytes >= this.reserve / 8) {
       if (!(yield* this.fits(bytes + beside))) return false;
@@ -199,7 +202,7 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     return true;
   }
 
-  /** Warns while there is time to act. Emits whether `bytes` more would fit. */
+  /** Queries the disk, and returns true if `bytes` more would fit. Logs a low-space warning while there is still time to act. */
   *fits(bytes: number): Steps<boolean> {
     if (this.disk.space === undefined) return true;
     const { free: found, total } = yield* wait(this.disk.space());
@@ -218,16 +221,19 @@ export class Room<L extends Pick<Lifecycle, 'check'> = Lifecycle> {
     return free >= bytes;
   }
 
-  /** Called after what may have waited. That anything else is done says nothing: a file may be written over on a full disk. */
+  /**
+   * Logs that space is available again. Call it only after an operation that may have waited: other writes prove nothing, since overwriting
+   * a file can succeed on a full disk.
+   */
   #hasRoom(): void {
-    // A timer may be early by a ms.
+    // Allow some slack, because a timer may fire a millisecond early.
     if (!this.#waiting || this.options.scheduler.now() < this.#waitsUntil - AGAIN_AFTER / 100) return;
     this.options.logger.info(`${this.options.label} has room again: it goes on`);
     this.#waiting = false;
   }
 }
 
-/** Whether `then` was less than `ms` ago. If it is still to come, the clock was set back. */
+/** True if `then` was less than `ms` ago. False if it lies in the future, which means that the clock was set back. */
 const isWithin = (ms: number, then: number, now: number): boolean => then <= now && now - then < ms;
 
 const rethrow = (error: unknown): never => {

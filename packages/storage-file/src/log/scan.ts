@@ -1,16 +1,16 @@
 import { ALIGNMENT, type FrameHeader, isWhole, type LogEnd, readHeader, viewOf } from './frame.js';
 
-/** The frame at `offset`, if header and payload are sound. */
+/** Returns the header of the frame at `offset`, if both header and payload are valid. */
 export const findFrame = (bytes: Uint8Array, view: DataView, offset: number, salt: number): FrameHeader | undefined => {
   const header = readHeader(bytes, view, offset, salt);
   return header && isWhole(bytes, offset, header) ? header : undefined;
 };
 
-/** From where the first frame of a segment says that it continues. */
+/** Returns the log position from which a segment's first frame continues, if that frame is valid. */
 export const frontOf = ({ bytes, salt }: { bytes: Uint8Array; salt: number }): LogEnd | undefined =>
   findFrame(bytes, viewOf(bytes), 0, salt)?.start;
 
-/** The largest durable mark in any sound header from `from` on, wherever it stands; 0 if there is none. */
+/** Returns the largest durable mark in any valid header at or after offset `from`, or 0 if there is none. */
 export const largestMark = (bytes: Uint8Array, from: number, salt: number): number => {
   const view = viewOf(bytes);
   const end = lastNonZero(bytes, from);
@@ -21,11 +21,11 @@ export const largestMark = (bytes: Uint8Array, from: number, salt: number): numb
   return largest;
 };
 
-/** The end of the last byte at or after `from` that is not zero; `from` if there is none. */
+/** Returns the offset just past the last nonzero byte at or after `from`, or `from` if there is none. */
 export const lastNonZero = (bytes: Uint8Array, from: number): number => {
   let end = bytes.length;
   if (bytes.byteOffset % 4 === 0) {
-    // Four at a time: a segment is megabytes of zeros at the end.
+    // Scan four bytes at a time, because a segment can end in megabytes of zeros.
     while (end > from && end % 4 !== 0 && bytes[end - 1] === 0) end--;
     if (end % 4 === 0) {
       const words = new Uint32Array(bytes.buffer, bytes.byteOffset, end / 4);

@@ -8,8 +8,9 @@ import type { SealedSegment } from './segment.js';
 import type { Steps } from './sequence.js';
 
 /**
- * Drops whole segments once checkpoints replace every record in them. A role holds only segments that have records of its own: one
- * that wrote a single record long ago, and no checkpoint since, keeps that one segment; those after it give way to a gap.
+ * Log truncation: deletes whole segments once checkpoints cover all of their records. A role pins only the segments that contain its own
+ * records. If it wrote one record long ago and no checkpoint since, that segment stays, and the obsolete segments after it are replaced by
+ * a gap marker.
  */
 export class SegmentDropper {
   readonly lifecycle: Lifecycle;
@@ -20,19 +21,19 @@ export class SegmentDropper {
     readonly room: Room,
     readonly contents: Contents<Held>,
     readonly generation: string,
-    /** Oldest first. */
+    /** The sealed segments, oldest first. */
     readonly sealed: SealedSegment[],
   ) {
     this.lifecycle = room.lifecycle;
   }
 
-  /** A durable checkpoint of the role replaces its records at positions below `covers`. */
+  /** Records that a durable checkpoint replaces the role's records below position `covers`, and drops obsolete segments. */
   release(role: string, covers: number): void {
     this.#covers.set(role, covers);
     this.#drop();
   }
 
-  /** `segment` was left for the next, which holds a durable frame. */
+  /** Adds a sealed segment. Its successor must already hold a durable frame. */
   add(segment: SealedSegment): void {
     this.sealed.push(segment);
     this.#drop();
@@ -41,7 +42,7 @@ export class SegmentDropper {
   #drop(): void {
     if (this.#dropping) return;
     this.#dropping = true;
-    // Its failure is the storage's, which says so at the next call.
+    // An error here fails the whole storage, and the next call reports it.
     this.lifecycle.run(() => this.#dropRuns()).subscribe({ error: () => {} });
   }
 
@@ -55,7 +56,10 @@ export class SegmentDropper {
     this.#dropping = false;
   }
 
-  /** First it is said that the log begins after them: so the rest of them is not taken for a log with a hole. */
+  /**
+   * Deletes segments from the start of the log. The manifest is updated first, so that segments left by a crash are not mistaken for a log
+   * with a hole.
+   */
   *#dropFront(dead: readonly SealedSegment[]): Steps<void> {
     const { next } = dead.at(-1) as SealedSegment;
     const { disk, take } = this.room;
@@ -65,13 +69,16 @@ export class SegmentDropper {
     yield* this.contents.settle();
     for (const { number } of dead) {
       yield* take(() => disk.remove(segmentFiles.name(number)));
-      // Each goes for good before the next: in data of the old format nothing says where the log begins but the first that is found.
+      // Make each deletion durable before the next, because in old-format data the log simply starts at the first segment found.
       yield* take(() => disk.syncDirectory());
     }
     this.sealed.splice(0, dead.length);
   }
 
-  /** A gap takes the place of the first, and says where the log goes on; then the others are not looked for. */
+  /**
+   * Deletes segments from the middle of the log. A gap marker replaces the first one and records where the log continues, so recovery does
+   * not expect the others.
+   */
   *#dropMiddle(dead: readonly SealedSegment[], before: SealedSegment): Steps<void> {
     const { number } = dead[0] as SealedSegment;
     const { end, next } = dead.at(-1) as SealedSegment;
@@ -86,7 +93,10 @@ export class SegmentDropper {
     this.sealed.splice(this.sealed.indexOf(before) + 1, dead.length, { number, next, lastPositions: new Map(), end, gap: true });
   }
 
-  /** The oldest segments in a row that hold nothing needed; a lone gap is as small as it gets, unless it is in front. */
+  /**
+   * Finds the oldest run of consecutive obsolete segments. A lone gap marker cannot shrink further, so it is skipped unless it is at the
+   * start of the log.
+   */
   #deadRun(): { start: number; length: number } | undefined {
     const isDead = ({ lastPositions }: SealedSegment): boolean =>
       [...lastPositions].every(([role, last]) => last < (this.#covers.get(role) ?? 0));

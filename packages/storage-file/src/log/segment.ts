@@ -6,22 +6,24 @@ import type { Room } from './room.js';
 import { type Steps, sequence, wait } from './sequence.js';
 
 /**
- * The log is cut into segments, files of one size that are numbered from 1 without a gap. Each is written full of zeros and synced
- * before it gets its name, so that an append changes nothing but the contents of blocks that the file already has: the file system
- * journals nothing, and the sync is one write to the disk.
+ * A log segment that receives no more appends. The log is split into segments: files of equal size, numbered consecutively from 1.
  *
- * Where frames are large, that costs more than it saves. Measured here (ext4, 64 MiB, in frames of 1 MiB): 1 to 2 s with zeros, 0.3 to 0.5 without.
- * Then the next segment is a hole at first, which reads as zeros, too, and takes room as it is written.
+ * Each segment is filled with zeros and synced before it gets its name, so that an append only overwrites allocated blocks. The file system
+ * then journals nothing, and the sync is a single disk write.
+ *
+ * With large frames, zero-filling costs more than it saves. Measured on ext4, writing 64 MiB in frames of 1 MiB: 1 to 2 s with
+ * zero-filling, 0.3 to 0.5 s without. In that case the next segment is a sparse file, which also reads as zeros but allocates space as it
+ * is written.
  */
 export interface SealedSegment {
   readonly number: number;
-  /** The number of the segment in which the log goes on. */
+  /** Number of the segment in which the log continues. */
   readonly next: number;
-  /** The position of the last record of each role that has any here. */
+  /** Position of the last record of each role that has records in this segment. */
   readonly lastPositions: ReadonlyMap<string, number>;
-  /** Where the log stood at its end. */
+  /** The end of the log at the end of this segment. */
   readonly end: LogEnd;
-  /** Whether it was dropped, with others after it perhaps, and only its end is kept. */
+  /** True for a gap marker: this segment, and possibly some after it, were dropped, and only their end position is kept. */
   readonly gap: boolean;
 }
 
@@ -30,18 +32,18 @@ export interface ActiveSegment {
   readonly number: number;
   readonly file: DiskFile;
   readonly salt: number;
-  /** Bytes made ready. A batch that takes more, alone, makes the file longer. */
+  /** Preallocated size in bytes. A single batch larger than this extends the file. */
   readonly capacity: number;
-  /** It takes room on the disk only as it is written. */
+  /** True if the file is sparse, so it allocates disk space only as it is written. */
   readonly isHole: boolean;
-  /** Where the next frame goes. */
+  /** Offset at which the next frame is written. */
   tail: number;
   readonly lastPositions: Map<string, number>;
 }
 
 const ZEROS = new Uint8Array(256 << 10);
 
-/** Makes an empty segment, and opens it. Interrupted, it leaves nothing but a temporary file. */
+/** Creates an empty segment and opens it. An interruption leaves only a temporary file. */
 export function* createSegment(
   disk: Disk,
   number: number,
@@ -57,8 +59,7 @@ export function* createSegment(
       yield* wait(draft.truncate(bytes));
       yield* wait(draft.sync());
     }
-    // In small pieces, each durable before the next: what is appended meanwhile waits for one of them, not for a whole segment that
-    // is synced at once.
+    // Write the zeros in small durable chunks, so that a concurrent append waits for one chunk rather than for the sync of a whole segment.
     for (let at = isHole ? bytes : 0; at < bytes; at += ZEROS.length) {
       lifecycle.check();
       yield* wait(draft.writeDurably(at, ZEROS.subarray(0, bytes - at)));
@@ -71,7 +72,10 @@ export function* createSegment(
   return yield* openSegment(disk, number, 0, generation, new Map(), isHole);
 }
 
-/** The same, as soon as there is room for two. Until then it takes none: checkpoints need some, and give back more. */
+/**
+ * Like `createSegment`, but waits until there is space for two segments. It allocates nothing until then, because checkpoints need that
+ * space and free more than they use.
+ */
 export const createSegmentInTime = (room: Room, number: number, bytes: number, generation: string, isHole: boolean): Steps<ActiveSegment> =>
   room.segment(
     () => sequence(() => createSegment(room.disk, number, bytes, generation, room.lifecycle, isHole)),

@@ -1,17 +1,17 @@
 import { AsyncSubject, from, Observable, type ObservableInput, type Subscription } from 'rxjs';
 
-/** Work in steps, written as a generator: each `yield*` of `wait(...)` runs one part to its end. */
+/** Asynchronous work written as a generator: each `yield* wait(...)` runs one step to completion. */
 export type Steps<T> = Generator<ObservableInput<unknown>, T, unknown>;
 
-/** Runs `input` to its completion and returns the last value that it emitted. Its error is thrown here. */
+/** Runs `input` to completion and returns the last value that it emitted. Throws its error, if any. */
 export function* wait<T>(input: ObservableInput<T>): Steps<T> {
   return (yield input) as T;
 }
 
 /**
- * What `async`/`await` is to promises, over Observables: subscribing runs the steps, and the result is emitted at the end. Unlike
- * a promise it stays synchronous where its parts are, so it completes within virtual time. Unsubscribing leaves off at the step
- * that is running, without its `finally`.
+ * The equivalent of `async`/`await` for Observables: subscribing runs the steps, and the result is emitted at the end. Unlike a promise, it
+ * stays synchronous when its steps are, so it completes in virtual time. Unsubscribing stops at the current step, without running `finally`
+ * blocks.
  */
 export const sequence = <T>(steps: () => Steps<T>): Observable<T> =>
   new Observable((subscriber) => {
@@ -21,7 +21,7 @@ export const sequence = <T>(steps: () => Steps<T>): Observable<T> =>
 
     const advance = (first: Resume): void => {
       let resume: Resume | undefined = first;
-      // A loop, not a recursion: any number of parts in a row may complete synchronously.
+      // Use a loop instead of recursion, because any number of consecutive steps may complete synchronously.
       while (resume && !subscriber.closed) {
         let last: unknown;
         let settled: Resume | undefined;
@@ -56,7 +56,7 @@ export const sequence = <T>(steps: () => Steps<T>): Observable<T> =>
     return () => running?.unsubscribe();
   });
 
-/** Runs steps at once, and gives their result to everyone who subscribes, then or later. */
+/** Starts the steps immediately, and delivers their result to all current and later subscribers. */
 export const start = <T>(steps: () => Steps<T>): Observable<T> => {
   const result = new AsyncSubject<T>();
   sequence(steps).subscribe(result);
