@@ -2,33 +2,36 @@ import { createRequire } from 'node:module';
 import { ConfigurationError } from '@synod/core';
 import { nodeSqlite } from './node-sqlite.js';
 
-/** A prepared statement, as of `better-sqlite3`, whichever driver there is. */
+/** A prepared statement. It has the interface of `better-sqlite3`, whichever driver is in use. */
 export interface Statement<Parameters extends unknown[] = unknown[], Row = unknown> {
   readonly readonly: boolean;
-  /** Whether it returns rows. */
+  /** True if the statement returns rows. */
   readonly reader: boolean;
   run(...parameters: Parameters): { readonly changes: number; readonly lastInsertRowid: number | bigint };
   get(...parameters: Parameters): Row | undefined;
   all(...parameters: Parameters): Row[];
   iterate(...parameters: Parameters): IterableIterator<Row>;
-  /** Rows are the value of their first column from now on. */
+  /** Makes later calls return only the first column's value for each row. */
   pluck(isOn?: boolean): Statement<Parameters, Row>;
-  /** Rows are arrays from now on. */
+  /** Makes later calls return rows as arrays. */
   raw(isOn?: boolean): Statement<Parameters, Row>;
-  /** Integers are bigints from now on: as numbers, those above 2^53 are rounded. */
+  /** Makes later calls return integers as bigints. As numbers, integers above 2^53 are rounded. */
   safeIntegers(isOn?: boolean): Statement<Parameters, Row>;
 }
 
 export interface DriverStatement extends Statement {
-  /** Only if it returns rows. */
+  /** Returns the result columns. Valid only for a statement that returns rows. */
   columns(): readonly { readonly name: string }[];
 }
 
-/** What this package uses of `better-sqlite3`. */
+/** A SQLite connection: the subset of the `better-sqlite3` API that this package uses. */
 export interface Connection {
   readonly inTransaction: boolean;
   prepare(sql: string): DriverStatement;
-  /** The same for a statement of the user. Throws if it does what calls may not: only where the driver can tell. */
+  /**
+   * Prepares a user's statement, and throws if it does anything that calls are not allowed to do. Present only if the driver can detect
+   * that.
+   */
   prepareForCall?(sql: string): Statement;
   exec(sql: string): unknown;
   pragma(text: string, options?: { readonly simple?: boolean }): unknown;
@@ -41,6 +44,7 @@ export interface Connection {
   close(): unknown;
 }
 
+/** A SQLite driver: a constructor that opens a connection to a path or to a serialized database. */
 export type Driver = new (at: string | Uint8Array, options?: { readonly readonly?: boolean }) => Connection;
 
 interface Loaded {
@@ -50,18 +54,21 @@ interface Loaded {
 
 let loaded: Loaded | undefined;
 
-/** Opens a database in a file, `:memory:`, or with these contents in memory. Throws `ConfigurationError` (`MISSING_PACKAGE`). */
+/**
+ * Opens a database from a file path, `:memory:`, or serialized contents (loaded into memory). Throws `ConfigurationError`
+ * (`MISSING_PACKAGE`).
+ */
 export const connect = (at: string | Uint8Array, options?: { readonly readonly: boolean }): Connection => {
   loaded ??= load();
   return new loaded.driver(at, options);
 };
 
-/** What `require` takes to load the same driver in a thread. */
+/** Returns the module specifier with which a worker thread can `require` the same driver. */
 export const driverModule = (): string => (loaded ??= load()).module;
 
 let version: string | undefined;
 
-/** Of SQLite, such as `3.53.1`. */
+/** Returns the SQLite version, such as `3.53.1`. */
 export const versionOfSqlite = (): string => {
   if (version === undefined) {
     const db = connect(':memory:');
@@ -71,12 +78,15 @@ export const versionOfSqlite = (): string => {
   return version;
 };
 
-/** `better-sqlite3`, if it is installed: it is faster, and its SQLite is the same with every Node. Otherwise that of Node. */
+/**
+ * Loads `better-sqlite3` if it is installed, because it is faster and its SQLite version does not depend on the Node version. Falls back to
+ * `node:sqlite`.
+ */
 const load = (): Loaded => {
   try {
     const require = createRequire(import.meta.url);
     const better = require('better-sqlite3') as Driver;
-    // Its binary is loaded only now, and missing where packages are installed without their scripts.
+    // The native binary is loaded on first use. It is missing if packages were installed without running their install scripts.
     new better(':memory:').close();
     return { driver: better, module: require.resolve('better-sqlite3') };
   } catch (cause) {

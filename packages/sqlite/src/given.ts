@@ -9,7 +9,10 @@ const refuse = (what: string): never => {
   throw new ConfigurationError('BAD_OPTION', `sqlite({ … }): ${what}`);
 };
 
-/** Throws `ConfigurationError` (`BAD_OPTION`, `BAD_VERSION`) for what is wrong or unknown, and not only at the first call. */
+/**
+ * Validates the options of `sqlite()` up front instead of at the first call. Throws `ConfigurationError` (`BAD_OPTION`, `BAD_VERSION`) for
+ * an invalid or unknown option.
+ */
 export const checkOptions = (given: object): void => {
   const options = given as Readonly<Record<string, unknown>>;
   const isNext = 'before' in options;

@@ -3,10 +3,11 @@ import { blanked, quoted, uncommented } from './parameters.js';
 import { guardRowids, refusingLargest } from './rowids.js';
 import { timesAskedForNow, withoutNow } from './same-everywhere.js';
 
-// SQLite keeps the present time out of indexes and generated columns, but not with the functions of time that it has here. Such an index would not fit
-// its rows later, and every node would take its file for damaged. So temporary triggers compute the same again, with functions that refuse 'now'.
+// SQLite normally rejects the current time in indexes and generated columns, but that check does not cover this package's replacement time
+// functions. Such an index would later mismatch its rows, and every node would treat its file as corrupt. So temporary triggers evaluate
+// the same expressions again, using functions that reject 'now'.
 
-/** The terms of the list whose parenthesis opens at `open`. */
+/** Splits the parenthesized list that starts at index `open` into its comma-separated terms. */
 const termsAt = (sql: string, open: number): readonly string[] => {
   const blank = blanked(sql);
   const terms: string[] = [];
@@ -19,7 +20,7 @@ const termsAt = (sql: string, open: number): readonly string[] => {
   return terms;
 };
 
-/** What an index, or the generated columns of a table, compute, and of which rows. */
+/** Returns the expressions that an index or a table's generated columns compute, and the condition that selects the affected rows. */
 const computedBy = (type: string, sql: string): { readonly terms: readonly string[]; readonly where: string } => {
   const blank = blanked(sql);
   if (type === 'table')
@@ -32,7 +33,10 @@ const computedBy = (type: string, sql: string): { readonly terms: readonly strin
 const DEFINITIONS = `
   SELECT type, tbl_name, sql FROM sqlite_schema WHERE type IN ('table', 'index') AND sql NOT LIKE 'CREATE VIRTUAL %' ORDER BY name`;
 
-/** What indexes and generated columns compute with functions of time, as parts of a query that throws where they would depend on the present. */
+/**
+ * Finds the index and generated-column expressions that call time functions. Returns them as fragments of a query that throws if they
+ * depend on the current time.
+ */
 const ofTime = (db: Connection): readonly Readonly<Record<'table' | 'values' | 'where', string>>[] =>
   (db.prepare(DEFINITIONS).raw().all() as [string, string, string][]).flatMap(([type, table, sql]) => {
     const { terms, where } = computedBy(type, uncommented(sql));
@@ -40,19 +44,22 @@ const ofTime = (db: Connection): readonly Readonly<Record<'table' | 'values' | '
     return values.length === 0 && withoutNow(where) === where ? [] : [{ table, values: [1, ...values].join(), where: withoutNow(where) }];
   });
 
-/** Of a table without rowids. */
+/** Selects the primary key columns of a `WITHOUT ROWID` table, with their collations. */
 const KEY = `
   SELECT c.name, c.coll FROM pragma_table_list(?) t, pragma_index_list(t.name) i, pragma_index_xinfo(i.name) c
   WHERE t.wr AND i.origin = 'pk' AND c.key`;
 
-/** Makes the triggers that keep rows from harming all nodes. They are not in the file: call this once it is open. */
+/**
+ * Creates the guard triggers, which reject rows that would break every node. The triggers are temporary, so call this after opening the
+ * file.
+ */
 export const guard = (db: Connection): void => {
   guardRowids(db);
   for (const [i, { table, values, where }] of ofTime(db).entries()) {
     const key = db.prepare(KEY).raw().all(table) as [name: string, collation: string][];
     const isNew =
       key.map(([name, collation]) => `${quoted(name)} = new.${quoted(name)} COLLATE ${collation}`).join(' AND ') || '_rowid_ = new._rowid_';
-    // Nodes may run their triggers in different orders, and must refuse a row that is wrong twice in the same words.
+    // Trigger order may differ between nodes, but a row that violates both guards must be rejected with the same message everywhere.
     const first = key.length > 0 ? '' : refusingLargest('_rowid_');
     for (const event of ['INSERT', 'UPDATE'])
       db.exec(`
@@ -61,16 +68,19 @@ export const guard = (db: Connection): void => {
   }
 };
 
-/** Lets `change` make, alter or drop tables and indexes, and guards those that there are then. If it throws, take back what it has done. */
+/**
+ * Runs `change`, which may create, alter or drop tables and indexes, then installs guard triggers for the resulting schema. If this throws,
+ * the caller must roll back the change.
+ */
 export const guarded = <T>(db: Connection, change: () => T): T => {
   for (const name of db.prepare("SELECT name FROM temp.sqlite_schema WHERE name GLOB '_synod_time_*'").pluck().all())
     db.exec(`DROP TRIGGER temp.${name}`);
   const asked = timesAskedForNow();
   const result = change();
   for (const { table, values, where } of ofTime(db)) {
-    // With a row of NULLs, so that a mistake shows before there are rows.
+    // Evaluate the expressions on a row of NULLs, so that an error shows up even while the table is empty.
     db.exec(`SELECT ${values}, ${where} FROM (SELECT 1) LEFT JOIN main.${quoted(table)} ON 0`);
-    // Otherwise no row has got the present time.
+    // Existing rows need checking only if the change read the current time.
     if (timesAskedForNow() > asked) db.exec(`SELECT ${values} FROM main.${quoted(table)} WHERE ${where}`);
   }
   guard(db);

@@ -1,15 +1,17 @@
-/** ms after which others may take this node for dead: the least time that a leader may be silent, and a little less. */
+/**
+ * Duration in ms above which a call is reported, because peers may consider this node dead. Slightly less than the minimum leader timeout.
+ */
 const LONG = 200;
-/** ms for which the same call is not told of again. */
+/** Min time in ms between warnings about the same call. */
 const QUIET = 60_000;
 
-/** Tells an operator of calls that hold up their node: while one runs, it does nothing else, and another node may be elected. */
+/** Warns the operator about slow calls. A running call blocks the node's event loop, so another node may be elected leader. */
 export class LongCalls {
   readonly #toldAt = new Map<string, number>();
 
   constructor(private readonly tell: (message: string) => void) {}
 
-  /** Returns what `run` does. `name`: such as `write.book`. */
+  /** Calls `run`, times it, and returns its result. `name` identifies the call, such as `write.book`. */
   watch<T>(name: string, run: () => T): T {
     const began = performance.now();
     try {

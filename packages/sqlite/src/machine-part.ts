@@ -7,7 +7,7 @@ import { Directory } from './directory.js';
 import { SqliteMachine } from './machine.js';
 import { MemoryPlace } from './memory-place.js';
 
-/** The machine of a node. `rules`: all versions. */
+/** Creates the part that provides a node's SQLite state machine. `rules` lists all versions. */
 export const machinePart = (
   name: string,
   rules: readonly [Rules, ...Rules[]],
@@ -24,13 +24,13 @@ export const machinePart = (
         const scheduler = context.get(SCHEDULER, { optional: true });
         const clock = context.get(WALL_CLOCK, { optional: true });
         const random = context.get(RANDOM, { optional: true });
-        // Programs that read a backup have no node.
+        // Programs that only read a backup run without a node.
         const services = node !== undefined && scheduler && clock && random ? { node, scheduler, clock, random } : undefined;
         const changed =
           directory === undefined ? undefined : new ChangedWrites(`${directory}/${name}/writes.json`, rules, changedReplay === 'accept');
         return new SqliteMachine(rules, place, tell, services, changed) as never;
       })
       .inSingletonScope();
-    // Copies, to look into or to try something on.
+    // In-memory copies of the state machine, for inspection and trial runs.
     bind(STATE_MACHINES).toConstantValue({ create: () => new SqliteMachine(rules, new MemoryPlace(), () => {}) as never });
   });

@@ -24,7 +24,7 @@ import { applyEntry } from './statements/apply-entry.js';
 import { BARRIER, type Entry } from './statements/entry.js';
 import { LocalReplica, type NodeServices } from './statements/local-replica.js';
 
-/** What JavaScript itself throws is worded differently by each version of Node. */
+/** Built-in error types, whose messages differ between Node versions. */
 const WORDED_BY_NODE = [TypeError, RangeError, ReferenceError, SyntaxError, URIError, EvalError];
 
 const NOT_MADE_AGAIN =
@@ -33,10 +33,13 @@ const NOT_MADE_AGAIN =
 const RETRY_MIGRATION =
   'Leave that "migrate" unchanged and repair the rows. Then deploy a further version, whose "migrate" may be empty: it runs both';
 
-/** ms for which entries of statements share a transaction: a commit costs as much as several of them. Whoever reads the file sees them so much later. */
+/**
+ * Time in ms for which statement entries share one SQLite transaction, because a commit costs as much as several entries. Readers of the
+ * file see the writes up to this much later.
+ */
 const COMMIT_EVERY = 10;
 
-/** Bytes of the largest database that is copied into memory for a trial. */
+/** Max size in bytes of a database that is copied into memory for a trial migration. */
 const MOST_COPIED = 64 * 1024 * 1024;
 
 const isIterator = (value: unknown): boolean => typeof (value as Partial<Iterator<unknown>> | null | undefined)?.next === 'function';
@@ -45,28 +48,31 @@ type Command = NamedCall | Entry;
 
 const isNamed = (command: Command): command is NamedCall => Array.isArray(command);
 
-/** A database as a state machine. A command is an entry of statements, or the call of a named write, which runs on every node. */
+/**
+ * A SQLite database as a replicated state machine. A command is either an entry of statements or a call to a named write, which runs on
+ * every node.
+ */
 export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply, NamedCall | typeof BARRIER, unknown>, MachineVersions {
   readonly codecs = { command: commandCodec<Command>(), result: replyCodec };
   readonly resultsAreOwn = true;
   readonly versions = this;
   readonly onDisk: StateOnDisk | undefined;
   readonly waits = false;
-  /** Undefined until there is something to do: a node that only calls has none. */
+  /** The database, opened lazily. A node that only submits calls never opens one. */
   #db: Database | undefined;
-  /** It stays closed: a new database would take the place of the one on disk. */
+  /** True once closed. The machine must not reopen, because a new database would replace the one on disk. */
   #isClosed = false;
   #moment: Moment = BEFORE_THE_LOG;
   #commit: Subscription | undefined;
   #isCommitQueued = false;
   readonly #long: LongCalls;
-  /** The database on which the trial of the newest version has succeeded. */
+  /** The database on which the trial migration to the newest version succeeded. */
   #triedOn: Database | undefined;
   readonly #local: LocalReplica | undefined;
   /** The slot of the last command. */
   #slot = -1;
 
-  /** `rules`: all versions, the first one first. `tell`: an operator. */
+  /** `rules` lists all versions, oldest first. `tell` logs a warning for the operator. */
   constructor(
     private readonly rules: readonly [Rules, ...Rules[]],
     private readonly place: Place,
@@ -114,7 +120,10 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     return (this.#isClosed ? this.#db?.version : this.#open.version) ?? 1;
   }
 
-  /** Rows that were written after the trial can make a migration fail. It then fails on every replica, and the previous version stays active. */
+  /**
+   * Migrates to version `newest`. Rows written after the trial run can make the migration fail. It then fails on every replica, and the
+   * previous version stays active.
+   */
   switchTo(newest: number, at: At): void {
     if (newest <= this.#open.failedVersion) return;
     try {
@@ -139,18 +148,24 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     }
   }
 
-  /** A trial blocks the node for as long as the migration does, so one that has succeeded is not repeated. */
+  /**
+   * Dry-runs the migration to the newest version. This blocks the node for as long as the real migration does, so a successful trial is not
+   * repeated.
+   */
   tryNewest(): void {
     const { version } = this.rules.at(-1) as Rules;
     const db = this.#open;
     if (version <= db.failedVersion) throw new Error(`the switch to version ${version} has failed. ${RETRY_MIGRATION}`);
     if (this.#triedOn === db) return;
     this.#try(version);
-    // An empty database may be about to receive the log.
+    // Do not cache a success on an empty database, which may be about to receive the log.
     if (db.progress.next > 0) this.#triedOn = db;
   }
 
-  /** Foreign keys cannot be turned off in the middle of a transaction. Where that is needed, the trial takes several, and so a copy. */
+  /**
+   * Dry-runs the migrations up to `version`. Foreign keys cannot be turned off in the middle of a transaction, so if only some steps turn
+   * them off, the trial needs several transactions and runs on a copy.
+   */
   #try(version: number): void {
     const steps = this.#steps(version).map(({ migrate }) => migrate);
     this.#moment = hereAndNow();
@@ -215,12 +230,13 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     const context = contextOf(at, db.progress.countIn(at.index));
     this.#moment = context;
     const isInDoubt = this.changed?.isInDoubt(db.version, call[0], at.time) === true;
-    // Before the caller continues: after a crash, a changed program must find the call in the file, and not execute it differently.
+    // Commit before the caller continues: after a crash, a modified program must find the call in the file instead of executing it
+    // differently.
     if (this.onDisk !== undefined && !this.#isCommitQueued) {
       this.#isCommitQueued = true;
       queueMicrotask(this.#commitLater);
     }
-    // It outdates the drafts of all nodes.
+    // A named write invalidates the drafts of all nodes.
     if (db.turn.entries > 0) db.turn = { ...db.turn, writes: db.turn.writes + 1, lastWrite: '' };
     return db.call(
       at.index,
@@ -242,7 +258,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     return this.#result(`write.${name}`, () => run(db, argument as never, context));
   }
 
-  /** What a function of the user returns, if that is there by now. */
+  /** Runs a user function and returns its result. Throws if the result is a promise or an iterator. */
   #result(name: string, run: () => unknown): unknown {
     const value = this.#long.watch(name, run);
     if (isIterator(value)) throw new Error(`${name} returned an iterator, which ends with the call: return what all() does`);
@@ -280,7 +296,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     try {
       this.#commitNow();
     } catch {
-      // The next call throws it again, so the node stops in order.
+      // The next call rethrows the commit error, so the node shuts down in an orderly way.
     }
   };
 

@@ -3,10 +3,13 @@ import { Database } from './database.js';
 import { CHECKPOINT, type Opening, type Place, type Taken } from './place.js';
 
 const PIECE_BYTES = 64 * 1024;
-/** Two bytes that say whether the database uses a WAL, which there is not in memory. (https://www.sqlite.org/fileformat2.html#database_header) */
+/**
+ * Offsets of the two header bytes that mark a database as using a WAL, which in-memory databases do not support.
+ * (https://www.sqlite.org/fileformat2.html#database_header)
+ */
 const VERSIONS = { first: 18, end: 20 };
 
-/** A database in memory: for simulations, and for copies of a state that somebody looks into. */
+/** Keeps a database in memory. Used for simulations and for inspecting copies of a state. */
 export class MemoryPlace implements Place {
   begin(...how: Opening): Database {
     return new Database(':memory:', ...how);

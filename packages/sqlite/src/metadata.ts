@@ -2,7 +2,7 @@ import type { Connection } from './driver.js';
 
 type Key = 'format' | 'failedVersion' | 'turn';
 
-/** Replicated values of this package that files of earlier releases do not have. The first `set` creates their table. */
+/** Replicated key-value metadata of this package, which files from earlier releases lack. The first `set` creates the table. */
 export class Metadata {
   #exists: boolean;
 
@@ -16,7 +16,7 @@ export class Metadata {
     return json === undefined ? undefined : (JSON.parse(json) as T);
   }
 
-  /** Call it only in a transaction that commits, or whose failure stops the node. */
+  /** Stores a value. Call it only in a transaction that either commits or stops the node on failure. */
   set(key: Key, value: unknown): void {
     if (!this.#exists) this.db.exec('CREATE TABLE _synod_metadata (key TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID');
     this.#exists = true;

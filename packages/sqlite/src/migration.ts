@@ -2,15 +2,15 @@ import type { Connection } from './driver.js';
 import { guarded } from './guards.js';
 import { bareOf, quoted } from './parameters.js';
 
-/** Those that tools write into migrations, and that do the same at every node, whenever it has started. */
+/** Pragmas that tools put in migrations and that behave the same on every node, regardless of when the node started. */
 const HARMLESS = /^(foreign_keys|defer_foreign_keys|foreign_key_check|user_version|application_id)\b|^journal_mode\s*=\s*(wal|'')\s*$/i;
 const KEYS_ON = /^foreign_keys\s*[=(]\s*['"]?(on|1|true|yes)\b/i;
 const QUOTED_ON = /^['"](on|1|true|yes)['"]$/i;
-/** As SQLite finds its end. */
+/** Matches a `CREATE TRIGGER` statement, finding its end the way SQLite does. */
 const TRIGGER = /\bcreate\s+(temp\w*\s+)?trigger\b.*?;\s*end\b/gis;
 const OF_TRANSACTIONS = /^(begin|commit|end|rollback(?!.*\bto\b)|vacuum|attach)\b/is;
 
-/** Without what is quoted, and without triggers. */
+/** Splits SQL into statements, with quoted text and trigger definitions removed. */
 const statementsIn = (sql: string): readonly string[] =>
   bareOf(sql, QUOTED_ON)
     .replace(TRIGGER, '')
@@ -19,7 +19,7 @@ const statementsIn = (sql: string): readonly string[] =>
 
 const pragmasIn = (sql: string): readonly string[] => statementsIn(sql).flatMap((each) => /^pragma\b\s*(.*)/is.exec(each)?.[1] ?? []);
 
-/** Why this SQL cannot make or change tables, and what to write instead: a sentence without its subject. */
+/** If this SQL is not valid as a schema or migration, returns the reason and the remedy, as a sentence without its subject. */
 export const mistakeIn = (sql: string): string | undefined => {
   const setting = pragmasIn(sql).find((text) => !HARMLESS.test(text));
   if (setting !== undefined) return `has PRAGMA ${setting}, which would not hold at every node, or not for long. Leave it out`;
@@ -27,12 +27,15 @@ export const mistakeIn = (sql: string): string | undefined => {
   return other && `has ${other}, and is one transaction already. Leave out BEGIN, COMMIT, END, ROLLBACK, VACUUM and ATTACH`;
 };
 
+/** True if the SQL has a pragma that turns foreign keys off. */
 export const turnsKeysOff = (sql: string): boolean =>
   pragmasIn(sql).some((text) => /^foreign_keys\s*[=(]/i.test(text) && !KEYS_ON.test(text));
 
 /**
- * Executes the SQL of an option, and then `end`, in one transaction. If something throws, all stays as it was. Within a transaction SQLite ignores
- * `PRAGMA foreign_keys = OFF`, and to rebuild a table would delete the rows that refer to it. So that is done beforehand, and keys are checked at the end.
+ * Executes the SQL of the `schema` or `migrate` option, and then `end`, in one transaction. Rolls back if anything throws.
+ *
+ * SQLite ignores `PRAGMA foreign_keys = OFF` inside a transaction, and rebuilding a table would then delete the rows that reference it. So
+ * foreign keys are turned off before the transaction starts, and checked at the end.
  */
 export const changeTables = (
   db: Connection,
@@ -63,7 +66,10 @@ export const changeTables = (
   }
 };
 
-/** Executes one statement of a call that changes tables. If it throws, all stays as it was, for the call may catch that. */
+/**
+ * Executes one schema-changing statement within a call. Rolls the statement back if it throws, because the call may catch the error and
+ * continue.
+ */
 export const changeInCall = <T>(db: Connection, run: () => T): T => {
   db.exec('SAVEPOINT change');
   try {
@@ -76,12 +82,15 @@ export const changeInCall = <T>(db: Connection, run: () => T): T => {
   }
 };
 
-/** SQLite plans by what `ANALYZE` has found even after that was taken back; other nodes would not, and may find rows in another order. */
+/**
+ * Forces SQLite to reload the schema. Otherwise it keeps planning with `ANALYZE` statistics that were rolled back, and may return rows in a
+ * different order than other nodes.
+ */
 export const rereadTables = (db: Connection): void => void db.pragma('writable_schema = RESET');
 
-/** A node that starts again would not have them. */
+/** Drops the user's temporary objects, which a restarted node would not have. */
 const dropTemporary = (db: Connection): void => {
-  // SQLite would not let it go, and it would hide that of the database.
+  // SQLite refuses to drop the temporary `sqlite_sequence` table, and it would shadow the one in the main database.
   if (db.prepare("SELECT 1 FROM temp.sqlite_schema WHERE name = 'sqlite_sequence'").get() !== undefined)
     throw new Error('a temporary table has AUTOINCREMENT, of which something would stay until the next start. Leave that word out');
   const made = "SELECT type, name FROM temp.sqlite_schema WHERE type <> 'index' AND name NOT GLOB '_synod*' AND name NOT GLOB 'sqlite_*'";

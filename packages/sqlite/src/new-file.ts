@@ -2,18 +2,18 @@ import { close, fdatasync, fsync, openSync, renameSync, rmSync, writeSync } from
 import { promisify } from 'node:util';
 import { StorageError } from '@synod/core';
 
-/** Bytes after which what was written is given to the disk: all at the end would hold up whatever is synced then. */
+/** Bytes written between background syncs. One large sync at the end would delay any other sync at that time. */
 const SYNC_EVERY = 16 * 1024 * 1024;
 
-/** What a file is called until it is whole: nobody is to take it for a database. */
+/** File name suffix used until the file is complete, so that it is not mistaken for a database. */
 export const UNFINISHED = '.part';
 
-/** A file that is written piece by piece. */
+/** A database file that is received from another node and written chunk by chunk. */
 export class NewFile {
   readonly file: number;
   #unsynced = 0;
   #isSyncing = false;
-  /** Rejects if a sync failed: a later one would not tell of it. */
+  /** The chain of background syncs. It stays rejected after a failure, because a later sync would not report that failure. */
   #synced: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly path: string) {
@@ -37,7 +37,7 @@ export class NewFile {
     );
   }
 
-  /** Everything has come. */
+  /** Renames the file to its final name. Call it after the last chunk. */
   finish(): void {
     this.#attempt(() => renameSync(this.path + UNFINISHED, this.path));
   }
@@ -47,7 +47,7 @@ export class NewFile {
     await promisify(fsync)(this.file);
   }
 
-  /** Nobody adds more, or needs it. */
+  /** Deletes and closes the unfinished file. Call it only when no more chunks will be added. */
   remove(): void {
     rmSync(this.path + UNFINISHED, { force: true });
     this.#synced.catch(() => {}).finally(() => close(this.file, () => {}));

@@ -5,7 +5,7 @@ import { codeOf } from './result-codes.js';
 
 type Value = null | number | bigint | string | Uint8Array;
 
-/** What is used of `node:sqlite`, whose types Node 20 does not have. */
+/** The subset of `node:sqlite` that is used here, declared locally because Node 20 lacks the types. */
 interface Prepared {
   readonly sourceSQL: string;
   run(...values: unknown[]): { readonly changes: number | bigint; readonly lastInsertRowid: number | bigint };
@@ -33,30 +33,39 @@ interface Module {
   readonly constants: Readonly<Record<string, number>>;
 }
 
-/** The newest of the methods that are used. Version numbers do not imply them: Node 24.16 has all, and Node 25 does not. */
+/**
+ * The most recently added `node:sqlite` methods that this driver needs. The Node version does not imply them: 24.16 has them all, but 25
+ * does not.
+ */
 const REQUIRED_METHODS = ['function', 'setAuthorizer', 'serialize', 'deserialize'];
-/** What a statement does that only reads. */
+/** Authorizer actions of a read-only statement. */
 const READS = ['SELECT', 'READ', 'FUNCTION', 'RECURSIVE'];
-/** They come to triggers and tables of this package, too, and do them no harm: `DROP TABLE` drops those that guard its rowids. */
+/**
+ * Authorizer actions that may harmlessly touch this package's own triggers and tables. For example, `DROP TABLE` drops the table's rowid
+ * guard triggers.
+ */
 const ALLOWED = ['DROP_TEMP_TRIGGER', 'ANALYZE'];
-/** What would differ between nodes, or end the transaction of the call. */
+/** Authorizer actions that would differ between nodes or end the call's transaction. */
 const REFUSED = /^(PRAGMA|TRANSACTION|SAVEPOINT|ATTACH|DETACH|(CREATE|DROP)_TEMP_.*)$/;
 const NOT_YOURS = /^(_synod|pragma_)/i;
 
-/** What was seen while a statement was prepared. */
+/** The authorizer's findings about the statement being prepared. */
 interface Seen {
   readonly isUsers: boolean;
   isRefused: boolean;
   reads: boolean;
 }
 
-/** Node's own SQLite behaves as `better-sqlite3` does: a cluster may have both for a while. Undefined if this Node lacks a required feature. */
+/**
+ * Returns a driver that makes `node:sqlite` behave like `better-sqlite3`, since a cluster may temporarily run both. Returns undefined if
+ * this Node lacks a required feature.
+ */
 export const nodeSqlite = (): Driver | undefined => {
   let module: Module;
   try {
     module = createRequire(import.meta.url)('node:sqlite') as Module;
   } catch {
-    // This Node was built without it.
+    // This Node was built without `node:sqlite`.
     return undefined;
   }
   if (!REQUIRED_METHODS.every((name) => name in module.DatabaseSync.prototype)) return undefined;
@@ -69,14 +78,14 @@ export const nodeSqlite = (): Driver | undefined => {
 
   return class implements Connection {
     readonly #db: DatabaseSync;
-    /** While a statement is prepared. */
+    /** The authorizer's findings; set only while a statement is being prepared. */
     #seen: Seen | undefined;
 
     constructor(at: string | Uint8Array, { readonly = false }: { readonly readonly?: boolean } = {}) {
       const db = named(() => new module.DatabaseSync(typeof at === 'string' ? at : ':memory:', { readOnly: readonly }));
       this.#db = db;
       if (typeof at !== 'string') named(() => db.deserialize(at));
-      // As that of better-sqlite3.
+      // Match the busy timeout of better-sqlite3.
       db.exec('PRAGMA busy_timeout = 5000');
       db.setAuthorizer((action, first) => {
         const seen = this.#seen;
@@ -99,7 +108,8 @@ export const nodeSqlite = (): Driver | undefined => {
     }
 
     prepareForCall(sql: string): Statement {
-      // At its first use a virtual table prepares statements of its own, which would be taken for a part of this one.
+      // Prepare the statement once unchecked: on first use, a virtual table prepares internal statements, which the authorizer would
+      // attribute to this one.
       if (!isEmpty(sql)) named(() => this.#db.prepare(sql));
       return this.#prepare(sql, true);
     }
@@ -133,7 +143,7 @@ export const nodeSqlite = (): Driver | undefined => {
 
     function(name: string, options: object, run: (...given: never[]) => unknown): void {
       const answer = (...given: Value[]): unknown => run(...(given.map(usual) as never[]));
-      // It says how many arguments there are.
+      // The driver takes the SQL function's argument count from `length`.
       Object.defineProperty(answer, 'length', { value: run.length });
       this.#db.function(name, { ...options, useBigIntArguments: true }, answer as (...given: never[]) => unknown);
     }
@@ -216,7 +226,9 @@ class NodeStatement implements DriverStatement {
     return this;
   }
 
-  /** To be asked once there is a row: SQLite prepares a statement anew at its first step if tables have changed. */
+  /**
+   * The column names. Read them only after fetching a row, because SQLite re-prepares a statement at its first step if the schema changed.
+   */
   get #columns(): readonly string[] {
     return this.#shape === 'object' ? this.#statement.columns().map(({ name }) => name) : [];
   }
@@ -231,7 +243,7 @@ class NodeStatement implements DriverStatement {
   }
 }
 
-/** A value as `better-sqlite3` gives it. */
+/** Converts a value to the type that `better-sqlite3` would return. */
 const usual = (value: Value): unknown => {
   if (typeof value === 'bigint') return Number(value);
   return value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value;
@@ -239,7 +251,7 @@ const usual = (value: Value): unknown => {
 
 const exact = (value: Value): unknown => (typeof value === 'bigint' ? value : usual(value));
 
-/** Errors have the codes that `better-sqlite3` gives them. */
+/** Calls `run`, and rethrows SQLite errors with the codes that `better-sqlite3` uses. */
 const named = <T>(run: () => T): T => {
   try {
     return run();

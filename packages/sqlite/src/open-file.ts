@@ -5,7 +5,7 @@ import { StorageError } from '@synod/core';
 import { holdOpenLocks } from './file-locks.js';
 import type { NewFile } from './new-file.js';
 
-/** Under Plug'n'Play of yarn, file handles of `node:fs/promises` cannot sync. */
+/** Uses the callback API, because file handles from `node:fs/promises` cannot sync under Yarn Plug'n'Play. */
 const [opens, closes, syncs, syncsData] = [promisify(open), promisify(close), promisify(fsync), promisify(fdatasync)];
 
 const syncDirectory = async (path: string): Promise<void> => {
@@ -17,16 +17,22 @@ const syncDirectory = async (path: string): Promise<void> => {
   }
 };
 
-/** Those that may have been made for it: `state/NAME` in the directory of the node. */
+/** Returns the directories that may have been created for the database file: `state/NAME`, `state` and the node's data directory. */
 const directoriesOf = (path: string): readonly string[] => [dirname(path), join(path, '../..'), join(path, '../../..')];
 
-/** In the index of a WAL, in the order of bytes of the machine: how many frames there are, and how many of them are in the file. */
+/**
+ * Offsets of two counters in the WAL index header, in native byte order: total frames, and frames already checkpointed into the database
+ * file.
+ */
 const FRAMES = 16;
 const MOVED = 96;
-/** Then, in blocks of so many bytes, the page of each frame, and a table to find them. (https://www.sqlite.org/walformat.html#the_wal_index_file_format) */
+/**
+ * Size in bytes of a WAL index block. Each block holds the page number of each frame, and a lookup table.
+ * (https://www.sqlite.org/walformat.html#the_wal_index_file_format)
+ */
 const BLOCK = 32_768;
 const PAGES_IN_BLOCK = 4096;
-/** So many pages would have room where the first block tells of frames. */
+/** Number of page-number entries that the header displaces in the first block of the WAL index. */
 const HEAD = 34;
 
 const isLittle = new Uint8Array(new Uint32Array([1]).buffer)[0] === 1;
@@ -36,26 +42,29 @@ interface Use {
   readonly descriptors: number[];
 }
 
-/** By device and inode of a database. A node may start again in this process while a thread of its last life still works. */
+/**
+ * Reference-counted descriptors, keyed by the database file's device and inode. A node may restart in this process while a thread of its
+ * previous incarnation is still running.
+ */
 const uses = new Map<string, Use>();
 
 /**
- * Descriptors of a database's files, to read and to sync them. If a process closes one, POSIX drops all locks that the process has on the file, SQLite's too. So they
- * are closed last.
+ * File descriptors for reading and syncing a database's files. They are closed last, because on any close POSIX drops all of the process's
+ * locks on that file, including SQLite's.
  */
 export class OpenFile {
   readonly file: number;
   readonly wal: number;
-  /** Of its WAL. */
+  /** Descriptor of the WAL index (`-shm`) file. */
   readonly #index: number;
   readonly #key: string;
   readonly #use: Use;
-  /** Whether the file itself is durable, and its name. For the rest SQLite sees to it. */
+  /** True once the database file and its directory entry are durable. SQLite syncs later changes to that file itself. */
   #isThere = false;
-  /** Call it before the last connection closes, so that SQLite can merge and remove the WAL. */
+  /** Releases the duplicate file locks. Call it before the last connection closes, so that SQLite can checkpoint and remove the WAL. */
   readonly releaseLocks: () => void;
 
-  /** `written`: what SQLite found there, if that came from another node. */
+  /** `written` is the file that SQLite opened at `path`, if it was received from another node. */
   constructor(
     readonly path: string,
     private readonly written?: NewFile,
@@ -72,7 +81,7 @@ export class OpenFile {
     this.releaseLocks = holdOpenLocks(this.file, this.#index);
   }
 
-  /** Throws if the database or its WAL was deleted or replaced: further commits would be gone after a restart. */
+  /** Throws if the database or its WAL was deleted or replaced, because further commits would be lost on restart. */
   checkLinked(): void {
     if (fstatSync(this.file).nlink > 0 && fstatSync(this.wal).nlink > 0) return;
     throw new StorageError(
@@ -81,13 +90,16 @@ export class OpenFile {
     );
   }
 
-  /** Read where SQLite shares it with other processes: to ask it means to wait for the disk. */
+  /**
+   * The number of WAL frames, and how many are checkpointed. Read from the shared WAL index, because querying SQLite would wait for the
+   * disk.
+   */
   get frames(): { readonly count: number; readonly moved: number } {
     const head = this.#read(0, MOVED + 4);
     return { count: head.getUint32(FRAMES, isLittle), moved: head.getUint32(MOVED, isLittle) };
   }
 
-  /** The pages of frames, from number `first` on, counted from 0. */
+  /** Yields the page number of each WAL frame from `first` (zero-based) up to, but excluding, `end`. */
   *pagesOfFrames(first: number, end: number): Generator<readonly [frame: number, page: number]> {
     for (let frame = first; frame < end; ) {
       const place = (frame + HEAD) % PAGES_IN_BLOCK;
@@ -97,13 +109,13 @@ export class OpenFile {
     }
   }
 
-  /** Makes durable what was committed: it is in the WAL, or was moved from there by SQLite, which syncs both then. */
+  /** Makes all commits durable. A commit is either still in the WAL, or SQLite has checkpointed it and synced both files. */
   async sync(): Promise<void> {
     this.use();
     try {
       if (!this.#isThere) {
         await this.written?.sync();
-        // Windows makes names durable by itself.
+        // Windows makes directory entries durable without an explicit sync.
         if (process.platform !== 'win32') for (const directory of directoriesOf(this.path)) await syncDirectory(directory);
         this.#isThere = true;
       }

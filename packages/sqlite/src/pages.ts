@@ -4,20 +4,20 @@ import type { OpenFile } from './open-file.js';
 import { ReadAhead } from './read-ahead.js';
 
 const PIECE_BYTES = 64 * 1024;
-/** Of a WAL, and of each page in it. (https://www.sqlite.org/fileformat2.html#walformat) */
+/** Header sizes in bytes of the WAL and of each WAL frame. (https://www.sqlite.org/fileformat2.html#walformat) */
 const WAL_HEADER = 32;
 const FRAME_HEADER = 24;
 
 /**
- * The pages of a database as they are now, in pieces, while others go on writing. As long as `reader` reads, SQLite moves nothing newer from the WAL to the file, and
- * does not begin the WAL anew unless all of it was moved before.
+ * Streams a consistent snapshot of a database's pages in chunks while writes continue. While `reader` holds its read transaction, SQLite
+ * does not checkpoint newer frames into the file, and resets the WAL only if it was already fully checkpointed.
  */
 export class Pages implements IterableIterator<Uint8Array> {
-  /** Undefined once it has ended. */
+  /** The connection that pins the snapshot; undefined once iteration has ended. */
   #reader: Connection | undefined;
   readonly #size: number;
   readonly #count: number;
-  /** Where in the WAL the newest content of a page is, if it is not in the file. */
+  /** WAL offset of the newest content of each page that is not yet checkpointed into the file. */
   readonly #inWal = new Map<number, number>();
   readonly #file: ReadAhead;
   #next = 1;
@@ -32,9 +32,10 @@ export class Pages implements IterableIterator<Uint8Array> {
     reader.prepare('SELECT next FROM _synod').get();
     this.#size = reader.pragma('page_size', { simple: true }) as number;
     this.#count = reader.pragma('page_count', { simple: true }) as number;
-    // Only now: if the thread had moved the rest in between, the reader would not keep these frames from being overwritten.
+    // Read the counters only after the snapshot is pinned. If the checkpoint thread finished in between, the reader would not protect these
+    // frames from being overwritten.
     const { count, moved } = opened.frames;
-    // A page that is only in frames before these is in the file.
+    // Pages that appear only in frames before `moved` are already in the database file.
     for (const [frame, page] of opened.pagesOfFrames(moved, count))
       this.#inWal.set(page, WAL_HEADER + frame * (FRAME_HEADER + this.#size) + FRAME_HEADER);
     opened.use();

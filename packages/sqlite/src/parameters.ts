@@ -1,4 +1,4 @@
-/** Text, quoted names and comments: what stands in them is no parameter. */
+/** Matches string literals, quoted names and comments, whose contents are never parameters. */
 const QUOTED = /'(?:[^']|'')*'|"(?:[^"]|"")*"|`(?:[^`]|``)*`|\[[^\]]*\]|--.*|\/\*[\s\S]*?(?:\*\/|$)/g;
 const PARAMETER = /\?(\d*)|(?:[@:]|(?<![\w$\P{ASCII}])\$)([\w$\P{ASCII}]+)/gu;
 
@@ -6,16 +6,17 @@ const isComment = (found: string): boolean => /^[-/]/.test(found);
 
 export const uncommented = (sql: string): string => sql.replace(QUOTED, (found) => (isComment(found) ? ' ' : found));
 
-/** SQL without its comments, and with nothing between quotes but what is `kept`. */
+/** Strips comments from SQL and empties all quoted text, except text that matches `kept`. */
 export const bareOf = (sql: string, kept?: RegExp): string =>
   sql.replace(QUOTED, (found) => (kept?.test(found) ? found : isComment(found) ? ' ' : "''"));
 
-/** With spaces for comments and for what is quoted, so that everything else keeps its place. */
+/** Replaces comments and quoted text with spaces, so that everything else keeps its offset. */
 export const blanked = (sql: string): string => sql.replace(QUOTED, (found) => ' '.repeat(found.length));
 
-/** A name as SQL. */
+/** Quotes a name as an SQL identifier. */
 export const quoted = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
+/** True if the SQL contains only whitespace, comments and semicolons. */
 export const isEmpty = (sql: string): boolean => !/[^\s;]/.test(bareOf(sql));
 
 export const isSchemaChange = (sql: string): boolean => /^[\s;]*(create|drop|alter|analyze|reindex)\b/i.test(bareOf(sql));
@@ -29,7 +30,7 @@ const isNamed = (value: unknown): value is Readonly<Record<string, unknown>> => 
   return prototype === Object.prototype || prototype === null;
 };
 
-/** What a value is that SQLite has no type for, and what to give it instead. */
+/** Describes a value that SQLite cannot bind, and suggests a replacement. */
 const adviceFor = (value: unknown): string => {
   if (typeof value === 'boolean') return 'a boolean: give Number(…) of it';
   if (typeof value === 'bigint') return 'a bigint of more than 64 bits: give it as a string';
@@ -37,7 +38,7 @@ const adviceFor = (value: unknown): string => {
   return `${typeof value === 'object' ? 'an object' : `a ${typeof value}`}: give a number, a string, a bigint, bytes or null, such as JSON.stringify(…) of it`;
 };
 
-/** The parameters of a statement, by place and by name. One with a number has that for a name, as `better-sqlite3` has it. */
+/** The positional and named parameters of a statement. As in `better-sqlite3`, a numbered parameter uses its number as its name. */
 export class Placeholders {
   readonly #count: number;
   readonly #names: readonly string[];
@@ -52,7 +53,10 @@ export class Placeholders {
     this.#count = places.length - this.#names.length;
   }
 
-  /** The values as every driver takes them: those with names first, in an object. Throws if they do not fit, in the same words at every node. */
+  /**
+   * Arranges the arguments in the form that every driver accepts: an object of named values first, then the positional ones. Throws if they
+   * do not match the parameters, with the same message on every node.
+   */
   fill(given: readonly unknown[]): readonly unknown[] {
     const names = this.#names;
     if (names.length === 0 && given.length === this.#count && given.every(isPlain)) return given;

@@ -1,35 +1,38 @@
 import type { Database } from './database.js';
 import type { Moment } from './same-everywhere.js';
 
-/** How a database is opened: the SQL that makes the tables of a new one, and what its functions of time and chance answer. */
+/**
+ * Arguments for opening a database: the SQL that creates the tables of a new one, and the source of time and randomness for its SQL
+ * functions.
+ */
 export type Opening = readonly [schema: string, moment: () => Moment];
 
-/** A database that comes piece by piece, or where it is. */
+/** Receives a database in chunks, or a checkpoint that refers to an existing file. */
 export interface Taken {
   add(piece: Uint8Array): void;
-  /** All has come. Throws `StorageError` (`STATE_LOST`) if it is not where it was. */
+  /** Opens the database after the last chunk. Throws `StorageError` (`STATE_LOST`) if the database that a checkpoint refers to is gone. */
   open(...how: Opening): Database;
 }
 
-/** What a checkpoint begins with. Then come the number of the file, how far of the log it had come, and its version. */
+/** Prefix of a checkpoint record. It is followed by the file number, the log position reached, and the database version. */
 export const CHECKPOINT = 'synod sqlite ';
 
-/** Where the database of a node is. */
+/** Storage location of a node's database: a directory or memory. */
 export interface Place {
-  /** Present if it outlives the process. */
+  /** Checkpoint operations; present only if the database outlives the process. */
   readonly onDisk?: {
-    /** Returns what finds again what the database has, and begins to make that durable. */
+    /** Returns a checkpoint record that refers to the database's current contents, and starts making them durable. */
     checkpoint(db: Database): Uint8Array;
-    /** Resolves once it is. */
+    /** Resolves once the checkpointed contents are durable. */
     sync(): Promise<void>;
-    /** The last checkpoint is durable itself. */
+    /** Called when the last checkpoint record is itself durable. */
     saved(db: Database): void;
-    /** Nobody reads pages any more. */
+    /** Ends all page streams that are still open. */
     close(): void;
   };
-  /** A new one. */
+  /** Creates a new database. */
   begin(...how: Opening): Database;
-  /** All of it as it is now, for `take`. */
+  /** Returns a snapshot of the whole database, in the form that `take` accepts. */
   pagesOf(db: Database): Iterable<Uint8Array>;
   take(): Taken;
 }

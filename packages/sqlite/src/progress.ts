@@ -1,10 +1,13 @@
 import { msgpack } from '@synod/core';
 import type { Connection, Statement } from './driver.js';
 
-/** Rows of results that a commit removes, while it adds one. Old ones may have to be read from the disk for that, and all at once would hold up the node. */
+/**
+ * Max result rows that a commit deletes, while it adds one. Deleting old rows may need disk reads, so deleting all at once would stall the
+ * node.
+ */
 const FORGOTTEN = 4;
 
-/** What callers were told, by slot. */
+/** The results returned to the callers of one slot. */
 type Told = [slot: number, results: Uint8Array[]];
 const toldCodec = msgpack<Told[]>();
 
@@ -15,7 +18,7 @@ const statementsOf = (db: Connection) => {
     next: own('UPDATE _synod SET next = ?, digest = ?, come = ?'),
     tell: own('INSERT INTO _synod_results VALUES (?, ?)'),
     told: own('SELECT results FROM _synod_results WHERE first <= ? ORDER BY first DESC LIMIT 1').pluck(),
-    // A row tells of all slots of one transaction, and a checkpoint may be among them.
+    // One row holds the results of all slots in a transaction, and a checkpoint may fall in the middle of that range.
     forget: own(`
       DELETE FROM _synod_results WHERE first IN (
         SELECT first FROM _synod_results WHERE first < (SELECT max(first) FROM _synod_results WHERE first <= ?) ORDER BY first LIMIT ${FORGOTTEN})`),
@@ -25,21 +28,25 @@ const statementsOf = (db: Connection) => {
 };
 
 /**
- * How far of the log a database has come. Its commits are not synced, for the log has what a power cut takes; so after a start, calls come again that the
- * database knows, and get the results that are kept in it until the next checkpoint.
+ * Tracks how much of the log a database has applied. Commits are not synced, because the log can restore anything lost in a power failure.
+ * After a restart, the log therefore replays calls that the database already contains. They get their original results, which the database
+ * stores until the next checkpoint.
  */
 export class Progress {
-  /** Calls of slots below it were there when the database was opened: they come again, and were executed. */
+  /** The first slot that was not in the database when it was opened. Replayed calls of lower slots have already been executed. */
   readonly found: number;
-  /** All calls of slots below it have come since it was opened, or need not: others come again, if the database has them. */
+  /**
+   * The replay position: all calls of lower slots have been seen since the database was opened, or will not be replayed. Later calls that
+   * the database contains are still to be replayed.
+   */
   come: number;
   readonly #own: ReturnType<typeof statementsOf>;
   #next: number;
-  /** What callers were told in the transaction whose calls come again now. */
+  /** Stored results, by slot, of the transaction whose calls are being replayed. */
   #known = new Map<number, Uint8Array[]>();
-  /** The same of the open transaction. */
+  /** Results, by slot, of the open transaction. */
   #told: Told[] = [];
-  /** The next commits remove what callers were told below this slot. */
+  /** Upcoming commits delete the stored results below this slot. */
   #forgets: number | undefined;
 
   constructor(db: Connection) {
@@ -54,27 +61,27 @@ export class Progress {
     return this.#own.found.get() as never;
   }
 
-  /** All slots below it are in the database. */
+  /** The next slot to apply. All lower slots are in the database. */
   get next(): number {
     return this.#next;
   }
 
-  /** Of slots below it, nobody knows any more what callers were told. */
+  /** The first slot whose results are retained. Results of lower slots have been discarded. */
   get knows(): number {
     return this.#stored.knows;
   }
 
-  /** Calls are still to come again. */
+  /** True while the database contains calls that the log has yet to replay. */
   get isAhead(): boolean {
     return this.come < this.found;
   }
 
-  /** Where the log goes on. */
+  /** The slot at which the log continues. */
   get reached(): number {
     return this.isAhead ? this.come : this.#next;
   }
 
-  /** What the next call of this slot was told before the start; undefined if the database does not have it. */
+  /** Returns the result that the next call of this slot had before the restart, or undefined if the database does not have it. */
   toldBefore(slot: number): Uint8Array | undefined {
     this.come = slot + 1;
     if (slot >= this.found) return undefined;
@@ -85,13 +92,13 @@ export class Progress {
     return this.#known.get(slot)?.shift();
   }
 
-  /** How many calls of this slot were executed. */
+  /** Returns the number of calls executed in this slot. */
   countIn(slot: number): number {
     const last = this.#told.at(-1);
     return last?.[0] === slot ? last[1].length : 0;
   }
 
-  /** A call of this slot was executed. */
+  /** Records the result of a call executed in this slot. */
   tell(slot: number, result: Uint8Array): void {
     const last = this.#told.at(-1);
     if (last?.[0] === slot) last[1].push(result);
@@ -99,18 +106,18 @@ export class Progress {
     this.pass(slot);
   }
 
-  /** The database has this slot. */
+  /** Marks this slot as applied. */
   pass(slot: number): void {
     this.#next = slot + 1;
     this.come = slot + 1;
   }
 
-  /** No slot below it comes again. */
+  /** Schedules deletion of the results below this slot, which will never be replayed. */
   forget(slot: number): void {
     this.#forgets = slot;
   }
 
-  /** The last step of a transaction: it leads up to `next`, and to this digest. */
+  /** Stores `next`, the digest and the pending results. Call it as the last step of a transaction. */
   write(next: number, digest: number): void {
     const told = this.#told;
     this.#told = [];
@@ -122,7 +129,7 @@ export class Progress {
     if (this.#own.forget.run(this.#forgets).changes < FORGOTTEN) this.#forgets = undefined;
   }
 
-  /** Says in the database which calls are still to come again. */
+  /** Stores the replay position in the database, which identifies the calls that are still to be replayed. */
   writeReached(): void {
     this.#own.come.run(this.reached, this.reached);
   }

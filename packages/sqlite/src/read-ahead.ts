@@ -2,7 +2,10 @@ import { read, readSync } from 'node:fs';
 import type { OpenFile } from './open-file.js';
 
 const WINDOW = 2 * 1024 * 1024;
-/** Windows that are read before they are needed: enough for a disk that is 0.1 s late, and fewer than Node has threads, which the log needs too. */
+/**
+ * Number of windows to prefetch: enough to hide 0.1 s of disk latency, but fewer than Node's thread pool has threads, since the log also
+ * needs them.
+ */
 const AHEAD = 3;
 
 interface Window {
@@ -11,11 +14,13 @@ interface Window {
   isRead: boolean;
 }
 
-/** Reads a file from its beginning. What comes next is read by threads, since the disk may be late, and the node would stand still. */
+/** Reads a file sequentially from the start. Prefetches on the thread pool, so that a slow disk does not stall the node. */
 export class ReadAhead {
-  /** The present one first. */
+  /** The current window, followed by the prefetched ones. */
   readonly #windows: Window[] = [];
-  /** Of windows that were taken. New ones would live long enough to wait for a full collection, and take 60 MB meanwhile. */
+  /**
+   * Buffers of consumed windows, for reuse. Fresh buffers would survive until a full garbage collection, and take up 60 MB in the meantime.
+   */
   readonly #free: Uint8Array[] = [];
   #begun = 0;
   #at = 0;
@@ -27,7 +32,7 @@ export class ReadAhead {
     this.#readOn();
   }
 
-  /** So many bytes, within one window, which the caller may change. */
+  /** Returns the next `length` bytes, which must lie within one window. The caller may modify them. */
   take(length: number): Uint8Array {
     const at = this.#at;
     this.#at += length;
@@ -37,7 +42,7 @@ export class ReadAhead {
     if (!now.isRead) readSync(this.opened.file, bytes, 0, length, at);
     if (this.#at >= now.at + WINDOW) {
       this.#windows.shift();
-      // A thread may still write to one that is not read.
+      // Reuse only a window whose read has completed, since a thread may still be writing to any other.
       if (now.isRead) this.#free.push(now.bytes);
       this.#readOn();
     }
@@ -52,7 +57,8 @@ export class ReadAhead {
       this.#windows.push(window);
       this.opened.use();
       read(this.opened.file, window.bytes, 0, length, window.at, (error, count) => {
-        // Otherwise it is read once more, and then throws. What is not in the file yet is in the WAL.
+        // After an error or a short read, `take` reads again synchronously and throws any error. Pages that are not in the file yet are in
+        // the WAL.
         window.isRead = error === null && count === length;
         this.opened.release();
       });

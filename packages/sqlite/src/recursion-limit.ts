@@ -3,24 +3,24 @@ import type { Connection } from './driver.js';
 import { blanked } from './parameters.js';
 import { sqliteError } from './result-codes.js';
 
-/** Steps of the recursive common table expressions of one statement. A count, unlike a time, is the same on every node. */
+/** Max steps for the recursive common table expressions of one statement. Unlike a time limit, a step count is the same on every node. */
 export const MAX_RECURSION_STEPS = 2_000_000;
 
 const TOKENS =
   /[()]|(?<![\w$:@])(?:as\s*(?:(?:not\s+)?materialized\s*)?\(|(?:union(?:\s+all)?\s+select|union|except|intersect|where|group|having|order|limit|window(?=\s+\w*\s+as\b))(?![\w$]))/gi;
-/** The name and the columns of a common table expression, at the end of the text before its `AS`. */
+/** Matches the name and column list of a common table expression at the end of the text before its `AS`. */
 const TABLE_NAME = /([\w$]+)["'`\]]?\s*(?:\([^()]*\)\s*)?$/;
 const MAX_HEAD_CHARS = 1000;
 
-/** One level of parentheses. */
+/** Parser state for one level of parentheses. */
 interface Scope {
-  /** Present in the body of a common table expression; empty if its name was not found. */
+  /** Name of the common table expression whose body this scope is, if any; empty if the name was not found. */
   readonly table?: string;
-  /** Where the present `UNION SELECT` term begins, and where the condition of its `WHERE` does. */
+  /** Start offsets of the current `UNION SELECT` term and of its `WHERE` condition. */
   term?: { readonly start: number; condition?: number } | undefined;
 }
 
-/** The same statement, in which every recursive term calls `_synod_step()`. Neither driver can interrupt a statement in another way. */
+/** Rewrites a statement so that every recursive term calls `_synod_step()`. Neither driver offers another way to interrupt a statement. */
 export const withRecursionLimit = (sql: string): string => {
   const blank = blanked(sql);
   if (!/\bwith\b/i.test(blank)) return sql;
@@ -56,9 +56,9 @@ export const recursionError = (): TransactionError =>
     `a recursive query took more than ${MAX_RECURSION_STEPS} steps. If the rows form a cycle, use UNION instead of UNION ALL, or limit the depth`,
   );
 
-/** Defines `_synod_step()` on a connection. */
+/** Limits the steps of recursive queries by defining `_synod_step()` on a connection. */
 export class RecursionLimit {
-  /** Set it before each statement. */
+  /** Steps left for the current statement. Reset it before each statement. */
   remaining = MAX_RECURSION_STEPS;
 
   constructor(db: Connection) {

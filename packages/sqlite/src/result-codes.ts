@@ -1,6 +1,6 @@
 import { TransactionError } from './calls.js';
 
-/** Names of SQLite's results, by their numbers. (https://www.sqlite.org/rescode.html) */
+/** Names of SQLite's primary result codes, indexed by number. (https://www.sqlite.org/rescode.html) */
 const PRIMARY = [
   ...[
     'OK',
@@ -34,7 +34,7 @@ const PRIMARY = [
     'NOTADB',
   ],
 ];
-/** Those callers see: what a constraint is, by the second byte. */
+/** Names of the extended constraint codes, which callers see, indexed by the code's second byte. */
 const CONSTRAINTS = [
   ...[
     '',
@@ -53,24 +53,27 @@ const CONSTRAINTS = [
   ],
 ];
 
-/** Others that are told apart here. */
+/** Other extended result codes that this package needs to distinguish. */
 const EXTENDED: Readonly<Record<number, string>> = { 267: 'SQLITE_CORRUPT_VTAB', 779: 'SQLITE_CORRUPT_INDEX', 518: 'SQLITE_LOCKED_VTAB' };
 
-/** Such as `SQLITE_CONSTRAINT_UNIQUE`. */
+/** Returns the name of a numeric result code, such as `SQLITE_CONSTRAINT_UNIQUE`. */
 export const codeOf = (result: number): string => {
   const primary = PRIMARY[result & 255] ?? 'ERROR';
   const more = primary === 'CONSTRAINT' ? CONSTRAINTS[result >> 8] : '';
   return EXTENDED[result] ?? `SQLITE_${primary}${more ? `_${more}` : ''}`;
 };
 
-/** An error of this package, with the code that SQLite has for the same situation. */
+/** Creates an error of this package, using SQLite's code for the same situation. */
 export const sqliteError = (
   name: 'ERROR' | 'BUSY' | 'INTERRUPT' | 'TOOBIG' | 'MISUSE' | 'ABORT' | 'CONSTRAINT_FOREIGNKEY',
   message: string,
 ): TransactionError => new TransactionError(`SQLITE_${name}`, message);
 
-/** Not those that statements cause at every node alike: by deleting from a full-text index what it never had, or by writing to an R*Tree that they read. */
+/**
+ * Error codes of local failures. Excludes the codes that a statement causes identically on every node, by deleting an entry that a
+ * full-text index never had, or by writing to an R*Tree that it is reading.
+ */
 const TROUBLE = /^SQLITE_(FULL|IOERR|CORRUPT(?!_VTAB)|NOTADB|BUSY|NOMEM|READONLY|CANTOPEN|PERM|PROTOCOL|INTERNAL)/;
 
-/** Whether an error of SQLite tells of this machine, and not of what was asked. */
+/** True if a SQLite error indicates a failure of this machine rather than a problem with the statement. */
 export const isTrouble = (error: unknown): boolean => TROUBLE.test(String((error as { readonly code?: unknown } | null | undefined)?.code));

@@ -16,11 +16,11 @@ const withoutQuotes = (text: string): string => text.replace(/["'`[\]]/g, '').to
 let triggers = 0;
 
 /**
- * A checksum of the rows that statements store, whatever their text. Temporary triggers compute it, so it misses virtual tables and the rows
- * that schema changes write.
+ * A checksum of the rows that statements write, independent of the SQL text. Temporary triggers compute it, so it misses virtual tables and
+ * rows written by schema changes.
  */
 export class RowChecksum {
-  /** A sum, so the order of the rows does not matter. */
+  /** Sum of the row digests, which makes the checksum independent of row order. */
   #sum = 0;
 
   constructor(private readonly db: Connection) {
@@ -43,7 +43,7 @@ export class RowChecksum {
     return sum;
   }
 
-  /** Creates the triggers of the tables that have none. Call it after `guard`, which skips tables that have a temporary trigger. */
+  /** Creates checksum triggers for the tables that have none. Call it after `guard`, which skips tables that have a temporary trigger. */
   watchTables(): void {
     const { db } = this;
     for (const [table, isWithoutRowid] of db.prepare(UNWATCHED_TABLES).raw().all() as [string, number][]) {
@@ -60,7 +60,7 @@ export class RowChecksum {
     }
   }
 
-  /** Drops the triggers of the tables that this SQL may alter: they name the old columns. */
+  /** Drops the checksum triggers of tables that this SQL may alter, because the triggers refer to the old columns. */
   unwatchTables(sql: string): void {
     if (!/\balter\b/i.test(sql)) return;
     const text = withoutQuotes(sql);

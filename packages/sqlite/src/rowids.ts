@@ -1,25 +1,26 @@
 import type { Connection } from './driver.js';
 import { quoted } from './parameters.js';
 
-/** Far below the largest, since `AUTOINCREMENT` also counts rows that are ignored. */
+/** Exclusive upper bound for rowids. It is far below the maximum, because `AUTOINCREMENT` also counts ignored rows. */
 const LIMIT = 2n ** 63n - 2n ** 32n;
 
-/** Tables whose key is their rowid. Any other key has an index. */
+/** Selects the unguarded tables whose primary key is the rowid. Any other primary key has an index. */
 const UNGUARDED = `
   SELECT t.name, c.name FROM pragma_table_list t, pragma_table_info(t.name) c
   WHERE t.schema = 'main' AND t.type = 'table' AND t.name NOT GLOB '_synod*' AND t.name NOT IN (SELECT tbl_name FROM temp.sqlite_schema WHERE type = 'trigger')
     AND c.pk = 1 AND NOT EXISTS (SELECT 1 FROM pragma_index_list(t.name) WHERE origin = 'pk')`;
 
-/** Triggers keep their names when tables get others, so they are counted. */
+/** Counter for unique trigger names. Table names would not do, because triggers keep their names when a table is renamed. */
 let guards = 0;
 
-/** A statement for a trigger. */
+/** Returns a trigger statement that aborts if the column `key` reaches the rowid limit. */
 export const refusingLargest = (key: string): string =>
   `SELECT RAISE(ABORT, 'an INTEGER PRIMARY KEY must be less than ${LIMIT}, so that all nodes agree on the next one') WHERE new.${key} >= ${LIMIT};`;
 
 /**
- * Refuses rowids near the largest, which a caller may give as any other key. After that one SQLite would draw rowids by chance, at each node others; with `AUTOINCREMENT` it
- * would say that the disk is full, and stop every node. Tables that have a temporary trigger are left as they are.
+ * Creates triggers that reject rowids near the maximum, which a caller could insert like any other key. Past the maximum, SQLite picks
+ * rowids at random, so nodes would diverge. With `AUTOINCREMENT` it reports a full disk instead, which would stop every node. Skips tables
+ * that already have a temporary trigger.
  */
 export const guardRowids = (db: Connection): void => {
   for (const [table, key] of db.prepare(UNGUARDED).raw().all() as [string, string][]) {

@@ -1,15 +1,15 @@
 import { type Connection, connect, type Statement } from './driver.js';
 import { blanked } from './parameters.js';
 
-/** What SQL may know of time and chance while a call runs. */
+/** The time and randomness available to SQL while a call runs. */
 export interface Moment {
-  /** ms since 1970. */
+  /** Unix time in ms. */
   readonly time: number;
-  /** In [0, 1). */
+  /** Returns a random number in [0, 1). */
   random(): number;
 }
 
-/** For what no other node sees: reads, and trials. */
+/** Returns the local clock and RNG, for work that is not replicated: reads and trial migrations. */
 export const hereAndNow = (): Moment => ({ time: Date.now(), random: Math.random });
 
 const refuseInSchema = (): never => {
@@ -18,6 +18,7 @@ const refuseInSchema = (): never => {
   );
 };
 
+/** The `Moment` in effect while the initial schema is created. It throws on any use of time or randomness. */
 export const BEFORE_THE_LOG: Moment = {
   get time() {
     return refuseInSchema();
@@ -25,20 +26,20 @@ export const BEFORE_THE_LOG: Moment = {
   random: refuseInSchema,
 };
 
-/** Where time values stand among the arguments; without one, the present moment is meant. */
+/** Positions of the time-value arguments of each time function. An omitted time value means the current time. */
 const TIME_FUNCTIONS = { date: [0], time: [0], datetime: [0], julianday: [0], unixepoch: [0], strftime: [1], timediff: [0, 1] } as const;
 const PRESENT = ['now', 'subsec', 'subsecond'];
-/** They read the time zone of the machine. */
+/** Modifiers that depend on the machine's time zone. */
 const ZONES = ['localtime', 'utc'];
 const NOT_THE_SAME = ['sqlite_version', 'sqlite_source_id', 'total_changes'];
 
-/** Each function of time has a twin with this before its name, which knows no present. */
+/** Name prefix of each time function's twin, which throws instead of reading the current time. */
 const TWIN = '_synod_';
 const NAMES = Object.keys(TIME_FUNCTIONS).join('|');
 const CALL = new RegExp(`\\b(${NAMES})\\s*\\(`, 'gi');
 const QUOTED_CALL = new RegExp(`["\`[](${NAMES})["\`\\]]\\s*\\(`, 'gi');
 
-/** The same expression, which throws where it asks for the present time. */
+/** Rewrites an expression so that it throws if it reads the current time. */
 export const withoutNow = (given: string): string => {
   const sql = given.replace(QUOTED_CALL, ' $1(');
   return [...blanked(sql).matchAll(CALL)].reduceRight((text, { index }) => text.slice(0, index) + TWIN + text.slice(index), sql);
@@ -52,21 +53,21 @@ const refuseNow = (): never => {
 
 let asked = 0;
 
-/** How often functions of time, of any database, have asked for the present. */
+/** Returns how often time functions have read the current time, across all databases. */
 export const timesAskedForNow = (): number => asked;
 
-/** 32 of them. */
+/** Returns 32 random bits. */
 const bits = ({ random }: Moment): number => Math.floor(random() * 2 ** 32);
 
-/** As SQLite reads a word: also from bytes, and up to a zero. */
+/** Reads a keyword argument as SQLite does: from text or a blob, up to the first NUL. */
 const wordOf = (value: unknown): string =>
   typeof value === 'string' || Buffer.isBuffer(value) ? String(value).replace(/\0.*/s, '').toLowerCase() : '';
 
 const isoOf = (time: number): string => new Date(time).toISOString().slice(0, -1);
 
 /**
- * Has all that SQL can ask of clock, chance and machine answered from `moment`, also in defaults, triggers and views: what one node writes, all must write.
- * What cannot be the same is refused.
+ * Makes SQL functions deterministic, so that all nodes write the same data. Time and random functions take their values from `moment`, also
+ * in defaults, triggers and views. Functions that depend on the machine throw.
  */
 export const answerTheSame = (db: Connection, moment: () => Moment): void => {
   const plain = connect(':memory:');

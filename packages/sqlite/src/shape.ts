@@ -2,7 +2,7 @@ import { digestText, extendDigest } from '@synod/core/consensus';
 import type { Connection } from './driver.js';
 import { bareOf } from './parameters.js';
 
-/** A digest of SQL without its comments, spaces and semicolons. */
+/** Returns a digest of SQL text, ignoring comments, whitespace and semicolons. */
 export const textOf = (sql: string): number =>
   digestText(
     bareOf(sql)
@@ -15,7 +15,7 @@ const COLUMNS = `
   FROM sqlite_schema t, pragma_table_xinfo(t.name) c WHERE t.type = 'table' AND t.name <> '_synod_metadata' ORDER BY t.name, c.cid`;
 const OTHERS = "SELECT type || ' ' || name FROM sqlite_schema WHERE type <> 'table' ORDER BY type, name";
 
-/** A digest of what tables, indexes, views and triggers there are, however the SQL was written that made them. */
+/** Returns a digest of the schema (tables, indexes, views and triggers), independent of how the SQL that created it was written. */
 export const shapeOf = (db: Connection, includes: (name: string) => boolean = () => true): number =>
   [COLUMNS, OTHERS]
     .flatMap((sql) => db.prepare(sql).pluck().all() as string[])

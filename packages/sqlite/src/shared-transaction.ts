@@ -5,11 +5,15 @@ import { withRecursionLimit } from './recursion-limit.js';
 const ROLLBACK = /\b((insert|update)\s+or|on\s+conflict)\s+rollback\b|\braise\s*\(\s*rollback\b/i;
 const DEFERRED_KEY = /(?<!\bnot\s+)\bdeferrable\s+initially\s+deferred\b/i;
 
+/** True if the SQL uses `ROLLBACK` as a conflict resolution or in `RAISE`. */
 export const rollbackIn = (sql: string): boolean => ROLLBACK.test(bareOf(sql));
 
 export const hasDeferredKey = (sql: string): boolean => DEFERRED_KEY.test(bareOf(sql));
 
-/** Calls share a transaction, and are answered before it is committed. So none may end it, or make its commit fail. */
+/**
+ * SQL patterns that are forbidden in calls. Calls share one transaction and are answered before it commits, so no call may end it or make
+ * its commit fail.
+ */
 const HARMS = [
   [ROLLBACK, 'has ROLLBACK, which would take back other calls, too. Write ABORT instead: then the call throws, and nothing of it stays'],
   [
@@ -18,23 +22,23 @@ const HARMS = [
   ],
 ] as const;
 
-/** What this SQL would do to other calls, and what to write instead: a sentence without its subject. */
+/** If this SQL would harm other calls in the shared transaction, returns the reason and the remedy, as a sentence without its subject. */
 export const harmIn = (sql: string): string | undefined => {
   const bare = bareOf(sql);
   return HARMS.find(([pattern]) => pattern.test(bare))?.[1];
 };
 
-/** Each call is a transaction of its own, and a temporary table would be gone after a restart. */
+/** Statements that a call may not run: each call is already its own transaction, and a temporary table would be gone after a restart. */
 const NOT_YOURS =
   /^[\s;]*(begin|commit|end|rollback|savepoint|release|pragma|attach|detach|vacuum|create\s+(temp|[a-z\s]*(\btemp|['"`[]temp['"`\]])\s*\.))/i;
 const QUOTED_TEMP = /^.temp.$/i;
-/** Tables of this package, and what tells of the file. */
+/** Matches this package's internal tables and the `pragma_` tables, which describe the local file. */
 const NOT_DATA = /\b(_synod|pragma_)/i;
 
-/** For a statement that writes. */
+/** True if the statement creates a temporary object. Valid only for a statement that writes. */
 export const createsTemporary = (sql: string): boolean => NOT_YOURS.test(bareOf(sql, QUOTED_TEMP));
 
-/** Throws what a call may not do. */
+/** Prepares a statement of a named read or write. Throws if the statement is not allowed in a call. */
 export const prepareForCall = (db: Connection, sql: string, limitsRecursion: boolean): Statement => {
   if (NOT_YOURS.test(bareOf(sql, QUOTED_TEMP))) throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
   if (NOT_DATA.test(uncommented(sql))) throw new Error(`not allowed here, since _synod and pragma_… may differ between nodes: ${sql}`);

@@ -18,54 +18,61 @@ type Writes = Readonly<Record<string, Write>>;
 type Reads = Readonly<Record<string, Read>>;
 
 interface Functions<W, R> {
-  /** By name, transactions. Each runs at every node, and must write the same there: no clock and no chance but those of SQL and the context, no `await`. */
+  /**
+   * Write transactions, by name. Each runs on every node and must be deterministic: no `await`, and no time or randomness except from SQL
+   * and the context.
+   */
   readonly write: W & Writes;
-  /** By name, what reads, at one node. */
+  /** Read-only functions, by name. Each runs on one node. */
   readonly read: R & Reads;
 }
 
+/** Options of `sqlite()` for the first version of a database. */
 export interface SqliteOptions<W, R> extends Functions<W, R> {
-  /** Of its group, and of the directory with its file; by default `sqlite`. */
+  /** Name of the database's group and of the directory that holds its file. Default: `sqlite`. */
   readonly name?: string;
-  /** SQL that makes the tables. */
+  /** SQL that creates the tables. */
   readonly schema: string;
   readonly settings?: MultiPaxosSettings;
 }
 
-/** A later version: all nodes go to it together, once each knows it. */
+/** Options of `sqlite()` for a later version of a database. All nodes switch to it together, once every node supports it. */
 export interface NextSqliteOptions<W, R> extends Functions<W, R> {
-  /** Above that of the version before, which is 1 unless it says another. */
+  /** The version number. It must be higher than that of `before`, which is 1 unless specified. */
   readonly version: number;
   readonly before: Sqlite<unknown>;
-  /** SQL that changes the tables of the version before. */
+  /** SQL that migrates the tables from the previous version. */
   readonly migrate: string;
 }
 
-/** A call takes the argument that its function takes after the database, if there is one. */
+/** The client method for a read or write function. It takes the argument, if any, that the function takes after the database. */
 type Call<Run, Options> = Run extends (db: Db, ...rest: infer Rest) => infer Result
   ? undefined extends Rest[0]
     ? (argument?: Rest[0], options?: Options) => Promise<Result>
     : (argument: Rest[0], options?: Options) => Promise<Result>
   : never;
 
-/** The calls of a database, by their names. Writes end as `submit` of a group does, or with a `TransactionError`; reads as `query` does. */
+/**
+ * The client methods of a database, by name. Writes settle like a group's `submit`, or reject with a `TransactionError`. Reads settle like
+ * `query`.
+ */
 export type SqliteCalls<W, R> = { readonly [Name in keyof W]: Call<W[Name], SubmitOptions> } & {
   readonly [Name in keyof R]: Call<R[Name], QueryOptions>;
 };
 
 type Log = LogClient<NamedCall, EncodedReply | Reply, NamedCall, unknown>;
 
-/** A replicated database: a part, and what `node.of` takes. */
+/** A replicated database with named reads and writes. Add it to a node as a part, and pass it to `node.of` to get its client. */
 export class Sqlite<Client, W = unknown, R = unknown> extends ContainerModule implements OffersClient<Client> {
   readonly #clients = new WeakMap<Node, Client>();
 
   constructor(
-    /** For what concerns the group as a whole, such as `upgrade` or `changeMembers`. */
+    /** The underlying group, for group-wide operations such as `upgrade` or `changeMembers`. */
     readonly group: Group<Log>,
-    /** All versions, the first one first. */
+    /** All versions, oldest first. */
     readonly versions: readonly [Rules, ...Rules[]],
     readonly settings: MultiPaxosSettings,
-    /** The functions of this version, from which the next one can take over what stays. */
+    /** The write functions of this version, so that the next version can reuse the unchanged ones. */
     readonly write: W,
     readonly read: R,
   ) {
@@ -87,7 +94,7 @@ export class Sqlite<Client, W = unknown, R = unknown> extends ContainerModule im
       ]),
       ...Object.keys(read).map((name) => [name, (argument?: unknown, options?: QueryOptions) => log.query(named(name, argument), options)]),
     ];
-    // A function of the same name hides `position`.
+    // A user function named `position` shadows this getter.
     const members = Object.defineProperty({}, 'position', { get: () => log.position });
     return Object.freeze(Object.create(members, Object.getOwnPropertyDescriptors(Object.fromEntries(calls)))) as Client;
   }
@@ -101,8 +108,8 @@ const resultOf = (reply: Reply): unknown => {
 };
 
 /**
- * An SQLite database that every node keeps on its own disk, and whose transactions are called by their names: `node.of(shop).book({ seat, who })`. Or a later version
- * of one. Throws `ConfigurationError` (`BAD_OPTION`, `BAD_VERSION`).
+ * Defines a replicated SQLite database, or a later version of one. Every node keeps it on its own disk, and transactions are called by
+ * name, as in `node.of(shop).book({ seat, who })`. Throws `ConfigurationError` (`BAD_OPTION`, `BAD_VERSION`).
  */
 export const sqlite = <W, R>(
   options: SqliteOptions<W, R> | NextSqliteOptions<W, R>,

@@ -21,19 +21,22 @@ export interface GuardedStatement {
   readonly maxSteps: number;
 }
 
-/** The database, which stops after a failure of this machine, such as a full disk. */
+/** The database that owns the runner. It stops after a local failure, such as a full disk. */
 interface Host {
   trouble(): unknown;
   giveUp(error: unknown): void;
 }
 
-/** Runs the statements of users on a connection, with the guards, and keeps the digest of what they write. */
+/** Runs user statements on a connection with the guards in place, and maintains a digest of their writes. */
 export class StatementRunner {
-  /** Of all that was written, in the order of the log. */
+  /** Digest of all writes so far, in log order. */
   digest = 0;
-  /** Changes that are only tried. Every other use of the connection rolls them back first. */
+  /** Savepoints for tentative changes. Any other use of the connection rolls the changes back first. */
   readonly drafts: DraftSavepoints;
-  /** They go when tables change: at a node that starts later, one for a table that is gone cannot be prepared. */
+  /**
+   * Prepared-statement cache. Cleared on schema changes, because a node that starts later could not prepare a statement for a dropped
+   * table.
+   */
   readonly #statements = new Map<string, Prepared>();
   readonly #recursion: RecursionLimit;
   readonly #rows: RowChecksum;
@@ -42,7 +45,7 @@ export class StatementRunner {
   #isFormat8 = false;
   #schemaEpoch = 0;
   #defersKeys = false;
-  /** Of the statement that `run` is running. */
+  /** Time and randomness of the statement that `run` is executing. */
   #moment: Moment | undefined;
 
   constructor(
@@ -59,7 +62,7 @@ export class StatementRunner {
     this.drafts = new DraftSavepoints(db, this);
   }
 
-  /** Changes whenever the schema may have. */
+  /** A counter that increases whenever the schema may have changed. */
   get schemaEpoch(): number {
     return this.#schemaEpoch;
   }
@@ -68,7 +71,7 @@ export class StatementRunner {
     return this.db;
   }
 
-  /** Whether the rules of log format 8 apply: rows are checksummed instead of statements, and recursion is limited. */
+  /** True if the rules of log format 8 apply: rows are checksummed instead of statements, and recursion is limited. */
   get isFormat8(): boolean {
     return this.#isFormat8;
   }
@@ -79,7 +82,7 @@ export class StatementRunner {
     this.#isFormat8 = true;
   }
 
-  /** Statements are kept, and prepared once. */
+  /** Returns the cached prepared statement for this SQL, preparing it on first use. */
   readonly #prepared = (sql: string): Prepared => {
     if (this.host.trouble() !== undefined) throw this.host.trouble();
     this.#recursion.remaining = MAX_RECURSION_STEPS;
@@ -87,7 +90,7 @@ export class StatementRunner {
     let prepared = this.#statements.get(sql);
     if (prepared === undefined) {
       prepared = new Prepared(prepareForCall(this.db, sql, this.#isFormat8), sql);
-      // Whoever writes values into SQL has a new one each time.
+      // Bound the cache: a caller that inlines values in its SQL produces a new statement each time.
       if (this.#statements.size >= MAX_CACHED_STATEMENTS) this.#statements.clear();
       this.#statements.set(sql, prepared);
     }
@@ -108,7 +111,7 @@ export class StatementRunner {
   };
 
   #checksumWrite(values: readonly unknown[], hasChanges: boolean): void {
-    // Virtual tables have no triggers.
+    // Virtual tables have no checksum triggers, so fall back to a digest of the bound values.
     const digest = this.#rows.take() || (hasChanges ? digestOf(values) : 0);
     if (digest !== 0) this.digest = extendDigest(this.digest, digest);
   }
@@ -116,14 +119,15 @@ export class StatementRunner {
   #changeSchema<T>(sql: string, run: () => T): T {
     const result = this.changingTables(sql, () => changeInCall(this.db, run));
     if (!this.#isFormat8) return result;
-    // The connection keeps statistics that the file no longer has. A restarted node would plan differently, and find rows in another order.
+    // The connection may cache statistics that the file no longer has. A restarted node would plan differently, and return rows in another
+    // order.
     if (this.db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_stat1'").get() !== undefined) rereadTables(this.db);
-    // Which tables ANALYZE creates depends on the driver.
+    // Exclude the statistics tables, because which ones ANALYZE creates depends on the driver.
     this.#rows.add(shapeOf(this.db, (name) => !name.startsWith('sqlite_stat')));
     return result;
   }
 
-  /** Runs `change`, which executes this SQL, and keeps the triggers of the checksum in step with the schema. */
+  /** Runs `change`, which executes `sql`, and keeps the checksum triggers in sync with the schema. */
   changingTables<T>(sql: string, change: () => T): T {
     this.#schemaChanged();
     try {
@@ -161,7 +165,7 @@ export class StatementRunner {
     }
   }
 
-  /** FTS5 buffers writes until the next savepoint. When it stores them, it can change `last_insert_rowid()` and `changes()`. */
+  /** Flushes the writes that FTS5 buffers until the next savepoint. Flushing can change `last_insert_rowid()` and `changes()`. */
   flushVirtualTables(): void {
     for (const statement of this.#flush) statement.run();
   }

@@ -5,7 +5,7 @@ import { isSchemaChange, Placeholders } from './parameters.js';
 
 type Rows = 'objects' | 'raw' | 'pluck';
 
-/** A statement of a driver, which a database keeps for all calls with this SQL. */
+/** A driver's prepared statement, cached by the database for all calls that use the same SQL. */
 export class Prepared {
   readonly placeholders: Placeholders;
   readonly digest: number;
@@ -23,11 +23,11 @@ export class Prepared {
     this.digest = digestText(sql);
     this.reader = statement.reader;
     this.changesSchema = isSchemaChange(sql);
-    // What has nothing to do now, by IF EXISTS, may have later.
+    // A schema change that is currently a no-op because of IF EXISTS may write later.
     this.readonly = statement.readonly && !this.changesSchema;
   }
 
-  /** The statement, which answers in this form. */
+  /** Returns the driver's statement, configured for this row format and integer type. */
   as(rows: Rows, hasBigInts: boolean): Statement {
     const { statement } = this;
     if (this.reader && rows !== this.#rows) {
@@ -41,20 +41,20 @@ export class Prepared {
   }
 }
 
-/** What a function of the user works on. */
+/** The database access that a user's read or write function runs against. */
 export interface Access {
   prepared(sql: string): Prepared;
-  /** Absent in a read. Called after each statement that may have written. `result`: what `run` returned, or rows. */
+  /** Called after each statement that may have written. `result` is the return value of `run`, or the rows. Absent in a read. */
   readonly wrote?: (prepared: Prepared, values: readonly unknown[], how: 'run' | 'rows', result: unknown) => void;
-  /** Absent in a read. It runs a statement that changes tables. */
+  /** Runs a statement that changes the schema. Absent in a read. */
   readonly changing?: (sql: string, run: () => unknown) => unknown;
-  /** The statement for this SQL is busy with rows that are still to come: whoever asks for it next needs another. */
+  /** Called when an open iterator occupies the statement for this SQL, so that the next user gets a fresh statement. */
   readonly taken?: (sql: string) => void;
-  /** Is told what a statement throws, before the function of the user may catch it. */
+  /** Called with a statement's error, before the user function can catch it. */
   readonly threw?: (error: unknown) => void;
 }
 
-/** The call under way. Calls wait for nothing, so there is one at most, however many databases there are. */
+/** The call in progress. Calls are synchronous, so there is at most one across all databases. */
 let running: { readonly access: Access; readonly iterators: IterableIterator<unknown>[] } | undefined;
 
 const call = (sql: string): NonNullable<typeof running> => {
@@ -62,7 +62,7 @@ const call = (sql: string): NonNullable<typeof running> => {
   throw new Error(`the database is used after its call has ended. A write or a read must do all its work before it returns: ${sql}`);
 };
 
-/** Runs a function of the user, and ends what it has begun to read: that would keep the database busy for all after it. */
+/** Runs a user function, then closes the iterators that it left open, which would keep the database busy for later calls. */
 export const withAccess = <T>(access: Access, run: (db: Db) => T): T => {
   const around = running;
   const iterators: IterableIterator<unknown>[] = [];
@@ -76,8 +76,9 @@ export const withAccess = <T>(access: Access, run: (db: Db) => T): T => {
 };
 
 /**
- * What `db.prepare` returns. It belongs to no database, but works on that of the call under way: one that the user keeps does the same at a node that has
- * started again, or has taken over the state of another. What drivers would word or do differently is decided here.
+ * The statement that `db.prepare` returns. It is not bound to a database, but runs against that of the current call. So a statement that
+ * the user caches behaves the same on a node that has restarted or installed another node's state. It also hides differences in the
+ * drivers' behavior and error messages.
  */
 class CallStatement implements Statement {
   readonly readonly: boolean;
@@ -105,7 +106,8 @@ class CallStatement implements Statement {
 
   iterate(...given: unknown[]): IterableIterator<unknown> {
     const { access, iterators } = call(this.sql);
-    // One driver writes nothing while rows are still to come, and with the other they would depend on what is written meanwhile.
+    // In a write, fetch all rows up front. One driver cannot write while an iterator is open, and with the other the rows would depend on
+    // interleaved writes.
     if (access.wrote !== undefined) return this.all(...given).values();
     const rows = this.#execute('iterate', given) as IterableIterator<unknown>;
     iterators.push(rows);
@@ -153,7 +155,7 @@ class CallStatement implements Statement {
       const run = (): unknown => prepared.as(this.#rows, this.#hasBigInts)[how](...values);
       const result = prepared.changesSchema ? access.changing?.(this.sql, run) : run();
       if (this.readonly) return result;
-      // Drivers would tell of an earlier statement, or of rows that SQLite writes for itself.
+      // After a schema change, drivers would report the count of an earlier statement, or of SQLite's internal rows.
       if (prepared.changesSchema) Object.assign(result as object, { changes: 0 });
       access.wrote?.(prepared, values, how === 'run' ? how : 'rows', result);
       return result;
@@ -168,7 +170,10 @@ const absent = (name: string, instead: string) => (): never => {
   throw new Error(`there is no db.${name}() here: ${instead}`);
 };
 
-/** With what those who know `better-sqlite3` will try. */
+/**
+ * The `db` object passed to user functions. `better-sqlite3` methods that users are likely to try throw an error that names the
+ * alternative.
+ */
 const DB = {
   prepare: (sql: string) => new CallStatement(sql),
   exec: absent('exec', 'write db.prepare(…).run() for each statement'),

@@ -1,11 +1,12 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from 'node:fs';
 import type { OpenFile } from './open-file.js';
 
-// SQLite applies a WAL to whatever file has the matching name, and an older file then silently lacks the pages in between. So `N.sqlite-base`
-// records, for the salt of the present WAL, how far the main file had come when that WAL began. (https://www.sqlite.org/fileformat2.html)
+// Detects a database file that was replaced by an older copy. SQLite applies a WAL to any file with the matching name, and an older file
+// then silently lacks the pages in between. So `N.sqlite-base` records the current WAL's salt, and the slot that the main file had reached
+// when that WAL started. (https://www.sqlite.org/fileformat2.html)
 
 const TABLE_LEAF = 13;
-/** By serial type, the bytes of an integer in a record. */
+/** Size in bytes of an integer in a SQLite record, by serial type. */
 const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 3, 4: 4, 5: 6 };
 const SERIAL_TYPE_ONE = 9;
 
@@ -26,7 +27,10 @@ const withFile = <T>(path: string, read: (fd: number) => T): T => {
 
 const saltOf = (wal: number): string => readAt(wal, 16, 8).toString('hex');
 
-/** `_synod.next` in the main file alone, which SQLite cannot read while there is a WAL. That table is on page 2 and has one short row. */
+/**
+ * Reads `_synod.next` directly from the main file, since SQLite cannot bypass an existing WAL. That table is on page 2 and has one short
+ * row.
+ */
 const nextSlotIn = (file: number): number => {
   const size = readAt(file, 16, 2).readUInt16BE();
   const pageBytes = size === 1 ? 65_536 : size;
@@ -39,14 +43,14 @@ const nextSlotIn = (file: number): number => {
   return bytes === undefined ? Number(type === SERIAL_TYPE_ONE) : cell.readUIntBE(2 + cell.readUInt8(2), bytes);
 };
 
-/** Whether the main file is older than the one to which its WAL belongs. Call it before SQLite opens the file, and merges both. */
+/** True if the main file is older than the file that its WAL belongs to. Call it before SQLite opens the file and merges the two. */
 export const isOlderThanWal = (path: string): boolean => {
   if (!existsSync(`${path}-base`) || !existsSync(`${path}-wal`)) return false;
   const [salt, next] = readFileSync(`${path}-base`, 'latin1').split(' ');
   return withFile(`${path}-wal`, saltOf) === salt && withFile(path, nextSlotIn) < Number(next);
 };
 
-/** Maintains the record of an open database. */
+/** Maintains the `-base` file of an open database, which records the slot at which the current WAL started. */
 export class WalBase {
   #salt: string;
 
@@ -54,7 +58,10 @@ export class WalBase {
     this.#salt = saltOf(opened.wal);
   }
 
-  /** Call it after each commit. A new salt means that the main file has all of the previous WAL, and is synced. */
+  /**
+   * Updates the `-base` file; call it after each commit. A new salt means that the previous WAL is fully checkpointed into the main file,
+   * and synced.
+   */
   committed(): void {
     const { wal, file, path } = this.opened;
     const salt = saltOf(wal);

@@ -3,25 +3,35 @@ import type { Database } from './database.js';
 import { driverModule } from './driver.js';
 import type { OpenFile } from './open-file.js';
 
-/** Frames of a WAL that are worth moving. A start after a crash reads all of it. */
+/** Number of pending WAL frames that triggers a checkpoint. A restart after a crash reads the whole WAL. */
 const WORTH = 4096;
-/** Calls wait while the rest is moved: once that is so few frames, or once a move has not brought it down to this part, since calls write too fast. */
+/**
+ * Thresholds for the final checkpoint pass, which blocks calls. It starts once at most `frames` remain, or once a pass fails to cut the
+ * backlog to the fraction `shrinks` because calls write too fast.
+ */
 const REST = { frames: 256, shrinks: 3 / 4 };
-/** ms for which calls wait until others have ended their reads, and ms until the next attempt if somebody goes on reading an older state. */
+/**
+ * `wait`: max time in ms that calls are blocked waiting for readers to finish. `pause`: delay in ms before the next attempt if a reader
+ * still holds an older snapshot.
+ */
 const READERS = { wait: 100, pause: 1000 };
 
 type Frames = OpenFile['frames'];
 const leftOf = ({ count, moved }: Frames): number => count - moved;
 
 type Task = 'move' | 'begin anew' | 'close';
-/** That a move is done, or what went wrong. */
+/** The worker's reply: `moved` when a checkpoint pass is done, or an error. */
 type Answer = 'moved' | { readonly message: string; readonly code: unknown };
 
 /**
- * Opens the database by the same driver. SQLite syncs the file only after a move that reaches the end of the WAL, so the thread does that after each: little is
- * left to sync while calls wait. The first write after the last move begins the WAL anew, syncs its header, and cuts it off: so that write is the thread's, too.
+ * Source of the checkpoint worker, which opens the database with the same driver as the node.
  *
- * After a failure only the WAL may have what was to be moved, and the last connection to close would delete it. One that only reads does not, so it stays instead.
+ * SQLite syncs the database file only after a checkpoint that reaches the end of the WAL, so the worker syncs after every pass. That leaves
+ * little to sync while calls are blocked. The first write after the final pass resets the WAL, syncs its header and truncates it, so the
+ * worker performs that write too.
+ *
+ * After a failure, the WAL may hold the only copy of the pages, and the last connection to close would delete it. A read-only connection
+ * does not delete the WAL, so the worker keeps one open instead.
  */
 const PROGRAM = `
   const { fdatasyncSync } = require('node:fs');
@@ -66,13 +76,14 @@ const PROGRAM = `
   });`;
 
 /**
- * Moves what is in the WAL to the database's file, in a thread: it waits for the disk, and the node would stand still meanwhile. SQLite begins a WAL anew only at a
- * moment when all of it was moved, which never comes under load. So the thread goes on until little is left, and is then lent the database for the rest.
+ * WAL checkpointer: copies WAL frames into the database file in a worker thread, so that the disk waits do not stall the node. SQLite
+ * resets a WAL only when it is fully checkpointed, which never happens under load. So the worker repeats passes until little is left, and
+ * then gets exclusive use of the database for the remainder.
  */
 export class WalMover {
   #worker: Worker | undefined;
   #isMoving = false;
-  /** When the last move began. */
+  /** The WAL frame counters at the start of the last checkpoint pass. */
   #before = { count: 0, moved: 0 };
   #restsUntil = 0;
   #isOver = false;
@@ -84,14 +95,14 @@ export class WalMover {
     db.movesWal = false;
   }
 
-  /** Something was committed. */
+  /** Called after each commit. Starts a checkpoint if enough frames are pending. */
   committed(): void {
     if (this.#isMoving || this.#isOver || performance.now() < this.#restsUntil) return;
     const { frames } = this.file;
     if (leftOf(frames) >= WORTH) this.#move(frames);
   }
 
-  /** `closed` is called once the thread has no file open any more. */
+  /** Stops the worker, and calls `closed` once the worker has no files open. */
   close(closed: () => void): void {
     this.#isOver = true;
     if (this.#worker === undefined) return closed();
@@ -117,7 +128,7 @@ export class WalMover {
   #answered(answer: Answer): void {
     if (this.#isOver) return;
     if (typeof answer === 'object') {
-      // A second sync would not tell that the first has lost pages. After a start, all of the WAL is moved again.
+      // Do not retry: a second sync would not report that the first one lost pages. After a restart, the whole WAL is checkpointed again.
       this.db.trouble ??= Object.assign(new Error(answer.message), { code: answer.code });
       return;
     }
@@ -134,7 +145,7 @@ export class WalMover {
     try {
       this.db.lend();
     } catch {
-      // The disk may be full. The next call throws that again, and the node stops in order.
+      // The commit failed, perhaps on a full disk. The next call rethrows the error, and the node shuts down in an orderly way.
       return;
     }
     this.#ask('begin anew');
@@ -145,7 +156,7 @@ export class WalMover {
     const worker = new Worker(PROGRAM, { eval: true, workerData, execArgv: [] });
     worker.unref();
     worker.on('message', (answer: Answer) => this.#answered(answer));
-    // After an error it exits.
+    // The worker exits after an error, so the exit handler covers both cases.
     worker.on('error', () => {}).on('exit', () => this.#goOnWithoutThread());
     return worker;
   }

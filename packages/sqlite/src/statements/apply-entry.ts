@@ -6,8 +6,8 @@ import { Executor } from './executor.js';
 import { advanceTurn } from './turn.js';
 
 /**
- * Applies an entry, and returns its encoded result. Every replica replays the statements, including the one that ran them first. If one
- * fails, this throws and the node stops: the transaction may have been acknowledged.
+ * Applies a log entry and returns its encoded result. Every replica replays the statements, including the replica that first ran them. If a
+ * statement fails, this throws and the node stops, because the transaction may already have been acknowledged.
  */
 export const applyEntry = (db: Database, entry: Entry, { index, time }: At): Uint8Array => {
   const { isolation } = entry;

@@ -25,10 +25,10 @@ import { Writer, type WriterOptions } from './writer.js';
 const DEADLINE_MS = 15_000;
 const TIMEOUT_MS = 5000;
 const LONG_TIMEOUT_MS = 60_000;
-/** Of `setTimeout`. */
+/** Max delay in ms that `setTimeout` supports. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
-/** The outcome of `rollback()`. */
+/** Sentinel rejection value that marks an explicit `rollback()`. */
 const ROLLED_BACK = Symbol('rolled back');
 
 export type StatementLog = LogClient<Entry, unknown, typeof BARRIER, unknown>;
@@ -61,7 +61,7 @@ const requireRead = (sql: string): void => {
   if (planOf(sql).kind !== 'read') throw sqliteError('MISUSE', `a read-only transaction cannot run: ${sql}`);
 };
 
-/** An open transaction, and the outcome of it, which rejects early at a timeout. */
+/** An open transaction and its outcome. The outcome rejects early on a timeout. */
 interface Begun {
   readonly execute: SqlTransaction['execute'];
   commit(value: unknown): void;
@@ -69,7 +69,7 @@ interface Begun {
   readonly outcome: Promise<unknown>;
 }
 
-/** The promises around the `Writer` and the replica of one node. */
+/** Implements `SqlClient`: the promise-based API over one node's `Writer` and replica. */
 export class StatementClient implements SqlClient {
   #writer: Writer | undefined;
 
@@ -155,7 +155,7 @@ export class StatementClient implements SqlClient {
     return { holder: holder === null ? undefined : nodeOf(holder), waiting: queue.map(nodeOf) };
   }
 
-  /** Resolves once the local replica is as current as `consistency` demands. */
+  /** Resolves once the local replica is as up to date as `consistency` requires. */
   async #barrier({ consistency = 'linearizable', deadline = DEADLINE_MS }: QueryOptions): Promise<Writer> {
     const replica = LocalReplica.find(await this.log.query(BARRIER, { consistency, deadline }));
     if (replica?.services.node !== this.node)
@@ -192,7 +192,7 @@ export class StatementClient implements SqlClient {
     const { readOnly = false } = options;
     if (readOnly) {
       const db = (await this.#barrier({ deadline: limits.deadlineMs })).replica.database();
-      // A database in memory has no WAL, so its readers take the turn.
+      // An in-memory database has no WAL to snapshot, so its read-only transactions take the write turn instead.
       if (db.path !== undefined) {
         db.commit();
         return snapshotTransaction(await SnapshotReader.open(db.path), limits.timeoutMs);
@@ -215,7 +215,7 @@ export class StatementClient implements SqlClient {
   }
 }
 
-/** The part of a job that runs these statements, and resolves with their results. */
+/** Returns the fields of a repeatable job that runs these statements and resolves with their results. */
 const repeatable = (requests: readonly Request[]): Pick<Job, 'isRepeatable' | 'start'> => ({
   isRepeatable: true,
   start: (session) => {
@@ -231,7 +231,7 @@ const snapshotTransaction = (reader: SnapshotReader, timeoutMs: number): Begun =
   let closedBy: (() => unknown) | undefined;
   let end: (settle: () => unknown, reason?: () => unknown) => void = () => {};
   const outcome = new Promise((resolve) => {
-    // An open snapshot keeps the WAL from being reset.
+    // Limit the snapshot's lifetime, because an open snapshot prevents the WAL from being reset.
     const timer = setTimeout(
       () =>
         end(
@@ -248,7 +248,7 @@ const snapshotTransaction = (reader: SnapshotReader, timeoutMs: number): Begun =
       resolve(settle());
     };
   });
-  // The caller of `begin` sees a timeout at its next call.
+  // Avoid an unhandled rejection: the caller of `begin` sees a timeout on its next call.
   outcome.catch(() => {});
   return {
     execute: async (sql, args, options) => {

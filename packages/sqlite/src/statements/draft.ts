@@ -7,17 +7,18 @@ import { momentOf } from './moment.js';
 import { type Plan, planOf } from './plan.js';
 import { emptyResult, type RawResult } from './values.js';
 
-/** Upper bounds of what the encoding adds. */
+/** Upper bounds in bytes of the encoding overhead per statement and per transaction. */
 const STATEMENT_OVERHEAD_BYTES = 16;
 const TRANSACTION_OVERHEAD_BYTES = 48;
 
+/** Creates the error for a transaction that lost a conflict with another write. */
 export const lostTurn = (): Error =>
   sqliteError(
     'BUSY',
     'another write came first, and nothing of this transaction was stored. Run it again. If one of its statements takes a second or more, give it a longer timeout',
   );
 
-/** A transaction that has ended, and has statements to log. */
+/** A locally completed transaction that has statements to log. */
 export interface Finished {
   readonly logged: LoggedTransaction;
   readonly bytes: number;
@@ -30,31 +31,31 @@ interface OpenTransaction {
   readonly savepoints: { readonly name: string; readonly statements: number }[];
   readonly texts: Set<string>;
   bytes: number;
-  /** Whether `PRAGMA defer_foreign_keys` is on, and whether it ever was. */
+  /** `defersAll` is true while `PRAGMA defer_foreign_keys` is on, and `hasDeferredAll` if it was ever on in this transaction. */
   defersAll: boolean;
   hasDeferredAll: boolean;
-  /** Whether a statement ran while the schema had a deferred key. */
+  /** True if a statement ran while the schema had a deferred foreign key. */
   sawDeferredKey: boolean;
 }
 
 export interface DraftOptions {
   readonly areKeysOff: boolean;
   readonly skipsKeyCheck: boolean;
-  /** Of one transaction. */
+  /** Max size in bytes of one transaction. */
   readonly maxBytes: number;
-  /** Named writes share a commit without a check of deferred keys. */
+  /** True if the database has named writes. They share a commit without checking deferred foreign keys. */
   readonly hasNamedWrites: boolean;
 }
 
 /**
- * Transactions that ran on the local replica and are not in the log yet. Their changes are never committed. The replica rolls them back
- * whenever it needs its connection, and the draft replays them before its next statement.
+ * Speculative transactions that ran on the local replica but are not in the log yet. Their changes are never committed. The replica rolls
+ * them back whenever it needs its connection, and the draft replays them before its next statement.
  */
 export class Draft {
   #base: number;
   readonly #finished: Finished[] = [];
   #open: OpenTransaction | undefined;
-  /** The entry in flight, and how many of the finished transactions it holds. */
+  /** The entry in flight, and how many of the finished transactions it contains. */
   #sent: { readonly id: string; readonly count: number } | undefined;
   #isLost = false;
 
@@ -65,7 +66,7 @@ export class Draft {
     this.#base = database().base;
   }
 
-  /** The base of the unsent transactions; undefined if another write has come first. */
+  /** The base (count of applied writes) that the unsent transactions ran on; undefined if another write came first. */
   get base(): number | undefined {
     const db = this.database();
     if (this.#sent !== undefined && db.base === this.#base + 1 && db.turn.lastWrite === this.#sent.id) {
@@ -81,7 +82,7 @@ export class Draft {
     if (count > 0) this.#sent = { id, count };
   }
 
-  /** Its entry was not accepted, or the outcome is unknown. */
+  /** Invalidates the draft, because its entry was rejected or the outcome is unknown. */
   lose(): void {
     this.#isLost = true;
   }
@@ -104,7 +105,7 @@ export class Draft {
     return emptyResult();
   }
 
-  /** Ends the open transaction; undefined if it wrote nothing. If this throws, the transaction is rolled back. */
+  /** Ends the open transaction and returns it, or undefined if it wrote nothing. If this throws, the transaction is rolled back. */
   commit(): Finished | undefined {
     const open = this.#open as OpenTransaction;
     try {
@@ -131,7 +132,7 @@ export class Draft {
     if (db.runner.drafts.undo(this)) db.runner.drafts.release();
   }
 
-  /** Frees the connection. */
+  /** Rolls back the draft's changes to free the connection. */
   suspend(): void {
     this.database().runner.drafts.close();
   }
@@ -160,7 +161,7 @@ export class Draft {
       open.bytes = bytes;
       return result;
     } catch (error) {
-      // The statement is not logged, so nothing of it may stay: no rows of `OR FAIL`, and no `last_insert_rowid()`.
+      // A failed statement is not logged, so it must leave no trace: no rows from `OR FAIL`, and no `last_insert_rowid()`.
       this.#restart(executor, open);
       throw error;
     }
@@ -168,7 +169,7 @@ export class Draft {
 
   #control(executor: Executor, open: OpenTransaction, plan: Plan, sql: string): void {
     if (plan.kind === 'vacuum') throw sqliteError('MISUSE', 'VACUUM cannot run in a transaction or a batch; pass it to execute()');
-    // SQLite would ignore it, and the DROP TABLE that usually follows would delete the rows that refer to that table.
+    // SQLite would ignore this pragma, and the DROP TABLE that usually follows would delete the rows that reference that table.
     if (plan.kind === 'keys off' && !this.options.areKeysOff)
       throw sqliteError('MISUSE', `pass { foreignKeys: false } to transaction() or batch() to run: ${sql}`);
     if (plan.kind === 'defer keys') {
@@ -198,7 +199,7 @@ export class Draft {
     executor.db.runner.deferKeys(open.defersAll);
   }
 
-  /** Brings the connection to the state of this draft. */
+  /** Restores this draft's changes on the connection, replaying them if they were rolled back. */
   #resume(): Executor {
     if (this.base === undefined) throw lostTurn();
     const executor = Executor.of(this.database());
@@ -214,7 +215,10 @@ export class Draft {
     return executor;
   }
 
-  /** A replay that fails here would fail on the replicas too, so it must not reach the log. */
+  /**
+   * Runs `replay`, and invalidates the draft if it throws. A replay that fails here would also fail on the replicas, so it must not reach
+   * the log.
+   */
   #orLose(replay: () => void): void {
     try {
       replay();

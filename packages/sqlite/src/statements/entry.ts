@@ -1,9 +1,15 @@
 import type { TurnRequest } from './turn.js';
 
-/** `values` are encoded once, and decoded for every execution, so the first execution binds exactly what the replicas do. */
+/**
+ * A statement as stored in the log. `values` are encoded once and decoded for every execution, so the first execution binds exactly the
+ * same values as the replicas.
+ */
 export type LoggedStatement<Text> = readonly [sql: Text, values: Uint8Array];
 
-/** `time` and `seed` answer SQL's functions of time and randomness. `defersKeys`: a foreign key may be violated between its statements. */
+/**
+ * A transaction as stored in the log. `time` and `seed` feed SQL's time and random functions. `defersKeys` is true if a foreign key may be
+ * violated between its statements.
+ */
 export type LoggedTransaction<Text = string> = readonly [
   time: number,
   seed: Uint8Array,
@@ -11,12 +17,12 @@ export type LoggedTransaction<Text = string> = readonly [
   statements: readonly LoggedStatement<Text>[],
 ];
 
-/** What cannot share a SQLite transaction with other entries. */
+/** The kinds of entry that cannot share a SQLite transaction with other entries. */
 export type Isolation = 'foreign keys off' | 'vacuum';
 
-/** A command of the log: transactions that have succeeded on the state with that base. */
+/** A log command: transactions that succeeded on the state identified by `base`. */
 export interface Entry extends TurnRequest {
-  /** Each distinct SQL text once. Statements refer to them by index. */
+  /** The distinct SQL texts. Statements refer to them by index. */
   readonly texts: readonly string[];
   readonly transactions: readonly LoggedTransaction<number>[];
   readonly isolation: Isolation | null;
@@ -24,15 +30,19 @@ export interface Entry extends TurnRequest {
 
 export interface EntryResult {
   readonly isAccepted: boolean;
-  /** `TurnState.entries` after it. */
+  /** The value of `TurnState.entries` after this entry. */
   readonly entries: number;
-  /** Of all rows written so far. Replicas compare the results of every slot, but their states only when they pause at the same one. */
+  /**
+   * Digest of all rows written so far. It is part of the result because replicas compare the results of every slot, but compare states only
+   * when they pause at the same slot.
+   */
   readonly digest: number;
 }
 
-/** The query that waits until the replica is as current as the caller wants. Its answer is the replica's `WriterId`. */
+/** The read barrier: a query that waits until the replica is as up to date as the caller requires. It returns the replica's `WriterId`. */
 export const BARRIER = null;
 
+/** Converts transactions to their entry form, in which each distinct SQL text is stored once. */
 export const packTransactions = (all: readonly LoggedTransaction[]): Pick<Entry, 'texts' | 'transactions'> => {
   const indexes = new Map<string, number>();
   const indexOf = (sql: string): number => {

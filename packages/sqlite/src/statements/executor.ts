@@ -18,7 +18,7 @@ interface Compiled {
   readonly isSchemaChange: boolean;
 }
 
-/** A statement whose arguments are encoded. */
+/** A statement with its encoded arguments. */
 export interface Request {
   readonly sql: string;
   readonly values: Uint8Array;
@@ -27,7 +27,7 @@ export interface Request {
 
 const executors = new WeakMap<Database, Executor>();
 
-/** Prepares and runs statements on one database. The caller has opened a transaction for those that write. */
+/** Prepares and runs statements on one database. For statements that write, the caller must have opened a transaction. */
 export class Executor {
   readonly #compiled = new Map<string, Compiled>();
   #deferredTables: readonly string[] | undefined;
@@ -57,12 +57,13 @@ export class Executor {
     });
   }
 
-  /** Executes a transaction that has already succeeded on this state. */
+  /** Re-executes a transaction that has already succeeded on this state. */
   replay([time, seed, defersKeys, statements]: LoggedTransaction): void {
-    // Its first execution began with a savepoint, too.
+    // Flush to match the first execution, which also started with a savepoint.
     this.db.runner.flushVirtualTables();
     this.db.runner.resetLastInsert();
-    // Its keys were checked. Turning the pragma off clears SQLite's count of violations, which could otherwise fail the shared commit.
+    // The transaction's foreign keys were already checked. Turning the pragma off afterwards clears SQLite's violation count, which could
+    // otherwise fail the shared commit.
     if (defersKeys) this.db.runner.deferKeys(true);
     for (const [nth, [sql, values]] of statements.entries())
       this.run({ sql, values, bigints: false }, 'write', momentOf(time, seed, nth), Number.POSITIVE_INFINITY);
@@ -80,7 +81,7 @@ export class Executor {
     return this.#deferredTables;
   }
 
-  /** Scans one table, or all. SQLite itself checks deferred keys only in a commit. */
+  /** Checks the foreign keys of one table, or of all tables. SQLite itself checks deferred keys only on commit. */
   checkKeys(table?: string): void {
     const sql = `SELECT "table", parent FROM pragma_foreign_key_check${table === undefined ? '' : '(?)'} LIMIT 1`;
     const [child, parent] = (this.#compile(sql).statement.get(...(table === undefined ? [] : [table])) ?? []) as string[];

@@ -5,20 +5,22 @@ import type { ImportProgress, SqlStatement } from './api.js';
 import { planOf } from './plan.js';
 import type { SqlValue } from './values.js';
 
-/** Exists while an import runs. It excludes a second import, and marks one that was interrupted. */
+/** Name of a table that exists only during an import. It prevents a second import, and reveals an interrupted one. */
 const MARKER = 'synod_import_in_progress';
 const MAX_BATCH_BYTES = 96 * 1024;
-/** Upper bounds of what the encoding adds. */
+/** Upper bounds in bytes of the encoding overhead per row and per value. */
 const ROW_OVERHEAD_BYTES = 24;
 const VALUE_OVERHEAD_BYTES = 9;
 
-/** The target of an import. */
+/** The database that an import writes to. */
 export interface ImportTarget {
-  /** One transaction in which foreign keys are neither enforced nor checked. */
+  /** Runs the statements in one transaction in which foreign keys are neither enforced nor checked. */
   write(statements: readonly SqlStatement[]): Promise<unknown>;
-  /** Throws if the database has a table, a view or a trigger of the user; otherwise runs the statements in the same transaction. */
+  /**
+   * Throws if the database has a user-defined table, view or trigger. Otherwise runs the statements in the same transaction as that check.
+   */
   writeIfEmpty(statements: readonly SqlStatement[]): Promise<unknown>;
-  /** Of one transaction. */
+  /** Max size in bytes of one transaction. */
   readonly maxBytes: number;
 }
 
@@ -32,7 +34,7 @@ const DEFINITIONS = `
 const valueBytes = (value: unknown): number =>
   VALUE_OVERHEAD_BYTES + (typeof value === 'string' ? Buffer.byteLength(value) : value instanceof Uint8Array ? value.length : 0);
 
-/** The stored columns of a table, after its rowid if that is no column. */
+/** Returns the stored columns of a table, preceded by the rowid if no column is an alias for it. */
 const columnsOf = (source: Connection, table: string): readonly string[] => {
   const columns = source.prepare('SELECT name FROM pragma_table_info(?)').pluck().all(table) as string[];
   const isWithoutRowid = source.prepare('SELECT wr FROM pragma_table_list(?)').pluck().get(table) === 1;
@@ -41,7 +43,7 @@ const columnsOf = (source: Connection, table: string): readonly string[] => {
   return [...(isWithoutRowid || (hasKey && !hasKeyIndex) ? [] : ['_rowid_']), ...columns.map(quoted)];
 };
 
-/** Refuses, before anything is written, what would fail in the middle. Returns the number of rows. */
+/** Validates the source before anything is written, to reject a file that would fail partway through. Returns the number of rows. */
 const checkSource = (source: Connection, definitions: readonly Definition[], maxBytes: number): number => {
   const refuse = (reason: string): never => {
     throw sqliteError('MISUSE', `the file cannot be imported: ${reason}`);
@@ -94,7 +96,7 @@ export const importFile = async (path: string, target: ImportTarget, onProgress?
     const definitions = source.prepare(DEFINITIONS).raw().all() as Definition[];
     const totalRows = checkSource(source, definitions, target.maxBytes);
     const ofTypes = (...types: readonly string[]) => definitions.filter(([type]) => types.includes(type));
-    // Indexes come first: to build one later would block every node.
+    // Create indexes before the rows, because building one later would block every node.
     await target.writeIfEmpty([{ sql: `CREATE TABLE ${MARKER} (id)` }, ...ofTypes('table', 'index').map(([, , sql]) => ({ sql }))]);
     let rows = 0;
     for (const [, table] of ofTypes('table'))
@@ -114,7 +116,7 @@ export const importFile = async (path: string, target: ImportTarget, onProgress?
   }
 };
 
-/** `AUTOINCREMENT` must not reuse the ids of deleted rows. */
+/** Returns the statements that copy `sqlite_sequence`, so that `AUTOINCREMENT` does not reuse the ids of deleted rows. */
 const sequencesOf = (source: Connection, definitions: readonly Definition[]): readonly SqlStatement[] => {
   if (!definitions.some(([type, , sql]) => type === 'table' && /\bautoincrement\b/i.test(bareOf(sql)))) return [];
   const rows = source.prepare('SELECT name, seq FROM sqlite_sequence').raw().safeIntegers().all() as SqlValue[][];

@@ -7,27 +7,27 @@ import type { Request } from './executor.js';
 import { nodeOf, type WriterId } from './turn.js';
 import type { RawResult } from './values.js';
 
-/** A transaction that is running. The first call of `commit` or `rollback` ends it. */
+/** A running transaction. The first call of `commit` or `rollback` ends it. */
 export interface Session {
   execute(request: Request): RawResult;
-  /** The job resolves with this value once the log has accepted the transaction. */
+  /** Commits. The job resolves with `value` once the log has accepted the transaction. */
   commit(value: unknown): void;
-  /** The job rejects with this error once the log has confirmed what the transaction read. */
+  /** Rolls back. The job rejects with `error` once the log has confirmed the state that the transaction read. */
   rollback(error: unknown): void;
 }
 
-/** A transaction that waits to run. It uses callbacks instead of promises, so that the simulator can run it. */
+/** A transaction that is queued to run. It uses callbacks instead of promises, so that the simulator can run it. */
 export interface Job {
-  /** Whether `start` ends the transaction before it returns, and may be called again if another write came first. */
+  /** True if `start` ends the transaction before it returns, and may be called again if another write came first. */
   readonly isRepeatable: boolean;
   readonly isolation: Isolation | null;
-  /** Only for an import, whose source was checked as a whole. */
+  /** True to skip the foreign key check. Used only by imports, whose source file was checked as a whole. */
   readonly skipsKeyCheck?: boolean;
-  /** Limits the wait for the turn, and then the wait for the commit. */
+  /** Max time in ms to wait for the turn, and then separately for the commit. */
   readonly deadlineMs: number;
-  /** Limits how long the transaction is open. */
+  /** Max time in ms that the transaction may stay open. */
   readonly timeoutMs: number;
-  /** The lease that it needs before it starts. */
+  /** Length in ms of the lease on the turn that the job needs before it starts. */
   readonly leaseMs: number;
   start(session: Session): void;
   resolve(value: unknown): void;
@@ -40,7 +40,7 @@ export interface WaitingJob {
   readonly leaseMs: number;
 }
 
-/** A transaction that has ended. Its caller is answered only after an entry has confirmed the state that it saw. */
+/** A transaction that has ended locally. Its caller is answered only after a log entry has confirmed the state that it saw. */
 export interface EndedJob extends WaitingJob {
   readonly outcome: { readonly value: unknown } | { readonly error: unknown };
   readonly finished: Finished | undefined;
@@ -49,7 +49,7 @@ export interface EndedJob extends WaitingJob {
 
 export const settle = ({ job, outcome }: EndedJob): void => ('value' in outcome ? job.resolve(outcome.value) : job.reject(outcome.error));
 
-/** The error of a transaction whose entry ended with `error`. */
+/** Returns the error to report for a transaction whose log entry failed with `error`. */
 export const commitError = ({ job, outcome, finished }: EndedJob, error: unknown): unknown => {
   if (!(error instanceof UnknownOutcomeError)) return error;
   if (!('value' in outcome) || (finished === undefined && job.isolation !== 'vacuum'))
@@ -66,7 +66,9 @@ export const commitError = ({ job, outcome, finished }: EndedJob, error: unknown
   });
 };
 
-/** `holder`: who has the turn, if that is the known reason. */
+/**
+ * Creates the error for a job that timed out waiting for the turn. `holder` is the writer that holds the turn, if that is the known cause.
+ */
 export const deadlineError = ({ deadlineMs }: Job, holder: WriterId | null): Error =>
   holder === null
     ? new RefusedError('UNAVAILABLE', `the cluster did not grant the turn to write within ${deadlineMs} ms; nothing was written`)

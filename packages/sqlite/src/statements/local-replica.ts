@@ -4,7 +4,7 @@ import type { SchedulerLike } from 'rxjs';
 import type { Database } from '../database.js';
 import type { WriterId } from './turn.js';
 
-/** What a client takes from the node of its replica. */
+/** The services that a client uses from its replica's node. */
 export interface NodeServices {
   readonly node: string;
   readonly scheduler: SchedulerLike;
@@ -12,19 +12,19 @@ export interface NodeServices {
   readonly random: Random;
 }
 
-/** Weak, because a replica in memory is not notified when its node stops. */
+/** The replicas in this thread, by id. The references are weak, because an in-memory replica is not notified when its node stops. */
 const replicas = new Map<WriterId, WeakRef<LocalReplica>>();
 const collected = new FinalizationRegistry<WriterId>((id) => replicas.delete(id));
 
-/** The replica of a node, as the client in the same thread uses it. The client finds it by the id that the barrier query returns. */
+/** Gives a client direct access to its node's replica in the same thread. The client finds it by the id that the barrier query returns. */
 export class LocalReplica {
   readonly id: WriterId;
   /** The log time of the last command. */
   time = 0;
-  /** Called during a slot, when the turn may have changed. */
+  /** Called while a slot is being applied, whenever the turn may have changed. */
   onChange: () => void = () => {};
 
-  /** `database` throws `StoppedError` once the node has ended. */
+  /** `database` throws `StoppedError` once the node has stopped. */
   constructor(
     readonly services: NodeServices,
     readonly database: () => Database,

@@ -6,7 +6,10 @@ const SEED_BYTES = 16;
 const NUMBER_BYTES = 6;
 const ZEROS = new Uint8Array(64 * NUMBER_BYTES);
 
-/** Applications use `randomblob(16)` for keys and tokens, so a shorter seed would make them collide, and easy to guess. */
+/**
+ * Generates the random seed of a transaction. Applications use `randomblob(16)` for keys and tokens, which a shorter seed would make
+ * guessable and prone to collisions.
+ */
 export const drawSeed = (random: Random): Uint8Array => {
   const seed = Buffer.alloc(SEED_BYTES);
   for (let at = 0; at < SEED_BYTES; at += 4) seed.writeUInt32BE(random.uint32(), at);
@@ -14,8 +17,8 @@ export const drawSeed = (random: Random): Uint8Array => {
 };
 
 /**
- * Time and randomness of the `nth` writing statement of a transaction. Reads and failed statements do not shift them. The numbers are the
- * AES-CTR keystream of the seed. Logged statements depend on them, so they must never change.
+ * Returns the time and randomness for the `nth` writing statement of a transaction. Reads and failed statements do not affect them. The
+ * random numbers are the AES-CTR keystream of the seed. Logged statements depend on this sequence, so it must never change.
  */
 export const momentOf = (time: number, seed: Uint8Array, nth: number): Moment => {
   let cipher: ReturnType<typeof createCipheriv> | undefined;

@@ -3,7 +3,9 @@ import { sqliteError } from '../result-codes.js';
 import { createsTemporary, rollbackIn } from '../shared-transaction.js';
 import { nonPortablePartOf } from './portable-sql.js';
 
-/** How a statement is handled. It follows from the text alone, because SQLite applies some pragmas as soon as they are prepared. */
+/**
+ * How a statement is handled. The plan is derived from the SQL text only, because SQLite applies some pragmas as soon as they are prepared.
+ */
 export type Plan =
   | { readonly kind: 'read' | 'write' | 'vacuum' | 'nothing' | 'keys off' }
   | { readonly kind: 'defer keys'; readonly isOn: boolean }
@@ -11,9 +13,9 @@ export type Plan =
 
 const MAX_CACHED_PLANS = 1000;
 
-/** Pragmas that only read, whatever their argument. */
+/** Pragmas that are read-only with any argument. */
 const INSPECTING = /^(table_x?info|table_list|index_x?info|index_list|foreign_key_list|foreign_key_check|integrity_check|quick_check)$/;
-/** Pragmas that only read if they have no argument. */
+/** Pragmas that are read-only when they have no argument. */
 const SETTINGS =
   /^(user_version|application_id|foreign_keys|journal_mode|page_count|page_size|freelist_count|encoding|(function|module|collation)_list|compile_options)$/;
 const PRAGMA = /^pragma\s+(?:main\s*\.\s*)?(\w+)\s*(?:[=(]\s*([^;]*?)\s*\)?)?$/is;
@@ -75,7 +77,10 @@ const plan = (sql: string): Plan => {
 
 const plans = new Map<string, Plan>();
 
-/** Throws `TransactionError` (`SQLITE_MISUSE`, `SQLITE_ERROR`) for a statement that cannot be replicated. */
+/**
+ * Classifies a statement and caches the result. Throws `TransactionError` (`SQLITE_MISUSE`, `SQLITE_ERROR`) for a statement that cannot be
+ * replicated.
+ */
 export const planOf = (sql: string): Plan => {
   let found = plans.get(sql);
   if (found !== undefined) return found;

@@ -16,14 +16,16 @@ const PORTABLE_FUNCTIONS = new Set(
 
 /** Tables that describe the file or the connection, or that newer versions have added. */
 const LOCAL_TABLES = /\b(pragma_\w+|dbstat|sqlite_dbpage|sqlite_stmt|sqlite_temp_\w+|sqlite_stat\d|jsonb_each|jsonb_tree)\b/i;
-/** A name before a parenthesis, unless the keyword before it shows that it names a table. */
+/** Matches a function call: a name before a parenthesis, unless the preceding keyword shows that it is a table name. */
 const CALL = /(?<!\b(?:into|table|exists|references|view|with|recursive)\s+["`[]?)\b(\w+)["`\]]?\s*\(/gi;
 const STRINGS = /'(?:[^']|'')*'/g;
 const NEWER_SYNTAX = /^[\s;]*(?:alter\s+table\s+\S+?\s*\b(alter|(?:add|drop)\s+(?:constraint|check))\b|(reindex\s+expressions)\b)/i;
 
 let otherFunctions: ReadonlySet<string> | undefined;
 
-/** Asks the driver, so functions of future versions are covered. */
+/**
+ * Returns the SQL functions that are not known to be portable. The list comes from the driver, so it covers functions of future versions.
+ */
 const nonPortableFunctions = (): ReadonlySet<string> => {
   if (otherFunctions !== undefined) return otherFunctions;
   const db = connect(':memory:');
@@ -33,7 +35,7 @@ const nonPortableFunctions = (): ReadonlySet<string> => {
   return otherFunctions;
 };
 
-/** Only `better-sqlite3` is compiled with `LIMIT` for `UPDATE` and `DELETE`. */
+/** True if an `UPDATE` or `DELETE` has a `LIMIT`, which only `better-sqlite3` is compiled to support. */
 const hasLimitedChange = (bare: string): boolean => {
   let depth = 0;
   let verb: string | undefined;
@@ -46,7 +48,7 @@ const hasLimitedChange = (bare: string): boolean => {
   return false;
 };
 
-/** The part of a writing statement that another node's SQLite may lack or evaluate differently, if there is one. */
+/** Returns the construct in a writing statement that another node's SQLite may lack or evaluate differently, if there is one. */
 export const nonPortablePartOf = (sql: string): string | undefined => {
   const code = uncommented(sql).replace(STRINGS, "''");
   const bare = bareOf(sql);

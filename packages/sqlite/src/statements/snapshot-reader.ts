@@ -8,7 +8,10 @@ import { asTransactionError, decodeArguments, type RawResult } from './values.js
 
 const MAX_THREADS = 2;
 
-/** It loads the same driver as the node: two copies of SQLite in one process do not see each other's locks. */
+/**
+ * Source of the reader thread. It loads the same driver as the node, because two copies of SQLite in one process do not see each other's
+ * locks.
+ */
 const PROGRAM = `
   const { parentPort, workerData: { module, maxSteps, tooManySteps } } = require('node:worker_threads');
   const loaded = require(module);
@@ -53,7 +56,7 @@ type Answer =
 
 const threads = new Set<ReaderThread>();
 
-/** Answers its tasks in order. It keeps the process alive only while it has some. */
+/** A worker thread that runs snapshot reads in order. It keeps the process alive only while tasks are pending. */
 class ReaderThread {
   snapshots = 0;
   readonly #worker: Worker;
@@ -97,7 +100,7 @@ const leastBusyThread = (): ReaderThread => {
 
 let snapshots = 0;
 
-/** A WAL snapshot of a database file, read in another thread. */
+/** Reads a WAL snapshot of a database file in a worker thread. */
 export class SnapshotReader {
   readonly #id = snapshots++;
   readonly #thread = leastBusyThread();
@@ -126,9 +129,9 @@ export class SnapshotReader {
     return { columns, values: rows.map((row) => row.map(asBuffer)), rowsAffected: 0, lastInsertRowid: undefined };
   }
 
-  /** Call it once. */
+  /** Releases the snapshot. Call it only once. */
   async close(): Promise<void> {
-    // A thread that has failed has no connection left.
+    // Ignore errors, since a failed thread has no connection left to close.
     await this.#thread.ask('close', this.#id).catch(() => {});
     this.#thread.snapshots--;
   }

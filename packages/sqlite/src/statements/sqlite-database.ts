@@ -16,30 +16,32 @@ import type { SqlClient } from './api.js';
 import { StatementClient, type StatementLog } from './client.js';
 import type { WriterOptions } from './writer.js';
 
-/** The default of the protocol. */
+/** The protocol's default for `commandBytes`. */
 const COMMAND_BYTES = 1024 * 1024;
-/** What an entry needs besides its transactions. */
+/** Bytes reserved for the fields of an entry other than its transactions. */
 const ENTRY_OVERHEAD_BYTES = 1024;
 
-/** A new database, or one of `sqlite({ write, read })` that keeps its group and its files. */
+/**
+ * Options of `sqliteDatabase()`: either a new database, or an existing `sqlite({ write, read })` database, which keeps its group and files.
+ */
 export type SqliteDatabaseOptions =
   | {
-      /** Of its group, and of the directory with its file; by default `sqlite`. */
+      /** Name of the database's group and of the directory that holds its file. Default: `sqlite`. */
       readonly name?: string;
       readonly settings?: MultiPaxosSettings;
     }
   | {
-      /** The newest version of a database with named writes. Its functions replay the calls that the log still holds. */
+      /** The newest version of a database with named writes. Its functions are used to replay the calls that are still in the log. */
       readonly from: Sqlite<unknown>;
     };
 
-/** A replicated database: a part, and what `node.of` takes. */
+/** A replicated database that runs SQL statements. Add it to a node as a part, and pass it to `node.of` to get its client. */
 export class SqliteDatabase extends ContainerModule implements OffersClient<SqlClient> {
   readonly #clients = new WeakMap<Node, SqlClient>();
   readonly #options: WriterOptions;
 
   constructor(
-    /** For what concerns the group as a whole, such as `upgrade` or `restoreNode`. */
+    /** The underlying group, for group-wide operations such as `upgrade` or `restoreNode`. */
     readonly group: Group<LogClient>,
     { commandBytes = COMMAND_BYTES }: MultiPaxosSettings,
     hasNamedWrites: boolean,
@@ -57,8 +59,8 @@ export class SqliteDatabase extends ContainerModule implements OffersClient<SqlC
 }
 
 /**
- * An SQLite database that every node keeps on its own disk: `node.of(shop).execute(sql, args)`. A transaction runs once, on its caller's node,
- * and the log holds its statements. Throws `ConfigurationError` (`BAD_OPTION`).
+ * Defines a replicated SQLite database that every node keeps on its own disk: `node.of(shop).execute(sql, args)`. A transaction runs once,
+ * on the caller's node, and the log stores its statements. Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export const sqliteDatabase = (options: SqliteDatabaseOptions = {}): SqliteDatabase => {
   const allowed = 'from' in options ? ['from'] : ['name', 'settings'];

@@ -1,29 +1,31 @@
 /*
- * Nodes take turns to write. A node runs transactions on its own replica without committing them, and logs the statements with their *base*:
- * the number of writes that the replica had applied. An entry with another base has no effect anywhere. That rule alone makes transactions
- * serializable. The turn only avoids conflicts. (Specification: `test/sqlite/turn-specification.ts`)
+ * Optimistic concurrency control, with a leased turn to write. A node runs transactions on its own replica without committing them, and
+ * logs the statements with their *base*: the number of writes that the replica had applied. An entry with a stale base has no effect on any
+ * replica. That rule is enough to make transactions serializable; the turn only avoids conflicts. (Specification:
+ * `test/sqlite/turn-specification.ts`)
  */
 
-/** Log time after which a silent holder loses the turn to a waiting node. */
+/** Lease length in ms of log time. After it, an inactive holder loses the turn to a waiting node. */
 export const LEASE_MS = 1000;
 
-/** One life of one node: its name, a space, and a random id. */
+/** Identifies one incarnation of a node: its name, a space, and a random id. */
 export type WriterId = string;
 
 export const nodeOf = (writer: WriterId): string => writer.slice(0, writer.lastIndexOf(' '));
 
+/** Replicated state of the write turn: its holder, lease and wait queue. */
 export interface TurnState {
-  /** Entries that were applied, whether accepted or not. */
+  /** Number of entries applied, whether accepted or not. */
   readonly entries: number;
-  /** Accepted entries that had statements, and calls of named writes since the first entry. */
+  /** Number of accepted entries that had statements, plus calls of named writes since the first entry. */
   readonly writes: number;
-  /** The `id` of the entry that wrote last. */
+  /** The `id` of the last entry that wrote. */
   readonly lastWrite: string;
   readonly holder: WriterId | null;
   readonly leaseMs: number;
-  /** In log time. */
+  /** The log time at which the holder's lease expires. */
   readonly expiresAt: number;
-  /** Empty if there is no holder. */
+  /** Writers waiting for the turn. Empty if there is no holder. */
   readonly queue: readonly WriterId[];
 }
 
@@ -32,16 +34,16 @@ export const INITIAL_TURN: TurnState = { entries: 0, writes: 0, lastWrite: '', h
 export interface TurnRequest {
   readonly writer: WriterId;
   readonly seq: number;
-  /** Null if the entry only concerns the turn. */
+  /** The number of writes that the writer's replica had applied. Null if the entry only concerns the turn. */
   readonly base: number | null;
-  /** `keep`: take or renew the turn. `requeue`: pass it on, and wait for it again. */
+  /** The writer's next step. `keep` takes or renews the turn, `requeue` passes it on and waits for it again, and `release` gives it up. */
   readonly next: 'keep' | 'requeue' | 'release';
   readonly leaseMs: number;
 }
 
 export const entryId = ({ writer, seq }: Pick<TurnRequest, 'writer' | 'seq'>): string => `${writer} ${seq}`;
 
-/** Applies an entry to the turn. `base`: that of the replica; undefined if no entry can be accepted now. */
+/** Applies an entry to the turn state. `base` is the replica's base, or undefined if no entry can be accepted at this point. */
 export const advanceTurn = (
   state: TurnState,
   request: TurnRequest,

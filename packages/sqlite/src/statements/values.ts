@@ -2,21 +2,21 @@ import { msgpack, SynodError } from '@synod/core';
 import { TransactionError } from '../calls.js';
 import { sqliteError } from '../result-codes.js';
 
-/** What can be bound. A boolean is stored as 1 or 0, and `undefined` as NULL. */
+/** A value that can be bound to a parameter. A boolean is stored as 1 or 0, and `undefined` as NULL. */
 export type SqlValue = null | undefined | boolean | number | bigint | string | ArrayBuffer | ArrayBufferView;
 
-/** The values for `?` in order, or those for `:name`, `@name` and `$name` by name. */
+/** Arguments of a statement: an array for `?` parameters, or an object for `:name`, `@name` and `$name` parameters. */
 export type SqlArguments = readonly SqlValue[] | Readonly<Record<string, SqlValue>>;
 
 /** The result of one statement. */
 export interface SqlResult<Row = Record<string, unknown>> {
   readonly columns: readonly string[];
-  /** Each row as an object, by column name. */
+  /** Each row as an object keyed by column name. */
   readonly rows: Row[];
   /** Each row as an array, in the order of `columns`. */
   readonly values: unknown[][];
   readonly rowsAffected: number;
-  /** Of the last insert in this transaction. Undefined for a statement that returns rows. */
+  /** Rowid of the last insert in this transaction. Undefined for a statement that returns rows. */
   readonly lastInsertRowid: number | bigint | undefined;
 }
 
@@ -34,7 +34,7 @@ export const withRows = <Row>({ columns, values, rowsAffected, lastInsertRowid }
 };
 
 const normalize = (value: unknown): unknown => {
-  // Decoders treat unpaired surrogates differently.
+  // Replace unpaired surrogates, because decoders handle them differently.
   if (typeof value === 'string') return value.replace(/\p{Surrogate}/gu, '\ufffd');
   if (typeof value === 'number' || value === null) return value;
   if (value === undefined) return null;
@@ -49,7 +49,7 @@ const normalize = (value: unknown): unknown => {
 
 const codec = msgpack<unknown[]>();
 
-/** A copy of the arguments, so the caller may reuse its buffers. Throws `TransactionError` (`SQLITE_MISUSE`). */
+/** Encodes the arguments into a copy, so the caller may reuse its buffers. Throws `TransactionError` (`SQLITE_MISUSE`). */
 export const encodeArguments = (args: SqlArguments = []): Uint8Array => {
   if (Array.isArray(args)) return codec.encode(args.map(normalize));
   if (typeof args !== 'object' || args === null) throw sqliteError('MISUSE', 'pass the arguments as an array, or as an object by name');
@@ -58,7 +58,7 @@ export const encodeArguments = (args: SqlArguments = []): Uint8Array => {
 
 export const decodeArguments = (bytes: Uint8Array): readonly unknown[] => codec.decode(bytes);
 
-/** Gives errors of both drivers, and of the guards, one class. */
+/** Wraps an error from either driver, or from a guard, in a `TransactionError`. A `SynodError` is returned as is. */
 export const asTransactionError = (error: unknown): SynodError => {
   if (error instanceof SynodError) return error;
   const { code, message } = error as { readonly code?: unknown; readonly message: string };

@@ -18,22 +18,25 @@ import { drawSeed } from './moment.js';
 import { entryId, LEASE_MS } from './turn.js';
 import { asTransactionError } from './values.js';
 
-/** A batch starts no further transaction after this time, or with this many transactions or bytes. */
+/** Batch limits. No further transaction joins a batch once it reaches this age in ms, transaction count or size in bytes. */
 const MAX_BATCH = { ms: 20, transactions: 512, bytes: 64 * 1024 };
 const MAX_WAITING = 65_536;
-/** A holder renews its lease, and a waiting node repeats its request, this often. */
+/** Interval in ms at which the holder of the turn renews its lease, and a waiting node repeats its request. */
 const RENEW_MS = LEASE_MS / 4;
-/** Deadlines are checked this often. */
+/** Interval in ms between deadline checks. */
 const TICK_MS = 50;
-/** Finished transactions wait this long for one that awaits something else. */
+/** Max time in ms that finished transactions linger while the running one awaits other work. */
 const FLUSH_MS = 2;
-/** The next round of the event loop, in which callers that were just answered have queued their next transactions. */
+/**
+ * A minimal delay in ms that defers work to the next event loop iteration, by which time callers that were just answered have queued their
+ * next transactions.
+ */
 const NEXT_ROUND_MS = 0.001;
-/** The deadline of an entry without transactions, and the longest wait for the local replica to apply an answered entry. */
+/** Deadline in ms of an entry without transactions. Also the max wait for the local replica to apply an acknowledged entry. */
 const CONTROL_DEADLINE_MS = 5000;
 
 export interface WriterOptions {
-  /** Of one transaction. */
+  /** Max size in bytes of one transaction. */
   readonly maxBytes: number;
   readonly hasNamedWrites: boolean;
 }
@@ -41,11 +44,14 @@ export interface WriterOptions {
 interface Running {
   readonly startedAt: number;
   readonly waiting: WaitingJob;
-  /** Rolls it back, and rejects its job at once. */
+  /** Rolls the transaction back and rejects its job immediately. */
   abort(error: unknown): void;
 }
 
-/** Runs the transactions of one node in order while the node has the turn, and submits them in batches. One entry is in flight at a time. */
+/**
+ * Runs one node's transactions in order while the node holds the write turn, and submits them to the log in batches. Only one entry is in
+ * flight at a time.
+ */
 export class Writer {
   #waiting: WaitingJob[] = [];
   #running: Running | undefined;
@@ -54,11 +60,11 @@ export class Writer {
   #batch = { startedAt: 0, bytes: 0 };
   #seq = 0;
   #isInFlight = false;
-  /** The last answer: the local replica must have applied as many entries before the next one is built. */
+  /** Entry count and time of the last reply. The local replica must have applied that many entries before the next entry is built. */
   #answered = { entries: 0, at: 0 };
   #sentAt = Number.NEGATIVE_INFINITY;
   #hasFailed = false;
-  /** Why the last entry was refused, while the log is being upgraded. */
+  /** The error with which the last entry was refused, while the log format is being upgraded. */
   #formatError: unknown;
   #isStepping = false;
   #timer: { readonly at: number; readonly subscription: Subscription } | undefined;
@@ -99,7 +105,7 @@ export class Writer {
       if (checksDeadlines) this.#checkDeadlines();
       if (this.#isReady) this.#advance();
     } catch (error) {
-      // The node has stopped, or its database has failed.
+      // The node has stopped or its database has failed, so no job can succeed.
       this.#rejectAll(error);
     } finally {
       this.#isStepping = false;
@@ -151,7 +157,7 @@ export class Writer {
   get #canStart(): boolean {
     const [next] = this.#waiting;
     const { holder, leaseMs, entries } = this.replica.database().turn;
-    // Before the first entry, the base does not count named writes.
+    // Run nothing before the first entry is applied, because until then the base does not count named writes.
     if (next === undefined || entries === 0) return false;
     const hasTurn =
       holder === this.replica.id ? next.leaseMs <= leaseMs : holder === null && next.job.isRepeatable && next.leaseMs <= LEASE_MS;
@@ -214,7 +220,9 @@ export class Writer {
     job.start(session);
   }
 
-  /** Sends as many ended transactions as fit into an entry. Without any, it renews the lease of the running one. */
+  /**
+   * Sends as many ended transactions as fit into one entry. If there are none, the entry only renews the lease for the running transaction.
+   */
   #sendBatch(): void {
     const draft = this.#draft as Draft;
     const { base } = draft;
@@ -227,7 +235,7 @@ export class Writer {
     const excess = this.#ended.findIndex(({ finished }, i) => (bytes += finished?.bytes ?? 0) > maxBytes && i > 0);
     const batch = this.#ended.splice(0, excess < 0 ? this.#ended.length : excess);
     const continues = this.#running !== undefined || this.#ended.length > 0;
-    // Callers tend to come back at once, and an interactive transaction would need another round to get the turn.
+    // Callers tend to submit again right away, and an interactive transaction would need an extra round trip to get the turn.
     const expectsMore =
       this.#waiting.length > 0 || this.replica.database().turn.queue.length > 0 || batch.some(({ job }) => !job.isRepeatable);
     if (!continues) draft.suspend();
@@ -273,19 +281,19 @@ export class Writer {
   }
 
   /**
-   * A new cluster whose start was disturbed may begin with an older log format. Its database is empty, so there is no earlier release to go
-   * back to, and no operator has to decide on the upgrade.
+   * Starts a log format upgrade if `error` calls for it, and returns true if so. A new cluster whose startup was disrupted may start with
+   * an older format. Its database is empty, so there is no earlier release to roll back to, and the upgrade needs no operator decision.
    */
   #upgradesAfter(error: unknown): boolean {
     if (!(error instanceof RefusedError) || error.code !== 'OLD_NODES') return false;
     if (this.options.hasNamedWrites || this.replica.database().progress.next > 0) return false;
     this.#formatError = error;
-    // The next entry shows whether it has worked.
+    // Ignore errors: the next entry shows whether the upgrade succeeded.
     this.log.upgrade().catch(() => {});
     return true;
   }
 
-  /** Gives up whatever has run and was not sent. */
+  /** Discards the draft. Aborts the running transaction, and retries or rejects the ended ones that were not sent. */
   #dropDraft(): void {
     this.#running?.abort(lostTurn());
     this.#retry(this.#ended.splice(0));
@@ -293,7 +301,10 @@ export class Writer {
     this.#draft = undefined;
   }
 
-  /** These transactions have no effect. One that outlasted its lease asks for a longer one. */
+  /**
+   * Handles transactions that had no effect: requeues the repeatable ones and rejects the rest. One that outlasted its lease requests a
+   * longer one.
+   */
   #retry(lost: readonly EndedJob[]): void {
     const repeated = lost
       .filter(({ job }) => job.isRepeatable)
@@ -308,7 +319,7 @@ export class Writer {
     try {
       this.#running?.abort(error);
     } catch {
-      // The job is rejected, and the database that could not roll back is closed or has failed.
+      // The job is already rejected. The rollback failed because the database is closed or has failed.
     }
   }
 }
