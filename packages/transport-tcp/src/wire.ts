@@ -7,9 +7,9 @@ import { isPlainName } from '@synod/core/transport';
  * The wire format is the same in both directions: a hello, then frames, each preceded by its length in bytes as a u32. The length
  * 0xffffffff is a heartbeat, and has no payload. A probe that only asks for the remote name sends no hello.
  *
- * A large frame may be sent as in-order fragments, interleaved with other frames. A fragment is preceded by 0xfffffffe and three u32 values:
- * the frame's length, the fragment's offset, and the fragment's length. Fragments are sent only to peers that announce support in their
- * hello.
+ * A large frame may be sent as in-order fragments, interleaved with other frames. A fragment is preceded by 0xfffffffe and three u32
+ * values, which are the frame's length, the fragment's offset, and the fragment's length. Fragments are sent only to peers that announce
+ * support in their hello.
  */
 export const HEARTBEAT = 0xffffffff;
 /** Length prefix that marks a fragment of a large frame. */

@@ -23,17 +23,17 @@ import { type Steps, wait } from './sequence.js';
  * In the table, q is the sequence number of the expected frame. Frame q counts as acknowledged if `CONTENTS` records it, or if any later
  * valid header has a `durable` field above q.
  *
- * |   | found where frame q should be              | found later                                  | decision                                |
- * | - | ------------------------------------------ | -------------------------------------------- | --------------------------------------- |
- * | 1 | frame q, with frame q-1 as its previous    | anything                                     | accept it, and look for q+1 after it    |
- * | 2 | a different valid frame                    | anything                                     | refuse: frames are missing or misplaced |
- * | 3 | zeros to the end of the last segment       | nothing                                      | end of the log                          |
- * | 4 | zeros to the end of the segment            | the next segment starts with frame q         | continue there                          |
- * | 5 | anything else, including the end           | frame q was acknowledged                     | refuse                                  |
- * | 6 | anything else but zeros                    | the next segment was started                 | refuse: this segment was fully durable  |
- * | 7 | zeros to the end of the segment            | the next has a bad start and is not the last | refuse: it holds an acknowledged frame  |
- * | 8 | anything else, at the log's start, q not 0 | anything                                     | refuse: frame q was acknowledged        |
- * | 9 | anything else                              | none of the above                            | torn write: truncate and warn           |
+ * |   | found where frame q should be              | found later                            | decision                                |
+ * | - | ------------------------------------------ | -------------------------------------- | --------------------------------------- |
+ * | 1 | frame q, with frame q-1 as its previous    | anything                               | accept it, and look for q+1 after it    |
+ * | 2 | a different valid frame                    | anything                               | refuse: frames are missing or misplaced |
+ * | 3 | zeros to the end of the last segment       | nothing                                | end of the log                          |
+ * | 4 | zeros to the end of the segment            | the next segment starts with frame q   | continue there                          |
+ * | 5 | anything else, including the end           | frame q was acknowledged               | refuse                                  |
+ * | 6 | anything else but zeros                    | the next segment was started           | refuse: this segment was fully durable  |
+ * | 7 | zeros to the end of the segment            | the next starts badly, and is not last | refuse: it holds an acknowledged frame  |
+ * | 8 | anything else, at the log's start, q not 0 | anything                               | refuse: frame q was acknowledged        |
+ * | 9 | anything else                              | none of the above                      | torn write: truncate and warn           |
  *
  * Recovery also refuses a missing segment number (segments dropped on purpose leave a gap marker), a missing first segment (`CONTENTS`
  * names it), a gap marker that `CONTENTS` does not list, and a checkpoint beyond the end of the log.
