@@ -1,12 +1,15 @@
 /**
- * What the suites use of a test runner. Those of vitest and jest can be handed over as they are; node:test takes a line:
+ * The subset of a test runner that the conformance suites use. The functions of vitest and jest can be passed directly; node:test needs a
+ * one-line adapter:
  *
- *     const runner = { describe, it: (name, body, timeout) => it(name, { timeout }, body) };
+ * ```
+ * const runner = { describe, it: (name, body, timeout) => it(name, { timeout }, body) };
+ * ```
  *
- * A case that fails throws an `Error` that says which rule was broken, so no `expect` is needed.
+ * A failing case throws an `Error` that names the broken rule, so no `expect` is needed.
  */
 export interface TestRunner {
   describe(name: string, body: () => void): void;
-  /** `timeout` is in ms: every wait of a case ends before. */
+  /** Defines a test case. `timeout` is in ms, and every wait in the case ends before it. */
   it(name: string, body: () => Promise<void>, timeout?: number): void;
 }
