@@ -1,43 +1,46 @@
 import type { ObservableInput } from 'rxjs';
 
 /**
- * The few things that a storage asks of a file system, so that the same recovery code stands on a real disk and on a simulated
- * one. Names are plain file names in one flat directory. Errors of the platform pass through.
+ * The minimal file system interface that a storage needs, so that the same recovery code runs on a real and on a simulated disk. Names are
+ * plain file names in one flat directory. Platform errors pass through.
  *
- * What a disk promises: bytes written and then synced survive a crash; so does a name once its directory was synced. Of what was
- * not synced, any subset of sectors may survive. A read returns what was last written or fails.
+ * Guarantees: bytes that were written and then synced survive a crash, and so does a name once its directory was synced. Of the unsynced
+ * data, any subset of sectors may survive. A read returns the data last written, or fails.
  */
 export interface Disk {
   /**
-   * Takes the directory for this process, creating it if absent. The kernel gives it up when the process dies. Emits false if another
-   * holds it.
+   * Locks the directory for this process, creating it if it is absent. The kernel releases the lock when the process dies. Emits false if
+   * another process holds it.
    */
   lock(): ObservableInput<boolean>;
   unlock(): ObservableInput<unknown>;
   list(): ObservableInput<readonly string[]>;
-  /** Opens for reading and writing; `create` makes a new, empty file and fails if the name exists. */
+  /** Opens a file for reading and writing. `create` makes a new, empty file, and fails if the name exists. */
   open(name: string, mode: 'create' | 'existing'): ObservableInput<DiskFile>;
   rename(from: string, to: string): ObservableInput<unknown>;
   remove(name: string): ObservableInput<unknown>;
   /** Makes creations, renames and removals durable. */
   syncDirectory(): ObservableInput<unknown>;
-  /** Its path, where programs besides can open files in it. */
+  /** The directory's path, if other code can also open files in it. */
   readonly directory?: string;
-  /** All of a file, before it returns: what a storage found need not be in memory until it is asked for. Absent where that cannot be. */
+  /**
+   * Reads a whole file synchronously, so that a storage can load recovered data lazily instead of holding it in memory. Absent if
+   * unsupported.
+   */
   readNow?(name: string): Uint8Array;
-  /** Bytes that can still be written, and the size of the disk. Absent where that is not known. */
+  /** Emits the free and the total bytes of the disk. Absent if they are unknown. */
   space?(): ObservableInput<{ readonly free: number; readonly total: number }>;
 }
 
 /** An open file of a `Disk`. */
 export interface DiskFile {
   readonly size: number;
-  /** Up to `length` bytes from `position`; fewer only at the end of the file. */
+  /** Reads `length` bytes from `position`, or fewer at the end of the file. */
   read(position: number, length: number): ObservableInput<Uint8Array>;
   write(position: number, bytes: Uint8Array): ObservableInput<unknown>;
-  /** Makes everything written before durable (contents, not the name). */
+  /** Makes all earlier writes durable. This covers the file's contents, not its name. */
   sync(): ObservableInput<unknown>;
-  /** `write`, then `sync`, as one step where the platform can. */
+  /** Performs `write` and then `sync`, as one operation if the platform supports it. */
   writeDurably(position: number, bytes: Uint8Array): ObservableInput<unknown>;
   truncate(size: number): ObservableInput<unknown>;
   close(): ObservableInput<unknown>;

@@ -1,5 +1,6 @@
 /**
- * `@synod/core/storage`: what a storage is, and the disk that one may be written against. `docs/write-a-storage.md` shows how to write one.
+ * `@synod/core/storage`: the storage interface, and the disk abstraction on which a storage may be built. `docs/write-a-storage.md`
+ * explains how to write one.
  */
 
 export type { RecoveredRole } from '../actor/actor.js';

@@ -10,8 +10,8 @@ interface Kept {
 }
 
 /**
- * Keeps records in memory, as long as this object exists. To let a node recover, give the same object to its next life. A node that
- * restarts with a new one has lost its data, and the others will not let it vote under its old name.
+ * In-memory storage, which keeps records as long as this object exists. To let a node recover, pass the same object to its next
+ * incarnation. A node that restarts with a new object has lost its data, and the other nodes will not let it vote under its old name.
  */
 export class MemoryStorage implements Storage {
   readonly capabilities: StorageCapabilities = { durable: false };
@@ -19,7 +19,7 @@ export class MemoryStorage implements Storage {
   #identity: StorageIdentity | undefined;
   #position = 0;
   #open = false;
-  /** After an error nothing is acknowledged until the next life. */
+  /** The first error, if any. After it, nothing is acknowledged until the storage is opened again. */
   #failure: Error | undefined;
 
   open(identity: StorageIdentity): Observable<Recovered> {

@@ -1,82 +1,94 @@
 import type { ObservableInput } from 'rxjs';
 import type { RecoveredRole } from '../actor/actor.js';
 
-/** Whose data this is. A storage that holds another's refuses to open. */
+/** Identifies the owner of the data. A storage that holds another node's data refuses to open. */
 export interface StorageIdentity {
   readonly cluster: string;
   readonly node: string;
-  /** The node's generation if the storage is new. Otherwise `open` returns the one that the storage holds. */
+  /** The generation to assign if the storage is new. Otherwise `open` returns the stored generation. */
   readonly newGeneration: string;
   /**
-   * Whether no older version of Synod reads these data any more, whatever form the storage gives them: the log of the cluster has a format that those do
-   * not know. Until then somebody may go back to one, so data in a form that it reads stay so. Absent: nobody goes back.
+   * Returns true if a downgrade is impossible, because the cluster's log has a format that older versions of Synod do not support. The
+   * storage may then use any encoding. Until then, data in an encoding that an older version reads must stay in it. If this method is
+   * absent, no downgrade is expected.
    */
   isPastReturn?(): boolean;
 }
 
-/** What `open` of a storage found. */
+/** The data recovered by a storage's `open`. */
 export interface Recovered {
   readonly generation: string;
-  /** The position after the last durable record: 0 in a new storage. */
+  /** The position after the last durable record; 0 in a new storage. */
   readonly position: number;
-  /** By role key: the newest checkpoint, and the records above its `covers`, in the order of their positions. */
+  /** For each role key, the newest checkpoint and the records that it does not cover, in position order. */
   readonly roles: ReadonlyMap<string, RecoveredRole>;
 }
 
-/** What an actor persists: bytes that only it understands. */
+/** A record that an actor persists. Its bytes are opaque to the storage. */
 export interface LogRecord {
-  /** Names the actor, as `group/role`. */
+  /** The actor's key, as `group/role`. */
   readonly role: string;
-  /** Of a large record, `piecesOf(record)` may give the same in pieces, without a copy. */
+  /** The record's content. For a large record, `piecesOf(record)` may return the same bytes in chunks, without copying. */
   readonly bytes: Uint8Array;
 }
 
-/** What a storage can do. */
+/** The capabilities of a storage. */
 export interface StorageCapabilities {
-  /** What was acknowledged outlives the process. False: it lasts as long as the object. */
+  /** True if acknowledged data outlives the process. If false, it lasts only as long as the storage object. */
   readonly durable: boolean;
 }
 
 /**
- * Keeps what actors persist. Records of all roles share one log; each has a position, counted from 0 in the order of appending,
- * and positions go on across restarts without a gap.
+ * Stores the records that actors persist, as a write-ahead log with checkpoints. All roles share one log. Each record has a zero-based
+ * position in append order, and positions continue across restarts without a gap.
  *
- * To ensure correctness:
- * - `append` completes only when every record of the batch, and all before it, would survive a power cut; a batch that did not
- *   complete may be found again in whole, in part from its front, or not at all;
- * - after any error of `append` or `checkpoint` nothing is ever acknowledged again: the node stops;
- * - `checkpoint` completes only when it would survive; until then the older one, and the records above it, are what `open` finds;
- * - `open` never drops a record that was acknowledged: where it cannot tell, it refuses with a `StorageError`.
+ * An implementation must guarantee:
+ * - `append` completes only when every record of the batch, and all earlier records, would survive a power cut. Of a batch that did not
+ *   complete, recovery may find all records, a prefix, or none.
+ * - After any error from `append` or `checkpoint`, nothing is acknowledged again, and the node stops.
+ * - `checkpoint` completes only when the checkpoint would survive a power cut. Until then, `open` finds the previous checkpoint and the
+ *   records after it.
+ * - `open` never drops an acknowledged record. If in doubt, it fails with a `StorageError`.
  *
- * `storageSuite` of `@synod/core/testing` proves a storage.
+ * `storageSuite` in `@synod/core/testing` tests a storage for conformance.
  */
 export interface Storage {
   readonly capabilities: StorageCapabilities;
-  /** Fails with `StorageError` if the data is another node's, is in use by another process, or is damaged. */
+  /**
+   * Opens the storage and recovers its data. Fails with `StorageError` if the data belongs to another node, is in use by another process,
+   * or is corrupt.
+   */
   open(identity: StorageIdentity): ObservableInput<Recovered>;
-  /** One call at a time: the next only after this one completed. May complete synchronously. The arrays are not reused. */
+  /**
+   * Appends records durably. Only one call is in flight at a time, and it may complete synchronously. The caller does not reuse the arrays.
+   */
   append(records: readonly LogRecord[]): ObservableInput<unknown>;
   /**
-   * Replaces the role's records at positions below `covers` by `state`, which is pulled piece by piece with other work between.
-   * Called only when all below `covers` is durable; one at a time a role; runs beside `append`.
+   * Replaces the role's records at positions below `covers` with `state`, which is pulled chunk by chunk, interleaved with other work.
+   * Called only when all records below `covers` are durable, and at most once at a time per role. It runs concurrently with `append`.
    *
-   * Where room is short, it is the storage that decides what may begin, and what is given up. A state that makes a new iterator each time, as an
-   * array does, may be begun anew, and may be newer then; a generator can be pulled once.
+   * If disk space is low, the storage decides which checkpoints to start and which to abort. A `state` that creates a new iterator each
+   * time, like an array, may be restarted, and may then yield a newer state. A generator can be pulled only once.
    */
   checkpoint(role: string, covers: number, state: Iterable<Uint8Array>): ObservableInput<unknown>;
   /**
-   * Roughly how many bytes groups may still write before the disk is full, beside what the storage needs itself, as for the next
-   * checkpoint; at most a second old. Groups use it to refuse new commands in time, so that reads go on. Cheap: called with every heartbeat.
-   * Absent if the storage cannot tell.
+   * Returns roughly how many bytes groups may still write before the disk is full, excluding the space that the storage needs itself, such
+   * as for the next checkpoint. The value is at most a second old. Groups use it to refuse new commands early enough that reads keep
+   * working. Must be cheap, because it is called with every heartbeat. Absent if the storage cannot determine it.
    */
   freeBytes?(): number;
   /**
-   * Where state machines of this node may keep files of their own, each in a directory that it makes there. Nobody else uses it while the storage is open. Absent if
-   * there is no such place, or what lies there would not be kept as the storage keeps its own data.
+   * The directory in which this node's state machines may keep their own files, each in a subdirectory that it creates. Nothing else uses
+   * it while the storage is open. Absent if there is no such directory, or if its files would not be as durable as the storage's own data.
    */
   readonly stateDirectory?: string | undefined;
-  /** What the newest checkpoints of all roles take together: roughly, how large the state of the groups is. Absent if the storage cannot tell. */
+  /**
+   * Returns the total size in bytes of the newest checkpoints of all roles, which approximates the size of the groups' state. Absent if the
+   * storage cannot determine it.
+   */
   stateBytes?(): number;
-  /** Completes when nothing is left open. What was acknowledged stays. May be called at any time, and repeatedly. */
+  /**
+   * Closes the storage, and completes when nothing is left open. Acknowledged data is preserved. May be called at any time, and repeatedly.
+   */
   close(): ObservableInput<unknown>;
 }
