@@ -1,4 +1,4 @@
-/** A copy of plain data that can be changed without changing the original. Frozen objects are shared. */
+/** Deep-copies plain data. Frozen objects are shared instead of copied. */
 export const copyOf = <Data>(data: Data): Data => {
   if (typeof data !== 'object' || data === null || Object.isFrozen(data)) return data;
   if (Array.isArray(data)) return data.map(copyOf) as Data;
@@ -8,8 +8,9 @@ export const copyOf = <Data>(data: Data): Data => {
 };
 
 /**
- * The digests of frozen objects: most of a state is the same as in the one before. V8 tells objects apart by a million hashes, and a map that has more, with
- * those that are garbage, is hundreds of times slower. So there is a new one in time.
+ * Cache of the fingerprints of frozen objects, since most of a state is shared with its predecessor. V8 has only about a million identity
+ * hashes, and a map with more entries, including garbage, is hundreds of times slower. The cache is therefore replaced before it grows that
+ * large.
  */
 let known = new WeakMap<object, number>();
 let knownBefore = known;
@@ -26,8 +27,8 @@ const know = (data: object, print: number): void => {
 };
 
 /**
- * 52 bits that are the same for the same data, in whatever order fields were set: of a million states, two are taken for one with a
- * probability of one in ten thousand. Undefined fields do not count.
+ * Returns a 52-bit hash of the data that ignores field order and undefined fields. Among a million states, the probability of any collision
+ * is one in ten thousand.
  */
 export const fingerprint = (data: unknown): number => {
   if (typeof data !== 'object' || data === null) return mixed(typeof data === 'string' ? textPrint(data) : Number(data ?? 7), 11);

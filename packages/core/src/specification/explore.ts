@@ -1,59 +1,63 @@
 import { copyOf, fingerprint } from './data.js';
 import { brokenRule, missing, type Specification, type StepOf } from './specification.js';
 
-/** A small world for a specification: what there is to try. */
+/** A bounded model for a specification: the finite set of steps to try. */
 export interface World<State, Steps extends object> {
-  /** By action, the steps worth a try in a state. The specification may forbid some; what is missing here does not happen. */
+  /**
+   * For each action, generates the steps worth trying in a state. The specification may forbid some of them. Steps not generated here never
+   * occur.
+   */
   readonly tries: { readonly [Kind in keyof Steps]?: (state: State) => Iterable<Steps[Kind]> };
   /**
-   * Actions whose steps are taken as soon as they are possible, before any other: nothing that comes in between could make a difference.
-   * That saves most of the states.
+   * Actions whose steps are taken as soon as they are enabled, before any other, because no interleaving could change the outcome. This
+   * partial-order reduction eliminates most states.
    */
   readonly atOnce?: readonly (keyof Steps & string)[];
-  /** For states that are the same but for names: one that stands for all of them. */
+  /** Symmetry reduction: maps all states that differ only in names to one representative. */
   readonly representative?: (state: State) => State;
 }
 
-/** A state that must not be, or a danger, and the steps that lead there. */
+/** A state that violates an invariant or is a danger, and the steps that lead to it. */
 export interface Found<Steps extends object> {
-  /** The name of the invariant, or of the danger. */
+  /** The name of the invariant or danger. */
   readonly what: string;
   readonly steps: readonly StepOf<Steps>[];
 }
 
-/** What `explore` found. */
+/** The result of `explore`. */
 export interface Explored<Steps extends object> {
-  /** How many states were reached. */
+  /** The number of states reached. */
   readonly states: number;
-  /** Nothing was left out: whatever the specification allows keeps its invariants. */
+  /** True if the whole state space was searched, so that every behaviour the specification allows satisfies its invariants. */
   readonly exhaustive: boolean;
   readonly violation?: Found<Steps>;
-  /** Of each danger that was met, a shortest way there. */
+  /** A shortest path to each danger that was reached. */
   readonly dangers: readonly Found<Steps>[];
 }
 
-/** How far `explore` goes. */
+/** Limits on the search of `explore`. */
 export interface Bounds {
-  /** States, at most. */
+  /** Max number of states. */
   readonly states?: number;
-  /** ms of real time, at most. */
+  /** Max real time in ms. */
   readonly time?: number;
-  /** By default `performance.now`. */
+  /** The clock that measures `time`. Default: `performance.now`. */
   readonly now?: () => number;
 }
 
-/** A state, and those on a shortest way there. */
+/** A state, linked to its predecessor on a shortest path from the initial state. */
 interface Reached<State> {
   readonly state: State;
   readonly before?: Reached<State>;
 }
 
-/** Between two looks at the clock. */
+/** The number of states between two checks of the clock. */
 const LOOK_EVERY = 1000;
 
 /**
- * Tries every interleaving of the steps that a specification allows, breadth first: so a violation is found by a shortest way there.
- * Messages need no place in a specification: what was once said stays said, and may be heard at any time, twice or never.
+ * Model checker: tries every interleaving of the steps that a specification allows. The search is breadth-first, so it finds a shortest
+ * path to a violation. A specification need not model messages explicitly: once sent, a message stays sent, and may be received at any
+ * time, twice, or never.
  */
 export const explore = <State, Steps extends object>(
   specification: Specification<State, Steps>,
@@ -100,10 +104,10 @@ export const explore = <State, Steps extends object>(
   return { states: seen.size, exhaustive: true, dangers };
 };
 
-/** Steps of a history, at most. */
+/** Max number of steps in one random walk. */
 const LONGEST = 200;
 
-/** Histories at random, for worlds that are too large. `below` draws a whole number from 0 to less than its argument. */
+/** Explores a specification by random walks, for models too large for `explore`. `below(n)` draws an integer in [0, n). */
 export const wander = <State, Steps extends object>(
   specification: Specification<State, Steps>,
   world: World<State, Steps>,
@@ -119,7 +123,7 @@ export const wander = <State, Steps extends object>(
     for (let length = 0; length < LONGEST; length++) {
       const ways = [...steps(at)];
       if (ways.length === 0) break;
-      // By action first: otherwise those of which there are many would take place all the time.
+      // Pick the action first, or actions with many possible steps would dominate.
       const actions = [...new Set(ways.map(({ by }) => by.action))];
       const action = actions[below(actions.length)];
       const of = ways.filter(({ by }) => by.action === action);
@@ -139,7 +143,7 @@ interface Way<State, Steps extends object> {
   readonly state: State;
 }
 
-/** What may follow a state; only the first step that is to be taken at once, if there is one. */
+/** Returns a function that yields the successors of a state. If an `atOnce` step is enabled, it yields only the first such step. */
 const stepsOf = <State, Steps extends object>({ actions }: Specification<State, Steps>, { tries, atOnce = [] }: World<State, Steps>) => {
   const names = (Object.keys(actions) as (keyof Steps & string)[]).filter((name) => tries[name] !== undefined);
   const ordered = [...atOnce, ...names.filter((name) => !atOnce.includes(name))];
@@ -156,8 +160,8 @@ const stepsOf = <State, Steps extends object>({ actions }: Specification<State, 
 };
 
 /**
- * The steps that lead to a state. Found by taking them once more: each state on the way stands for others, with other names, so a step that was
- * possible in one of them need not be the next one of the same history.
+ * Reconstructs the steps that lead to a state by replaying the search. Each stored state is a representative of states with other names, so
+ * the stored steps need not form one consistent history.
  */
 const stepsTo = <State, Steps extends object>(
   last: Reached<State>,

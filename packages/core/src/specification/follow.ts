@@ -1,7 +1,7 @@
 import { formatBallot } from '../consensus/ballot.js';
 import { brokenRule, type Specification } from './specification.js';
 
-/** Follows what real roles do, step by step, and tells the rule that a step breaks. */
+/** Trace validator: checks the steps of real roles against a specification, and reports the rule that a step breaks. */
 export class Follower<State, Steps extends object> {
   readonly state: State;
 
@@ -9,20 +9,23 @@ export class Follower<State, Steps extends object> {
     this.state = specification.begin();
   }
 
-  /** The names of the dangers that the state has. */
+  /** The names of the dangers that hold in the current state. */
   get dangers(): readonly string[] {
     const { dangers = {} } = this.specification;
     return Object.keys(dangers).filter((name) => dangers[name]?.(this.state));
   }
 
-  /** What would be wrong with a step now, or in another state, in words; undefined if the specification allows it. */
+  /**
+   * Returns a description of the rule that a step would break in `state` (default: the current state), or undefined if the specification
+   * allows the step.
+   */
   wrong<Kind extends keyof Steps & string>(action: Kind, step: Steps[Kind], state: State = this.state): string | undefined {
     const { name, actions } = this.specification;
     const rule = brokenRule(actions[action], state, step);
     return rule && `the rule "${rule}" of ${name} is broken: ${describeStep(action, step)}`;
   }
 
-  /** The step was taken, if the specification allows it. Returns what is wrong with it otherwise. */
+  /** Applies a step if the specification allows it. Otherwise returns a description of the broken rule. */
   take<Kind extends keyof Steps & string>(action: Kind, step: Steps[Kind]): string | undefined {
     const wrong = this.wrong(action, step);
     if (wrong === undefined) this.specification.actions[action].does(this.state, step);
@@ -30,13 +33,13 @@ export class Follower<State, Steps extends object> {
   }
 }
 
-/** A step in a line: `vote at=a ballot=3.b slot=7 value=barrier`. */
+/** Formats a step as one line, such as `vote at=a ballot=3.b slot=7 value=barrier`. */
 export const describeStep = (action: string, step: unknown): string =>
   [action, ...Object.entries(step as object).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${describe(value)}`))].join(
     ' ',
   );
 
-/** By these a node tells its data from those of another life: their beginning is enough to compare them. */
+/** Matches a generation, the id of a node's data directory. A short prefix is enough to compare generations. */
 const DATA = /^[\da-f]{32}$/;
 
 const describe = (value: unknown): string => {

@@ -1,6 +1,6 @@
 /**
- * Protocols as the papers write them down, in TypeScript: to be read, to be explored in small worlds, and to hold real roles to. Runs in a
- * browser, too.
+ * Executable specifications of the protocols as the papers state them, in TypeScript. They can be read, model-checked in small models, and
+ * used to validate the traces of real roles. This module also runs in a browser.
  */
 
 export { lateWorkSpecification } from '../consensus/calls/late-work-specification.js';

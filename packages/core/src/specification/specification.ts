@@ -1,20 +1,20 @@
-/** Rules by their names: each says whether a state allows a step. */
+/** Preconditions by name. Each returns true if a state allows a step. */
 export type Rules<State, Step> = Readonly<Record<string, (state: State, step: Step) => boolean>>;
 
-/** What is true of a state, or not, by name. */
+/** State predicates by name. */
 export type Properties<State> = Readonly<Record<string, (state: State) => boolean>>;
 
 /** One kind of step that a protocol takes. */
 export interface Action<State, Step> {
-  /** The step is allowed if all of these hold. */
+  /** The preconditions. The step is allowed if all of them hold. */
   readonly when: Rules<State, Step>;
-  /** What the step changes, in place. */
+  /** Applies the step to the state, in place. */
   readonly does: (state: State, step: Step) => void;
 }
 
 /**
- * A protocol as the papers write it down: a state, what may happen to it, and what must hold. People read it, `explore` tries all that it
- * allows in a small world, and `Followed` holds real roles to it.
+ * A protocol as the papers state it: a state, its possible transitions, and its invariants. `explore` checks every behaviour that it allows
+ * in a small model, and `Follower` validates real roles against it. It is also meant to be read.
  *
  * States are plain data: objects, arrays, numbers, strings, booleans and `undefined`. Frozen objects in them never change, and are shared.
  */
@@ -23,7 +23,7 @@ export interface Specification<State, Steps extends object> {
   readonly begin: () => State;
   readonly actions: { readonly [Kind in keyof Steps]: Action<State, Steps[Kind]> };
   readonly invariants: Properties<State>;
-  /** States from which little is missing to a fault: searches begin there. */
+  /** Predicates for states that are close to a violation. Searches start from such states. */
   readonly dangers?: Properties<State>;
 }
 
@@ -32,19 +32,19 @@ export type StepOf<Steps extends object> = {
   [Kind in keyof Steps & string]: { readonly action: Kind; readonly step: Steps[Kind] };
 }[keyof Steps & string];
 
-/** The name of the rule that a step breaks; undefined if it is allowed. */
+/** Returns the name of the first rule that a step breaks, or undefined if the step is allowed. */
 export const brokenRule = <State, Step>({ when }: Pick<Action<State, Step>, 'when'>, state: State, step: Step): string | undefined => {
   for (const rule in when) if (!when[rule]?.(state, step)) return rule;
   return undefined;
 };
 
-/** The name of the property that a state lacks; undefined if it has all. */
+/** Returns the name of the first property that does not hold in `state`, or undefined if all hold. */
 export const missing = <State>(properties: Properties<State>, state: State): string | undefined => {
   for (const name in properties) if (!properties[name]?.(state)) return name;
   return undefined;
 };
 
-/** Every rule of a specification, with its action. */
+/** Lists every rule of a specification, with its action. */
 export const rulesOf = <State, Steps extends object>({
   actions,
 }: Specification<State, Steps>): readonly (readonly [action: keyof Steps & string, rule: string])[] =>
@@ -52,7 +52,7 @@ export const rulesOf = <State, Steps extends object>({
     Object.keys(actions[action].when).map((rule) => [action, rule] as const),
   );
 
-/** The same specification without a rule. If an exploration then finds nothing wrong, nobody needs that rule. */
+/** Returns a copy of the specification without one rule. If exploring it finds no violation, the rule is unnecessary. */
 export const without = <State, Steps extends object>(
   specification: Specification<State, Steps>,
   action: keyof Steps & string,
