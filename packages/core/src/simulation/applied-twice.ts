@@ -7,9 +7,10 @@ import { contentsOf, textOf } from './contents.js';
 import { onAnotherDay } from './on-another-day.js';
 
 /**
- * A part of a group, for tests: each command is executed a second time, on another day, and on a copy of the state that went through a snapshot. If it answers otherwise
- * there, or leaves another state, `apply` throws, and the command is refused (`COMMAND_THREW`). So a clock, chance, or something that the program keeps
- * beside the state is found by the first command that uses it. It takes time in proportion to the state.
+ * Determinism check for tests, installed as a part of a group. Each command is executed a second time, with a shifted clock, on a copy of
+ * the state restored from a snapshot. If the result or the resulting state differs, `apply` throws and the command is refused
+ * (`COMMAND_THREW`). The first command that depends on a clock, randomness or data outside the state is therefore caught. The cost per
+ * command is proportional to the size of the state.
  */
 export const appliedTwice = (): ContainerModule =>
   new ContainerModule(({ onActivation }) => {
@@ -37,7 +38,7 @@ export const appliedTwice = (): ContainerModule =>
     });
   });
 
-/** Characters of what differs that are told. */
+/** Max number of characters shown for a command or a difference in the error message. */
 const MOST = 200;
 
 const AGAIN = 'when it is executed again on a copy of the state';

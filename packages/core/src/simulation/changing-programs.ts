@@ -3,26 +3,26 @@ import type { NodeParts } from './host.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { World } from './world.js';
 
-/** From one node that gets another program to the next, ms. */
+/** Delay in ms between changing the program of one node and the next. */
 const PAUSE = between(50, 500);
-/** For so long nodes also go back to the old program, ms. */
+/** Duration in ms of the initial phase, in which nodes may also be rolled back to the old program. */
 const UNDECIDED = between(0, 2500);
 
 /**
- * Somebody replaces a program by the next one, node by node. At first nodes go back, too, while at least one member runs the old program. Then each gets
- * the next one and keeps it. Whatever faults make of a node, it starts again with the program that it had.
+ * Simulates a rolling upgrade from one program to the next, node by node. At first nodes may also be rolled back, as long as at least one
+ * member runs the old program. Then every node is upgraded for good. After any fault, a node restarts with the program that it had.
  */
 export class ChangingPrograms {
   readonly #next = new Set<string>();
 
-  /** Whether this life of a node runs the next program. All begin with the old one. */
+  /** Returns true if this incarnation of a node runs the new program. All nodes start with the old one. */
   runsNext({ id, life }: Pick<NodeParts, 'id' | 'life'>): boolean {
-    // The first life belongs to another history.
+    // A first incarnation starts a new history, so clear any state left from the previous one.
     if (life === 1) this.#next.delete(id);
     return this.#next.has(id);
   }
 
-  /** For `Subject.operate`. Whoever has the old program when the faults end gets the next one then. */
+  /** The operator to pass as `Subject.operate`. Nodes that still run the old program when the faults end are upgraded then. */
   readonly operate = (world: World): (() => void) => {
     const random = world.random.split('programs');
     const goOnAt = world.now() + UNDECIDED(random);
@@ -41,8 +41,8 @@ export class ChangingPrograms {
   };
 
   /**
-   * The next life of this node runs the other program. False if it must keep the one that it has: nobody goes back once all members have the next one, nor
-   * while somebody is away who may know that.
+   * Makes the node's next incarnation run the other program. Returns false if it must keep its program: rollback is not allowed once all
+   * members are upgraded, or while a member is down that may have observed that.
    */
   change(world: World, node: string): boolean {
     const mayGoBack = world.members.every((id) => world.host(id).running) && world.members.some((id) => !this.#next.has(id));
@@ -51,7 +51,7 @@ export class ChangingPrograms {
     return true;
   }
 
-  /** None, if the last member with the old program would lose it, or somebody is away. */
+  /** Picks a random node whose program to change. Returns undefined if a member is down, or if no other member runs the old program. */
   #anyOf(world: World, random: SeededRandom): string | undefined {
     const node = random.pick(world.options.nodes);
     const isWhole = world.members.every((id) => world.host(id).running);

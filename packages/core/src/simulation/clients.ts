@@ -13,7 +13,7 @@ import type { Trace } from './trace.js';
 import type { VirtualScheduler } from './virtual-scheduler.js';
 import type { Workload } from './workload.js';
 
-/** The part of the world that clients use. */
+/** The subset of `World` that clients use. */
 interface Surroundings {
   readonly clients: Clients[];
   readonly random: SeededRandom;
@@ -24,49 +24,51 @@ interface Surroundings {
   host(id: string): Host;
 }
 
-/** What simulated clients do, and how many there are. */
+/** The workload, number and timing of simulated clients. */
 export interface ClientsOptions<Client> {
   readonly workload: Workload<Client>;
-  /** How many there are; each asks for one thing at a time. */
+  /** The number of clients. Each has one operation in flight at a time. */
   readonly clients: number;
-  /** The machines whose nodes they use. */
+  /** The hosts whose nodes the clients use. */
   readonly nodes: readonly string[];
-  /** Which of these nodes accept requests; by default all. */
+  /** Returns true if a node accepts requests. By default all do. */
   readonly acceptsRequests?: (node: string) => boolean;
-  /** The client object of the node on `host`. */
+  /** Returns the client object of the node on `host`. */
   readonly of: (host: Host) => Client;
-  /** How long an operation may take, ms; by default 2,000. */
+  /** Timeout of an operation in ms. Default: 2,000. */
   readonly deadline?: number;
-  /** The pause of a client between an answer and its next operation; by default 0 to 20 ms. */
+  /** Think time between a response and the client's next operation. Default: 0 to 20 ms. */
   readonly think?: Delay;
 }
 
-/** How a single operation is asked for. */
+/** Options for a single operation. */
 export interface Asking {
-  /** ms; by default as all clients. */
+  /** Timeout in ms. Defaults to the timeout of all clients. */
   readonly deadline?: number;
-  /** How often it is asked again for an outcome that is unknown; by default drawn. */
+  /** Max number of retries after an unknown outcome. Random by default. */
   readonly retries?: number;
-  /** How long it waits before it asks again, ms; by default not at all. */
+  /** Delay in ms before each retry. Default: none. */
   readonly pause?: number;
 }
 
 interface Patience {
-  /** ms. */
+  /** Timeout of an operation in ms. */
   readonly deadline: number;
-  /** Between an answer and the next operation, whatever the answer. */
+  /** Delay between a response and the next operation, regardless of the outcome. */
   readonly pace: Delay | undefined;
 }
 
-/** The most times that a client asks again for an unknown outcome, under the same number. Many clients never do. */
+/** Max number of times that a client retries an unknown outcome under the same sequence number. Many clients never retry. */
 const MAX_RETRIES = 2;
 
-/** The pause of a client that was refused or found no node, ms. Without it, it could ask for ever while time stands still. */
+/**
+ * Backoff in ms for a client that was refused or found no node. Without it, a client could retry forever without virtual time advancing.
+ */
 const BACK_OFF = between(5, 50);
 
 /**
- * Clients that each do one operation at a time, and record its outcome. If its node dies, a client does not know whether the operation
- * happened, and goes on with the next at another node.
+ * Simulated clients, each of which runs one operation at a time and records its outcome. If a client's node dies, the outcome is unknown,
+ * and the client continues with its next operation on another node.
  */
 export class Clients<Client = unknown> {
   readonly operations: Operation[] = [];
@@ -75,7 +77,7 @@ export class Clients<Client = unknown> {
   #now: Patience;
   #running = true;
   #pending = 0;
-  /** ms after which an unknown outcome is settled, as a client was told last. */
+  /** The `settledIn` most recently reported to any client: the time in ms after which an unknown outcome is final. */
   #settledIn: number | undefined;
 
   constructor(
@@ -94,35 +96,37 @@ export class Clients<Client = unknown> {
     }
   }
 
-  /** How long an operation that begins now may take, ms. */
+  /** Timeout in ms of an operation that starts at this moment. */
   get deadline(): number {
     return this.#now.deadline;
   }
 
   /**
-   * Makes all clients give up after `deadline` ms and, if `pace` is given, do the next operation after that pause, until the returned
-   * function is called.
+   * Lowers the timeout of all clients to `deadline` ms and, if `pace` is given, sets their delay between operations. Lasts until the
+   * returned function is called.
    */
   hurry(deadline: number, pace?: Delay): () => void {
     return this.#patience.add((below) => ({ deadline: Math.min(below.deadline, deadline), pace: pace ?? below.pace }));
   }
 
-  /** Operations without an answer yet. */
+  /** The number of operations in flight. */
   get pending(): number {
     return this.#pending;
   }
 
-  /** No client begins anything new. */
+  /** Stops all clients from starting new operations. */
   stop(): void {
     this.#running = false;
   }
 
-  /** How many operations ended in each way. */
+  /** Returns the number of operations with the given outcome. */
   count(outcome: Operation['outcome']): number {
     return this.operations.reduce((sum, operation) => sum + Number(operation.outcome === outcome), 0);
   }
 
-  /** Does one operation at the node of `id` now, as a client of its own; by default the workload's probe. Returns the operation's id. */
+  /**
+   * Starts one operation immediately on node `id`, as a separate client. The default is the workload's probe. Returns the operation's id.
+   */
   ask(id: string, invocation?: Invocation, asking: Asking = {}): string {
     const operation = `probe-${this.operations.length}:0`;
     this.#ask(operation, invocation ?? this.options.workload.probe(operation), this.world.host(id), asking, () => {});
@@ -159,7 +163,7 @@ export class Clients<Client = unknown> {
     let retries = 0;
     const settle = (outcome: Partial<Operation>): void => {
       if (this.operations[index]?.outcome !== 'pending') return;
-      // A spread of what holds times, which are fractions, takes ten times as long.
+      // Use `Object.assign`, because spreading an object with fractional numbers, such as times, takes ten times as long.
       const answered: Operation = Object.assign({}, operation, { answeredAt: world.now() }, outcome);
       this.operations[index] = answered;
       this.#pending--;
@@ -170,13 +174,14 @@ export class Clients<Client = unknown> {
       ended(answered.outcome === 'done');
     };
     const { readResult, settledBy } = this.options.workload;
-    /** What is known of an operation that may have happened. `since`: ms until that counts. */
+    /** Builds the record of an operation with an unknown outcome. `since` is the time in ms until the `settledIn` period starts. */
     const unknown = (reason: string, settledIn: number | undefined, since = 0): Partial<Operation> => ({
       outcome: 'unknown',
       reason,
       ...(settledBy !== undefined ? { settledIn: since, settledBy } : settledIn !== undefined && { settledIn: since + settledIn }),
     });
-    // Nobody tells this client anything more. What others were told is true of its command too, from its deadline on.
+    // If the node dies, this client gets no response. The `settledIn` reported to other clients also holds for its command, counted from
+    // its deadline.
     let deadline = patience();
     const died = host.ended$.subscribe(() => settle(unknown('the node died', this.#settledIn, deadline)));
     const await$ = (answer$: Observable<unknown>): void => {
@@ -191,7 +196,7 @@ export class Clients<Client = unknown> {
             await$(asking.pause === undefined ? again$ : timer(asking.pause, world.scheduler).pipe(switchMap(() => again$)));
             return;
           }
-          // A stopped node takes no question; what was asked before it may have happened.
+          // A stopped node refuses a first attempt, but if it refuses a retry, the earlier attempt may have taken effect.
           const refused = error instanceof RefusedError || (error instanceof StoppedError && retries === 0);
           const { settledIn } = error as Partial<UnknownOutcomeError>;
           if (settledIn !== undefined) this.#settledIn = settledIn;
@@ -207,7 +212,7 @@ export class Clients<Client = unknown> {
     await$(this.options.workload.ask(this.options.of(host), invocation, deadline));
   }
 
-  /** How often whoever asked under `id` asks again for an outcome that is unknown. */
+  /** Returns how many times the operation `id` retries an unknown outcome. */
   #retries(id: string): number {
     return this.#random.split(`retries ${id}`).below(MAX_RETRIES + 1);
   }

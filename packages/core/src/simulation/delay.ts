@@ -1,21 +1,21 @@
 import type { SeededRandom } from './seeded-random.js';
 
-/** Draws how long something takes: ms, in whole µs. */
+/** Draws a random duration in ms, with a resolution of 1 µs. */
 export type Delay = (random: SeededRandom) => number;
 
-/** Always `ms`, without using the random generator. */
+/** A constant delay of `ms`, which does not consume randomness. */
 export const always =
   (ms: number): Delay =>
   () =>
     ms;
 
-/** Uniform between `low` and `high` ms. */
+/** A delay uniformly distributed between `low` and `high` ms. */
 export const between =
   (low: number, high: number): Delay =>
   (random) =>
     random.between(Math.round(low * 1000), Math.round(high * 1000)) / 1000;
 
-/** `rare` in `perMille` of 1000 cases, otherwise `usual`. */
+/** A delay drawn from `rare` in `perMille` of 1000 cases, and otherwise from `usual`. */
 export const mostly =
   (usual: Delay, perMille: number, rare: Delay): Delay =>
   (random) =>

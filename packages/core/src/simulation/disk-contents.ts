@@ -2,58 +2,58 @@ import { sameBytes } from '../encoding/bytes.js';
 import type { SeededRandom } from './seeded-random.js';
 import { SlabCopies } from './slab-copies.js';
 
-/** A disk writes a sector completely or not at all. */
+/** Sector size in bytes. A disk writes each sector atomically. */
 export const SECTOR_BYTES = 512;
 
 const ZEROS = new Uint8Array(SECTOR_BYTES);
 
 const copies = new SlabCopies();
 
-/** A write as the file takes it: whole sectors, each already merged with what stood there. Sectors are never changed, only replaced. */
+/** Whole sectors by number, with partial writes already merged into the previous contents. Sectors are never mutated, only replaced. */
 type Sectors = Map<number, Uint8Array>;
 
-/** What a sync that began at some moment makes durable when it is done. */
+/** The data that a sync makes durable on completion, captured when the sync starts. */
 export interface SyncPoint {
   readonly sectors: ReadonlyMap<number, Uint8Array>;
-  /** Of all syncs of the file, in the order in which they began. */
+  /** The sequence number of this sync among all syncs of the file, in start order. */
   readonly number: number;
   readonly size: number;
-  /** How many changes of size it covers. */
+  /** The number of size changes that the sync covers. */
   readonly resizes: number;
 }
 
-/** Damage that a disk does to a sector without an error: a bit flips, a write is lost, or the write of another sector ends here. */
+/** Silent corruption of a sector: a bit flips, a write is lost, or another sector's write lands here. */
 export type Damage = 'bit rot' | 'lost write' | 'misdirected write';
 
 /**
- * The contents of one file, in layers: the durable sectors, and on top those written since. Readers see both; a power cut keeps any part
- * of the upper layer. Between the two are sectors that a failed sync has left in the page cache, marked as clean: they are read until the
- * kernel drops them, and no later sync writes them. Missing sectors are zeros.
+ * The contents of one simulated file, in layers: the durable sectors, and above them the sectors written since the last sync. Readers see
+ * both, and a power cut keeps an arbitrary subset of the upper layer. Between the two are sectors that a failed sync left in the page
+ * cache, marked clean: they stay readable until the kernel evicts them, and no later sync writes them. Missing sectors read as zeros.
  */
 export class DiskContents {
   readonly #durable: Sectors = new Map();
-  /** Sectors that are not durable, but that the kernel takes for clean. */
+  /** Sectors that are not durable, but that the kernel considers clean. */
   readonly #stale: Sectors = new Map();
   readonly #unsynced: Sectors = new Map();
   #durableSize = 0;
-  /** The sizes that the file had since it was last synced, oldest first. */
+  /** The sizes that the file has had since its last sync, oldest first. */
   #sizes: number[] = [];
-  /** Changes of size before the first of `#sizes`. */
+  /** The number of size changes before the first element of `#sizes`. */
   #settled = 0;
-  /** The last two syncs that were done, the newer first. */
+  /** The most recently completed sync. `#beforeLast` is the one before it. */
   #last: SyncPoint | undefined;
   #beforeLast: SyncPoint | undefined;
   #syncs = 0;
-  /** By sector, the number of the sync that made it durable as it is. */
+  /** For each sector, the number of the sync that made its current contents durable. */
   readonly #settledBy = new Map<number, number>();
-  /** Sectors whose damage was not undone, as it left them. */
+  /** The corrupt contents of sectors whose corruption has not been undone. */
   readonly #damaged: Sectors = new Map();
 
   get size(): number {
     return this.#sizes.at(-1) ?? this.#durableSize;
   }
 
-  /** Sectors that a power cut may lose. */
+  /** The number of sectors that a power cut may lose. */
   get unsyncedSectors(): number {
     return this.#unsynced.size;
   }
@@ -70,7 +70,7 @@ export class DiskContents {
     return bytes;
   }
 
-  /** The same contents in a file of their own, all of them durable. */
+  /** Returns a copy of the file in which all contents are durable. */
   copy(): DiskContents {
     const copy = new DiskContents();
     for (const layer of [this.#durable, this.#stale, this.#unsynced])
@@ -79,7 +79,7 @@ export class DiskContents {
     return copy;
   }
 
-  /** The same contents in a file of their own, as durable as they are here. */
+  /** Returns a copy of the file in which each sector has the same durability as in this one. */
   fork(): DiskContents {
     const fork = new DiskContents();
     for (const [number, sector] of this.#durable) fork.#durable.set(number, sector);
@@ -90,7 +90,7 @@ export class DiskContents {
     return fork;
   }
 
-  /** Writes the sectors that `keep` wants: all of them, unless the power fails in the middle. */
+  /** Writes the sectors for which `keep` returns true: all of them, unless a power cut tears the write. */
   write(position: number, bytes: Uint8Array, keep: () => boolean = () => true): void {
     let reached = this.size;
     for (let done = 0; done < bytes.length; ) {
@@ -121,12 +121,12 @@ export class DiskContents {
     this.#resize(size);
   }
 
-  /** What a sync called now will cover. */
+  /** Captures the data that a sync starting at this moment will cover. */
   syncPoint(): SyncPoint {
     return { sectors: new Map(this.#unsynced), number: ++this.#syncs, size: this.size, resizes: this.#settled + this.#sizes.length };
   }
 
-  /** What a write of `length` bytes that returns when it is durable will cover, and nothing that was written before. */
+  /** Captures the data that a durable write of `length` bytes will cover, which excludes earlier writes to other sectors. */
   writePoint(position: number, length: number): SyncPoint {
     const sectors: Sectors = new Map();
     for (let number = Math.floor(position / SECTOR_BYTES); number * SECTOR_BYTES < position + length; number++) {
@@ -136,7 +136,7 @@ export class DiskContents {
     return { ...this.syncPoint(), sectors };
   }
 
-  /** That sync is done. Syncs may overlap, and end in another order than they began. */
+  /** Completes a sync. Syncs may overlap and complete out of order. */
   settle(point: SyncPoint): void {
     for (const [number, sector] of point.sectors) {
       if ((this.#settledBy.get(number) ?? 0) > point.number) continue;
@@ -155,8 +155,8 @@ export class DiskContents {
   }
 
   /**
-   * That sync failed. Each sector may have reached the disk all the same, be gone, or stay in the page cache as if it had: no later
-   * sync writes it.
+   * Fails a sync. Each sector may have reached the disk anyway, be lost, or stay in the page cache marked clean, so that no later sync
+   * writes it.
    */
   fail(point: SyncPoint, random: SeededRandom): void {
     for (const [number, sector] of point.sectors) {
@@ -168,18 +168,21 @@ export class DiskContents {
     }
   }
 
-  /** The kernel drops what it takes for clean, except what `keep` wants. */
+  /** Evicts the clean but non-durable sectors from the page cache, except where `keep` returns true. */
   evict(keep: () => boolean): void {
     for (const number of this.#stale.keys()) if (!keep()) this.#stale.delete(number);
   }
 
-  /** What was written is about to be relied on as a whole, under its final name. */
+  /** Marks the file as about to be relied on as a whole, under its final name. `damage` then no longer spares its last syncs. */
   publish(): void {
     this.#last = undefined;
     this.#beforeLast = undefined;
   }
 
-  /** The power fails: of what was not synced, each sector survives or not, and the size is one that the file had. */
+  /**
+   * Simulates a power cut: each unsynced sector survives or is lost, and the size becomes any one that the file has had since its last
+   * sync.
+   */
   lose(random: SeededRandom, keep: () => boolean): void {
     this.#durableSize = random.pick([this.#durableSize, ...this.#sizes]);
     this.#settled += this.#sizes.length;
@@ -189,7 +192,7 @@ export class DiskContents {
     this.#stale.clear();
     const sectors = Math.ceil(this.#durableSize / SECTOR_BYTES);
     for (const number of this.#durable.keys()) if (number >= sectors) this.#durable.delete(number);
-    // What lies in the last sector beyond the end of the file is not part of it, and must not come back when it grows.
+    // Zero the last sector beyond the end of the file, so that those bytes do not reappear when the file grows.
     const last = this.#durable.get(sectors - 1);
     const end = this.#durableSize % SECTOR_BYTES;
     if (last !== undefined && end > 0) {
@@ -200,7 +203,7 @@ export class DiskContents {
     }
   }
 
-  /** Flips one bit on the medium, in what is durable and in what is read. */
+  /** Flips one bit on the medium, in both the durable and the cached contents. */
   rot(position: number, bit: number): void {
     const number = Math.floor(position / SECTOR_BYTES);
     for (const layer of [this.#durable, this.#stale, this.#unsynced]) {
@@ -212,9 +215,9 @@ export class DiskContents {
   }
 
   /**
-   * Does damage to a durable sector that `random` picks, and returns what undoes it as far as the sector was not written since;
-   * undefined if there is none to damage. Spares what the last two syncs wrote: to a log that was cut off there, damage to its last
-   * frame is no different from a frame that was never acknowledged.
+   * Corrupts a random durable sector. Returns a function that undoes this unless the sector has been rewritten since, or undefined if no
+   * sector can be corrupted. Sectors written by the last two syncs are spared, because a log cannot distinguish a corrupt last frame from
+   * one that was never acknowledged.
    */
   damage(how: Damage, random: SeededRandom): (() => void) | undefined {
     const spared = (number: number): boolean => this.#last?.sectors.has(number) === true || this.#beforeLast?.sectors.has(number) === true;

@@ -3,16 +3,16 @@ import type { DiskContents } from './disk-contents.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { Trace } from './trace.js';
 
-/** How long the operations of a disk take. `always(0)` completes within the call. */
+/** The latencies of disk operations. With `always(0)`, an operation completes synchronously. */
 export interface DiskLatency {
   readonly read: Delay;
   readonly write: Delay;
   readonly sync: Delay;
-  /** Of lock, list, open, rename, remove and close. */
+  /** The latency of lock, list, open, rename, remove and close. */
   readonly name: Delay;
 }
 
-/** What can be asked of a simulated disk. */
+/** The operations of a simulated disk. */
 export type DiskOperation =
   | 'lock'
   | 'unlock'
@@ -30,25 +30,25 @@ export type DiskOperation =
   | 'close';
 
 /**
- * How an operation fails: with an error and without effect; by never ending; or as a failed sync, after which each write that it covers
- * may be durable or lost.
+ * How an operation fails: with an error and no effect; by hanging forever; or as a failed sync, after which each write that it covers may
+ * be durable or lost.
  */
 export type DiskFault = Error | 'hang' | 'failed sync';
 
-/** Called before each operation. Returns its fault, if it has one. */
+/** Fault injection hook, called before each disk operation. Returns the fault to inject, if any. */
 export type Impairment = (operation: DiskOperation, name: string) => DiskFault | undefined;
 
-/** A change of the directory that is not yet durable. */
+/** A directory change that is not yet durable. */
 export type NameChange =
   | { readonly change: 'set'; readonly name: string; readonly contents: DiskContents }
   | { readonly change: 'rename'; readonly from: string; readonly to: string; readonly contents: DiskContents }
   | { readonly change: 'remove'; readonly name: string; readonly contents: DiskContents };
 
-/** An operation that changes the medium and is not done: a crash may leave part of it. */
+/** An in-flight operation that changes the medium. A crash may leave it partly applied. */
 export interface InFlight {
-  /** The file that it writes, if it does. */
+  /** The file that the operation writes, if any. */
   readonly contents: DiskContents | undefined;
-  /** Does to the medium what a crash in the middle may leave; a write does it to `contents`. */
+  /** Applies the partial effect that a crash during the operation may leave. A write applies it to `contents`. */
   tear(keep: () => boolean, contents: DiskContents | undefined): void;
 }
 
@@ -57,7 +57,7 @@ export interface Process {
   readonly alive: boolean;
 }
 
-/** What lasts of a disk, as a process that has mounted it uses that. */
+/** The persistent part of a simulated disk, as used by the process that has mounted it. */
 export interface Medium {
   readonly node: string;
   readonly random: SeededRandom;
@@ -65,13 +65,13 @@ export interface Medium {
   readonly latency: DiskLatency;
   readonly inFlight: Set<InFlight>;
   readonly names: ReadonlyMap<string, DiskContents>;
-  /** What goes wrong with the operation that begins now. */
+  /** Returns the fault to inject into the operation that is starting, if any. */
   faultOf(operation: DiskOperation, name: string): DiskFault | undefined;
-  /** False if another living process has it. */
+  /** Acquires the disk's lock. Returns false if another live process holds it. */
   lock(mounted: Process): boolean;
   unlock(mounted: Process): void;
   change(change: NameChange): void;
-  /** What a sync of the directory called now will cover. */
+  /** Captures the changes that a directory sync starting at this moment will cover. */
   directoryPoint(): number;
   settleDirectory(point: number): void;
 }

@@ -8,7 +8,7 @@ import type { SeededRandom } from './seeded-random.js';
 import type { Trace } from './trace.js';
 import type { ChildScheduler } from './virtual-scheduler.js';
 
-/** About that of a good SSD. */
+/** Approximately the latency of a good SSD. */
 export const quickDisk: DiskLatency = {
   read: between(0.02, 0.1),
   write: between(0.01, 0.05),
@@ -16,19 +16,21 @@ export const quickDisk: DiskLatency = {
   name: between(0.02, 0.1),
 };
 
-/** What a disk held at some moment: a backup, or a snapshot of a virtual machine. */
+/** A point-in-time copy of a disk, like a backup or a virtual machine snapshot. */
 export interface DiskCopy {
   readonly files: ReadonlyMap<string, DiskContents>;
 }
 
 /**
- * One node's disk. It outlives the processes that use it, each through its own `mount`.
+ * One node's simulated disk. It outlives the processes that use it, each through its own `mount`.
  *
- * Fault model: a sector (512 bytes) is written whole or not at all. Of what was not synced, a power cut keeps any subset of
- * sectors, one of the sizes that the file had since its last sync, and any subset of the changes to the directory, in their
- * order; a rename is atomic. A sync covers the writes that had completed when it was called. An operation in flight when the
- * process dies may have happened, in part if it is a write, and is never answered. Sectors never lie: no
- * operation fails and no bit flips, unless asked for with `impair`, `damage` and `rot`.
+ * Fault model:
+ * - A sector (512 bytes) is written atomically.
+ * - Of the unsynced data, a power cut keeps any subset of sectors, any one size that the file has had since its last sync, and any subset
+ *   of the directory changes, in their order. A rename is atomic.
+ * - A sync covers the writes that had completed when it was called.
+ * - An operation in flight when the process dies may have taken effect, partly if it is a write, and never completes.
+ * - No operation fails and no bit flips, unless requested with `impair`, `damage` or `rot`.
  */
 export class SimulatedDisk implements Medium {
   readonly inFlight = new Set<InFlight>();
@@ -41,11 +43,11 @@ export class SimulatedDisk implements Medium {
   readonly #slowness: Layers<DiskLatency>;
   #latency: DiskLatency;
   #impairments: readonly Impairment[] = [];
-  /** Damage that was not undone. */
+  /** The corruptions that have not been undone. */
   readonly #damages = new Set<object>();
-  /** What it holds is a copy that was put back. */
+  /** True if the disk holds a restored old copy. */
   #putBack = false;
-  /** Something went wrong for the process that uses it. */
+  /** True if the process that uses the disk was exposed to a fault. */
   #failed = false;
 
   constructor(
@@ -60,7 +62,7 @@ export class SimulatedDisk implements Medium {
     });
   }
 
-  /** How long operations take that begin now. May be replaced at any time, under what slows it. */
+  /** The latency of operations that start at this moment. Setting it replaces the base latency, and active slowdowns still apply on top. */
   get latency(): DiskLatency {
     return this.#latency;
   }
@@ -69,12 +71,15 @@ export class SimulatedDisk implements Medium {
     this.#slowness.set(latency);
   }
 
-  /** Changes the latency, over whatever else does. Returns what ends it. */
+  /** Applies a latency change on top of any others. Returns a function that removes it. */
   slow(change: (latency: DiskLatency) => DiskLatency): () => void {
     return this.#slowness.add(change);
   }
 
-  /** Makes operations fail. If several impairments give a fault for an operation, the first counts. Returns a function that ends it. */
+  /**
+   * Injects faults into operations. If several impairments return a fault for an operation, the first wins. Returns a function that removes
+   * the impairment.
+   */
   impair(impairment: Impairment): () => void {
     const own: Impairment = (operation, name) => impairment(operation, name);
     this.#impairments = [...this.#impairments, own];
@@ -83,7 +88,7 @@ export class SimulatedDisk implements Medium {
     };
   }
 
-  /** What goes wrong with the operation that begins now. */
+  /** Returns the fault to inject into the operation that is starting, if any. */
   faultOf(operation: DiskOperation, name: string): DiskFault | undefined {
     for (const impairment of this.#impairments) {
       const fault = impairment(operation, name);
@@ -94,12 +99,12 @@ export class SimulatedDisk implements Medium {
     return undefined;
   }
 
-  /** Whether the disk can be the reason why its last process failed: an operation failed, it is damaged, or it is an old copy. */
+  /** True if the disk may have caused its last process to fail: an operation failed, the disk is corrupt, or it holds an old copy. */
   get atFault(): boolean {
     return this.#failed || this.#damages.size > 0 || this.#putBack;
   }
 
-  /** The disk as the process that `life` schedules sees it. It works until that process is killed or the disk crashes. */
+  /** Mounts the disk for the process that `life` schedules. The mount works until that process is killed or the disk crashes. */
   mount(life: ChildScheduler): MountedDisk {
     const mounted = new MountedDisk(this, life);
     this.#mounted = mounted;
@@ -107,7 +112,7 @@ export class SimulatedDisk implements Medium {
     return mounted;
   }
 
-  /** The process that used this disk dies. Its lock is free, and its handles are dead. */
+  /** Crashes the process that uses this disk, which releases its lock and invalidates its handles. */
   crash(how: Crash): void {
     const { random } = this;
     this.#mounted?.kill();
@@ -132,8 +137,8 @@ export class SimulatedDisk implements Medium {
   }
 
   /**
-   * What a crash at this moment may leave, as a disk of its own; nothing happens to this one. A change of the directory that is in
-   * flight is not in it.
+   * Returns a separate disk in a state that a crash at this moment could leave. This disk is unaffected. In-flight directory changes are
+   * not included.
    */
   crashed(how: Crash, random: SeededRandom): SimulatedDisk {
     const disk = new SimulatedDisk(this.node, random, undefined, this.latency);
@@ -151,7 +156,7 @@ export class SimulatedDisk implements Medium {
     return disk;
   }
 
-  /** As a new disk in the place of this one. */
+  /** Erases the disk, as if it were replaced by a new one. */
   wipe(): void {
     this.names.clear();
     this.#durableNames.clear();
@@ -161,8 +166,8 @@ export class SimulatedDisk implements Medium {
   }
 
   /**
-   * Does damage to a sector of a file that `random` picks: something durable, whose loss a storage can notice. Returns what undoes
-   * it as far as the sector was not written since; undefined if there is none to damage.
+   * Corrupts a durable sector of a random file, in a way that a storage can detect. Returns a function that undoes this unless the sector
+   * has been rewritten since, or undefined if no sector can be corrupted.
    */
   damage(how: Damage, random: SeededRandom): (() => void) | undefined {
     let undo: (() => void) | undefined;
@@ -174,28 +179,28 @@ export class SimulatedDisk implements Medium {
     return () => {
       if (!this.#damages.delete(undoing)) return;
       undoing();
-      // A process may have read it already.
+      // A process may already have read the corrupt sector.
       this.#failed = true;
     };
   }
 
-  /** All files as a reader sees them now. */
+  /** Copies all files as a reader currently sees them. */
   copy(): DiskCopy {
     return { files: copyOf(this.names) };
   }
 
-  /** What it holds is a copy that was put back. */
+  /** True if the disk holds a restored old copy. */
   get isOldCopy(): boolean {
     return this.#putBack;
   }
 
-  /** Replaces the contents by a copy. Only between two lives; the same copy may be used repeatedly. */
+  /** Replaces the contents with an old copy. Call it only while the node is down. The same copy may be restored repeatedly. */
   restore(copy: DiskCopy): void {
     this.putRight(copy);
     this.#putBack = true;
   }
 
-  /** As `restore`, with a copy of the newest data: nothing is wrong with the disk then. */
+  /** Like `restore`, but for a copy of the newest data, so the disk does not count as faulty afterwards. */
   putRight({ files }: DiskCopy): void {
     this.wipe();
     for (const [name, contents] of copyOf(files)) {
@@ -211,7 +216,7 @@ export class SimulatedDisk implements Medium {
     contents.rot(position, bit);
   }
 
-  /** False if another living process has it. */
+  /** Acquires the disk's lock. Returns false if another live process holds it. */
   lock(mounted: Process): boolean {
     if (this.#holder?.alive === true && this.#holder !== mounted) return false;
     this.#holder = mounted;
@@ -228,7 +233,7 @@ export class SimulatedDisk implements Medium {
     this.#changes.push(change);
   }
 
-  /** What a sync of the directory called now will cover. */
+  /** Captures the changes that a directory sync starting at this moment will cover. */
   directoryPoint(): number {
     return this.#settled + this.#changes.length;
   }

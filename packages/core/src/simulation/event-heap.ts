@@ -1,15 +1,19 @@
-/** Something that is due at a time. Owned by one scheduler. */
+/** A scheduled event. Owned by one scheduler. */
 export interface Entry {
-  /** The sequence number under which it is due, or `NOT_DUE`. An older number in the heap is a stale one: skipped when its time comes. */
+  /**
+   * The sequence number under which the event is scheduled, or `NOT_DUE`. A heap item with an older number is stale, and is skipped when
+   * its time comes.
+   */
   sequence: number;
   run(): void;
 }
 
+/** The `sequence` of an entry that is not scheduled. */
 export const NOT_DUE = -1;
 
 /**
- * A binary heap ordered by (time, sequence): what is due earlier comes first, and of what is due together, what was scheduled
- * first. Keys lie in typed arrays beside the entries, so a comparison follows no pointer.
+ * The event queue: a binary min-heap ordered by (time, sequence), so that simultaneous events run in the order in which they were
+ * scheduled. Keys are stored in typed arrays parallel to the entries, so a comparison follows no pointer.
  */
 export class EventHeap<E extends Entry> {
   #times = new Float64Array(256);
@@ -20,7 +24,7 @@ export class EventHeap<E extends Entry> {
     return this.#entries.length;
   }
 
-  /** When the first entry is due, in µs; Infinity if there is none. */
+  /** The time in µs at which the first entry is due, or Infinity if the heap is empty. */
   get firstTime(): number {
     return this.#entries.length === 0 ? Number.POSITIVE_INFINITY : (this.#times[0] as number);
   }
@@ -36,7 +40,7 @@ export class EventHeap<E extends Entry> {
     this.#up(hole, time, sequence, entry);
   }
 
-  /** Takes the first entry out. There must be one. */
+  /** Removes and returns the first entry. The heap must not be empty. */
   pop(): E {
     const entries = this.#entries;
     const first = entries[0] as E;
@@ -46,7 +50,7 @@ export class EventHeap<E extends Entry> {
     return first;
   }
 
-  /** Keeps only the entries that `keep` wants. */
+  /** Removes all entries for which `keep` returns false. */
   retain(keep: (entry: E, sequence: number) => boolean): void {
     const entries = this.#entries;
     let kept = 0;
@@ -58,7 +62,7 @@ export class EventHeap<E extends Entry> {
     this.#order();
   }
 
-  /** Makes each entry due when `when` says. */
+  /** Reschedules each entry to the time that `when` returns. */
   move(when: (entry: E, time: number) => number): void {
     for (const [i, entry] of this.#entries.entries()) this.#times[i] = when(entry, this.#times[i] as number);
     this.#order();

@@ -1,19 +1,19 @@
 import type { TracedEvent } from '../actor/tracer.js';
 import type { SeededRandom } from './seeded-random.js';
 
-/** A frame as it was sent. */
+/** A frame recorded when it was sent. */
 export interface RecordedFrame {
   readonly from: string;
   readonly to: string;
   readonly bytes: Uint8Array;
   readonly digest: number;
-  /** What is in it, if somebody listens. */
+  /** The messages in the frame, if the trace has a listener. */
   readonly messages: readonly TracedEvent[] | undefined;
 }
 
 const MAX_FRAMES = 128;
 
-/** A random sample of all frames that were sent since it was begun, old and new with the same chance. (Vitter 1985, algorithm R) */
+/** A uniform random sample of all frames sent since the archive was created, kept by reservoir sampling. (Vitter 1985, algorithm R) */
 export class FrameArchive {
   readonly #frames: RecordedFrame[] = [];
   #offered = 0;

@@ -1,13 +1,13 @@
 import type { TracedEvent } from '../actor/tracer.js';
 
 /**
- * Knows which messages a frame carries, so that a lost frame can be reported as lost messages. The network only sees bytes, but a node
- * traces its messages just before it hands over their frame. If they fill several frames, all count for the first.
+ * Tracks which messages each frame carries, so that a lost frame can be reported as lost messages. The network sees only bytes, but a node
+ * traces its messages just before it sends their frame. If they fill several frames, all are attributed to the first.
  */
 export class FrameContents {
   readonly #unframed = new Map<string, TracedEvent[]>();
 
-  /** A node traced this. */
+  /** Records an event that a node traced, if it is a send to another node. */
   heard(event: TracedEvent): void {
     if (event.event !== 'send') return;
     const { node } = event.to as { readonly node: string };
@@ -18,7 +18,7 @@ export class FrameContents {
     else sends.push(event);
   }
 
-  /** What goes with the frame that is being handed over. */
+  /** Removes and returns the messages of the frame that is being sent from `from` to `to`. */
   take(from: string, to: string): readonly TracedEvent[] {
     const link = linkOf(from, to);
     const sends = this.#unframed.get(link) ?? [];
@@ -26,7 +26,7 @@ export class FrameContents {
     return sends;
   }
 
-  /** What `from` did not hand over, it never will. */
+  /** Discards the messages that `from` traced but will never send. */
   forget(from: string): void {
     for (const link of this.#unframed.keys()) if (link.startsWith(linkOf(from, ''))) this.#unframed.delete(link);
   }

@@ -3,7 +3,7 @@ import { NOT_DUE } from './event-heap.js';
 import type { Link, SimulatedNetwork } from './network.js';
 import type { ChildScheduler, VirtualEvent } from './virtual-scheduler.js';
 
-/** A frame on its way from node to node. */
+/** A frame in flight between two nodes, scheduled as the event of its arrival. */
 export class FrameInFlight implements VirtualEvent {
   sequence = NOT_DUE;
   owner: ChildScheduler | undefined = undefined;
@@ -15,7 +15,7 @@ export class FrameInFlight implements VirtualEvent {
     readonly to: string,
     readonly bytes: Uint8Array,
     readonly digest: number,
-    /** What is in it, if anybody listens. */
+    /** The messages in the frame, if the trace has a listener. */
     readonly messages: readonly TracedEvent[] | undefined,
   ) {}
 

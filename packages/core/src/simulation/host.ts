@@ -22,32 +22,32 @@ import type { SeededRandom } from './seeded-random.js';
 import type { Trace } from './trace.js';
 import type { ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
 
-/** The parts for one life of a node. Only the contents of the disk survive it. */
+/** The parts for one incarnation of a node. Only the disk contents outlive it. */
 export interface NodeParts {
   readonly id: string;
-  /** Counted from 1. */
+  /** The incarnation number, starting at 1. */
   readonly life: number;
   readonly scheduler: ChildScheduler;
   readonly random: SeededRandom;
   readonly wallClock: WallClock;
   readonly transport: Transport;
   readonly disk: Disk;
-  /** `messages` if anybody listens to the world, otherwise `rules`, which invariants need. */
+  /** The tracing level: `messages` if the world's trace has a listener, otherwise `rules`, which the invariants need. */
   readonly tracing: Tracing;
-  /** For the state machine to report what it executes. */
+  /** The recorder to which the state machine reports the commands it executes. */
   readonly recorder: ReplicaRecorder;
-  /** Lets the state of this machine be compared with that of other replicas. Returns the machine. */
+  /** Registers a state machine, so that its state is compared with that of other replicas. Returns the machine. */
   watch<Machine extends Snapshotting>(machine: Machine): Machine;
-  /** Whether the queue of this node takes nothing from callers now. */
+  /** Returns true if this node's queue currently rejects callers. */
   isFull(): boolean;
-  /** For parts to report what actors of this node recover and receive, and what the node logs. */
+  /** The observer to which parts report the state that this node's actors recover, the messages they receive, and the node's log lines. */
   readonly observer: Pick<Required<Observer>, 'recovered' | 'received' | 'logged'>;
 }
 
-/** Has a state that can be compared: replicas that have executed the same must give the same bytes, in the same pieces. */
+/** A machine whose state can be compared. Replicas that executed the same commands must produce the same bytes, in the same chunks. */
 export type Snapshotting = Pick<StateMachine, 'snapshot'>;
 
-/** Makes a node of its parts, without starting it. */
+/** Builds a node from its parts, without starting it. */
 export type NodeFactory = (parts: NodeParts) => Node;
 
 interface Life {
@@ -56,7 +56,7 @@ interface Life {
   readonly subscriptions: Subscription;
 }
 
-/** The state of a replica. */
+/** A summary of a replica's state: the number of commands executed, and a digest. */
 export interface ReplicaState {
   readonly count: number;
   readonly digest: number;
@@ -64,23 +64,23 @@ export interface ReplicaState {
 
 const EMPTY_STATE: ReplicaState = { count: 0, digest: 0 };
 
-/** 2024-01-01, when simulations begin. */
+/** The wall-clock time at which simulations start, 2024-01-01, in ms. */
 const EPOCH = 1_704_067_200_000;
 
-/** A machine for the successive lives of one node, with its disk, its clock and its place in the network. */
+/** A simulated machine, with its disk, clock and network address. It runs the successive incarnations of one node. */
 export class Host {
-  /** How far this machine's clock is ahead, ms. Setting it makes the clock jump. */
+  /** Clock skew: how far this machine's clock is ahead, in ms. Setting it makes the clock jump. */
   clockOffset: number;
-  /** Whether the node takes nothing from callers, as if its queue was full. */
+  /** True if the node rejects callers, as if its queue were full. */
   full = false;
-  /** The state of the replica in the present life. */
+  /** The state of the replica in the current incarnation. */
   replica = EMPTY_STATE;
   #machine: Snapshotting | undefined;
-  /** Messages that actors took from their mailboxes in lives that ended. */
+  /** The number of messages that actors handled in previous incarnations. */
   #handled = 0;
   readonly #ended = new Subject<void>();
   readonly #clock: MachineClock;
-  /** The requested rates of the clock. The last one applies. */
+  /** The requested clock rates. The last one applies. */
   #rates: readonly { readonly rate: number }[] = [];
   #lives = 0;
   #life: Life | undefined;
@@ -100,7 +100,7 @@ export class Host {
     this.#clock = new MachineClock(scheduler);
   }
 
-  /** What the clocks of this machine show. */
+  /** The current readings of this machine's monotonic and wall clocks. */
   get clocks(): Clocks {
     const steady = this.#clock.micros / 1000;
     return { steady, day: EPOCH + Math.floor(steady) + this.clockOffset };
@@ -114,28 +114,28 @@ export class Host {
     return this.#life?.scheduler.paused === true;
   }
 
-  /** The node that lives here now. */
+  /** The node's current incarnation, or undefined while the node is down. */
   get node(): Node | undefined {
     return this.#life?.node;
   }
 
-  /** Messages that actors on this machine took from their mailboxes, in all lives. */
+  /** The number of messages that actors on this machine have handled, over all incarnations. */
   get handled(): number {
     return this.#handled + (this.node?.status().handled ?? 0);
   }
 
-  /** Whether the node has come through its start. */
+  /** True if the node has completed its startup. */
   get running(): boolean {
     return this.node?.status().state === 'running';
   }
 
-  /** How far the node has executed the log of its group; undefined if it plays no such role. */
+  /** How far the node has executed its group's log. Undefined if it has no role that executes the log. */
   get applied(): number | undefined {
     const [group] = Object.values(this.node?.status().groups ?? {});
     return group?.applied;
   }
 
-  /** A digest of the state that is watched here. */
+  /** Returns a digest of the watched state machine's state. */
   stateDigest(): number {
     const machine = this.#machine;
     if (machine === undefined) return 0;
@@ -145,10 +145,10 @@ export class Host {
     return digest;
   }
 
-  /** The present life ended, by a crash or a failure. */
+  /** Emits when an incarnation ends, by a crash or a failure. */
   readonly ended$ = this.#ended.asObservable();
 
-  /** Begins a life, if none goes on. */
+  /** Starts a new incarnation of the node, unless one is running. */
   boot(): void {
     if (this.#life !== undefined) return;
     const life = ++this.#lives;
@@ -190,7 +190,7 @@ export class Host {
     subscriptions.add(node.start$().subscribe({ error: fail }));
   }
 
-  /** The node dies in this instant. */
+  /** Crashes the node immediately. */
   crash(how: Crash): void {
     if (this.#life === undefined) return;
     this.trace.record('crash', this.id, how, undefined, { how });
@@ -200,9 +200,9 @@ export class Host {
   }
 
   /**
-   * The node dies in this way at the `n`th boundary from now: before a frame leaves, before or after a disk operation begins, after one
-   * is done but before the node knows, or before an effect of an actor that is `interruptible`. The rest of its turn has no effect.
-   * Returns a function that cancels this.
+   * Crashes the node at the `n`th upcoming crash point. Crash points are: before a frame is sent, before and after a disk operation starts,
+   * after one completes but before the node is notified, and before an effect of an `interruptible` actor. The rest of the turn has no
+   * effect. Returns a function that cancels the crash.
    */
   crashAfter(n: number, how: Crash): () => void {
     const scheduler = this.#life?.scheduler;
@@ -211,7 +211,7 @@ export class Host {
   }
 
   /**
-   * The clock of this machine and its timers run at `rate` of 1000, whatever else they were told, until the returned function is
+   * Runs this machine's clock and timers at `rate` ticks per 1000 true ticks, overriding earlier rates, until the returned function is
    * called.
    */
   drift(rate: number): () => void {
@@ -224,7 +224,7 @@ export class Host {
     };
   }
 
-  /** The node stands still for `ms`, and does not notice. */
+  /** Pauses the node for `ms`, without its noticing. */
   pause(ms: number): void {
     this.trace.record('pause', this.id, undefined, undefined, { ms });
     this.#life?.scheduler.pause(ms);
@@ -242,7 +242,7 @@ export class Host {
     const life = this.#life;
     this.#life = undefined;
     this.#handled += life?.node.status().handled ?? 0;
-    // The scheduler first: unsubscribing may schedule work in the dead node, which must never run.
+    // Kill the scheduler first, because unsubscribing may schedule work in the dead node, which must never run.
     life?.scheduler.kill();
     life?.subscriptions.unsubscribe();
     this.trace.died(this.id);
@@ -257,7 +257,7 @@ export class Host {
     else this.#clock.rate = rate;
   }
 
-  // The code of a node that died in the middle of a turn runs on to its end. That must have no effect.
+  // The code of a node that crashed mid-turn runs on to the end of the turn, so its reports must be ignored.
 
   #observer(process: ChildScheduler): NodeParts['observer'] {
     const { observers } = this;

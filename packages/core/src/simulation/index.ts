@@ -1,6 +1,6 @@
 export type {
   AcceptorEvidence,
-  /** @deprecated It is `AcceptorEvidence`. */
+  /** @deprecated Use `AcceptorEvidence`. */
   AcceptorEvidence as Testimony,
   Memory,
   Told,
@@ -38,14 +38,14 @@ export {
   logInvariants,
   multiPaxosCoverage,
   multiPaxosEvidence,
-  /** @deprecated It is `multiPaxosEvidence`. */
+  /** @deprecated Use `multiPaxosEvidence`. */
   multiPaxosEvidence as multiPaxosTestimony,
   multiPaxosInvariants,
 } from '../consensus/multi-paxos/invariants/index.js';
 export { type RegisterInvariantsOptions, registerCoverage, registerInvariants } from '../consensus/register/invariants/index.js';
 export {
   evidence as synodEvidence,
-  /** @deprecated It is `synodEvidence`. */
+  /** @deprecated Use `synodEvidence`. */
   evidence as synodTestimony,
 } from '../consensus/synod/invariants/evidence.js';
 export { type SynodInvariantsOptions, synodCoverage, synodInvariants } from '../consensus/synod/invariants/index.js';

@@ -1,4 +1,7 @@
-/** A value with changes on top, in the order in which they were added. Each can be removed alone, also if others came after it. */
+/**
+ * A base value with a stack of modifications, applied in the order in which they were added. Any modification can be removed individually,
+ * even if others were added after it.
+ */
 export class Layers<T> {
   #layers: readonly ((below: T) => T)[] = [];
 
@@ -8,20 +11,20 @@ export class Layers<T> {
     private readonly changed: (value: T) => void,
   ) {}
 
-  /** Whether there is any change. */
+  /** True if any modification is active. */
   get isChanged(): boolean {
     return this.#layers.length > 0;
   }
 
-  /** The value without any change. */
+  /** Replaces the base value, to which the modifications apply. */
   set(base: T): void {
     this.base = base;
     this.#refresh();
   }
 
-  /** Adds a change on top. Returns a function that removes it. */
+  /** Adds a modification on top. Returns a function that removes it. */
   add(layer: (below: T) => T): () => void {
-    // A function of its own, since the same change may be added twice.
+    // Wrap the layer to give it a unique identity, because the same function may be added twice.
     const own = (below: T): T => layer(below);
     this.#layers = [...this.#layers, own];
     this.#refresh();
@@ -32,7 +35,7 @@ export class Layers<T> {
     };
   }
 
-  /** Removes all changes. */
+  /** Removes all modifications. */
   clear(): void {
     this.#layers = [];
     this.#refresh();

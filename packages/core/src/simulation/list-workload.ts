@@ -6,8 +6,8 @@ import type { Workload } from './workload.js';
 export type ListClient = ReplicatedClient<Append, number, 'count', number>;
 
 /**
- * Clients of a list that only grows: `append` adds the operation's own id and tells its place, counted from 0; `length` tells how
- * long the list is. `reads`: how many of 1000 operations ask for the length; 300 unless said.
+ * The workload for an append-only list. `append` adds the operation's own id and returns its zero-based position; `length` returns the
+ * list's length. `reads` is the number of `length` operations per 1000; the default is 300.
  */
 export const listWorkload = (reads = 300): Workload<ListClient> => ({
   next: (random, id) => (random.chance(reads) ? { op: 'length' } : { op: 'append', arg: id }),

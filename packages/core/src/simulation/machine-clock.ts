@@ -1,15 +1,15 @@
-/** A clock as fast as true time: so many of its ticks while 1000 true ones pass. */
+/** The rate of an accurate clock. A rate is the number of a clock's ticks per 1000 true ticks. */
 export const TRUE_RATE = 1000;
 
-/** Tells the true time, µs since the simulation began. */
+/** A source of true time, in µs since the simulation started. */
 interface TrueTime {
   readonly micros: number;
 }
 
-/** The clock of a machine, by which its processes measure time. It may run too fast or too slow, never backwards. */
+/** A machine's monotonic clock, by which its processes measure time. It may drift fast or slow, but never runs backwards. */
 export class MachineClock {
   #rate = TRUE_RATE;
-  /** What it showed when the rate was last changed, in parts of a µs of which there are `TRUE_RATE`; and when that was, µs. */
+  /** The clock's reading at the last rate change, in units of 1/`TRUE_RATE` µs. `#since` is the true time of that change in µs. */
   #base = 0;
   #since = 0;
 
@@ -25,7 +25,7 @@ export class MachineClock {
     this.#rate = rate;
   }
 
-  /** µs since the simulation began, as this machine counts them. */
+  /** The time since the simulation started, in µs by this machine's clock. */
   get micros(): number {
     return Math.floor(this.#parts / TRUE_RATE);
   }
@@ -34,7 +34,7 @@ export class MachineClock {
     return this.#base + (this.trueTime.micros - this.#since) * this.#rate;
   }
 
-  /** How long this clock takes for `micros` of its own, in true µs: not less, so that no timer comes early. */
+  /** Converts a duration of `micros` on this clock to true µs, rounding up so that no timer fires early. */
   trueMicros(micros: number): number {
     return this.#rate === TRUE_RATE ? micros : Math.ceil((micros * TRUE_RATE) / this.#rate);
   }

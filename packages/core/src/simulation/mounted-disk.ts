@@ -7,21 +7,21 @@ import type { DiskOperation, InFlight, Medium } from './disk-medium.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { ChildScheduler } from './virtual-scheduler.js';
 
-/** How an operation is done: what it takes, what it does, and what a crash in its middle may leave. */
+/** Describes a disk operation: its latency, its effect, and the partial effect that a crash during it may leave. */
 interface Doing<T> {
   readonly latency: Delay;
-  /** What it does when its time has come. A throw is the error of the operation. */
+  /** Performs the operation after its latency has elapsed. A thrown error becomes the operation's error. */
   readonly act: () => T;
   readonly tear?: InFlight['tear'];
-  /** The file that it writes. */
+  /** The file that the operation writes. */
   readonly contents?: DiskContents;
-  /** What a sync does that fails. */
+  /** Applies the effect of a failed sync. */
   readonly fail?: (random: SeededRandom) => void;
 }
 
 /**
- * A simulated disk as one life of a process sees it. Operations begin when called, not when subscribed to, as those of an
- * operating system do; with a latency of 0 they are done within the call. After `kill` none ever ends, and none does anything.
+ * A simulated disk as one incarnation of a process sees it. As in an operating system, operations start when called, not on subscription;
+ * with a latency of 0 they complete synchronously. After `kill`, no operation completes or has any effect.
  */
 export class MountedDisk implements Disk {
   #alive = true;
@@ -92,7 +92,7 @@ export class MountedDisk implements Disk {
     return this.perform('syncDirectory', '', { latency: this.disk.latency.sync, act: () => this.disk.settleDirectory(point) });
   }
 
-  /** Begins an operation. It emits what `act` returns, and completes. */
+  /** Starts an operation. The returned observable emits the result of `act`, and completes. */
   perform<T>(operation: DiskOperation, name: string, { latency, act, tear, contents, fail }: Doing<T>): Observable<T> {
     const { disk, life } = this;
     const answer = new AsyncSubject<T>();
@@ -136,7 +136,7 @@ export class MountedDisk implements Disk {
       try {
         if (keep()) act();
       } catch {
-        // It would have failed; nobody is left to be told.
+        // The operation would have failed, but its process is dead, so the error is dropped.
       }
     };
     return this.perform(operation, name, { latency: this.disk.latency.name, act, tear });
@@ -149,10 +149,10 @@ export class MountedDisk implements Disk {
   }
 }
 
-/** An open file. It stays usable when its name is changed or removed, as on POSIX. */
+/** An open file. As on POSIX, it stays usable after it is renamed or removed. */
 class MountedFile implements DiskFile {
   #open = true;
-  /** Something was written by way of it that no sync has covered. */
+  /** True if this handle has written data that no sync has covered. */
   #dirty = false;
 
   constructor(
@@ -193,7 +193,10 @@ class MountedFile implements DiskFile {
     );
   }
 
-  /** As a real one: only with what was written by way of this file before. What an earlier process wrote may be in the page cache alone. */
+  /**
+   * Writes and syncs. As on a real disk, earlier writes are synced too only if they went through this handle. Data written by an earlier
+   * process may exist only in the page cache.
+   */
   writeDurably(position: number, bytes: Uint8Array): Observable<void> {
     const { contents } = this;
     const { write, sync } = this.mounted.disk.latency;
@@ -258,6 +261,6 @@ class MountedFile implements DiskFile {
   }
 }
 
-/** An error with a `code`, as platforms have. */
+/** Creates an error with a `code`, like the platform's I/O errors. */
 export const platformError = (code: string, message: string): Error & { readonly code: string } =>
   Object.assign(new Error(`${code}: ${message}`), { code });

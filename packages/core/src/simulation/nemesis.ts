@@ -3,29 +3,29 @@ import type { Fault } from './faults/fault.js';
 import type { SeededRandom } from './seeded-random.js';
 import type { World } from './world.js';
 
-/** A fault that is going to happen. Plain data: a plan can be kept, thinned out and played again. */
+/** A scheduled fault. It is plain data, so that a plan can be stored, shrunk and replayed. */
 export interface PlannedFault {
-  /** Its details are drawn from the seed and this number, and do not depend on the rest of the plan. */
+  /** The fault's id. Its details are drawn from the seed and this number, independently of the rest of the plan. */
   readonly number: number;
   readonly fault: string;
-  /** When it begins, ms after the nemesis does. */
+  /** Start time in ms after the nemesis starts. */
   readonly at: number;
-  /** ms. */
+  /** Duration in ms. */
   readonly lasts: number;
 }
 
-/** Which faults a history has, and how often. */
+/** The faults of a history, and their frequency. */
 export interface PlanOptions {
   readonly faults: readonly Fault[];
-  /** How long faults begin, ms. */
+  /** Length in ms of the period in which faults start. */
   readonly duration: number;
-  /** From one fault to the next; 50 to 1500 ms unless said. */
+  /** Delay between the starts of consecutive faults. Default: 50 to 1500 ms. */
   readonly pause?: Delay;
-  /** How long a fault lasts; 50 to 3000 ms unless said. */
+  /** Duration of a fault. Default: 50 to 3000 ms. */
   readonly lasts?: Delay;
 }
 
-/** Draws which faults happen, when, and for how long: one after another and over one another. */
+/** Draws a random fault schedule: which faults occur, when, and for how long. Faults may overlap. */
 export const planFaults = (random: SeededRandom, options: PlanOptions): readonly PlannedFault[] => {
   const { faults, duration, pause = between(50, 1500), lasts = between(50, 3000) } = options;
   const plan: PlannedFault[] = [];
@@ -35,15 +35,15 @@ export const planFaults = (random: SeededRandom, options: PlanOptions): readonly
   return plan;
 };
 
-/** Begins and ends the faults of a plan. */
+/** Fault injector: starts and ends the faults of a plan. */
 export class Nemesis {
-  /** How often each fault began. */
+  /** The number of times that each fault was started. */
   readonly counts: Record<string, number> = {};
   readonly #random: SeededRandom;
   readonly #ending = new Set<() => void>();
   #running = true;
 
-  /** `faults`: all that the plan names. */
+  /** `faults` must include every fault that the plan names. */
   constructor(
     private readonly world: World,
     faults: readonly Fault[],
@@ -58,7 +58,7 @@ export class Nemesis {
     }
   }
 
-  /** No new fault begins, and those that last end now. */
+  /** Ends all active faults, and starts no new ones. */
   stop(): void {
     this.#running = false;
     for (const end of this.#ending) end();

@@ -12,21 +12,21 @@ import { SlabCopies } from './slab-copies.js';
 import type { Trace } from './trace.js';
 import type { ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';
 
-/** How the network treats frames. Chances are per mille. */
+/** The delay and fault rates of the network. Probabilities are per mille. */
 export interface NetworkConditions {
-  /** How long a frame takes. Frames of a link arrive in order, except those that are reordered or duplicated. */
+  /** The latency of a frame. Frames on a link arrive in order, unless they are reordered or duplicated. */
   readonly delay: Delay;
-  /** How much longer a frame takes that leaves its place in the order, or that is a second copy. */
+  /** The extra latency of a reordered or duplicate frame. */
   readonly late: Delay;
   readonly loss: number;
   readonly duplication: number;
   readonly reordering: number;
 }
 
-/** A network that loses nothing. */
+/** A network without loss, duplication or reordering. */
 export const calm: NetworkConditions = { delay: between(0.1, 0.5), late: between(1, 5), loss: 0, duplication: 0, reordering: 0 };
 
-/** Copies may come after everything has moved on: up to ten seconds late. */
+/** An unreliable network. Duplicates may arrive up to ten seconds late, long after the protocol has moved on. */
 export const rough: NetworkConditions = {
   delay: mostly(between(0.1, 5), 10, between(5, 50)),
   late: mostly(between(1, 50), 50, between(1000, 10_000)),
@@ -35,64 +35,65 @@ export const rough: NetworkConditions = {
   reordering: 50,
 };
 
-/** How many frames had which fate. */
+/** Frame counters by outcome. */
 export interface NetworkCounts {
   sent: number;
   delivered: number;
   duplicated: number;
-  /** Sent again, long after they were sent. */
+  /** Frames delivered again, long after they were sent. */
   replayed: number;
-  /** Lost by chance. */
+  /** Frames lost at random. */
   lost: number;
-  /** Lost on a link that was cut. */
+  /** Frames lost on a link that was cut. */
   cut: number;
-  /** Nobody was listening. */
+  /** Frames dropped because the destination was not listening. */
   unheard: number;
-  /** Refused by `send`: too large, or more on the link than it takes. */
+  /** Frames refused by `send`, because they were too large or the link's queue was full. */
   overflowed: number;
 }
 
-/** One direction between two nodes. */
+/** A directed link between two nodes. */
 export type Direction = readonly [from: string, to: string];
 
+/** The state of one directed link. */
 export interface Link {
   readonly conditions: Layers<NetworkConditions>;
-  /** What its layers come to. */
+  /** The effective conditions, with all layers applied. */
   now: NetworkConditions;
-  /** How many hold it cut. */
+  /** The number of active cuts on the link. */
   cuts: number;
-  /** Frames on their way. */
+  /** The number of frames in flight. */
   queued: number;
-  /** When the last frame in order arrives, µs. */
+  /** The arrival time in µs of the last in-order frame. */
   lastArrival: number;
-  /** At most one for all frames, and one for each kind of message and each role. */
+  /** The link's gates: at most one for all frames, and one per message kind and role. */
   gates: readonly Gate[];
 }
 
-/** What becomes of the frames of a link once some have passed. */
+/** The policy for a link's frames once the allowed number has passed: they are lost or held. */
 export type Beyond = 'lost' | 'held';
 
-/** Messages of one kind, or all that a role says or is told. */
+/** A message filter: matches messages of one kind, or messages that one role sends or receives. */
 export interface Which {
   readonly kind?: string | undefined;
   readonly role?: string | undefined;
 }
 
-/** Stands before frames with such a message; if nothing is said of it, before all. */
+/** Limits the frames that contain a matching message. With an empty filter, it applies to all frames. */
 interface Gate extends Which {
-  /** So many frames still pass. */
+  /** The number of frames that may still pass. */
   passes: number;
   readonly beyond: Beyond;
 }
 
-/** A frame that was sent, and waits. */
+/** A frame that was sent, and is being held back. */
 export type HeldFrame = Pick<FrameInFlight, 'from' | 'to' | 'messages'>;
 
 const MAX_QUEUED_FRAMES = 4096;
 
 /**
- * Carries frames between simulated nodes, with the losses and delays of `conditions`. Each direction is a link of its own, so it can be
- * cut alone. A frame in flight may outlive the process to which it was sent, and reach the next life of that node.
+ * Carries frames between simulated nodes, with the losses and delays of `conditions`. Each direction is a separate link, and can be cut
+ * independently. A frame in flight may outlive the process to which it was sent, and reach the node's next incarnation.
  */
 export class SimulatedNetwork {
   readonly counts: NetworkCounts = { sent: 0, delivered: 0, duplicated: 0, replayed: 0, lost: 0, cut: 0, unheard: 0, overflowed: 0 };
@@ -101,11 +102,11 @@ export class SimulatedNetwork {
   readonly #copies = new SlabCopies();
   #conditions: NetworkConditions;
   #archive: FrameArchive | undefined;
-  /** By link, the frames that were sent and are held. */
+  /** The held frames, by link. */
   readonly #held = new Map<Link, FrameInFlight[]>();
-  /** How often everything was mended. */
+  /** The number of calls to `heal`. */
   #healings = 0;
-  /** Whether transports offer `broadcast`, through a broker that hands all frames on in one order. To be set before nodes boot. */
+  /** True if transports offer `broadcast`, through a broker that forwards all frames in one total order. Set it before nodes boot. */
   hasBroker = false;
 
   constructor(
@@ -118,7 +119,7 @@ export class SimulatedNetwork {
     this.#conditions = conditions;
   }
 
-  /** The conditions of all links. May be replaced at any time; frames in flight are not affected. */
+  /** The base conditions of all links. They may be replaced at any time, which does not affect frames in flight. */
   get conditions(): NetworkConditions {
     return this.#conditions;
   }
@@ -128,7 +129,7 @@ export class SimulatedNetwork {
     for (const link of this.#all()) link.conditions.set(conditions);
   }
 
-  /** The network as `node` sees it in the life that `life` schedules. Replaces that of its former life. */
+  /** Creates the transport for the incarnation of `node` that `life` schedules. It replaces the previous incarnation's transport. */
   transport(node: string, life: ChildScheduler): SimulatedTransport<SimulatedNetwork> {
     this.#transports.get(node)?.detach();
     const transport = new SimulatedTransport(this, node, life);
@@ -136,12 +137,12 @@ export class SimulatedNetwork {
     return transport;
   }
 
-  /** All other nodes are told that their connections to `node` were lost. Frames go on as before. */
+  /** Notifies all other nodes that their connections to `node` were lost. Frame delivery is unaffected. */
   lose(node: string): void {
     for (const [other, transport] of this.#transports) if (other !== node) transport.lose(node);
   }
 
-  /** Makes links worse than `conditions`, in addition to earlier such changes. Returns a function that ends it. */
+  /** Degrades links beyond `conditions`, on top of earlier degradations. Returns a function that undoes it. */
   worsen(links: readonly Direction[], worse: (than: NetworkConditions) => NetworkConditions): () => void {
     const ends = links.map((link) => this.#changing(link, (conditions) => conditions.add(worse)));
     return () => {
@@ -149,7 +150,7 @@ export class SimulatedNetwork {
     };
   }
 
-  /** Changes the conditions of a link, and tells whoever listens if they are now worse than usual, or no longer. */
+  /** Changes a link's conditions, and traces it if the link becomes degraded or recovers. */
   #changing<T>([from, to]: Direction, change: (conditions: Layers<NetworkConditions>) => T): T {
     const { conditions } = this.#link(from, to);
     const before = conditions.isChanged;
@@ -158,7 +159,7 @@ export class SimulatedNetwork {
     return changed;
   }
 
-  /** Frames from `from` to `to` are lost, also those in flight, until `mend` was called as often as this. */
+  /** Drops all frames from `from` to `to`, including frames in flight, until every `cut` is matched by a call to `mend`. */
   cut(from: string, to: string): void {
     if (this.#link(from, to).cuts++ === 0) this.trace.record('cut', from, to, undefined, { to });
   }
@@ -168,7 +169,10 @@ export class SimulatedNetwork {
     if (link.cuts > 0 && --link.cuts === 0) this.trace.record('mend', from, to, undefined, { to });
   }
 
-  /** Cuts links. Returns a function that mends them, except those that others hold cut; it does nothing if all were healed meanwhile. */
+  /**
+   * Cuts links. Returns a function that restores them, except for links that have other active cuts. That function does nothing if `heal`
+   * was called in the meantime.
+   */
   sever(links: readonly Direction[]): () => void {
     for (const [from, to] of links) this.cut(from, to);
     const healings = this.#healings;
@@ -179,15 +183,19 @@ export class SimulatedNetwork {
     };
   }
 
-  /** Cuts all links between nodes of different groups, both ways. Nodes in no group reach everyone. Returns what ends it. */
+  /**
+   * Cuts all links between nodes of different groups, in both directions. Nodes in no group still reach all nodes. Returns a function that
+   * ends the partition.
+   */
   partition(...groups: readonly (readonly string[])[]): () => void {
     const others = (group: readonly string[]): readonly string[] => groups.filter((other) => other !== group).flat();
     return this.sever(groups.flatMap((group) => group.flatMap((from) => others(group).map((to) => [from, to] as const))));
   }
 
   /**
-   * The link carries `frames` more frames; those sent after them are lost, or held until `release`. Takes the place of what was said before.
-   * `which`: only frames with such a message count, besides what else was said; for that somebody must listen to the `trace`.
+   * Lets `frames` more frames pass on a link. Later frames are lost, or held until `release`. This replaces the earlier limits. With
+   * `which`, only frames with a matching message count, and limits with other filters stay in effect; this requires a listener on the
+   * `trace`.
    */
   narrow([from, to]: Direction, frames: number, beyond: Beyond, which: Which = {}): void {
     const { kind, role } = which;
@@ -198,18 +206,18 @@ export class SimulatedNetwork {
     this.trace.record('narrow', from, to, frames, { to, frames, beyond, kind, about: role });
   }
 
-  /** The frames that are held, link by link, in the order in which they were sent. */
+  /** The held frames, link by link, in the order in which they were sent. */
   get held(): readonly HeldFrame[] {
     return [...this.#held.values()].flat();
   }
 
-  /** One of those that are `held` is on its way from now on, and takes as long as any. */
+  /** Releases one of the `held` frames, which then has the normal latency. */
   letGo(frame: HeldFrame): void {
     const found = this.#noMoreHeld(frame);
     if (found !== undefined) this.#depart(found, this.scheduler.micros + Math.round(found.link.now.delay(this.random) * 1000));
   }
 
-  /** One of those that are `held` is lost. */
+  /** Drops one of the `held` frames. */
   drop(frame: HeldFrame): void {
     if (this.#noMoreHeld(frame) !== undefined) this.counts.lost++;
   }
@@ -227,12 +235,12 @@ export class SimulatedNetwork {
     return undefined;
   }
 
-  /** The links from which frames are held. */
+  /** The links that have held frames. */
   get holding(): readonly Direction[] {
     return [...this.#held.values()].flatMap(([first]) => (first === undefined ? [] : [[first.from, first.to] as const]));
   }
 
-  /** What is held on this link is on its way from now on; with `copies`, what is held stays there, to come again. */
+  /** Releases the held frames of a link. With `copies`, sends copies and keeps the originals held, so that they can arrive again. */
   release([from, to]: Direction, copies = false): void {
     const link = this.#link(from, to);
     const held = this.#held.get(link) ?? [];
@@ -240,7 +248,7 @@ export class SimulatedNetwork {
     for (const frame of held) this.#depart(copies ? frame.copy() : frame, this.scheduler.micros);
   }
 
-  /** Mends all links, and makes none worse than `conditions`. What was held comes now. */
+  /** Restores all links to `conditions`, removing all cuts, limits and degradations. Held frames are delivered immediately. */
   heal(): void {
     for (const link of this.#all()) link.gates = [];
     for (const direction of this.holding) this.release(direction);
@@ -253,12 +261,12 @@ export class SimulatedNetwork {
       }
   }
 
-  /** From now on frames are recorded, for `replay`. */
+  /** Starts recording frames for `replay`. */
   remember(): void {
     this.#archive ??= new FrameArchive(this.random.split('archive'));
   }
 
-  /** Delivers a frame again that `random` picks of all that were recorded. False if there is none. */
+  /** Delivers a randomly chosen recorded frame again. Returns false if there is none. */
   replay(random: SeededRandom): boolean {
     const frame = this.#archive?.pick(random);
     if (frame === undefined) return false;
@@ -273,7 +281,7 @@ export class SimulatedNetwork {
     return (this.#links.get(from)?.get(to)?.cuts ?? 0) > 0;
   }
 
-  /** Called by a transport; `to` may be `EVERY_NODE`. False if the frame was dropped at once. */
+  /** Sends a frame on behalf of a transport; `to` may be `EVERY_NODE`. Returns false if the frame was dropped immediately. */
   send(from: string, to: string, bytes: Uint8Array): boolean {
     const { counts, random } = this;
     const messages = this.trace.frame(from, to);
@@ -293,7 +301,7 @@ export class SimulatedNetwork {
     return true;
   }
 
-  /** Lets the network have its way with a frame that would arrive at this time. */
+  /** Applies the link's cuts, gates, loss, reordering and duplication to a frame. `due` returns its normal arrival time. */
   #carry(frame: FrameInFlight, due: () => number): void {
     const { counts, random } = this;
     const { link, from, to, messages } = frame;
@@ -332,7 +340,7 @@ export class SimulatedNetwork {
     this.trace.holds?.(frame);
   }
 
-  /** The broker has a frame, and sends it to all who hear broadcasts and are not cut off from its sender. */
+  /** Forwards a frame from the broker to all nodes that receive broadcasts and are not cut off from its sender. */
   #handOn({ from, bytes, digest, messages }: FrameInFlight): void {
     for (const [to, { hears }] of this.#transports) {
       if (!hears) continue;
@@ -347,14 +355,14 @@ export class SimulatedNetwork {
     this.scheduler.postAt(frame, arrival);
   }
 
-  /** A frame has come to where it was sent. */
+  /** Handles a frame's arrival at its destination. */
   arrive(frame: FrameInFlight): void {
     const { link, from, to, bytes, digest, messages } = frame;
     const transport = this.#transports.get(to);
     if (frame.owner === undefined) {
       link.queued--;
       if (transport?.life.paused === true) {
-        // The kernel has it; the process sees it when it runs again.
+        // The kernel buffers the frame, and the paused process sees it when it resumes.
         frame.owner = transport.life;
         this.scheduler.post(frame, 0);
         return;

@@ -6,11 +6,11 @@ import type { Applied, Crash, LogLevel, Observer, Operation, Restored, Sample } 
 
 type Having<Method extends keyof Observer> = readonly Required<Pick<Observer, Method>>[];
 
-/** All observers as one. Each is only called for the events and messages that it wants. */
+/** Dispatches simulation events to all observers. Each is called only for the events and messages that it subscribes to. */
 export class Observers implements Required<Omit<Observer, 'traces' | 'hears'>> {
   readonly #applied: Having<'applied'>;
   readonly #sampled: Having<'sampled'>;
-  /** Observers by the name of the event, and by the kind of the message. */
+  /** The interested observers by trace event name. `#received` holds them by message kind. */
   readonly #traced = new Map<string, Having<'traced'>>();
   readonly #received = new Map<string, Having<'received'>>();
 
@@ -19,7 +19,7 @@ export class Observers implements Required<Omit<Observer, 'traces' | 'hears'>> {
     this.#sampled = having(observers, 'sampled');
   }
 
-  /** Whether any observer wants samples. */
+  /** True if any observer wants samples. */
   get samples(): boolean {
     return this.#sampled.length > 0;
   }

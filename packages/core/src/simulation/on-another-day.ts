@@ -1,7 +1,7 @@
-/** ms: a day, an hour, a minute, a second and one more, so that whatever is made of a time comes out otherwise. */
+/** The clock shift in ms: one day, hour, minute, second and millisecond, so that any value derived from the time changes. */
 const AHEAD = 90_061_001;
 
-/** Runs something while the clock of this process is ahead, and returns what it returns. */
+/** Calls `run` with this process's `Date` shifted into the future, and returns its result. */
 export const onAnotherDay = <Result>(run: () => Result): Result => {
   const Now = globalThis.Date;
   const { now } = Now;
@@ -9,7 +9,7 @@ export const onAnotherDay = <Result>(run: () => Result): Result => {
     construct: (_, given, made) => Reflect.construct(Now, given.length === 0 ? [Now.now()] : given, made === Later ? Now : made),
     apply: () => new Later().toString(),
   });
-  // Also for those who hold the class itself.
+  // Also patch the original class, for code that holds a reference to it.
   Now.now = () => now.call(Now) + AHEAD;
   Now.prototype.constructor = Later;
   globalThis.Date = Later;

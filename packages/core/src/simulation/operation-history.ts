@@ -2,18 +2,22 @@ import type { Operation } from '../consensus/invariants/observer.js';
 import type { HistoryOperation } from './linearizability/history.js';
 
 /**
- * ms more than clients are told, since what they are told is true of clocks that go nearly right: a fault makes the clock of a leader run at a
- * fifth of its rate for 2.5 s.
+ * Margin in ms added to the bound reported to clients, which assumes nearly accurate clocks. A fault can run a leader's clock at a fifth of
+ * its rate for 2.5 s.
  */
 const WRONG_CLOCK = 2000;
 
-/** What the caller of an unknown outcome was told: from when on it has happened or never will, ms. */
+/**
+ * Returns the time in ms from which an operation with an unknown outcome has either happened or never will, based on the bound reported to
+ * its caller.
+ */
 export const settledOf = ({ answeredAt, settledIn }: Operation): number | undefined =>
   answeredAt === undefined || settledIn === undefined ? undefined : answeredAt + settledIn + (settledIn > 0 ? WRONG_CLOCK : 0);
 
 /**
- * What clients saw, as a checker of histories wants it: without what was refused, and open-ended where nobody knows the outcome. That a read settles it
- * is in it. That a while does is not: it would make a search many times longer, and `NoLateEffect` judges that by what replicas execute.
+ * Converts the operations that clients observed to a history for a linearizability checker. Refused operations are dropped, and unknown
+ * outcomes are open-ended. A bound under which a read settles the outcome is included. A purely time-based bound is not, because it would
+ * make the search many times longer, and `NoLateEffect` checks it against the replicas' executions.
  */
 export const historyOf = (operations: readonly Operation[]): HistoryOperation[] =>
   operations

@@ -12,8 +12,8 @@ import { ALL_ROLES } from '../wiring/topology.js';
 import type { NodeParts } from './host.js';
 
 /**
- * Binds the simulated time, random numbers, clock and network of one life of a node, with the tracing that the world needs, and lets
- * observers see its log messages. The caller must add a storage.
+ * Binds the simulated scheduler, RNG, clock and network for one incarnation of a node, with the tracing that the world needs, and forwards
+ * its log messages to observers. The caller must add a storage.
  */
 export const simulated = ({ id, scheduler, random, wallClock, transport, tracing, observer }: NodeParts): ContainerModule =>
   new ContainerModule(({ bind }) => {
@@ -22,7 +22,7 @@ export const simulated = ({ id, scheduler, random, wallClock, transport, tracing
     bind(RANDOM).toConstantValue(random);
     bind(WALL_CLOCK).toConstantValue(wallClock);
     bind(TRANSPORT).toConstantValue(transport);
-    // That of this process would not be the same in two runs.
+    // The real memory usage of this process would differ between runs.
     bind(MEMORY).toConstantValue({ isShort: () => false });
     bind(LOGGER).toConstantValue({
       debug: () => {},
@@ -32,14 +32,14 @@ export const simulated = ({ id, scheduler, random, wallClock, transport, tracing
     });
   });
 
-/** The same group, but the state of its state machine is compared with that of other replicas. */
+/** Wraps a group so that its state machine's state is compared with that of other replicas. */
 export const watched = <Client>(life: NodeParts, part: GroupLike<Client>): Group<Client> =>
   new Group(groupOf(part).name, [
     ...groupOf(part).parts,
     new ContainerModule(({ onActivation }) => onActivation(STATE_MACHINE, (_context, machine) => life.watch(machine))),
   ]);
 
-/** The same group, but its callers are refused while the queue of the node is said to be full: to fill it takes too long. */
+/** Wraps a group so that callers are refused while the node's queue is flagged as full. Actually filling the queue would take too long. */
 export const overloaded = <Client>({ id, isFull }: NodeParts, { name, parts }: Group<Client>): Group<Client> =>
   new Group(name, [
     ...parts,
@@ -58,8 +58,8 @@ export const overloaded = <Client>({ id, isFull }: NodeParts, { name, parts }: G
   ]);
 
 /**
- * Lets observers see which messages the actors of this node take, and which data they recover, as far as observers want that. Other parts
- * that wrap an actor must come before these.
+ * Returns parts that report to interested observers the messages that this node's actors receive and the data that they recover. Other
+ * parts that wrap an actor must come before these.
  */
 export const overhear = (
   { observer }: NodeParts,
@@ -75,6 +75,6 @@ export const overhear = (
   );
 };
 
-/** Lets a node die between any two effects of its actors. */
+/** Lets a node crash between any two effects of its actors. */
 export const interruptible = ({ scheduler }: NodeParts): ContainerModule =>
   decorate(ALL_ROLES, (actor) => (mailbox$, context) => actor(mailbox$, context).pipe(tap(() => scheduler.boundary())));

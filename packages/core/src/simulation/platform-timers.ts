@@ -24,7 +24,7 @@ type TimerFunction = (...args: unknown[]) => unknown;
 
 const platform = globalThis as unknown as Record<string, TimerFunction | undefined>;
 
-/** Runs `work`. Each platform timer that an actor starts meanwhile is cancelled and passed to `report`. Other timers are not affected. */
+/** Runs `work`. Each platform timer that an actor starts during it is cancelled and passed to `report`. Other timers are not affected. */
 export const detectPlatformTimers = (work: () => void, report: (error: PlatformTimerError) => void): void => {
   const originals = TIMERS.map(([set, clear]) => {
     const original = platform[set];

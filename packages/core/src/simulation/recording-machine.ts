@@ -1,20 +1,20 @@
 import { digestText, extendDigest } from '../encoding/digest.js';
 import type { At, Restoring, StateMachine } from '../replication/state-machine.js';
 
-/** Adds `op` to the list. */
+/** The command that appends `op` to the list. */
 export interface Append {
   readonly op: string;
 }
 
-/** Told what a replica does. */
+/** Receives a replica's executed commands and state restores. */
 export interface ReplicaRecorder {
   applied(at: At, op: string, position: number, digest: number): void;
   restored(ops: readonly string[], digest: number): void;
 }
 
 /**
- * The state machine of simulations: a list that only grows, unless commands are taken back. Its state is its whole history, so what was executed, in which
- * order, and how often, can all be read from it.
+ * The state machine of simulations: a list that is append-only, except for rollbacks. Its state is its whole history, so it shows which
+ * commands were executed, in which order, and how often.
  */
 export class RecordingMachine implements StateMachine<Append, number, 'count', number> {
   #ops: string[] = [];
@@ -22,7 +22,7 @@ export class RecordingMachine implements StateMachine<Append, number, 'count', n
 
   constructor(private readonly recorder: ReplicaRecorder) {}
 
-  /** The place of the command in the list. */
+  /** Appends the command's `op`, and returns its position in the list. */
   apply({ op }: Append, at: At): number {
     const position = this.#ops.push(op) - 1;
     this.#digest = extendDigest(this.#digest, digestText(op));
@@ -33,7 +33,7 @@ export class RecordingMachine implements StateMachine<Append, number, 'count', n
   undo(): () => void {
     const [length, digest] = [this.#ops.length, this.#digest];
     return () => {
-      // A copy: snapshots are views of the list as it was.
+      // Copy the list instead of truncating it, because snapshots are views of it.
       this.#ops = this.#ops.slice(0, length);
       this.#digest = digest;
       this.recorder.restored(this.#ops, digest);
@@ -45,7 +45,7 @@ export class RecordingMachine implements StateMachine<Append, number, 'count', n
   }
 
   snapshot(): Iterable<Uint8Array> {
-    // A prefix of a list that only grows is a frozen view of it.
+    // A prefix of an append-only list never changes, so no copy is needed.
     return pieces(this.#ops, this.#ops.length);
   }
 

@@ -14,34 +14,37 @@ import { rough } from './network.js';
 import { SeededRandom } from './seeded-random.js';
 import { type Subject, simulate, type Verdict } from './simulate.js';
 
-/** What `state`, `stateMachine` or `replicated` returned. */
+/** A state machine definition, as returned by `state`, `stateMachine` or `replicated`. */
 export type Definition = ContainerModule | { readonly machine: object };
 
-/** What `rehearse` does with a state machine. */
+/** Options of `rehearse`. */
 export interface Rehearsal {
-  /** Draws a command that callers send: as `submit` takes it, or `['claim', argument]` for `replicated`. It must take all its randomness from `random`. */
+  /**
+   * Draws a random command for callers to send, in the form that `submit` takes, or as `['claim', argument]` for `replicated`. It must take
+   * all its randomness from `random`.
+   */
   command(random: SeededRandom): unknown;
-  /** The storage of one life of a node: it must use `life.disk`. */
+  /** Creates the storage for one incarnation of a node. It must use `life.disk`. */
   readonly storage: Subject<unknown>['storage'];
-  /** How many histories; by default 20. */
+  /** The number of histories to run. Default: 20. */
   readonly runs?: number;
-  /** The first seed; by default 1. */
+  /** The first seed. Default: 1. */
   readonly seed?: number;
-  /** ms of load and faults in each history; by default 5,000. */
+  /** Duration in ms of load and faults in each history. Default: 5,000. */
   readonly duration?: number;
 }
 
-/** The first history that did not pass, with its seed; or the last one. */
+/** The verdict and seed of the first history that did not pass, or of the last history if all passed. */
 export type Rehearsed = Verdict & { readonly seed: number };
 
-/** Elections, snapshots and restarts within seconds. */
+/** Protocol options that make elections, snapshots and restarts happen within seconds. */
 const QUICK = { election: { least: 150, most: 1500 }, snapshot: { slots: 40, bytes: 4096 }, tail: 10 };
 const TOPOLOGY = colocated(['a', 'b', 'c']);
 
 /**
- * Runs an old and a new program side by side in simulated clusters, under every fault. Nodes change from one to the other and back, and in the end all
- * run the new one. One node takes its state from a snapshot before each slot. It ends at the first history in which a replica parts from the others, a
- * migration throws, or a node fails. To try a definition by itself, give it twice.
+ * Simulates a rolling upgrade: runs an old and a new program side by side in simulated clusters, under all faults. Nodes switch from one
+ * program to the other and back, and finally all run the new one. One node restores its state from a snapshot before each slot. Stops at
+ * the first history in which a replica diverges, a migration throws, or a node fails. To test a single definition, pass it twice.
  */
 export const rehearse = async (old: Definition, now: Definition, rehearsal: Rehearsal): Promise<Rehearsed> => {
   const { seed: first = 1, runs = 20, duration = 5000 } = rehearsal;
@@ -50,7 +53,7 @@ export const rehearse = async (old: Definition, now: Definition, rehearsal: Rehe
     const { verdict } = simulate({ ...subjectOf(old, now, rehearsal, seed), seed, duration, faults: allFaults, network: rough });
     rehearsed = { ...verdict, seed };
     if (verdict.verdict !== 'passed') break;
-    // Until the event loop has its turn, V8 keeps the clusters of all histories.
+    // Yield to the event loop, or V8 keeps the clusters of all histories in memory.
     await new Promise((resolve) => setTimeout(resolve, 0));
   }
   return rehearsed;
@@ -84,10 +87,13 @@ const machineOf = (definition: Definition): StateMachinePart<unknown, unknown, u
     ? definition
     : (definition as { readonly machine: object }).machine) as StateMachinePart<unknown, unknown, unknown, unknown>;
 
-/** The state of this node goes through a snapshot before each slot, as if it had just started: what a snapshot does not keep, or what the program keeps beside the state, shows in its answers. */
+/**
+ * The node whose state is restored from a snapshot before each slot, as if it had just restarted. Its results then expose any data that
+ * snapshots lose, or that the program keeps outside the state.
+ */
 const STARTS_ALWAYS = 'c';
 
-/** Has the answers of a state machine compared, and its migration watched. */
+/** Returns a part that reports a state machine's results and migration errors to `answers`. */
 const heard = ({ id, scheduler }: NodeParts, program: string, answers: SameAnswers): ContainerModule =>
   new ContainerModule(({ onActivation }) =>
     onActivation(STATE_MACHINE, (_context, machine: StateMachine) => {

@@ -6,20 +6,20 @@ import { PROTOCOL, type Protocol } from '../wiring/protocol.js';
 import type { Topology } from '../wiring/topology.js';
 
 /**
- * What the simulator may expect of each node, given where the roles of the group run. The protocol and the quorums are parts of the group,
- * so they are known only after the first node has been created.
+ * Determines the behaviour that the simulator may expect of each node, given where the group's roles run. The protocol and the quorums are
+ * parts of the group, so they are known only after the first node has been created.
  */
 export class RoleLayout {
   #protocol: Pick<Protocol, 'entry' | 'roles'> | undefined;
   #quorums: Quorums | undefined;
 
-  /** `newcomers`: nodes outside the topology that may become members, and so run every role. */
+  /** `newcomers` are nodes outside the topology that may become members, and so run every role. */
   constructor(
     private readonly topology: Topology,
     private readonly newcomers: readonly string[],
   ) {}
 
-  /** The same group, which reports its protocol and quorums to this object. */
+  /** Wraps a group so that it reports its protocol and quorums to this object. */
   inspect<Client>({ name, parts }: Group<Client>): Group<Client> {
     const inspector = new ContainerModule(({ onActivation }) =>
       onActivation(PROTOCOL, (context, protocol) => {
@@ -31,7 +31,7 @@ export class RoleLayout {
     return new Group(name, [...parts, inspector]);
   }
 
-  /** Whether the node runs the role that accepts client requests. Any other node refuses them with `NO_ENTRY_ROLE`. */
+  /** Returns true if the node runs the role that accepts client requests. Any other node refuses them with `NO_ENTRY_ROLE`. */
   acceptsRequests(node: string): boolean {
     if (this.#protocol === undefined || this.newcomers.includes(node)) return true;
     const { entry, roles } = this.#protocol;
@@ -40,8 +40,8 @@ export class RoleLayout {
   }
 
   /**
-   * Whether the group can continue after these nodes lose their disks. Each role must keep a node. The remaining acceptors must be a quorum
-   * of both phases, and a majority, which an acceptor needs to restart.
+   * Returns true if the group can continue after these nodes lose their disks. Each role must keep a node. The remaining acceptors must be
+   * a quorum of both phases, and a majority, which an acceptor needs to restart.
    */
   survivesLossOf(lost: ReadonlySet<string>): boolean {
     const isWipedOut = (nodes: readonly string[]): boolean => nodes.length > 0 && nodes.every((node) => lost.has(node));

@@ -23,26 +23,26 @@ import { simulatedThreads } from './threads.js';
 import type { Flight } from './trace.js';
 import { HistoryTooLong, InvariantViolation, World } from './world.js';
 
-/** Events that a history may have for each node, client and second before it is given up: some fifty times as many as it does have. */
+/** Max number of events per node, client and second before a history is abandoned. This is about fifty times the normal rate. */
 const MAX_EVENTS = 10_000;
 
-/** What a node was not asked for, or asked for in vain. */
+/** The outcomes after which a node is probed again. `undefined` means that it has not been probed yet. */
 const ASKED_AGAIN: readonly (Operation['outcome'] | undefined)[] = [undefined, 'unknown', 'refused'];
 
 /** The client nodes that are added if no other node accepts requests. */
 const DEFAULT_CLIENT_NODES = ['outside-1', 'outside-2'];
 
-/** A cluster that nothing has happened to yet: its world, with the clients and the observers of its subject. */
+/** A fresh simulated cluster: its world, with the clients and observers of the subject under test. */
 export class Scene<Client> {
   readonly world: World;
   readonly clients: Clients<Client>;
   readonly #coverage: Record<string, number> = {};
   readonly #groups = new WeakMap<Node, Group<Client> | ActorWithClient<Client>>();
   readonly #layout: RoleLayout;
-  /** The machines that faults strike and clients use. The world and the clients share this list. */
+  /** The machines that faults hit and clients use. The world and the clients share this list. */
   readonly #nodes: string[];
 
-  /** `listen` is called with every event, down to single messages; `follow`, if there is a `listen`, with every frame that leaves. */
+  /** `listen` is called with every event, down to single messages. If `listen` is given, `follow` is called with every frame sent. */
   constructor(
     private readonly options: PartSimulationOptions<Client>,
     listen?: (event: TracedEvent) => void,
@@ -70,10 +70,10 @@ export class Scene<Client> {
     this.clients = new Clients(this.world, { workload, clients, nodes, acceptsRequests, of: this.of, think });
   }
 
-  /** What the node that lives on a machine offers to clients. */
+  /** Returns the client object of the node that runs on a host. */
   readonly of = ({ node }: Pick<Host, 'node'>): Client => (node as Node).of(this.#groups.get(node as Node) as Group<Client>);
 
-  /** Boots the nodes and lets `happen` do with them what it likes. Then all must agree and answer, and the whole is judged. */
+  /** Boots the nodes and runs the scenario `happen`. Afterwards all nodes must converge and respond, and the history is checked. */
   play(happen: () => void): HistoryResult {
     const { world, clients, options } = this;
     const verdict = judged(() => {
@@ -99,9 +99,9 @@ export class Scene<Client> {
   }
 
   /**
-   * EventualProgress: once the faults are over, every member that accepts requests answers, and all agree, within the time stated. If no
-   * member accepts requests, the client nodes must answer. A probe with an unknown or refused outcome is repeated; a node that its disk has
-   * just stopped is probed when it is back.
+   * Checks EventualProgress: once the faults are over, every member that accepts requests must respond, and all must agree, within the
+   * `recovery` time. If no member accepts requests, the client nodes must respond. A probe with an unknown or refused outcome is repeated.
+   * A node that a disk fault has just stopped is probed once it has restarted.
    */
   comesBack(): void {
     const { world, clients } = this;
@@ -130,7 +130,7 @@ export class Scene<Client> {
     world.runFor(0);
   }
 
-  /** Without a node that accepts requests, a history would have no operations and prove nothing. */
+  /** Adds client nodes if no node accepts requests, because the history would otherwise have no operations and prove nothing. */
   #ensureEntryNodes(): void {
     if (this.#nodes.some((node) => this.#layout.acceptsRequests(node))) return;
     if (!DEFAULT_CLIENT_NODES.every((node) => this.#layout.acceptsRequests(node)))
@@ -160,7 +160,7 @@ export class Scene<Client> {
     const looking = [...overhear(life, observing), ...faults.flatMap(({ parts }) => parts?.(life) ?? [])];
     const { wiped } = this.world;
     const node = createNode(
-      // Where members change, a machine that lost its disk is there to join, whatever its name.
+      // If the membership can change, a machine that lost its disk must join, even if the topology names it.
       { self: life.id, cluster: topology, joins: newcomers.length > 0 && (newcomers.includes(life.id) || wiped.has(life.id)) },
       simulated(life),
       storage(life),
@@ -184,7 +184,7 @@ const judged = (live: () => Verdict | undefined, world: World): Verdict => {
   }
 };
 
-/** Linearizable (Herlihy and Wing, 1990): the history has a legal order. */
+/** Checks that the history is linearizable (Herlihy and Wing, 1990). */
 const judge = (operations: readonly Operation[], model: Model<unknown>, { seed, linearizability }: History): Verdict => {
   const found = checkLinearizability(historyOf(operations), model, linearizability);
   if (found.outcome === 'linearizable') return { verdict: 'passed' };

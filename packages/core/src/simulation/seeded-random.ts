@@ -2,16 +2,14 @@ import { randomBelow } from '../actor/random.js';
 import { Sfc32 } from '../actor/sfc32.js';
 
 /**
- * Gives the same integers for the same seed on every machine.
- *
- * `split` gives each concern its own stream, drawn from the seed and a label alone: what one concern draws, and whether it is
- * there at all, never shifts what another gets.
+ * Deterministic RNG that yields the same integers for the same seed on every machine. `split` gives each concern its own stream, derived
+ * only from the seed and a label, so that adding a concern or changing its draws never affects another.
  */
 export class SeededRandom extends Sfc32 {
   readonly #high: number;
   readonly #low: number;
 
-  /** `seed`: a non-negative integer below 2^53. */
+  /** `seed` must be a non-negative integer below 2^53. */
   constructor(seed: number);
   constructor(low: number, high: number);
   constructor(low: number, high = Math.floor(low / 0x1_0000_0000)) {
@@ -20,7 +18,7 @@ export class SeededRandom extends Sfc32 {
     this.#high = high | 0;
   }
 
-  /** An independent generator. The same label always gives the same one, however much was drawn from this. */
+  /** Returns an independent generator. A label always yields the same one, regardless of how many numbers this generator has drawn. */
   split(label: string): SeededRandom {
     let low = this.#low ^ 0x85ebca6b;
     let high = this.#high ^ 0xc2b2ae35;
@@ -34,28 +32,28 @@ export class SeededRandom extends Sfc32 {
     return new SeededRandom(Math.imul(low ^ (high >>> 16), 0x85ebca6b), Math.imul(high ^ (low >>> 13), 0xc2b2ae35));
   }
 
-  /** A uniform integer in [0, bound). */
+  /** Returns a uniform integer in [0, bound). */
   below(bound: number): number {
     return randomBelow(this, bound);
   }
 
-  /** A uniform integer in [low, high]. */
+  /** Returns a uniform integer in [low, high]. */
   between(low: number, high: number): number {
     return low + this.below(high - low + 1);
   }
 
-  /** True in `perMille` of 1000 cases. */
+  /** Returns true in `perMille` of 1000 cases. */
   chance(perMille: number): boolean {
     return perMille > 0 && this.below(1000) < perMille;
   }
 
-  /** One of `list`, which must not be empty. */
+  /** Returns a random element of `list`, which must not be empty. */
   pick<T>(list: readonly T[]): T {
     if (list.length === 0) throw new RangeError('pick: the list is empty');
     return list[this.below(list.length)] as T;
   }
 
-  /** A new list in a uniform order. */
+  /** Returns a uniformly shuffled copy of `list`. */
   shuffle<T>(list: readonly T[]): T[] {
     const shuffled = [...list];
     for (let i = shuffled.length - 1; i > 0; i--) {

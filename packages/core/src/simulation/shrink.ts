@@ -1,18 +1,20 @@
 import { calm } from './network.js';
 import { HISTORY_DEFAULTS, type History, type Run } from './simulate.js';
 
-/** A history that violates the same invariant as a longer one. */
+/** The result of shrinking: a simpler history that violates the same invariant as the original. */
 export interface Shrunk {
   readonly history: History;
   readonly run: Run;
-  /** How many histories were tried. */
+  /** The number of histories tried. */
   readonly tried: number;
 }
 
 /**
- * Looks for a simpler history that fails in the same way: shorter, with fewer faults, fewer clients, or a calm network. (Zeller and
- * Hildebrandt, Simplifying and Isolating Failure-Inducing Input, 2002) `run` runs a history. It should give the event loop a turn, or V8
- * keeps the worlds of all histories in memory. `goOn` is called before each history.
+ * Shrinks a failing history by delta debugging: searches for one that fails in the same way but is shorter, or has fewer faults, fewer
+ * clients or a calm network. (Zeller and Hildebrandt, Simplifying and Isolating Failure-Inducing Input, 2002)
+ *
+ * `run` runs a history. It should yield to the event loop, or V8 keeps the worlds of all histories in memory. `goOn` is called before each
+ * history, and stops the search by returning false.
  */
 export const shrink = async (
   history: History,
@@ -46,10 +48,10 @@ type Attempt = (change: Partial<History>) => Promise<boolean>;
 const sameFailure = ({ verdict }: Run, { verdict: wanted }: Run): boolean =>
   verdict.verdict === 'violated' && wanted.verdict === 'violated' && verdict.invariant === wanted.invariant;
 
-/** A history is only shortened if it becomes at least this much shorter. */
+/** Max duration of a shortened history, as a fraction of the current duration. Smaller gains are not tried. */
 const WORTH_WHILE = 0.9;
 
-/** Ends the history at the violation. */
+/** Tries to end the history at the violation, or else at half or three quarters of its duration. */
 const shorten = async ({ history, run }: Shrunk, attempt: Attempt): Promise<void> => {
   const { duration, plan = [] } = { ...HISTORY_DEFAULTS, ...history };
   const end = run.verdict.verdict === 'violated' ? Math.ceil(run.verdict.at) : duration;
@@ -57,7 +59,7 @@ const shorten = async ({ history, run }: Shrunk, attempt: Attempt): Promise<void
     if (shorter <= duration * WORTH_WHILE && (await attempt({ duration: shorter, plan: plan.filter(({ at }) => at < shorter) }))) return;
 };
 
-/** Leaves out halves of the plan, then quarters, down to single faults, as long as that fails too. */
+/** Removes halves of the fault plan, then quarters, down to single faults, keeping each removal with which the history still fails. */
 const thinOut = async (plan: () => NonNullable<History['plan']>, attempt: Attempt): Promise<void> => {
   for (let size = Math.ceil(plan().length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2))
     for (let at = 0; at < plan().length; ) if (!(await attempt({ plan: [...plan().slice(0, at), ...plan().slice(at + size)] }))) at += size;

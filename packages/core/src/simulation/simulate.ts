@@ -22,84 +22,86 @@ import type { Flight } from './trace.js';
 import type { Workload } from './workload.js';
 import type { World } from './world.js';
 
-/** What is simulated, and the invariants that it must keep: the same for every seed. */
+/** The system under test, and the invariants that it must satisfy. It is the same for every seed. */
 export interface Subject<Client> {
   readonly topology: Topology;
-  /** The group as one life of a node runs it. */
+  /** Creates the group for one incarnation of a node. */
   readonly group: (life: NodeParts) => Group<Client>;
-  /** Further groups on the same nodes. Clients use them only by `operate`, and no state machine of theirs is compared. */
+  /** Additional groups on the same nodes. They are used only through `operate`, and their state machines are not compared. */
   readonly besides?: (life: NodeParts) => readonly ContainerModule[];
-  /** Into how many threads each node divides its groups; by default it has one for all. */
+  /** The number of worker threads across which each node divides its groups. By default, all run on one thread. */
   readonly threads?: number;
-  /** The storage of one life of a node. It must use `life.disk` to survive a crash. */
+  /** Creates the storage for one incarnation of a node. It must use `life.disk` to survive a crash. */
   readonly storage: (life: NodeParts) => ContainerModule;
   readonly workload: Workload<Client>;
-  /** The words for the protocol's messages in transcripts. */
+  /** Human-readable descriptions of the protocol's messages, for transcripts. */
   readonly phrasebook?: Phrasebook;
   readonly invariants: readonly Invariant[];
-  /** By how many of 1000 ticks clocks go wrong at most: for what relies on them. By default some go five times too fast or too slow. */
+  /** Max clock drift in ticks per 1000, for protocols that rely on clocks. By default, some clocks run five times too fast or too slow. */
   readonly mostDrift?: number;
-  /** Whether each command has the time of the node that led it, and none that all have in common. */
+  /** True if each command carries the time of the node that led it, so that there is no common log time. */
   readonly ownTimes?: boolean;
   /**
-   * Whether the cluster can continue if these nodes lose their disks. By default it can if every role keeps a node, and the remaining
-   * acceptors are a majority and satisfy the group's quorums.
+   * Returns true if the cluster can continue after these nodes lose their disks. By default it can if every role keeps a node, and the
+   * remaining acceptors are a majority and satisfy the group's quorums.
    */
   readonly mayLose?: (lost: ReadonlySet<string>) => boolean;
-  /** Whether whoever runs the cluster starts a node again after this error, which is not of its disk. By default such an error violates NoFailure. */
+  /**
+   * Returns true if the operator restarts a node after this error, which is not a disk fault. By default, such an error violates NoFailure.
+   */
   readonly mayFail?: (error: Error) => boolean;
   readonly coverage?: readonly Coverage[];
-  /** Whether nodes also reach all others at once, through a broker that hands on frames in one order. */
+  /** True if nodes can also broadcast, through a broker that forwards frames in one total order. */
   readonly broker?: boolean;
-  /** The rule of the quorums, where members change; by default majorities. */
+  /** The quorum rule to use if the membership changes. Default: majorities. */
   readonly quorums?: Quorums;
   /** Nodes outside the topology that may become members. */
   readonly newcomers?: readonly string[];
-  /** Whether there are no machines for them before somebody adds these to the world. */
+  /** True if the machines of `newcomers` do not exist until they are explicitly added to the world. */
   readonly newcomersCome?: boolean;
-  /** Which program each node runs, where some are to run the next one beside the old. */
+  /** Selects each node's program during a rolling upgrade, in which the old and the new program run side by side. */
   readonly programs?: ChangingPrograms;
-  /** Nodes outside the topology that clients use too. Two are added if no node accepts requests. */
+  /** Nodes outside the topology that clients also use. Two are added if no node accepts requests. */
   readonly clientNodes?: readonly string[];
-  /** The model for checking at the end whether the history of all operations is linearizable. */
+  /** The model against which the history of all operations is checked for linearizability at the end. */
   readonly model?: Model<unknown>;
   /**
-   * What is done with the nodes besides faults, as by whoever runs the cluster: called once they have booted, with `of`, which gives what
-   * the node that lives on a machine offers. It draws from a generator that it splits off `world.random`. What it returns ends it
-   * together with the faults.
+   * Simulates an operator's actions on the nodes, in addition to the faults. Called once the nodes have booted; `of` returns the client
+   * object of a host's node. It must draw randomness from a generator split off `world.random`. The returned function is called to stop it
+   * when the faults end.
    */
   operate?(world: World, of: (host: Host) => Client): (() => void) | undefined;
 }
 
-/** The defaults of a history. */
+/** Default options of a history. */
 export const HISTORY_DEFAULTS = { duration: 10_000, clients: 4, recovery: 20_000 } satisfies Partial<History>;
 
-/** One history: a seed, and what happens in it. */
+/** The options of one simulation run: a seed, with the load and the faults. */
 export interface History {
-  /** A non-negative integer below 2^53. */
+  /** The RNG seed, a non-negative integer below 2^53. */
   readonly seed: number;
-  /** ms of load and faults; by default 10,000. */
+  /** Duration in ms of load and faults. Default: 10,000. */
   readonly duration?: number;
-  /** How many clients; by default 4. */
+  /** The number of clients. Default: 4. */
   readonly clients?: number;
-  /** The faults that may happen; by default none. */
+  /** The faults that may occur. Default: none. */
   readonly faults?: readonly Fault[];
-  /** The faults that do happen; by default drawn from the seed. It may only name faults in `faults`. */
+  /** The schedule of faults that do occur, which may only name faults in `faults`. By default it is drawn from the seed. */
   readonly plan?: readonly PlannedFault[];
-  /** The state of the network while faults happen; by default `calm`. */
+  /** The network conditions during the fault phase. Default: `calm`. */
   readonly network?: NetworkConditions;
   readonly disk?: DiskLatency;
-  /** How long a failed node is down, ms; by default 20 to 1,000. */
+  /** Downtime of a failed node in ms. Default: 20 to 1,000. */
   readonly restart?: Delay;
-  /** The pause of a client between an answer and its next operation; by default 0 to 50 ms. */
+  /** Think time between a response and the client's next operation. Default: 0 to 50 ms. */
   readonly think?: Delay;
-  /** How soon after the faults all nodes must agree and answer, ms; by default 20,000. */
+  /** Time in ms after the faults within which all nodes must agree and respond. Default: 20,000. */
   readonly recovery?: number;
-  /** How long the history may be searched for a legal order, if there is a `model`. */
+  /** The budget of the linearizability check, if there is a `model`. */
   readonly linearizability?: CheckOptions;
 }
 
-/** What `simulate` takes: what is tested, and the history that it goes through. */
+/** Options of `simulate`: the system under test, and the history to run. */
 export type SimulationOptions<Client> = Subject<Client> & History;
 
 /** `SimulationOptions` whose `group` may also return `replicated({ … })` or a user actor. */
@@ -107,49 +109,52 @@ export type PartSimulationOptions<Client> = Omit<SimulationOptions<Client>, 'gro
   readonly group: (life: NodeParts) => GroupLike<Client> | ActorWithClient<Client>;
 };
 
-/** What the invariants say of a history. `undecided`: the search took too long, or an actor started a platform timer. */
+/** The verdict of the invariants on a history. It is `undecided` if the search took too long, or an actor started a platform timer. */
 export type Verdict =
   | { readonly verdict: 'passed' }
-  /** `what`: in words. `at` in ms. */
+  /** `what` is a human-readable description of the violation, and `at` is its time in ms. */
   | { readonly verdict: 'violated'; readonly invariant: string; readonly what: string; readonly at: number }
-  /** `invariant`: the one that could not be decided, if the history came to its end and all others hold. */
+  /** `invariant` names the invariant that could not be decided, if the history ran to its end and all others hold. */
   | { readonly verdict: 'undecided'; readonly why: string; readonly invariant?: string };
 
-/** What a history came to. */
+/** The result of running a history. */
 export interface HistoryResult {
   readonly seed: number;
   readonly verdict: Verdict;
-  /** The same for the same seed and options, on every machine. */
+  /** The trace hash, which is identical on every machine for the same seed and options. */
   readonly hash: string;
-  /** Virtual time at its end, ms. */
+  /** Virtual time in ms at the end of the history. */
   readonly time: number;
-  /** Messages that actors took from their mailboxes. */
+  /** The number of messages that actors handled. */
   readonly delivered: number;
-  /** Frames that came to a node. */
+  /** The number of frames delivered to nodes. */
   readonly frames: number;
-  /** Events of the trace. */
+  /** The number of trace events. */
   readonly events: number;
   readonly operations: readonly Operation[];
-  /** How often nodes refused to go on because of their disks, by the code of the error. */
+  /** The number of times that nodes failed or refused to start because of a disk fault, by error code. */
   readonly refusals: Readonly<Record<string, number>>;
-  /** How often each `Coverage` was seen. */
+  /** The number of times that each `Coverage` condition occurred. */
   readonly coverage: Readonly<Record<string, number>>;
 }
 
 /** The result of a history with faults. */
 export interface Run extends HistoryResult {
   readonly plan: readonly PlannedFault[];
-  /** How often each fault began. */
+  /** The number of times that each fault was started. */
   readonly faults: Readonly<Record<string, number>>;
 }
 
-/** Between the end of the faults and that of the load, ms: what comes back must come back under load. */
+/** Time in ms for which the load continues after the faults end, so that recovery must happen under load. */
 const LOAD_IN_PEACE = 2500;
 
 /**
- * Runs a cluster of real nodes through one history: `duration` ms of load and faults, then a time without faults, in which all nodes must
- * agree and answer within `recovery` ms. Invariants are checked all the time. The seed decides everything. `listen` is called with every
- * event, down to single messages, and does not change the history; `follow`, if there is a `listen`, with every frame that leaves.
+ * Deterministic simulation: runs a cluster of real nodes through one history. `duration` ms of load and faults are followed by a fault-free
+ * phase, in which all nodes must agree and respond within `recovery` ms. Invariants are checked throughout, and the seed determines
+ * everything.
+ *
+ * `listen` is called with every event, down to single messages, and does not affect the history. If `listen` is given, `follow` is called
+ * with every frame sent.
  */
 export const simulate = <Client>(
   options: PartSimulationOptions<Client>,

@@ -3,21 +3,21 @@ import { EVERY_NODE } from '../actor/address.js';
 import type { Transport, TransportCapabilities, TransportStatus } from '../transport/transport.js';
 import type { ChildScheduler } from './virtual-scheduler.js';
 
-/** What carries its frames. */
+/** The network that carries a simulated transport's frames. */
 interface Carrier {
   readonly maxFrameBytes: number;
-  /** Whether it takes frames for `EVERY_NODE`. */
+  /** True if the network accepts frames for `EVERY_NODE`. */
   readonly hasBroker?: boolean;
   send(from: string, to: string, frame: Uint8Array): boolean;
 }
 
-/** The simulated network as one node sees it, for one life of that node. */
+/** The transport through which one incarnation of a node uses the simulated network. */
 export class SimulatedTransport<Network extends Carrier = Carrier> implements Transport {
   readonly capabilities: TransportCapabilities;
   readonly #inbound = new Subject<Uint8Array>();
   readonly #status = new Subject<TransportStatus>();
   #listening = false;
-  /** Whether broadcasts come to it. */
+  /** True if this transport receives broadcasts. */
   hears = false;
   readonly broadcast?: (frame: Uint8Array) => boolean;
 
@@ -61,19 +61,19 @@ export class SimulatedTransport<Network extends Carrier = Carrier> implements Tr
     return this.network;
   }
 
-  /** The network brings a frame, which is now the receiver's own. */
+  /** Delivers a frame from the network. The receiver takes ownership of it. */
   deliver(frame: Uint8Array): void {
     this.#inbound.next(frame);
   }
 
-  /** Tells its node that the connection to another was lost. */
+  /** Notifies this node that its connection to `node` was lost. */
   lose(node: string): void {
     if (!this.listening) return;
     this.#status.next({ status: 'connected', node });
     this.#status.next({ status: 'disconnected', node });
   }
 
-  /** The process is gone: nothing more comes in or goes out. */
+  /** Stops all sending and receiving, because the process has ended. */
   detach(): void {
     this.#listening = false;
   }

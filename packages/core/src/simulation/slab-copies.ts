@@ -1,8 +1,8 @@
 const SLAB_BYTES = 65_536;
 
 /**
- * Copies bytes, so that what is done to a copy is seen nowhere else. Small ones are cut from a common slab: an array buffer of its
- * own costs ten times the copy.
+ * Makes independent copies of byte arrays. Small copies are allocated from a shared slab, because allocating a separate array buffer costs
+ * ten times as much as the copy.
  */
 export class SlabCopies {
   #slab = new Uint8Array(SLAB_BYTES);

@@ -6,13 +6,13 @@ import { runGroups } from '../node/threads/run-groups.js';
 import { MEMORY, type Memory, RANDOM, SCHEDULER, WALL_CLOCK, type WallClock } from '../wiring/tokens.js';
 
 /**
- * Threads that are none: they run in this one, on the clock of the node, and get copies of what the others say, as real ones do. `parts`: the groups
- * that they run, which are also given to the node.
+ * Fake worker threads. They run on the current thread and the node's clock; messages are cloned, as between real threads. `parts` are the
+ * groups that they run, which must also be given to the node.
  */
 export const simulatedThreads = (count: number, ...parts: readonly ContainerModule[]): ContainerModule =>
   new ContainerModule(({ bind }) => {
     const threads = (scheduler: SchedulerLike, random: Random, wallClock: WallClock, memory: Memory): Threads => {
-      // Those of the process would not be the same in two runs.
+      // The process's real RNG, clock and memory usage would differ between runs.
       const surroundings = new ContainerModule((own) => {
         own.bind(RANDOM).toConstantValue(random);
         own.bind(WALL_CLOCK).toConstantValue(wallClock);

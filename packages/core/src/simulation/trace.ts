@@ -4,29 +4,33 @@ import { FrameContents } from './frame-contents.js';
 import type { HeldFrame } from './network.js';
 import type { VirtualScheduler } from './virtual-scheduler.js';
 
-/** A frame on its way, with the `send` events of the messages in it. */
+/** A frame in flight, with the `send` events of its messages. */
 export interface Flight {
   readonly from: string;
   readonly to: string;
-  /** ms since the world began. */
+  /** Departure time, in ms since the world started. */
   readonly leaves: number;
-  /** If its link is not cut by then, and its node listens. When it leaves, if the network loses it at once. */
+  /**
+   * Arrival time in ms, provided that the link is not cut by then and the destination is listening. Equal to `leaves` if the network drops
+   * the frame immediately.
+   */
   readonly arrives: number;
   readonly messages: readonly TracedEvent[];
 }
 
 /**
- * Everything that happened, as one running hash: two runs with the same hash were the same. To get the events themselves, set `sink`
- * before the world boots: then nodes also trace every message. Without it no events are built, and the hash is the same.
+ * Records all events of a simulation as one running hash: two runs with the same hash were identical. To get the events themselves, set
+ * `sink` before the world boots; nodes then also trace every message. Without a sink no event objects are built, and the hash is the same.
  *
- * Besides what nodes trace there are `boot`, `crash`, `pause`, `cut`, `mend`, `worsen` and `ease` of a link, `drop` (of what the network lost), `fault begun`, `fault
- * ended`, `replay`, `clock rate`, `damage` and `wipe` of a disk, `invoke`, `answer`, `failure`, and `disk`: what is done to one.
+ * In addition to the events that nodes trace, there are `boot`, `crash`, `pause`; `cut`, `mend`, `worsen` and `ease` for links; `drop` for
+ * messages that the network lost; `fault begun`, `fault ended`, `replay`, `clock rate`; `damage` and `wipe` for disks; `invoke`, `answer`,
+ * `failure`; and `disk` for each disk operation.
  */
 export class Trace {
   sink: ((event: TracedEvent) => void) | undefined;
-  /** Told of each frame when it leaves, if there is a `sink`. */
+  /** Called with each frame when it is sent, if there is a `sink`. */
   flights: ((flight: Flight) => void) | undefined;
-  /** Told of each frame that is held instead. */
+  /** Called with each frame that is held instead of sent. */
   holds: ((frame: HeldFrame) => void) | undefined;
   readonly #contents = new FrameContents();
   readonly #numbers = new Map<string, number>();
@@ -36,23 +40,23 @@ export class Trace {
 
   constructor(private readonly scheduler: VirtualScheduler) {}
 
-  /** How many events went into the hash. */
+  /** The number of events included in the hash. */
   get events(): number {
     return this.#events;
   }
 
-  /** 16 hexadecimal digits. */
+  /** The running hash, as 16 hexadecimal digits. */
   get hash(): string {
     return (this.#high >>> 0).toString(16).padStart(8, '0') + (this.#low >>> 0).toString(16).padStart(8, '0');
   }
 
-  /** Something happened, and is told. `word` and `digest` are what the hash sees of it, besides its name and where and when. */
+  /** Adds an event to the hash and reports it to the sink. The hash covers the event's name, node and time, plus `word` and `digest`. */
   record(event: string, node: string, word?: string, digest?: number, detail?: object): void {
     this.mix(event, node, word, digest);
     if (this.sink !== undefined) this.tell(event, node, detail);
   }
 
-  /** Something happened that is told in another way, or not at all. */
+  /** Adds an event to the hash only. It is reported to the sink in another way, or not at all. */
   mix(event: string, node: string, word?: string, digest?: number): void {
     this.#events++;
     const { micros } = this.scheduler;
@@ -64,41 +68,41 @@ export class Trace {
     if (digest !== undefined) this.#mix(digest | 0);
   }
 
-  /** Something that follows from what the hash has seen. To be called only where there is a sink. */
+  /** Reports an event to the sink without hashing it, because it follows from hashed events. Call it only if there is a sink. */
   tell(event: string, node: string, detail?: object): void {
     this.sink?.({ ...detail, at: this.scheduler.micros / 1000, node, event });
   }
 
-  /** A node told of a message or a record on its way. */
+  /** Reports a node's trace event about a message or record in flight to the sink. */
   heard(event: TracedEvent): void {
     if (this.sink === undefined) return;
     this.#contents.heard(event);
     this.tell(event.event, event.node, event);
   }
 
-  /** A node died: what it told that it sends, and did not hand to the network, it never will. */
+  /** Called when a node crashes. Discards the sends that it traced but had not passed to the network. */
   died(node: string): void {
     if (this.sink !== undefined) this.#contents.forget(node);
   }
 
-  /** The messages in the frame that `from` is handing to the network; undefined if nobody listens. */
+  /** Returns the messages in the frame that `from` is passing to the network, or undefined if there is no sink. */
   frame(from: string, to: string): readonly TracedEvent[] | undefined {
     return this.sink && this.#contents.take(from, to);
   }
 
-  /** A frame leaves, and arrives at this time, in µs. */
+  /** Reports that a frame was sent. `arrival` is its arrival time in µs. */
   departed(from: string, to: string, messages: readonly TracedEvent[] | undefined, arrival: number): void {
     if (this.flights !== undefined && messages !== undefined)
       this.flights({ from, to, leaves: this.scheduler.micros / 1000, arrives: arrival / 1000, messages });
   }
 
-  /** A frame leaves, and comes nowhere. */
+  /** Reports a frame that was sent and immediately lost. */
   lostAtOnce(from: string, to: string, messages: readonly TracedEvent[] | undefined, reason: string): void {
     this.departed(from, to, messages, this.scheduler.micros);
     this.lost(from, to, messages, reason);
   }
 
-  /** The network lost a frame with these messages, or with what nobody told. */
+  /** Reports that the network lost a frame: one `drop` event per message, or a single one if its messages are unknown. */
   lost(from: string, to: string, messages: readonly TracedEvent[] | undefined, reason: string): void {
     if (this.sink === undefined) return;
     if (messages === undefined || messages.length === 0) this.tell('drop', from, { to: { node: to }, reason });

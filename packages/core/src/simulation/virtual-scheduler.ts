@@ -4,15 +4,15 @@ import { type MachineClock, TRUE_RATE } from './machine-clock.js';
 
 type Work<T> = (this: SchedulerAction<T>, state: T) => void;
 
-/** What the virtual time runs. `owner` is the process it belongs to, if any. */
+/** An event that runs in virtual time. `owner` is the process that it belongs to, if any. */
 export interface VirtualEvent extends Entry {
   readonly owner: ChildScheduler | undefined;
 }
 
 /**
- * Virtual time. Events run one after another, in the order of (time, sequence), and time stands still while one runs; nothing
- * here waits. RxJS's operators run on it as on any scheduler. Kept in whole µs, so that equal histories have equal clocks
- * everywhere; told in ms.
+ * Discrete-event scheduler for virtual time. Events run one at a time in (time, sequence) order, time does not advance while one runs, and
+ * nothing waits in real time. RxJS operators run on it as on any scheduler. Time is kept in whole µs, so that equal histories have equal
+ * clocks on every machine, and is reported in ms.
  */
 export class VirtualScheduler implements SchedulerLike {
   readonly #heap = new EventHeap<VirtualEvent>();
@@ -23,27 +23,27 @@ export class VirtualScheduler implements SchedulerLike {
   #running = false;
   #stopped = false;
 
-  /** ms since the simulation began. */
+  /** Returns the time in ms since the simulation started. */
   now(): number {
     return this.#now / 1000;
   }
 
-  /** As `now`, in whole µs. */
+  /** The time since the simulation started, in whole µs. */
   get micros(): number {
     return this.#now;
   }
 
-  /** Events run so far. */
+  /** The number of events run so far. */
   get executed(): number {
     return this.#executed;
   }
 
-  /** Events that wait, without the cancelled ones. */
+  /** The number of scheduled events, excluding cancelled ones. */
   get pending(): number {
     return this.#heap.size - this.#stale;
   }
 
-  /** Runs `work` after `delay` ms, rounded to µs; a positive delay is never rounded to none. */
+  /** Runs `work` after `delay` ms, rounded to µs. A positive delay is never rounded to zero. */
   schedule<T>(work: (this: SchedulerAction<T>, state?: T) => void, delay?: number, state?: T): Subscription;
   schedule<T>(work: Work<T>, delay: number, state: T): Subscription;
   schedule<T>(work: Work<T>, delay = 0, state?: T): Subscription {
@@ -51,26 +51,26 @@ export class VirtualScheduler implements SchedulerLike {
   }
 
   /**
-   * A scheduler for one life of one process, whose events can be held up or dropped. Its `now()` begins at `origin` ms and goes by
-   * `clock`, by true time if there is none.
+   * Creates the scheduler for one incarnation of a process, whose events can be paused or dropped. Its `now()` starts at `origin` ms and
+   * follows `clock`, or true time if there is none.
    */
   child(origin = 0, clock?: MachineClock): ChildScheduler {
     return new ChildScheduler(this, origin, clock);
   }
 
-  /** Makes `event` due after `delay` ms: as `schedule`, without a subscription. An event that is due already moves. */
+  /** Schedules `event` after `delay` ms, like `schedule` but without a subscription. An event that is already scheduled is moved. */
   post(event: VirtualEvent, delay: number): void {
     this.postAt(event, this.#now + ticks(delay));
   }
 
-  /** Makes `event` due at `micros`, or now if that has passed. */
+  /** Schedules `event` at time `micros`, or immediately if that time has passed. */
   postAt(event: VirtualEvent, micros: number): void {
     if (event.sequence !== NOT_DUE) this.cancel(event);
     event.sequence = ++this.#sequence;
     this.#heap.push(Math.max(micros, this.#now), event.sequence, event);
   }
 
-  /** The event is no longer due. It stays in the heap, unseen, until its time comes or the heap is half full of such. */
+  /** Cancels an event. It stays in the heap, ignored, until its time comes or half of the heap is cancelled events. */
   cancel(event: VirtualEvent): void {
     if (event.sequence === NOT_DUE) return;
     event.sequence = NOT_DUE;
@@ -83,19 +83,22 @@ export class VirtualScheduler implements SchedulerLike {
     this.#sweep((event) => event.owner !== owner);
   }
 
-  /** Moves all events of `owner` that are due later: `stretch` says how long each still takes, of how long it took, in µs. */
+  /** Reschedules all future events of `owner`. `stretch` maps each event's old remaining time to its new one, in µs. */
   stretch(owner: ChildScheduler, stretch: (micros: number) => number): void {
     this.#sweep();
     const now = this.#now;
     this.#heap.move((event, time) => (event.owner === owner && time > now ? now + stretch(time - now) : time));
   }
 
-  /** Runs the next event; false if there is none. What it throws comes out here. */
+  /** Runs the next event, and returns false if there is none. Errors from the event propagate. */
   step(): boolean {
     return this.#run(Number.POSITIVE_INFINITY, 1) === 1;
   }
 
-  /** Runs all events due up to and including `time` ms, but at most `limit`, and sets the clock to it if there are no more. Returns how many ran. */
+  /**
+   * Runs all events due up to and including `time` ms, but at most `limit`. If none remain, advances the clock to `time`. Returns the
+   * number of events run.
+   */
   runUntil(time: number, limit = Number.POSITIVE_INFINITY): number {
     const until = Math.round(time * 1000);
     const ran = this.#run(until, limit);
@@ -103,12 +106,12 @@ export class VirtualScheduler implements SchedulerLike {
     return ran;
   }
 
-  /** Runs until nothing is due, but at most `limit` events: a node's timers never end. Returns how many ran. */
+  /** Runs events until none remain, but at most `limit`, because a node's timers never end. Returns the number of events run. */
   flush(limit = 1_000_000): number {
     return this.#run(Number.POSITIVE_INFINITY, limit);
   }
 
-  /** Ends the run that is going on, after the event that is being run. */
+  /** Stops the current run after the running event. */
   stop(): void {
     this.#stopped = true;
   }
@@ -150,12 +153,15 @@ export class VirtualScheduler implements SchedulerLike {
   }
 }
 
-/** One life of one process: its events can be held up, as a stopped process's are, or dropped for good, as a killed one's. */
+/**
+ * The scheduler of one incarnation of a process. Its events can be paused, as for a stopped process, or dropped permanently, as for a
+ * killed one.
+ */
 export class ChildScheduler implements SchedulerLike {
-  /** Until when nothing of this process runs, in µs. */
+  /** The time in µs until which this process is paused. */
   resumesAt = 0;
   #alive = true;
-  /** Boundaries until it dies; 0 if it is not to. */
+  /** The number of crash points until the process crashes; 0 if no crash is planned. */
   #left = 0;
   #die = (): void => {};
 
@@ -173,7 +179,7 @@ export class ChildScheduler implements SchedulerLike {
     return this.resumesAt > this.parent.micros;
   }
 
-  /** ms; only differences mean anything, and no two processes share an origin. */
+  /** Returns this process's time in ms. Only differences are meaningful, because each process has its own origin. */
   now(): number {
     return this.origin + (this.clock ?? this.parent).micros / 1000;
   }
@@ -184,18 +190,18 @@ export class ChildScheduler implements SchedulerLike {
     return this.#alive ? new VirtualAction<T>(this.parent, this, work).schedule(state, delay) : Subscription.EMPTY;
   }
 
-  /** `delay` ms of this process's clock, in true ms. */
+  /** Converts `delay` ms on this process's clock to true ms. */
   trueDelay(delay: number): number {
     const { clock } = this;
     return clock === undefined || clock.rate === TRUE_RATE ? delay : clock.trueMicros(ticks(delay)) / 1000;
   }
 
-  /** Nothing of this process runs for `ms` from now; then what came due meanwhile does, in its order. */
+  /** Pauses this process for `ms`. Events that become due in the meantime run afterwards, in order. */
   pause(ms: number): void {
     this.resumesAt = Math.max(this.resumesAt, this.parent.micros + ticks(ms));
   }
 
-  /** Its clock goes at another rate: what is due comes when the clock says so. */
+  /** Changes the rate of this process's clock, and reschedules its events to fire at the same readings of that clock. */
   setRate(rate: number): void {
     const { clock } = this;
     if (clock === undefined || clock.rate === rate) return;
@@ -204,18 +210,18 @@ export class ChildScheduler implements SchedulerLike {
     this.parent.stretch(this, (micros) => Math.ceil((micros * before) / rate));
   }
 
-  /** Calls `die` at the `n`th boundary from now. 0: at none. */
+  /** Calls `die` at the `n`th upcoming call of `boundary`. 0 cancels a planned crash. */
   dieAfter(n: number, die: () => void): void {
     this.#left = n;
     this.#die = die;
   }
 
-  /** Between two effects of this process on anything outside of it, where it may die. */
+  /** Marks a crash point: a moment between two external effects of this process at which it may crash. */
   boundary(): void {
     if (this.#left > 0 && --this.#left === 0) this.#die();
   }
 
-  /** Nothing of this process ever runs again. */
+  /** Kills the process, so that none of its events ever runs. */
   kill(): void {
     if (!this.#alive) return;
     this.#alive = false;
@@ -224,7 +230,7 @@ export class ChildScheduler implements SchedulerLike {
   }
 }
 
-/** A unit of work as RxJS knows it: may schedule itself again, and is cancelled by unsubscribing. */
+/** An RxJS scheduler action. It may reschedule itself, and is cancelled by unsubscribing. */
 class VirtualAction<T> extends Subscription implements SchedulerAction<T>, VirtualEvent {
   sequence = NOT_DUE;
   private state: T | undefined;
@@ -260,5 +266,5 @@ class VirtualAction<T> extends Subscription implements SchedulerAction<T>, Virtu
   }
 }
 
-/** ms to µs. What is left of a deadline after rounding must still let time pass, or a loop that waits for it would never end. */
+/** Converts ms to whole µs. A positive value yields at least 1 µs, or a loop that waits for the remainder of a deadline would never end. */
 const ticks = (ms: number): number => (ms > 0 ? Math.max(1, Math.round(ms * 1000)) : 0);

@@ -2,16 +2,19 @@ import type { Observable } from 'rxjs';
 import type { Invocation } from './linearizability/history.js';
 import type { SeededRandom } from './seeded-random.js';
 
-/** The operations of clients. `Client` is what `node.of(group)` returns. */
+/** Defines the operations of simulated clients. `Client` is the type that `node.of(group)` returns. */
 export interface Workload<Client> {
-  /** The next operation of a client. `id` is unique in the run. */
+  /** Draws a client's next operation. `id` is unique in the run. */
   next(random: SeededRandom, id: string): Invocation;
-  /** Performs it, with a `deadline` in ms. Emits the client's result, or its error. */
+  /** Performs an operation, with a `deadline` in ms. Emits the client's result, or its error. */
   ask(client: Client, invocation: Invocation, deadline: number): Observable<unknown>;
-  /** Turns a result into plain data for checkers; by default it is left as it is. */
+  /** Converts a result to plain data for checkers. By default the result is unchanged. */
   readResult?(told: unknown): unknown;
-  /** Present if callers are told that an operation with an unknown outcome can happen until somebody reads what it touches, perhaps once its node has ended. */
+  /**
+   * Present if the protocol guarantees only that an operation with an unknown outcome may take effect until the data it touches is read.
+   * With `'read after its node'`, that read must come after the operation's node has stopped.
+   */
   readonly settledBy?: 'read' | 'read after its node';
-  /** A change that every node must be able to make once the faults are over. */
+  /** Returns a write operation that every node must be able to execute once the faults are over. */
   probe(id: string): Invocation;
 }

@@ -13,47 +13,48 @@ import { SeededRandom } from './seeded-random.js';
 import { Trace } from './trace.js';
 import { VirtualScheduler } from './virtual-scheduler.js';
 
-/** ms between two samples of the nodes' status. */
+/** Interval in ms between samples of the nodes' status. */
 const SAMPLE_EVERY = 500;
 
-/** What a simulated world is made of. */
+/** Options of a simulated world. */
 export interface WorldOptions {
-  /** A non-negative integer below 2^53: all chance in this world comes from it. */
+  /** The seed of all randomness in this world, a non-negative integer below 2^53. */
   readonly seed: number;
-  /** The machines, in order. Each gets one node, made by `create`. */
+  /** The machines, in order. Each runs one node, built by `create`. */
   readonly nodes: readonly string[];
   readonly create: NodeFactory;
-  /** The roles of the machines; by default all play all roles. Machines that it does not list are clients. */
+  /** The roles of the machines. By default, every machine has every role. Machines that are not listed are clients. */
   readonly cluster?: Topology;
-  /** By default `calm`. */
+  /** The network conditions. Default: `calm`. */
   readonly network?: NetworkConditions;
-  /** Whether nodes also reach all others at once, through a broker that hands on frames in one order. */
+  /** True if nodes can also broadcast, through a broker that forwards frames in one total order. */
   readonly broker?: boolean;
-  /** By default `quickDisk`. */
+  /** The disk latencies. Default: `quickDisk`. */
   readonly disk?: DiskLatency;
   readonly invariants?: readonly Invariant[];
-  /** By how many of 1000 ticks clocks go wrong at most, whatever the faults; by default some go five times too fast or too slow. */
+  /** Max clock drift in ticks per 1000, under any fault. By default, some clocks run five times too fast or too slow. */
   readonly mostDrift?: number;
   /**
-   * Whether the cluster can go on if these machines lose their disks for good; by default, if these are fewer than half of the acceptors.
+   * Returns true if the cluster can continue after these machines permanently lose their disks. By default it can if they are fewer than
+   * half of the acceptors.
    */
   readonly mayLose?: (lost: ReadonlySet<string>) => boolean;
-  /** How long a failed node is down, ms; by default 20 to 1,000. */
+  /** Downtime of a failed node in ms. Default: 20 to 1,000. */
   readonly restart?: Delay;
-  /** Whether whoever runs the cluster starts a node again after this error, which is not of its disk. By default nobody does. */
+  /** Returns true if the operator restarts a node after this error, which is not a disk fault. By default the node is not restarted. */
   readonly mayFail?: (error: Error) => boolean;
-  /** A history with more events is given up; by default there is no limit. */
+  /** Max number of events before a history is abandoned. Default: unlimited. */
   readonly mostEvents?: number;
 }
 
 const RESTART = between(20, 1000);
 
-/** A history has violated an invariant. `code` is its name. */
+/** A history violated an invariant. `code` is the invariant's name. */
 export class InvariantViolation extends SynodError {
   override readonly name = 'InvariantViolation';
 }
 
-/** A history was given up before its end: nothing is known of it. */
+/** A history was abandoned because it exceeded the event limit, so it has no verdict. */
 export class HistoryTooLong extends SynodError {
   override readonly name = 'HistoryTooLong';
 
@@ -63,8 +64,8 @@ export class HistoryTooLong extends SynodError {
 }
 
 /**
- * Machines, the network between them, and virtual time. Everything in it is decided by the seed: the same options give the same history
- * on every machine, with the same `trace.hash`.
+ * The simulated world: machines, the network between them, and virtual time. It is fully determined by the seed: the same options give the
+ * same history, with the same `trace.hash`, on every machine.
  */
 export class World {
   readonly scheduler = new VirtualScheduler();
@@ -76,7 +77,7 @@ export class World {
   /** The clients that send operations to the nodes. */
   readonly clients: Clients[] = [];
   readonly cluster: Topology;
-  /** How often a node failed, or refused to start, because of a fault of its disk, by the code of its error. */
+  /** The number of times that a node failed or refused to start because of a disk fault, by error code. */
   readonly failures: Record<string, number> = {};
   readonly #wiped = new Set<string>();
   readonly #restarts: SeededRandom;
@@ -107,7 +108,7 @@ export class World {
     return this.#hosts;
   }
 
-  /** Another machine, such as one that is to join the cluster. It has to be booted. */
+  /** Adds a machine, such as one that is to join the cluster. The caller must boot it. */
   add(id: string): void {
     if (this.#hosts.has(id)) throw new Error(`there is a machine ${JSON.stringify(id)} already`);
     const random = this.random.split(`node ${id}`);
@@ -117,7 +118,7 @@ export class World {
     this.#hosts.set(id, new Host(id, disk, create, this.scheduler, this.network, random, this.observers, this.trace, failed));
   }
 
-  /** ms since it began. */
+  /** Returns the time in ms since the world started. */
   now(): number {
     return this.scheduler.now();
   }
@@ -128,17 +129,17 @@ export class World {
     return host;
   }
 
-  /** Machines whose disk was lost: they may not vote any more. */
+  /** The machines that lost their disks, and so may not vote again. */
   get wiped(): ReadonlySet<string> {
     return this.#wiped;
   }
 
-  /** The nodes that run now, paused ones too. */
+  /** The nodes that are up, including paused ones. */
   get up(): readonly string[] {
     return [...this.hosts.values()].filter((host) => host.up).map(({ id }) => id);
   }
 
-  /** Whether the cluster can go on if the disk of this machine is lost too. */
+  /** Returns true if the cluster can continue after this machine also loses its disk. */
   mayWipe(id: string): boolean {
     const lost = new Set([...this.#wiped, id]);
     const acceptors = this.cluster.playing('acceptor');
@@ -146,7 +147,7 @@ export class World {
     return mayLose(lost);
   }
 
-  /** The machines of the cluster itself. */
+  /** The machines that belong to the cluster's topology. */
   get members(): readonly string[] {
     return this.cluster.nodes;
   }
@@ -159,7 +160,7 @@ export class World {
     if (this.observers.samples && !this.#sampling) this.#sample();
   }
 
-  /** The node of a machine dies; by default by a power cut, in which unsynced writes are lost. */
+  /** Crashes a machine's node. The default is a power cut, which loses unsynced writes. */
   crash(id: string, how: Crash = 'power cut'): void {
     this.host(id).crash(how);
   }
@@ -168,13 +169,13 @@ export class World {
     this.#runActors(() => this.host(id).boot());
   }
 
-  /** Boots a machine after a while, as its supervisor would. */
+  /** Boots a machine after a random delay, as its supervisor would. */
   restartSoon(id: string): void {
     const { restart = RESTART } = this.options;
     this.scheduler.schedule(() => this.restart(id), restart(this.#restarts));
   }
 
-  /** The disk of a machine is replaced by an empty one. Its node comes back without its data, and must not vote again. */
+  /** Replaces a machine's disk with an empty one. Its node restarts without its data, and must not vote again. */
   wipe(id: string): void {
     const { disk } = this.host(id);
     this.crash(id);
@@ -188,7 +189,7 @@ export class World {
     this.host(id).pause(ms);
   }
 
-  /** Ends the run that is going on: this history violates `invariant`. The first violation is the one that counts. */
+  /** Reports a violation of `invariant`, and stops the current run. Only the first violation is kept. */
   report(invariant: string, violation: string): void {
     this.#violation ??= new InvariantViolation(
       invariant,
@@ -208,9 +209,7 @@ export class World {
     if (this.scheduler.executed >= mostEvents) throw new HistoryTooLong(mostEvents, this.now());
   }
 
-  /**
-   * Lets time pass until `reached` returns true, but at most `within` ms. It is called every `every` ms. False if it never returned true.
-   */
+  /** Advances time until `reached` returns true, but by at most `within` ms, polling every `every` ms. Returns false on timeout. */
   runUntil(reached: () => boolean, within: number, every = 10): boolean {
     const end = this.now() + within;
     while (!reached()) {
@@ -221,8 +220,8 @@ export class World {
   }
 
   /**
-   * Ends all faults but those of disks: links are mended, the network is `calm` unless said, dead nodes boot. A pause ends in its own
-   * time.
+   * Ends all faults except disk faults: restores the links, sets the network to `conditions` (default: `calm`), and boots crashed nodes. A
+   * pause still runs to its end.
    */
   heal(conditions: NetworkConditions = calm): void {
     this.network.heal();
@@ -230,7 +229,10 @@ export class World {
     this.boot();
   }
 
-  /** Whether all of `nodes` run, and those that execute have executed equally much and hold the same state. All nodes unless said. */
+  /**
+   * Returns true if all of `nodes` (default: all) are running, and the ones that execute the log have executed the same slots and hold the
+   * same state.
+   */
   agrees(nodes: readonly string[] = this.options.nodes): boolean {
     const hosts = nodes.map((id) => this.host(id));
     if (!hosts.every(({ running }) => running)) return false;
@@ -242,7 +244,7 @@ export class World {
     return others.every((other) => other.stateDigest() === digest);
   }
 
-  /** Tells the invariants that the history has ended, and all nodes agree. Throws `InvariantViolation`. */
+  /** Notifies the invariants that the history has ended and all nodes agree. Throws `InvariantViolation`. */
   conclude(): void {
     this.observers.converged();
     this.#check();
@@ -254,7 +256,7 @@ export class World {
     this.scheduler.schedule(() => this.#sample(), SAMPLE_EVERY);
   }
 
-  /** A node that failed because of a disk fault has done the right thing, and is started again. */
+  /** Handles a node failure. Stopping on a disk fault is correct behaviour, so such a node is restarted. */
   #failed(id: string, error: Error): void {
     if (this.options.mayFail?.(error)) return this.restartSoon(id);
     if (!(error instanceof StorageError) || !this.host(id).disk.atFault) {

@@ -2,7 +2,10 @@ import { between, type Delay } from '../delay.js';
 import type { SeededRandom } from '../seeded-random.js';
 import { all, type Fault } from './fault.js';
 
-/** All clients have less patience: a deadline in ms, and if said, the time until they ask again. */
+/**
+ * Builds a fault that changes the timing of all clients. `draw` returns their timeout in ms and, optionally, their delay between
+ * operations.
+ */
 const impatience = (name: string, draw: (random: SeededRandom) => readonly [deadline: number, pace?: Delay]): Fault => ({
   name,
   kind: 'client',
@@ -13,16 +16,16 @@ const impatience = (name: string, draw: (random: SeededRandom) => readonly [dead
   },
 });
 
-/** Clients give up early. */
+/** Clients time out early. */
 export const shortDeadlines: Fault = impatience('short deadline', (random) => [random.between(1, 200)]);
 
-/** All clients ask at once, give up almost at once, and ask again. */
+/** All clients send requests at once, time out almost immediately, and send again. */
 export const retryStorms: Fault = impatience('retry storm', (random) => [random.between(1, 30), between(0.1, random.between(1, 5))]);
 
-/** Clients ask for hardly anything, so that a group may go to rest, and whatever happens finds it there. */
+/** Clients send almost no requests, so that a group can quiesce and other faults hit it in that state. */
 export const lulls: Fault = impatience('lull', () => [Number.POSITIVE_INFINITY, between(2000, 4000)]);
 
-/** A node outside the cluster, which only asks, dies and lives again. */
+/** A client-only node outside the cluster crashes and restarts. */
 export const clientRestarts: Fault = {
   name: 'client restart',
   kind: 'client',
@@ -35,5 +38,5 @@ export const clientRestarts: Fault = {
   },
 };
 
-/** What clients may suffer from. */
+/** All client faults. */
 export const clientFaults: readonly Fault[] = [shortDeadlines, retryStorms, lulls, clientRestarts];

@@ -6,7 +6,7 @@ import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import { all, type Fault } from './fault.js';
 
-/** The disks of some nodes take up to a fifth of a second to make something durable. */
+/** The disks of some nodes take up to 200 ms to sync. */
 export const slowDisks: Fault = {
   name: 'slow disk',
   kind: 'disk',
@@ -18,7 +18,10 @@ export const slowDisks: Fault = {
   },
 };
 
-/** Operations of one node's disk fail. A node that stops because of that is started again, while the disk may still fail. */
+/**
+ * Builds a fault that makes operations on one node's disk fail. A node that stops as a result is restarted, possibly while the disk is
+ * still failing.
+ */
 const impairment = (name: string, draw: (random: SeededRandom) => (operation: DiskOperation) => DiskFault | undefined): Fault => ({
   name,
   kind: 'disk',
@@ -27,13 +30,13 @@ const impairment = (name: string, draw: (random: SeededRandom) => (operation: Di
 
 const SYNCS: readonly DiskOperation[] = ['sync', 'writeDurably', 'syncDirectory'];
 
-/** All or many syncs of a node's disk fail. The data may be lost, although reads still return them. */
+/** All or many syncs on a node's disk fail. The data may be lost, although reads still return it. */
 export const failedSyncs: Fault = impairment('failed sync', (random) => {
   const share = random.pick([100, 500, 1000]);
   return (operation) => (SYNCS.includes(operation) && random.chance(share) ? 'failed sync' : undefined);
 });
 
-/** What may need room: a file system that copies on write needs some even to remove a file. */
+/** The operations that may need free space. A copy-on-write file system needs some even to remove a file. */
 const WRITES: readonly DiskOperation[] = ['create', 'rename', 'remove', 'write', 'truncate', 'writeDurably', 'sync', 'syncDirectory'];
 
 /** A node's disk is full. */
@@ -42,7 +45,7 @@ export const fullDisks: Fault = impairment(
   () => (operation) => (WRITES.includes(operation) ? platformError('ENOSPC', `no space left on device, ${operation}`) : undefined),
 );
 
-/** No operation of a node's disk ends, while its network still works. It is over when the process is killed and started again. */
+/** Every operation on a node's disk hangs, while its network still works. The fault ends by killing and restarting the process. */
 export const hungDisks: Fault = {
   name: 'hung disk',
   kind: 'disk',
@@ -58,8 +61,8 @@ export const hungDisks: Fault = {
 };
 
 /**
- * Durable data are damaged on the disk of a node that is down. The node refuses to start until the damage is undone, unless these data
- * are not needed any more.
+ * Builds a fault that corrupts durable data on the disk of a node that is down. The node refuses to start until the corruption is undone,
+ * unless that data is no longer needed.
  */
 const damage = (how: Damage): Fault => ({
   name: how,
@@ -79,16 +82,16 @@ const damage = (how: Damage): Fault => ({
   },
 });
 
-/** Bits of a file change while nobody writes it. */
+/** A bit in a file flips without any write. */
 export const bitRot: Fault = damage('bit rot');
-/** A disk acknowledges what it does not write. */
+/** A disk acknowledges a write that it never performs. */
 export const lostWrites: Fault = damage('lost write');
-/** A disk writes to another place than it was told. */
+/** A disk writes data to the wrong sector. */
 export const misdirectedWrites: Fault = damage('misdirected write');
 
 /**
- * Whether every acceptor has recorded the present life of this node, and so would recognize an older copy of its data. Of one that is no
- * member, or not any more, nobody records anything.
+ * Returns true if every acceptor has recorded this node's current incarnation, and so would detect an older copy of its data. Nothing is
+ * recorded for a node that is not a current member.
  */
 export const isOnRecord = (world: World, id: string): boolean => {
   const status = world.host(id).node?.status();
@@ -100,18 +103,18 @@ export const isOnRecord = (world: World, id: string): boolean => {
   );
 };
 
-/** Whether the others know this acceptor. Before that, it loses nothing with its disk, and may join again. */
+/** Returns true if the other nodes know this acceptor. Before that, losing its disk loses nothing, and it may join again. */
 export const isFormed = (world: World, id: string): boolean => {
   const status = world.host(id).node?.status();
   return status?.state === 'running' && Object.values(status.groups).every(({ formed }) => formed !== false);
 };
 
-/** ms that a node runs after its disk was copied, so that the others record a life that the copy does not contain. */
+/** Time in ms for which a node runs after its disk was copied, so that the other nodes record an incarnation that the copy lacks. */
 const LIVES_ON = 300;
 
 /**
- * A node's disk is replaced by a copy that was made at an earlier crash. The node refuses to run on it, until its newest data are back.
- * This fault does not happen before all others have recorded the node's present life, since nobody could recognize the copy then.
+ * A node's disk is rolled back to a copy made at an earlier crash. The node refuses to run on it until its newest data is restored. The
+ * rollback waits until all other nodes have recorded the node's current incarnation, because it could not be detected earlier.
  */
 export const oldCopies: Fault = {
   name: 'old copy',
@@ -128,7 +131,7 @@ export const oldCopies: Fault = {
     let ended = false;
     const exchange = (): void => {
       if (ended || disk.atFault || world.wiped.size > 0) return;
-      // Its present life is on record with all only once all of them may vote, which takes a while.
+      // All acceptors record the current incarnation only once all of them may vote, which takes a while.
       if (!isOnRecord(world, id)) {
         world.scheduler.schedule(exchange, LIVES_ON);
         return;
@@ -138,9 +141,9 @@ export const oldCopies: Fault = {
       disk.restore(copy);
       world.restart(id);
       putRight = () => {
-        // Whoever runs the cluster has given this machine another disk, which these data have no place on.
+        // The operator has replaced this machine's disk, so the saved data no longer belongs on it.
         if (world.wiped.has(id)) return;
-        // Or it has left the cluster and was taken in again, with what is on this disk: that is the newest now.
+        // If the node has left the cluster and rejoined with the contents of this disk, these are its newest data.
         const isTakenIn = isOnRecord(world, id);
         world.crash(id);
         disk.putRight(isTakenIn ? disk.copy() : newest);
@@ -156,8 +159,8 @@ export const oldCopies: Fault = {
 };
 
 /**
- * A node comes back with an empty disk, and may never vote again. This happens only to as many nodes as the cluster can lose. Their
- * records of others are lost too.
+ * A node restarts with an empty disk, and may never vote again. Its records of other nodes are lost too. This hits at most as many nodes as
+ * the cluster can afford to lose.
  */
 export const wipedDisks: Fault = {
   name: 'wiped disk',
@@ -173,7 +176,7 @@ export const wipedDisks: Fault = {
   },
 };
 
-/** What disks may do. */
+/** All disk faults. */
 export const diskFaults: readonly Fault[] = [
   slowDisks,
   failedSyncs,

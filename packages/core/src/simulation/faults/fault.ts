@@ -4,16 +4,16 @@ import type { NodeParts } from '../host.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 
-/** What a fault hits. */
+/** The component that a fault affects. */
 export type FaultKind = 'network' | 'disk' | 'process' | 'client';
 
-/** Something that goes wrong for a while. Faults may overlap: each must begin and end correctly whatever the others do. */
+/** A temporary fault that the nemesis injects. Faults may overlap, so each must start and end correctly regardless of the others. */
 export interface Fault {
   readonly name: string;
   readonly kind: FaultKind;
-  /** Parts that every life of a node needs for this fault. */
+  /** The parts that every incarnation of a node needs for this fault. */
   readonly parts?: (life: NodeParts) => readonly ContainerModule[];
-  /** Begins the fault, and returns a function that ends it; undefined if it cannot happen now. */
+  /** Starts the fault and returns a function that ends it, or undefined if the fault cannot occur at this moment. */
   begin(world: World, random: SeededRandom): (() => void) | undefined;
 }
 
@@ -33,7 +33,7 @@ export const repeatedly = (world: World, random: SeededRandom, pause: Delay, act
   };
 };
 
-/** Ends several things, as one. */
+/** Combines several cleanup functions into one. */
 export const all =
   (ends: readonly (() => void)[]): (() => void) =>
   () => {

@@ -11,5 +11,5 @@ export * from './network.js';
 export * from './process.js';
 export { bridges, chains, constrained, leaderOf, quorumLosses, rings } from './topologies.js';
 
-/** Everything that goes wrong. */
+/** All network, disk, process and client faults. */
 export const allFaults: readonly Fault[] = [...networkFaults, ...diskFaults, ...processFaults, ...clientFaults];

@@ -1,10 +1,10 @@
 import type { Direction } from '../network.js';
 
-/** All links between `nodes`. */
+/** Returns all directed links between `nodes`. */
 export const linksOf = (nodes: readonly string[]): readonly Direction[] =>
   nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => [from, to] as const));
 
-/** The links that must be cut for only `linked` pairs of `nodes`, told by their places, to reach one another. */
+/** Returns the links to cut so that only the pairs accepted by `linked` can reach each other. `linked` receives indexes into `nodes`. */
 export const allBut = (nodes: readonly string[], linked: (i: number, j: number) => boolean): readonly Direction[] =>
   linksOf(nodes).filter(([from, to]) => {
     const [i, j] = [nodes.indexOf(from), nodes.indexOf(to)];

@@ -5,7 +5,7 @@ import { all, type Fault, repeatedly } from './fault.js';
 import { linksOf } from './links.js';
 import { bridges, chains, constrained, quorumLosses, rings } from './topologies.js';
 
-/** The network falls into two parts. */
+/** The network is partitioned into two sides. */
 export const partitions: Fault = {
   name: 'partition',
   kind: 'network',
@@ -17,7 +17,7 @@ export const partitions: Fault = {
   },
 };
 
-/** Some links carry nothing in one direction. */
+/** Some links drop all frames in one direction. */
 export const oneWayCuts: Fault = {
   name: 'one-way cut',
   kind: 'network',
@@ -28,7 +28,7 @@ export const oneWayCuts: Fault = {
   },
 };
 
-/** Some links are cut and mended many times a second, each in its own time. */
+/** Some links go down and up many times a second, independently of each other. */
 export const flappingLinks: Fault = {
   name: 'flapping link',
   kind: 'network',
@@ -48,7 +48,7 @@ export const flappingLinks: Fault = {
   },
 };
 
-/** For a while, all links or some are worse than they were. */
+/** Builds a fault that temporarily degrades all or some links. */
 const burst = (name: string, draw: (random: SeededRandom) => (than: NetworkConditions) => NetworkConditions): Fault => ({
   name,
   kind: 'network',
@@ -59,7 +59,7 @@ const burst = (name: string, draw: (random: SeededRandom) => (than: NetworkCondi
   },
 });
 
-/** The chance that one of two things happens, per mille. */
+/** Returns the probability that at least one of two independent events occurs. All values are per mille. */
 const either = (one: number, other: number): number => Math.min(1000, one + other - Math.floor((one * other) / 1000));
 
 const sum =
@@ -73,25 +73,25 @@ export const lossBursts: Fault = burst('loss burst', (random) => {
   return (than) => ({ ...than, loss: either(than.loss, loss) });
 });
 
-/** Up to all frames come twice. */
+/** Up to all frames are duplicated. */
 export const duplicationBursts: Fault = burst('duplication burst', (random) => {
   const [duplication, late] = [random.between(50, 1000), between(1, random.between(2, 500))];
   return (than) => ({ ...than, duplication: either(than.duplication, duplication), late: sum(than.late, late) });
 });
 
-/** Up to half of all frames leave their place. */
+/** Up to half of all frames are reordered. */
 export const reorderingBursts: Fault = burst('reordering burst', (random) => {
   const [reordering, late] = [random.between(50, 500), between(1, random.between(2, 500))];
   return (than) => ({ ...than, reordering: either(than.reordering, reordering), late: sum(than.late, late) });
 });
 
-/** Frames take longer, by up to half a second. */
+/** Frames are delayed by up to half a second more. */
 export const delayBursts: Fault = burst('delay burst', (random) => {
   const delay = between(0, random.pick([10, 50, 200, 500]));
   return (than) => ({ ...than, delay: sum(than.delay, delay) });
 });
 
-/** Frames come again, of any age, whatever ballots and lives there have been since. */
+/** Old frames of any age are delivered again, regardless of later ballots and restarts. */
 export const oldReplays: Fault = {
   name: 'old replay',
   kind: 'network',
@@ -101,7 +101,7 @@ export const oldReplays: Fault = {
   },
 };
 
-/** What the network may do. */
+/** All network faults. */
 export const networkFaults: readonly Fault[] = [
   partitions,
   oneWayCuts,

@@ -2,7 +2,7 @@ import { TRUE_RATE } from '../machine-clock.js';
 import { interruptible } from '../parts.js';
 import type { Fault } from './fault.js';
 
-/** A node dies by a power cut, and boots again. */
+/** A node crashes, by a power cut or a kill, and restarts. */
 export const crashes: Fault = {
   name: 'crash',
   kind: 'process',
@@ -15,7 +15,7 @@ export const crashes: Fault = {
   },
 };
 
-/** A node dies in the middle of what it does: between two frames, or with a sync done of which nobody heard yet. */
+/** A node crashes in the middle of a turn, such as between two frames, or after a sync completed but before the node was notified. */
 export const interruptions: Fault = {
   name: 'interruption',
   kind: 'process',
@@ -38,7 +38,7 @@ export const interruptions: Fault = {
   },
 };
 
-/** All nodes die in the same instant. */
+/** All nodes crash at the same instant. */
 export const blackouts: Fault = {
   name: 'blackout',
   kind: 'process',
@@ -51,7 +51,7 @@ export const blackouts: Fault = {
   },
 };
 
-/** A node stands still, as for a long garbage collection, and goes on without knowing. */
+/** A node is paused, as by a long garbage collection, and resumes without noticing. */
 export const pauses: Fault = {
   name: 'pause',
   kind: 'process',
@@ -63,7 +63,7 @@ export const pauses: Fault = {
   },
 };
 
-/** A machine's clock jumps by up to a minute, either way. */
+/** Clock skew: a machine's clock jumps forward or backward by up to a minute. */
 export const clockJumps: Fault = {
   name: 'clock jump',
   kind: 'process',
@@ -74,7 +74,10 @@ export const clockJumps: Fault = {
   },
 };
 
-/** A machine's clock and its timers run a little too fast or too slow, or by a factor; in a world that says how much at most, often by that. */
+/**
+ * A machine's clock and timers run fast or slow, either slightly or by a large factor. If the world sets `mostDrift`, the drift stays
+ * within that bound and often equals it.
+ */
 export const clockDrifts: Fault = {
   name: 'clock drift',
   kind: 'process',
@@ -87,5 +90,5 @@ export const clockDrifts: Fault = {
   },
 };
 
-/** What processes and their clocks may do. */
+/** All process and clock faults. */
 export const processFaults: readonly Fault[] = [crashes, interruptions, blackouts, pauses, clockJumps, clockDrifts];

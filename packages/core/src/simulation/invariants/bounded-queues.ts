@@ -1,9 +1,9 @@
 import type { Invariant } from '../../consensus/invariants/observer.js';
 
-/** Messages: what a node takes from outside at most, and as many again from its own actors. */
+/** Default max number of queued messages: the most that a node accepts from outside, plus as many from its own actors. */
 const MAX_QUEUED = 2 * 262_144;
 
-/** BoundedQueues (every queue is bounded): in no sample do more than `most` messages wait for a turn of a node. */
+/** BoundedQueues: in every sample, at most `most` messages are queued for a node's turn. */
 export const boundedQueues = (most = MAX_QUEUED): Invariant => ({
   name: 'BoundedQueues',
   watch: (report) => ({

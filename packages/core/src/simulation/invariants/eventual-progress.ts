@@ -1,7 +1,7 @@
 import type { NodeStatus } from '../../node/node.js';
 import type { GroupStatus } from '../../wiring/protocol.js';
 
-/** A machine, as far as it matters for whether anything goes on. */
+/** The subset of a host that is needed to diagnose a lack of progress. */
 export interface Onlooked {
   readonly id: string;
   readonly paused: boolean;
@@ -9,8 +9,8 @@ export interface Onlooked {
 }
 
 /**
- * EventualProgress, for when it does not come: who leads or tries to, who is behind, who may not vote, and what
- * waits where, in words. One line for the whole, and one for each machine.
+ * Explains a violation of EventualProgress: which nodes lead or campaign, lag, or may not vote, and which work is queued where. Returns one
+ * summary line, and one line per machine.
  */
 export const describeProgress = (machines: Iterable<Onlooked>): readonly string[] => {
   const seen = [...machines].map((machine) => ({ ...shownBy(machine), id: machine.id, state: stateOf(machine) }));
@@ -64,7 +64,7 @@ export interface Comparable extends Pick<Onlooked, 'id'> {
   stateDigest(): number;
 }
 
-/** Says so if some machines have executed equally much, and yet hold different states. */
+/** Returns a message for each group of machines that have diverged: they executed the same number of slots, but hold different states. */
 export const describeDifferences = (machines: Iterable<Comparable>): readonly string[] => {
   const states = new Map<number, Map<number, string[]>>();
   for (const machine of machines) {

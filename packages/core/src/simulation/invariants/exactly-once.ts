@@ -1,15 +1,15 @@
 import type { Applied, Invariant, Observer, Operation, Report, Restored } from '../../consensus/invariants/observer.js';
 
 /**
- * ExactlyOnce (Ongaro, Consensus: Bridging Theory and Practice, §6.3): a client's command changes the state at most
- * once, however often it was sent. If it was acknowledged, it did so once, at the reported place; if it was refused, never.
+ * ExactlyOnce (Ongaro, Consensus: Bridging Theory and Practice, §6.3): a client's command changes the state at most once, however often it
+ * was sent. An acknowledged command did so exactly once, at the reported position, and a refused command never did.
  */
 export const exactlyOnce: Invariant = { name: 'ExactlyOnce', watch: (report) => new ExactlyOnce(report) };
 
 class ExactlyOnce implements Observer {
-  /** By replica: the place of each command in its state. */
+  /** For each replica, the position of each command in its state. */
   readonly #states = new Map<string, Map<string, number>>();
-  /** Where each command was first seen executed. */
+  /** The position at which each command was first seen executed. */
   readonly #places = new Map<string, number>();
   readonly #answered: Operation[] = [];
 

@@ -1,20 +1,20 @@
 import type { Applied, Invariant, Observer, Operation, Report } from '../../consensus/invariants/observer.js';
 
 /**
- * Linearizable (Herlihy and Wing, 1990), for the list that simulations replicate. Its order is known from the replicas, so no
- * search is needed: the append at place p stands at 2p + 1, a read of length n at 2n, and an operation must not stand before
- * one that had been answered when it was invoked. Appends with unknown outcome count if they were executed.
+ * Linearizable (Herlihy and Wing, 1990), for the list that simulations replicate. The replicas reveal the order, so no search is needed:
+ * the append at position p has rank 2p + 1, and a read of length n has rank 2n. An operation must not rank below one that had completed
+ * when it was invoked. Appends with an unknown outcome count if they were executed.
  */
 export const linearizableList: Invariant = { name: 'Linearizable', watch: (report) => new LinearizableList(report) };
 
-/** Other reads may see less. */
+/** The operations that must be linearizable. Other reads may be stale. */
 const LINEARIZABLE: readonly string[] = ['append', 'length'];
 
 class LinearizableList implements Observer {
-  /** The furthest standing among the operations answered so far, and which that was. */
+  /** The highest rank among the completed operations. `#by` is the id of that operation. */
   #reached = -1;
   #by = '';
-  /** By operation, the furthest standing answered before it was invoked. */
+  /** For each operation, the highest rank that had completed when it was invoked. */
   readonly #floors = new Map<string, { readonly standing: number; readonly by: string }>();
   readonly #executed = new Set<string>();
 

@@ -1,13 +1,13 @@
 import type { Applied, Invariant, Observer, Report } from '../../consensus/invariants/observer.js';
 
 /**
- * LogTime: the log time that the state machine gets with its commands never falls, whoever leads and whatever
- * the clocks say, also after restoring a snapshot.
+ * LogTime: the log time that the state machine receives with its commands never decreases, despite leader changes, clock skew and snapshot
+ * restores.
  */
 export const logTime: Invariant = { name: 'LogTime', watch: (report) => new LogTime(report) };
 
 class LogTime implements Observer {
-  /** By place in the state, the time of the command there, as whoever came first had it. */
+  /** The log time of the command at each position, as first reported by any replica. */
   readonly #times: number[] = [];
 
   constructor(private readonly report: Report) {}

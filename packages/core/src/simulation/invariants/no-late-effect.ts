@@ -4,22 +4,22 @@ import type { ApplyEvent } from '../../consensus/trace-events.js';
 import { settledOf } from '../operation-history.js';
 
 /**
- * NoLateEffect: a client whose command has an unknown outcome is told how long it may still take effect. After that it
- * does not: not after any operation that was called later. Where clients are told nothing of the kind, as in logs of format 1, they are owed
- * nothing.
+ * NoLateEffect: a client whose command has an unknown outcome is informed how long it may still take effect. The command must not take
+ * effect after any operation that was invoked later than that. Where clients get no such bound, as in logs of format 1, nothing is
+ * required.
  */
 export const noLateEffect: Invariant = { name: 'NoLateEffect', watch: (report) => new NoLateEffect(report) };
 
 class NoLateEffect implements Observer {
   readonly traces = ['apply'];
   readonly #calledAt = new Map<string, number>();
-  /** When the client of a command was told that its outcome is unknown, and from when on it may take effect no more. */
+  /** For each command with an unknown outcome, when its client learned this, and the time from which it may no longer take effect. */
   readonly #gaveUp = new Map<string, { readonly at: number; readonly settledAt: number }>();
-  /** How many commands have taken effect. */
+  /** The number of commands that have taken effect. */
   #executed = 0;
-  /** Of the operations that took effect, the one that was called last. */
+  /** The most recently invoked operation among all that have taken effect. */
   #latest = { op: '', calledAt: Number.NEGATIVE_INFINITY };
-  /** By slot, what is wrong with it unless the log has format 1: the learner tells that at the end of its turn. */
+  /** Suspected violations by slot. They count unless the log has format 1, which the learner's trace reveals at the end of its turn. */
   readonly #late = new Map<number, string>();
 
   constructor(private readonly report: Report) {}
@@ -32,11 +32,14 @@ class NoLateEffect implements Observer {
     const { id, op, arg, invokedAt, outcome, answeredAt: at = 0 } = operation;
     const settled = settledOf(operation);
     if (op === 'append' && settled !== undefined) this.#gaveUp.set(arg as string, { at, settledAt: settled });
-    // A reader saw the list without what has not taken effect by now.
+    // A completed read precedes every command that has not yet taken effect.
     if (op === 'length' && outcome === 'done') this.#precedes(id, invokedAt);
   }
 
-  /** Whoever executes a command first has executed all before it, or has them from somebody who did. */
+  /**
+   * Checks the first execution of each command. The replica that first executes it has executed all earlier commands, or restored them from
+   * one that did.
+   */
   applied({ node, slot, op, position }: Applied): void {
     if (position < this.#executed) return;
     this.#executed = position + 1;
@@ -57,7 +60,7 @@ class NoLateEffect implements Observer {
     if (what !== undefined && entry.firstBallot !== undefined) this.report(what);
   }
 
-  /** What takes effect from now on comes after this operation. */
+  /** Records that everything that takes effect from this point on is ordered after `op`. */
   #precedes(op: string, calledAt: number): void {
     if (calledAt > this.#latest.calledAt) this.#latest = { op, calledAt };
   }

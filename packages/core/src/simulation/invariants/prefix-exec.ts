@@ -1,13 +1,13 @@
 import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/invariants/observer.js';
 
 /**
- * PrefixExec (van Renesse and Altinbuken, Paxos Made Moderately Complex, §2: replicas execute slots in order):
- * what a replica has executed is a prefix of the one history, and replicas that have executed equally much hold equal states.
+ * PrefixExec (van Renesse and Altinbuken, Paxos Made Moderately Complex, §2: replicas execute slots in order): the commands that a replica
+ * has executed are a prefix of one common history, and replicas that have executed the same prefix hold equal states.
  */
 export const prefixExec: Invariant = { name: 'PrefixExec', watch: (report) => new PrefixExec(report) };
 
 class PrefixExec implements Observer {
-  /** The digest of the state after each command, as whoever came first had it. */
+  /** The state digest after each command, as first reported by any replica. */
   readonly #digests: number[] = [];
   readonly #replicas = new Map<string, { done: number; slot: number }>();
 
@@ -19,7 +19,7 @@ class PrefixExec implements Observer {
 
   restored({ node, ops, digest }: Restored): void {
     const replica = this.#replica(node);
-    // The state machine threw, or took commands back: what led to the present state is executed once more.
+    // After a throw or a rollback, the state machine replays the slots that led to its current state.
     if (ops.length < replica.done) replica.slot = -1;
     replica.done = ops.length;
     if (ops.length > this.#digests.length)

@@ -1,17 +1,17 @@
 import type { Invariant, Observer, Report } from '../../consensus/invariants/observer.js';
 
-/** One life of a replica. */
+/** Records the results of one incarnation of a replica. */
 export interface Answering {
-  /** Its state is replaced, so what it executes next may be what it executed before. */
+  /** Called when the replica's state is replaced, after which it may execute earlier commands again. */
   begins(): void;
   answered(slot: number, command: unknown, answer: string): void;
 }
 
-/** SameAnswers: all replicas answer a command alike, whichever program they run. For one history. */
+/** SameAnswers: all replicas return the same result for a command, whichever program they run. Use one instance per history. */
 export class SameAnswers implements Invariant {
   readonly name = 'SameAnswers';
   report: Report = () => {};
-  /** By slot, command, and how often that stood there before. */
+  /** The first result seen, keyed by slot, command, and the number of identical commands before it in that slot. */
   readonly #answers = new Map<string, { readonly by: string; readonly answer: string }>();
 
   watch(report: Report): Observer {
@@ -19,7 +19,7 @@ export class SameAnswers implements Invariant {
     return {};
   }
 
-  /** `isAlive`: whether what it does still counts. */
+  /** Returns the recorder for one incarnation of a replica. Its results are ignored once `isAlive` returns false. */
   replica(by: string, isAlive: () => boolean): Answering {
     let at = -1;
     const seen = new Map<string, number>();

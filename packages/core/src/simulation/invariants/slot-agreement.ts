@@ -1,23 +1,23 @@
 import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/invariants/observer.js';
 
 /**
- * SlotAgreement: Agreement (Lamport, The Part-Time Parliament) as any replicated log shows it, whatever
- * chooses its entries: the commands of a slot, their order, and its log time are the same wherever and whenever it is executed.
+ * SlotAgreement: Agreement (Lamport, The Part-Time Parliament) as observable in any replicated log, regardless of the protocol. A slot has
+ * the same commands, order and log time on every replica and in every execution.
  */
 export const slotAgreement: Invariant = { name: 'SlotAgreement', watch: (report) => new SlotAgreement(report) };
 
 interface Slot {
   readonly time: number;
   readonly ops: string[];
-  /** Who executed it first. */
+  /** The node that executed the slot first. */
   readonly first: string;
-  /** Somebody has executed it to its end, so `ops` are all. */
+  /** True once a replica has executed the whole slot, so that `ops` is complete. */
   complete: boolean;
 }
 
 class SlotAgreement implements Observer {
   readonly #slots = new Map<number, Slot>();
-  /** Where each replica stands: the slot, and how many of its commands it has executed. */
+  /** Each replica's current slot, and how many of that slot's commands it has executed. */
   readonly #cursors = new Map<string, { slot: number; done: number }>();
 
   constructor(private readonly report: Report) {}

@@ -1,10 +1,9 @@
 import { SynodError } from '../../errors.js';
 
 /**
- * A text that two values share if and only if they are equal: plain data by what it holds, objects whatever the order of their
- * fields, Maps and Sets whatever the order of their entries. A missing value is null, as in JSON.
- *
- * Throws `SynodError` (`NO_CANONICAL_TEXT`) on anything that may hold more than it shows: functions, instances of classes.
+ * Returns a canonical string that two values share if and only if they are structurally equal. The order of object fields and of Map and
+ * Set entries is ignored. A missing value is null, as in JSON. Throws `SynodError` (`NO_CANONICAL_TEXT`) for values that may have hidden state:
+ * functions and class instances.
  */
 export const canonicalText = (value: unknown): string => {
   if (value === undefined || value === null) return 'null';

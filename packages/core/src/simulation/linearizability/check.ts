@@ -5,11 +5,11 @@ import { type Budget, Search } from './search.js';
 import { invocationOf } from './unknown-operations.js';
 import type { LinearizabilityVerdict, Linearization } from './verdict.js';
 
-/** How long `checkLinearizability` may search. */
+/** Limits on the search of `checkLinearizability`. */
 export interface CheckOptions {
   /**
-   * How often the model may be asked before the check gives up: no wall clock, so the verdict is the same on every machine.
-   * Two million unless said: seconds.
+   * Max number of model steps before the check is abandoned as undecided. No wall clock is used, so the verdict is the same on every
+   * machine. Default: two million, which takes seconds.
    */
   readonly steps?: number;
 }
@@ -17,12 +17,10 @@ export interface CheckOptions {
 const DEFAULT_STEPS = 2_000_000;
 
 /**
- * Whether the history is linearizable (Herlihy and Wing, 1990): whether each operation could have taken effect at one instant
- * between its call and its return, so that every answer is what the model answers in that order. Operations with unknown outcome
- * took effect at any time after their call, or never.
- *
- * Only `linearizable` is a pass. Throws `HistoryError` (`BAD_OPERATION`) if an operation returns before its call, and what the
- * model throws.
+ * Linearizability checker (Herlihy and Wing, 1990). Checks whether each operation could have taken effect at one instant between its call
+ * and its return, so that every result matches the model's result in that order. An operation with an unknown outcome may take effect at
+ * any time after its call, or never. Only the verdict `linearizable` is a pass. Throws `HistoryError` (`BAD_OPERATION`) if an operation
+ * returns before its call, and propagates errors from the model.
  */
 export const checkLinearizability = <State, I extends Invocation, Result>(
   history: readonly HistoryOperation<I, Result>[],
@@ -33,7 +31,7 @@ export const checkLinearizability = <State, I extends Invocation, Result>(
   const budget: Budget = { steps, used: 0 };
   const linearizations = new Map<string | undefined, Linearization<HistoryOperation<I, Result>>>();
   const objects = objectsOf(history, model);
-  // The shortest first: what is found there is found even if the longest use up the budget.
+  // Check the shortest histories first, so that their violations are found even if the longest ones exhaust the budget.
   for (const { key, operations } of [...objects].sort((a, b) => a.operations.length - b.operations.length)) {
     const found = new Search(operations, model as Model<unknown, I, Result>, budget).run();
     const { outcome } = found;
@@ -45,17 +43,16 @@ export const checkLinearizability = <State, I extends Invocation, Result>(
   return { outcome: 'linearizable', steps: budget.used, linearizations: objects.map(({ key }) => linearizations.get(key)!) };
 };
 
-/** What is judged by itself. */
+/** A part of the history that is checked independently. */
 interface Judged<O> {
   readonly key: string | undefined;
   readonly operations: readonly O[];
 }
 
 /**
- * The history by key, if every operation touches one; else as a whole.
- *
- * Without the operations that change nothing and whose outcome is unknown: an order that holds one is as good without it, since
- * nobody saw its answer, and it changed nothing for the others.
+ * Partitions the history by key if every operation touches exactly one key, and otherwise returns it whole. Read-only operations with an
+ * unknown outcome are dropped: their results were never observed and they affect no other operation, so any valid order stays valid without
+ * them.
  */
 const objectsOf = <State, I extends Invocation, Result>(
   history: readonly HistoryOperation<I, Result>[],

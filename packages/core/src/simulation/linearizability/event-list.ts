@@ -1,26 +1,26 @@
 const HEAD = 0;
 
-/** When an operation was called, and when it returned, ms. */
+/** The call and return times of an operation, in ms. */
 export interface Interval {
   readonly call: number;
   readonly ret: number;
 }
 
 /**
- * The calls and returns of the operations that have not been linearized yet, in the order of their times: a doubly linked list
- * from which an operation is lifted when it is linearized, and into which it goes back when that turns out wrong (Wing and Gong,
- * 1993; Lowe, 2017). At the same ms calls stand before returns: the operations are concurrent.
+ * The call and return events of the operations that are not yet linearized, in time order. It is a doubly linked list from which an
+ * operation is lifted when it is linearized, and into which it is reinserted on backtracking (Wing and Gong, 1993; Lowe, 2017). Within the
+ * same ms, calls precede returns, so these operations are concurrent.
  */
 export class EventList {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
-  /** By event. */
+  /** The operation of each event. */
   readonly #operation: Int32Array;
-  /** By operation, its events. */
+  /** The call event of each operation. `#return` holds its return event. */
   readonly #call: Int32Array;
   readonly #return: Int32Array;
 
-  /** Operations are known by their place in `intervals`. */
+  /** Operations are identified by their index in `intervals`. */
   constructor(private readonly intervals: readonly Interval[]) {
     const size = intervals.length;
     const events = intervals.flatMap(({ call, ret }, operation) => [
@@ -43,7 +43,7 @@ export class EventList {
     return this.#next[HEAD] === HEAD;
   }
 
-  /** The operations of which any may be next: those called before anything that is left returned. In the order of their calls. */
+  /** Returns the operations that may be linearized next, in call order: the ones called before any remaining operation returned. */
   candidates(): number[] {
     const candidates: number[] = [];
     for (let event = this.#next[HEAD]!; event !== HEAD && !this.#isReturn(event); event = this.#next[event]!)
@@ -51,7 +51,9 @@ export class EventList {
     return candidates;
   }
 
-  /** When the first of those that are left returned, ms; Infinity if none is left. What is called later cannot be next. */
+  /**
+   * The earliest return time in ms among the remaining operations, or Infinity if none remain. An operation called later cannot be next.
+   */
   get firstReturn(): number {
     let event = this.#next[HEAD]!;
     while (event !== HEAD && !this.#isReturn(event)) event = this.#next[event]!;
@@ -63,7 +65,7 @@ export class EventList {
     this.#unlink(this.#return[operation]!);
   }
 
-  /** Only the operation that was lifted last, of those that are lifted, can go back. */
+  /** Reinserts a lifted operation. Operations must be reinserted in the reverse order of lifting. */
   unlift(operation: number): void {
     this.#relink(this.#return[operation]!);
     this.#relink(this.#call[operation]!);

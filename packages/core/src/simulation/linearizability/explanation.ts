@@ -4,7 +4,7 @@ import type { Model } from './model.js';
 import { invocationOf } from './unknown-operations.js';
 import type { Blocked } from './verdict.js';
 
-/** So many operations of the prefix are shown, the last ones. */
+/** Max number of operations shown from the end of the prefix. */
 const SHOWN = 5;
 const LONGEST_VALUE = 120;
 
@@ -14,7 +14,7 @@ interface Explained<O extends HistoryOperation> {
   readonly explanation: string;
 }
 
-/** Says where the longest order ends, and why nothing can follow there. */
+/** Explains a violation: where the longest valid order ends, and why no operation can follow it. */
 export const explainBlocked = <State, I extends Invocation, Result>(
   key: string | undefined,
   operations: readonly HistoryOperation<I, Result>[],
@@ -45,7 +45,7 @@ export const explainUndecided = (key: string | undefined, operations: readonly H
 
 const ofKey = (key: string | undefined): string => (key === undefined ? '' : ` (key ${JSON.stringify(key)})`);
 
-/** `client-1 SET "x" 5, from 10 to 12 ms, answered "OK"`. */
+/** Formats an operation, such as `client-1 SET "x" 5, from 10 to 12 ms, answered "OK"`. */
 const describe = ({ client, op, key, arg, result, call, ret }: HistoryOperation): string => {
   const words = [client, op, ...(key === undefined ? [] : [JSON.stringify(key)]), ...(arg === undefined ? [] : [shortText(arg)])].join(' ');
   return ret === null ? `${words}, from ${call} ms, outcome unknown` : `${words}, from ${call} to ${ret} ms, answered ${shortText(result)}`;

@@ -1,37 +1,40 @@
 import { SynodError } from '../../errors.js';
 
-/** The request of a client. The model defines which there are, and what they do. */
+/** A client's request. The model defines the available operations and their semantics. */
 export interface Invocation {
   readonly op: string;
-  /** The key that it touches, if it touches one. */
+  /** The key that the operation touches, if it touches one. */
   readonly key?: string;
-  /** Its argument. It must be a JSON value if the history is to be exported. */
+  /** The operation's argument. It must be a JSON value if the history is to be exported. */
   readonly arg?: unknown;
 }
 
 /**
- * One operation of a history: the request, the client, the times and the answer. Operations that certainly never happened (refusals) do
- * not belong into a history.
+ * One operation of a history: the request, the client, the times and the result. Operations that certainly never happened (refusals) do not
+ * belong in a history.
  *
- * `ret` is null if the outcome is unknown: the operation may take effect at any time after its call, even after the end of the history,
- * or never, unless the caller was told more (`settledAt`). That includes operations that still wait for their answer when the history ends.
+ * `ret` is null if the outcome is unknown. The operation may then take effect at any time after its call, even after the end of the
+ * history, or never, unless `settledAt` bounds it. This includes operations that are still in flight when the history ends.
  *
- * Of two operations the first comes before the second if it returned before the other was called. At the same ms they are concurrent,
- * since a clock that says the same twice tells no order.
+ * One operation precedes another if it returned before the other was called. If both events have the same ms, the operations are
+ * concurrent, because equal timestamps imply no order.
  */
 export type HistoryOperation<I extends Invocation = Invocation, Result = unknown> = I & {
   readonly client: string;
-  /** The answer. Ignored if `ret` is null. */
+  /** The operation's result. Ignored if `ret` is null. */
   readonly result?: Result | null;
-  /** When it was called, ms. */
+  /** The call time in ms. */
   readonly call: number;
-  /** When it returned, ms; not before `call`. Null: its outcome is unknown. */
+  /** The return time in ms, not before `call`. Null if the outcome is unknown. */
   readonly ret: number | null;
-  /** ms. It takes effect before any read that is called later, or never. Ignored unless `ret` is null. */
+  /**
+   * A time in ms that bounds an unknown outcome: the operation takes effect before any read that is called later, or never. Ignored unless
+   * `ret` is null.
+   */
   readonly settledAt?: number;
 };
 
-/** The input is not a valid history. Codes: `BAD_LINE` in a text, `BAD_OPERATION` in memory. */
+/** The input is not a valid history. The code is `BAD_LINE` for parsed input, and `BAD_OPERATION` for a history in memory. */
 export class HistoryError extends SynodError {
   override readonly name = 'HistoryError';
 }
@@ -41,8 +44,8 @@ const ALLOWED =
   'an operation is {"client": text, "key"?: text, "op": text, "arg"?: any, "result"?: any, "call": ms, "ret": ms not before call, or null if unknown, "settledAt"?: ms}';
 
 /**
- * JSON lines, one operation each, for keeping a history or having another checker (Porcupine, Knossos) judge it. Throws
- * `HistoryError` (`BAD_OPERATION`) where JSON would not bring back what is there: a bigint, NaN, a Map.
+ * Serializes a history as JSON lines, one operation per line, for storage or for another checker (Porcupine, Knossos). Throws
+ * `HistoryError` (`BAD_OPERATION`) for a value that JSON would not preserve, such as a bigint, NaN or a Map.
  */
 export const historyLines = (history: readonly HistoryOperation[]): string =>
   history
@@ -59,13 +62,13 @@ export const historyLines = (history: readonly HistoryOperation[]): string =>
     .join('');
 
 /**
- * Reads what `historyLines` wrote; empty lines mean nothing. What `op`, `arg` and `result` may be is the model's to say, so the
- * type of the operations is the caller's word. Throws `HistoryError` (`BAD_LINE`).
+ * Parses the output of `historyLines`, ignoring empty lines. Only the model defines the valid `op`, `arg` and `result` values, so the type
+ * `O` is not checked. Throws `HistoryError` (`BAD_LINE`).
  */
 export const parseHistory = <O extends HistoryOperation = HistoryOperation>(text: string): O[] =>
   text.split('\n').flatMap((line, index) => (line.trim() === '' ? [] : [parseLine(line, index + 1) as O]));
 
-/** Throws `HistoryError` (`BAD_OPERATION`) at the first operation that cannot be. */
+/** Validates a history. Throws `HistoryError` (`BAD_OPERATION`) at the first invalid operation. */
 export const requireHistory = (history: readonly HistoryOperation[]): void => {
   for (const [index, operation] of history.entries()) {
     const bad = faultOf(operation);
@@ -85,7 +88,7 @@ const parseLine = (line: string, number: number): HistoryOperation => {
   return value as HistoryOperation;
 };
 
-/** What is wrong with it, if anything is. */
+/** Returns the reason why `value` is not a valid operation, or undefined if it is valid. */
 const faultOf = (value: unknown): string | undefined => {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return `found ${shown(value)}`;
   const { client, key, op, call, ret, settledAt } = value as Readonly<Record<string, unknown>>;

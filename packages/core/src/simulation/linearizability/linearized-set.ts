@@ -2,14 +2,14 @@ const WORD = 16;
 const FULL = 0xffff;
 
 /**
- * Which operations have been linearized. Numbered in the order of their calls, they are all up to some place, and few behind it:
- * so the set has a short text.
+ * A bit set of the linearized operations. Operations are numbered in call order, so the set is a full prefix plus a few later operations,
+ * and has a short string form.
  */
 export class LinearizedSet {
   readonly #words: Uint16Array;
-  /** All words below are full. */
+  /** All words below this index are full. */
   #low = 0;
-  /** All words from here on are empty. */
+  /** All words from this index on are empty. */
   #high = 0;
 
   constructor(size: number) {
@@ -32,7 +32,7 @@ export class LinearizedSet {
     while (this.#high > 0 && words[this.#high - 1] === 0) this.#high--;
   }
 
-  /** Two sets have the same text if and only if they hold the same. */
+  /** A string that two sets share if and only if they are equal. */
   get text(): string {
     let text = String.fromCharCode(this.#low % 0x10000, Math.floor(this.#low / 0x10000));
     for (let i = this.#low; i < this.#high; i++) text += String.fromCharCode(this.#words[i]!);

@@ -1,15 +1,15 @@
 import { SynodError } from '../../errors.js';
 import type { Invocation } from './history.js';
 
-/** What follows when an operation takes effect alone. */
+/** The next state and the result of an operation that runs in isolation. */
 export interface Step<State, Result> {
   readonly state: State;
   readonly result: Result;
 }
 
 /**
- * A sequential specification: what each operation does when nothing else happens at the same time. A history is judged against
- * it, so write it from what users are promised, not from the code that is on trial.
+ * A sequential specification: the behaviour of each operation in the absence of concurrency. Histories are checked against it, so derive it
+ * from the guarantees made to users, not from the code under test.
  *
  * ```ts
  * const counter: Model<number, { op: 'add'; arg: number } | { op: 'get' }, number> = {
@@ -22,34 +22,36 @@ export interface Step<State, Result> {
 export interface Model<State, I extends Invocation = Invocation, Result = unknown> {
   readonly initial: State;
   /**
-   * A pure function: the same answer each time, and the state that it was given stays as it is (states made of plain objects and
-   * arrays are frozen). Must have an answer to every invocation in every state: saying no is a result too. A throw ends the check;
-   * `unknownInvocation` makes one.
-   *
-   * Results are compared as plain data. That of an operation with unknown outcome is compared with nothing.
+   * Applies one invocation. It must be a pure function that does not mutate `state` (states made of plain objects and arrays are frozen).
+   * It must return a result for every invocation in every state; a rejection is also a result. Throwing aborts the check, for example with
+   * the error from `unknownInvocation`. Results are compared as plain data, and not at all for an operation with an unknown outcome.
    */
   step(state: State, invocation: I): Step<State, Result>;
   /**
-   * Two states have the same key if and only if no sequence of operations can tell them apart. A text of the whole state unless
-   * given; give one where states are large, or hold more than plain data. Never a hash: what has the same key is taken for the same.
+   * Returns a key that two states share if and only if no sequence of operations can distinguish them. The default is a string of the whole
+   * state; override it if states are large or are not plain data. Never use a hash, because states with the same key are treated as equal.
    */
   key?(state: State): string | number;
-  /** Whether it changes no state whatsoever, as a read: not one that changes nothing only here and there. Saves work; false unless given. */
+  /**
+   * Returns true if the invocation changes nothing in any state, like a read. It is not enough that it changes nothing in some states. This
+   * is an optimization; the default is false.
+   */
   readOnly?(invocation: I): boolean;
   /**
-   * What it does, as a text: two invocations may share it only if they leave the same state behind in every state. The text of the
-   * invocation unless given. Saves work where outcomes are unknown, and invocations differ in what no state shows.
+   * Returns a string that identifies the invocation's effect. Two invocations may share it only if they lead to the same next state from
+   * every state. The default is the invocation's own string. It speeds up the search if outcomes are unknown and invocations differ in ways
+   * that do not affect the state.
    */
   effect?(invocation: I): string;
   /**
-   * The key that an operation touches; undefined if it touches several, or all. Where every operation of a history touches one key,
-   * the keys are judged one by one, which takes much less work: a history is linearizable if and only if that of each object is
-   * (Herlihy and Wing, 1990, theorem 1: locality). So what an operation of one key answers and changes must depend on the
-   * operations of that key alone. Where every operation has a key, the state may be that of one key.
+   * Returns the key that an operation touches, or undefined if it touches several or all keys. If every operation of a history touches one
+   * key, the keys are checked separately, which is much cheaper: a history is linearizable if and only if each object's history is (Herlihy
+   * and Wing, 1990, theorem 1: locality). The result and effect of an operation must therefore depend only on operations on the same key.
+   * If every operation has a key, the state may model a single key.
    */
   partition?(invocation: I): string | undefined;
 }
 
-/** For a model that is handed an operation that it does not know. `UNKNOWN_INVOCATION`. */
+/** Builds the `UNKNOWN_INVOCATION` error that a model throws for an unsupported operation. */
 export const unknownInvocation = (model: string, { op }: Invocation, known: readonly string[]): SynodError =>
   new SynodError('UNKNOWN_INVOCATION', `the model of ${model} knows ${known.join(', ')}; found ${JSON.stringify(op)} in the history`);

@@ -8,84 +8,88 @@ import { States } from './states.js';
 import { invocationOf, UnknownOperations } from './unknown-operations.js';
 import { type Taken, Visited } from './visited.js';
 
-/** How often the model may be asked, and how often it was. */
+/** The search budget: the max number of model steps, and the number used so far. */
 export interface Budget {
   readonly steps: number;
   used: number;
 }
 
+/** The result of a linearizability search. */
 export type Found<O extends HistoryOperation> =
   | { readonly outcome: 'linearizable'; readonly order: readonly O[] }
   | ({ readonly outcome: 'not linearizable' } & Furthest<O>)
   | { readonly outcome: 'undecided' };
 
-/** The longest order that was found, and what could have been next and cannot. */
+/** The longest valid order found, and the candidates for the next operation, none of which can follow it. */
 interface Furthest<O> {
   readonly prefix: readonly O[];
   readonly candidates: readonly O[];
 }
 
-/** Where the next operation takes effect. */
+/** A search position: the point at which the next operation takes effect. */
 interface Place<O> {
   readonly state: State;
-  /** All unknown operations taken so far. */
+  /** All unknown-outcome operations linearized so far. */
   readonly taken: Taken;
-  /** The unknown operations taken since the last one with a known outcome, in order. */
+  /** The unknown-outcome operations linearized since the last one with a known outcome, in order. */
   readonly detour: readonly O[];
 }
 
-/** A state of the model, and its number: equal states have equal numbers. */
+/** A model state and its number. Equal states have equal numbers. */
 interface State {
   readonly value: unknown;
   readonly number: number;
 }
 
-/** An operation with a known outcome that can be next, and the state that it leaves. */
+/** An operation with a known outcome that can be linearized next, and the resulting state. */
 interface Move {
   readonly operation: number;
   readonly state: State;
 }
 
-/** One operation that was linearized, and the search for what comes after it. */
+/** A frame of the search stack: one linearized operation, and the search for its successor. */
 interface Frame<O> {
-  /** -1 at the root. */
+  /** The index of the linearized operation; -1 at the root. */
   readonly operation: number;
-  /** The latest call of a read up to here, ms. */
+  /** The latest call time in ms of any read linearized so far. */
   readonly lastRead: number;
-  /** The unknown operations taken just before it. */
+  /** The unknown-outcome operations linearized just before this frame's operation. */
   readonly detour: readonly O[];
-  /** Where it left the model, then where unknown operations lead from there, the shortest ways first. */
+  /**
+   * The position after this frame's operation, followed by the positions that unknown-outcome operations lead to from there, shortest
+   * detour first.
+   */
   readonly places: Place<O>[];
-  /** Which of the places is being searched, and whether unknown operations may follow there. */
+  /** The index in `places` that is being searched. `leaves` is true if unknown-outcome operations may follow there. */
   at: number;
   leaves: boolean;
-  /** From that place, not tried yet; the last is the next to try. */
+  /** The untried moves from the current position. The last one is tried next. */
   moves: Move[];
 }
 
 class OutOfSteps extends Error {}
 
 /**
- * Looks for an order of the operations that the model allows and that keeps each operation between its call and its return: the
- * search of Wing and Gong (1993), which takes any operation called before all returns that are left, asks the model, and takes
- * it back when nothing can follow; with the memory of Lowe (2017) of where it was. It visits no place twice, so it ends; without
- * concurrency it asks once for each operation. The problem itself is NP-complete (Gibbons and Korach, 1997), hence a budget.
+ * Searches for an order of the operations that the model allows and that keeps each operation between its call and its return. This is the
+ * backtracking search of Wing and Gong (1993): take any operation called before all remaining returns, apply it to the model, and backtrack
+ * when nothing can follow. With the memoization of Lowe (2017), it visits no position twice, so it terminates; without concurrency it takes
+ * one model step per operation. The problem is NP-complete (Gibbons and Korach, 1997), hence the budget.
  *
- * What else keeps it short, and why nothing is missed. A *place* is what was linearized, the state, and which unknown operations
- * were taken; one place *covers* another with the same state and the same known operations, if it took no unknown operation that
- * the other did not: all that can follow there can follow here.
+ * The following rules prune the search without missing any order. An *unknown* operation is one with an unknown outcome. A *position*
+ * (`Place`) consists of the linearized known operations, the state, and the unknown operations taken. One position *covers* another with
+ * the same state and known operations if it took no unknown operation that the other did not: everything that can follow the other can then
+ * follow it too.
  *
- * - An operation that only reads and can be next is taken, and nothing else tried there. In an order that takes it later it may
- *   stand here as well: it answers what it answered, and the others never notice where it stands; unless some unknown operation
- *   can only come before it.
- * - An unknown operation that would not change the state is not taken: the place before covers the place after. So no unknown
- *   read is ever taken.
- * - Unknown operations are taken as late as can be: only when nothing more can be found without, and then as few in a row as can
- *   be. The whole search is repeated with longer rows, until it finds an order or no row had to be cut short. That is a matter of
- *   which order is found first. The end is reached when all operations with a known outcome are in order, so those unknown ones
- *   that nobody needs are never taken.
- * - Unknown operations that do the same are taken in the order of their calls (see `UnknownOperations`).
- * - A place that is covered by one that was visited is not searched (see `Visited`).
+ * - A read-only operation that can be next is taken, and no alternative is tried there. Any order that takes it later stays valid if it
+ *   moves here, because its result is the same and it affects no other operation. The exception is when some unknown operation can only
+ *   precede it.
+ * - An unknown operation that would not change the state is not taken, because the position before it covers the position after it. So no
+ *   unknown read is ever taken.
+ * - Unknown operations are taken as late as possible: only when the search is stuck without them, and then as few in a row as possible. The
+ *   whole search is repeated with longer runs (iterative deepening), until it finds an order or no run was cut short. This affects only
+ *   which order is found first. The search ends when all known operations are ordered, so unnecessary unknown operations are never taken.
+ * - Unknown operations with the same effect are taken in call order (see `UnknownOperations`).
+ * - A position that is covered by a visited one is not searched (see `Visited`).
  */
 export class Search<I extends Invocation, Result> {
   readonly #known: readonly HistoryOperation<I, Result>[];
@@ -98,10 +102,10 @@ export class Search<I extends Invocation, Result> {
   #visited = new Visited();
   readonly #states: States;
   readonly #stack: Frame<HistoryOperation<I, Result>>[] = [];
-  /** How many unknown operations are taken in a row, at most; and whether there was one more to take. */
+  /** Max number of unknown-outcome operations to take in a row. `#cut` is true if this limit cut off a longer run. */
   #longestDetour = 0;
   #cut = false;
-  /** How many operations were in order where nothing could follow, at most; and what could not. */
+  /** The greatest stack depth at which the search hit a dead end. `#furthest` holds the order and the blocked candidates there. */
   #depth = -1;
   #furthest: Furthest<HistoryOperation<I, Result>> = { prefix: [], candidates: [] };
 
@@ -149,7 +153,7 @@ export class Search<I extends Invocation, Result> {
     return { outcome: 'linearizable', order: this.#order() };
   }
 
-  /** Begins at the root, and with nothing visited: what was cut off before may be searched now. */
+  /** Restarts the search at the root with an empty visited set, so that branches cut off earlier can be searched. */
   #begin(): void {
     this.#cut = false;
     this.#visited = new Visited();
@@ -164,7 +168,7 @@ export class Search<I extends Invocation, Result> {
     this.#expand(frame);
   }
 
-  /** Linearizes the operation, unless that leads to where the search was before. */
+  /** Linearizes the operation, unless that leads to an already visited position. */
   #follow(frame: Frame<HistoryOperation<I, Result>>, { operation, state }: Move): void {
     const { taken, detour } = frame.places[frame.at]!;
     this.#linearized.add(operation);
@@ -176,7 +180,7 @@ export class Search<I extends Invocation, Result> {
     this.#enter(operation, detour, { state, taken, detour: [] });
   }
 
-  /** Goes on at the next place to which unknown operations lead. False if there is none. */
+  /** Advances to the next position that unknown-outcome operations lead to. Returns false if there is none. */
   #detour(frame: Frame<HistoryOperation<I, Result>>): boolean {
     if (frame.leaves) this.#addPlaces(frame);
     if (frame.at + 1 === frame.places.length) return false;
@@ -185,7 +189,7 @@ export class Search<I extends Invocation, Result> {
     return true;
   }
 
-  /** Nothing can follow: takes the operation back. */
+  /** Backtracks from a dead end by undoing the frame's operation. */
   #giveUp(frame: Frame<HistoryOperation<I, Result>>): void {
     if (this.#stack.length > this.#depth) {
       this.#depth = this.#stack.length;
@@ -197,7 +201,7 @@ export class Search<I extends Invocation, Result> {
     this.#linearized.delete(frame.operation);
   }
 
-  /** Finds what can be next at the frame's place. */
+  /** Computes the possible moves from the frame's current position. */
   #expand(frame: Frame<HistoryOperation<I, Result>>): void {
     const { state, taken } = frame.places[frame.at]!;
     frame.moves = [];
@@ -220,7 +224,7 @@ export class Search<I extends Invocation, Result> {
     frame.moves.reverse();
   }
 
-  /** Adds the places to which one more unknown operation leads. */
+  /** Adds the positions that one more unknown-outcome operation leads to. */
   #addPlaces(frame: Frame<HistoryOperation<I, Result>>): void {
     const { state, taken, detour } = frame.places[frame.at]!;
     const time = this.#events.firstReturn;

@@ -1,7 +1,7 @@
 import { canonicalText } from './canonical-text.js';
 import type { Model } from './model.js';
 
-/** The states that were met, numbered: two have the same number if and only if the model's keys of them are the same. */
+/** Interns the model states seen by the search. Two states get the same number if and only if the model gives them the same key. */
 export class States {
   readonly #numbers = new Map<string | number, number>();
 
@@ -19,7 +19,7 @@ export class States {
   }
 }
 
-/** A step that changes the state that it was given would make every verdict worthless: with plain data, it throws. */
+/** Deep-freezes plain data, so that a step that mutates its input state throws instead of invalidating every verdict. */
 const freeze = (value: unknown): void => {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return;
   if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype) return;

@@ -1,35 +1,37 @@
 import type { HistoryOperation, Invocation } from './history.js';
 import type { Taken } from './visited.js';
 
-/** Unknown operations that do the same. */
+/** A group of unknown-outcome operations with the same effect. */
 export interface Kind<I extends Invocation> {
-  /** Of any of them. */
+  /** The invocation of any one of the operations. */
   readonly invocation: I;
-  /** In the order of their calls, and of the times when they are settled. */
+  /** The operations, ordered by call time and also by `settledAt`. */
   readonly operations: readonly HistoryOperation<I>[];
 }
 
-/** A read that is called later sees that it happened, or it never does. */
+/** Returns the time after which a newly called read either sees the operation, or the operation never takes effect. */
 const settledAt = (operation: HistoryOperation): number => operation.settledAt ?? Number.POSITIVE_INFINITY;
 
 /**
- * The operations whose outcome is unknown, by what they do. Any may be taken from its call on, until it is settled, and none must be.
+ * The operations with an unknown outcome, grouped by effect. Each may be taken from its call until its `settledAt`, and none has to be.
  *
- * Of those that do the same, the one that was called first is taken first, unless it is settled that it did not happen. Nothing is missed by that:
- * who takes a later one could take the earlier in its place, since its call is over too, it leaves the same state, and no return of either is waited
- * for; and the later one could stand wherever the earlier did, since it is settled later. Of each kind, `Taken` has the place behind the last that was taken.
+ * Among operations with the same effect, the earliest called is taken first, unless it is already certain not to have happened. This misses
+ * no order. The earlier operation can replace a later one, because it was also already called, leads to the same state, and neither has a
+ * return to wait for. The later one can replace the earlier one, because it settles later.
+ *
+ * For each kind, `Taken` holds the index after the last operation taken.
  */
 export class UnknownOperations<I extends Invocation> {
   readonly kinds: readonly Kind<I>[];
   readonly none: Taken;
-  /** Whether any is settled some day. */
+  /** True if any operation has a `settledAt`. */
   readonly #settle: boolean;
 
   constructor(operations: readonly HistoryOperation<I>[], effect: (invocation: I) => string) {
     const kinds = new Map<string, { invocation: I; operations: HistoryOperation<I>[] }[]>();
     for (const operation of [...operations].sort((a, b) => a.call - b.call)) {
       const invocation = invocationOf(operation);
-      // Those that are never settled would cut off the others.
+      // Group operations without `settledAt` separately, because they would block the others from joining their kind.
       const text = `${operation.settledAt !== undefined} ${effect(invocation)}`;
       const same = kinds.get(text) ?? [];
       kinds.set(text, same);
@@ -42,14 +44,17 @@ export class UnknownOperations<I extends Invocation> {
     this.#settle = operations.some((operation) => operation.settledAt !== undefined);
   }
 
-  /** The place of the next of that kind that was called by `time`, and is neither taken nor settled by a read with the call `lastRead`. */
+  /**
+   * Returns the index of the next operation of `kind` that was called by `time`, and is neither taken nor settled by a read called at
+   * `lastRead`.
+   */
   next(kind: number, taken: Taken, time: number, lastRead: number): number | undefined {
     const { operations } = this.kinds[kind]!;
     const next = this.#open(kind, taken, lastRead);
     return next < operations.length && operations[next]!.call <= time ? next : undefined;
   }
 
-  /** Whether a read with this call settles any that can still happen. */
+  /** Returns true if a read called at `call` settles any operation that could still take effect. */
   isSettling(call: number, taken: Taken, lastRead: number): boolean {
     if (!this.#settle) return false;
     return this.kinds.some(({ operations }, kind) => {
@@ -58,7 +63,7 @@ export class UnknownOperations<I extends Invocation> {
     });
   }
 
-  /** The first that is neither taken nor settled. */
+  /** Returns the index of the first operation of `kind` that is neither taken nor settled. */
   #open(kind: number, taken: Taken, lastRead: number): number {
     const { operations } = this.kinds[kind]!;
     let next = taken[kind]!;
@@ -67,6 +72,6 @@ export class UnknownOperations<I extends Invocation> {
   }
 }
 
-/** What a model is shown of an operation: nothing of who, when, and what it answered. */
+/** Returns the part of an operation that a model sees, without its client, times and result. */
 export const invocationOf = <I extends Invocation>({ op, key, arg }: HistoryOperation<I>): I =>
   ({ op, ...(key !== undefined && { key }), ...(arg !== undefined && { arg }) }) as I;

@@ -1,46 +1,46 @@
 import type { HistoryOperation, Invocation } from './history.js';
 
 /**
- * An order in which operations could have taken effect. Those with unknown outcome that are not needed to explain the others are left
- * out.
+ * An order in which the operations could have taken effect. Unknown-outcome operations are omitted unless they are needed to explain the
+ * others.
  */
 export interface Linearization<O extends HistoryOperation> {
-  /** The key whose operations these are; undefined if the history was judged as a whole. */
+  /** The key that these operations touch. Undefined if the history was checked as a whole. */
   readonly key: string | undefined;
   readonly order: readonly O[];
 }
 
-/** An operation that would have to come next, and cannot. */
+/** An operation that would have to come next in the order, but cannot. */
 export interface Blocked<O extends HistoryOperation> {
   readonly operation: O;
-  /** The answer of the model at this place. The real answer was another. */
+  /** The model's result at this point, which differs from the observed result. */
   readonly expected: unknown;
 }
 
-/** The verdict on a history. Only `linearizable` is a pass: `undecided` means that the check gave up. */
+/** The verdict on a history. Only `linearizable` is a pass; `undecided` means that the check exhausted its budget. */
 export type LinearizabilityVerdict<I extends Invocation = Invocation, Result = unknown> =
   | {
       readonly outcome: 'linearizable';
-      /** How often the model was called. */
+      /** The number of model steps taken. */
       readonly steps: number;
-      /** One for each key, or one for all. */
+      /** One linearization per key, or a single one for the whole history. */
       readonly linearizations: readonly Linearization<HistoryOperation<I, Result>>[];
     }
   | {
       readonly outcome: 'not linearizable';
       readonly steps: number;
-      /** The key whose operations cannot be put in order; undefined if the history was judged as a whole. */
+      /** The key whose operations cannot be ordered. Undefined if the history was checked as a whole. */
       readonly key: string | undefined;
-      /** The longest beginning of an order that was found: there may be others as long. */
+      /** The longest valid prefix of an order that was found. Others may be equally long. */
       readonly prefix: readonly HistoryOperation<I, Result>[];
-      /** The operations of which one would have to come next. */
+      /** The candidates for the next operation after `prefix`. */
       readonly blocked: readonly Blocked<HistoryOperation<I, Result>>[];
-      /** The same in words. */
+      /** A human-readable description of the violation. */
       readonly explanation: string;
     }
   | {
       readonly outcome: 'undecided';
-      /** How often the model was called: as often as allowed. */
+      /** The number of model steps taken, which is the whole budget. */
       readonly steps: number;
       readonly key: string | undefined;
       readonly explanation: string;

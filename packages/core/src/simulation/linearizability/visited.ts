@@ -1,4 +1,4 @@
-/** Of each kind of unknown operation, the place behind the last that was taken. */
+/** For each kind of unknown-outcome operation, the index after the last one taken. */
 export type Taken = Uint16Array;
 
 interface Visit {
@@ -7,16 +7,15 @@ interface Visit {
 }
 
 /**
- * Where the search has been: which operations were linearized, in which state that ended, and which unknown operations it took.
- *
- * A place need not be searched again if it was reached before with the same operations, in the same state, and with no later one of
- * any kind taken: whatever can follow here could follow there, where the same and more is left to take. Nor may more have been
- * taken in a row just before (`row`), since rows are bounded.
+ * The visited set of the search. A position consists of the linearized operations, the resulting state, and the unknown-outcome operations
+ * taken. It need not be searched again if an earlier visit had the same operations and state, and had taken no later operation of any kind:
+ * everything that can follow here could also follow there. That visit must also have taken no more operations in a row just before (`row`),
+ * because such runs are bounded.
  */
 export class Visited {
   readonly #places = new Map<string, Visit[]>();
 
-  /** False if that place need not be searched. The texts are compared, not their hashes. */
+  /** Marks a position as visited. Returns false if it need not be searched. Full strings are compared, not hashes. */
   enter(linearized: string, state: number, taken: Taken, row: number): boolean {
     const place = String.fromCharCode(state % 0x10000, Math.floor(state / 0x10000)) + linearized;
     const before = this.#places.get(place);

@@ -6,11 +6,13 @@ import type { Cell } from './stage.js';
 
 const commands = msgpack<unknown>();
 
-/** A command in a few words: what is in it, without the names of its fields. */
+/** Summarizes a command by its values, without its field names. */
 const wordsOf = (command: unknown): string =>
   typeof command === 'object' && command !== null ? Object.values(command).map(wordsOf).join(' ') : String(command);
 
-/** `read` gives what is in bytes that a codec made; a state machine may have one of its own. */
+/**
+ * Summarizes the commands that `read` decodes from `bytes`. Falls back to the byte count, because a state machine may use a custom codec.
+ */
 const told = (bytes: Uint8Array, read: () => readonly unknown[]): string => {
   try {
     return read().map(wordsOf).join(', ');
@@ -19,7 +21,7 @@ const told = (bytes: Uint8Array, read: () => readonly unknown[]): string => {
   }
 };
 
-/** An encoded command in a few words. */
+/** Summarizes an encoded command in a few words. */
 export const tellCommand = (payload: Uint8Array): string => told(payload, () => [commands.decode(payload)]);
 
 const textOf = (entry: Entry): string => {
@@ -41,7 +43,7 @@ interface WithEntries {
   readonly entry?: Entry;
 }
 
-/** The slots that an event names with their entries. */
+/** Returns a playground cell for each slot that an event names together with its entry. */
 export const slotsIn = (event: TracedEvent, tell: (entry: Entry) => string = textOf): readonly Cell[] => {
   const { first, entries, slot, entry } = event as TracedEvent & WithEntries;
   if (entries !== undefined && first !== undefined) return entries.map((each, i) => ({ at: String(first + i), text: tell(each) }));

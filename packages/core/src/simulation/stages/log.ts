@@ -7,7 +7,7 @@ import { type Group, group, type ProtocolPart, type ReplicatesStateMachine, stat
 import { slotsIn } from './entries.js';
 import type { Stage, Staged } from './stage.js';
 
-/** What is replicated: the texts, in the order of the log. */
+/** The playground's state machine: a list of the proposed strings, in log order. */
 export const textLog = () =>
   state({
     initial: { texts: [] as string[] },
@@ -15,7 +15,7 @@ export const textLog = () =>
     read: ({ texts }) => texts,
   });
 
-/** A group that replicates texts, as a playground runs it. `tell`: what the caller is told. */
+/** Adapts a group that replicates strings for the playground. `tell` formats the result shown to the caller. */
 export const stagedLog = (
   log: Group<{ submit$(text: string): Observable<number> }>,
   tell = (text: string, place: number): string => `${text} is number ${place}`,
@@ -28,7 +28,7 @@ export const stagedLog = (
       .pipe(map((place) => tell(text, place))),
 });
 
-/** A protocol that replicates a log, for a playground. */
+/** Builds the playground adapter for a protocol that replicates a log. */
 export const logStage = (
   about: Pick<Stage, 'name' | 'title' | 'place' | 'phrasebook' | 'changesMembers'>,
   protocol: () => ProtocolPart<ReplicatesStateMachine>,
@@ -44,7 +44,7 @@ export const logStage = (
   },
 });
 
-/** Multi-Paxos as the playground shows it. */
+/** The playground adapter for Multi-Paxos. */
 export const multiPaxosStage: Stage = logStage(
   { name: 'multi-paxos', title: 'Multi-Paxos', place: 2, phrasebook: multiPaxosPhrases, changesMembers: true },
   () => multiPaxos(),

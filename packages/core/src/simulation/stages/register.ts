@@ -9,7 +9,7 @@ import { group } from '../../wiring/group.js';
 import type { Stage } from './stage.js';
 
 const texts = msgpack<string>();
-/** The key that people write. */
+/** The key to which playground users write. */
 const KEY = 'value';
 
 const textIn = (state: Uint8Array): string => {
@@ -17,7 +17,7 @@ const textIn = (state: Uint8Array): string => {
   return value === undefined ? 'nothing' : texts.decode(value);
 };
 
-/** One value that may change. */
+/** The playground adapter for the register protocol: one mutable value. */
 export const registerStage: Stage = {
   name: 'register',
   title: 'A register',

@@ -7,72 +7,77 @@ import type { Phrasebook } from '../../tracing/phrases.js';
 import type { Group } from '../../wiring/group.js';
 import type { Topology } from '../../wiring/topology.js';
 
-/** What an event is about: a slot of a log, or a key, and the text that it is to hold. */
+/** The subject of an event: a log slot or a key, and the string that it is to hold. */
 export interface Cell {
   readonly at: string;
   readonly text: string;
-  /** What else is to be seen of it, in a few letters, such as what it waits for. */
+  /** A short annotation shown with the cell, such as its dependencies. */
   readonly note?: string;
 }
 
-/** How a playground reads what is traced. */
+/** Defines how the playground interprets a protocol's trace events. */
 export interface Reading {
   readonly phrasebook: Phrasebook;
   cellsIn(event: TracedEvent): readonly Cell[];
   /**
-   * For roles that trace other steps than those of `consensus/trace-events.ts`: what an event comes to in those, or in the steps of `OwnStep`.
-   * `cellsIn` is asked about these.
+   * Translates an event into the standard steps of `consensus/trace-events.ts` or into `OwnStep` steps, for roles that trace other steps.
+   * `cellsIn` is then called with the translated events.
    */
   readonly stepsIn?: (event: TracedEvent) => readonly TracedEvent[];
 }
 
 /**
- * Steps that not all protocols have: a node votes in a cell that has ballots of its own, so that the vote promises nothing for others; it executes
- * what is not chosen yet; it takes that back.
+ * Steps that only some protocols have:
+ * - `vote alone`: a node votes in a cell that has its own ballots, so the vote implies no promise for other cells;
+ * - `speculate`: a node executes a command that is not yet chosen;
+ * - `take back`: a node rolls back such an execution.
  */
 export type OwnStep = 'vote alone' | 'speculate' | 'take back';
 
-/** A group as a playground runs it: people propose short texts. */
+/** A group as the playground runs it, to which users propose short strings. */
 export interface Staged {
   readonly group: Group<unknown>;
-  /** Through this node; emits what the caller is told. */
+  /** Proposes `text` through `node`, and emits the message shown to the caller. */
   propose(node: Node, text: string): Observable<string>;
 }
 
 /**
- * What a playground must know of a protocol, to run the real one and to show it. Its roles trace the steps of `consensus/trace-events.ts`, or steps
- * with the same names and fields.
+ * Playground adapter: everything that the playground needs to run and display a real protocol. The protocol's roles trace the steps of
+ * `consensus/trace-events.ts`, or steps with the same names and fields.
  */
 export interface Stage extends Reading {
-  /** In links: it stays. */
+  /** The protocol's identifier in URLs, which must not change. */
   readonly name: string;
   readonly title: string;
-  /** In the list of all: lower ones are to be learned first. Without it, last. */
+  /** Sort order in the list of protocols: lower numbers should be learned first. If absent, the protocol is listed last. */
   readonly place?: number;
-  /** How the phrasebook calls a proposed text, if it cannot read it. */
+  /** Returns the phrasebook's label for a proposed string, if the phrasebook cannot decode it. */
   readonly called?: (text: string) => string;
-  /** What the cells of `cellsIn` are called, in the singular. */
+  /** The singular noun for the cells that `cellsIn` returns. */
   readonly cell: string;
-  /** Whether the nodes of the group can change while it runs. */
+  /** True if the group supports membership changes while it runs. */
   readonly changesMembers?: boolean;
-  /** `rule`: the quorums, if others than the protocol's own. */
+  /** Creates the group. `rule` overrides the protocol's default quorums. */
   stage(rule?: Quorums): Staged;
-  /** Where it depends on the nodes how something is told. */
+  /** Returns the `Reading` for a given set of nodes, if the interpretation of events depends on them. */
   readonly among?: (nodes: readonly string[]) => Reading;
-  /** What a node is at that leads nothing; by default it `follows`. */
+  /** The status label of a node that is not leading. Default: `follows`. */
   readonly idle?: string;
-  /** What a node does at its ballot once it has its promises; by default it `leads`. */
+  /** The status label of a node that has gathered the promises for its ballot. Default: `leads`. */
   readonly leads?: string;
-  /** Where nobody can choose other quorums: what they are among so many nodes. */
+  /** Returns the quorums for a cluster of `nodes` nodes. Present only if the quorums are not configurable. */
   readonly fixedQuorums?: (nodes: number) => FixedQuorums;
-  /** What must hold at any moment, with these quorums. */
+  /** Returns the invariants that must always hold under these quorums. */
   invariants(topology: Topology, rule?: Quorums): readonly Invariant[];
 }
 
-/** How many votes choose something: those of a ballot's leader, and those before he proposes anything (step -1). */
+/**
+ * The number of votes that choose a value: `votes` for a proposal of a ballot's leader, and `fast` for votes cast before the leader
+ * proposes anything (step -1).
+ */
 export interface FixedQuorums {
   readonly votes: number;
   readonly fast: number;
-  /** In words. */
+  /** A human-readable description of the quorums. */
   readonly told: string;
 }

@@ -10,7 +10,7 @@ import type { Stage } from './stage.js';
 
 const texts = msgpack<string>();
 
-/** One value, decided once. */
+/** The playground adapter for single-decree Paxos: one value, decided once. */
 export const synodStage: Stage = {
   name: 'synod',
   title: 'The Synod: one decision',
@@ -18,7 +18,7 @@ export const synodStage: Stage = {
   phrasebook: synodPhrases,
   called: (text) => tellValue(texts.encode(text)),
   cell: 'decision',
-  // There is no leader to follow: who has proposed is done once the value is learned.
+  // There is no leader to follow, and a proposer is done once the value is learned.
   idle: '',
   leads: 'proposes',
   stepsIn: (event) => (event.event === 'apply' ? [event, { ...event, event: 'steps down' }] : [event]),

@@ -1,14 +1,14 @@
 import type { Invocation } from '../history.js';
 import { type Model, unknownInvocation } from '../model.js';
 
-/** `key` names the list; without one there is one list. `arg` is what is appended. */
+/** An operation on a list. `key` names the list; without it there is a single list. `arg` is the value to append. */
 export type ListInvocation =
   | { readonly op: 'append'; readonly key?: string; readonly arg?: unknown }
   | { readonly op: 'length'; readonly key?: string };
 
 /**
- * Lists that only grow, and are empty at first. An append answers its place, counted from 0. No answer tells what was appended, so
- * the length is the whole state.
+ * Model of append-only lists, which start empty. An append returns its zero-based position. No result reveals the appended values, so the
+ * length is the whole state.
  */
 export const appendOnlyList = (): Model<number, ListInvocation, number> => ({
   initial: 0,

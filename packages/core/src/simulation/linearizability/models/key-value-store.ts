@@ -1,31 +1,31 @@
 import type { Invocation } from '../history.js';
 import { type Model, type Step, unknownInvocation } from '../model.js';
 
-/** A command of Redis on strings. Keys and values are texts of one character a byte, so that APPEND's length is Redis'. */
+/** A Redis string command. Keys and values have one character per byte, so that APPEND returns the same length as in Redis. */
 export type KeyValueCommand =
   | { readonly op: 'GET'; readonly key: string }
   | { readonly op: 'SET'; readonly key: string; readonly arg: string }
   | { readonly op: 'INCR'; readonly key: string }
   | { readonly op: 'APPEND'; readonly key: string; readonly arg: string }
-  /** `arg`: the keys. */
+  /** `arg` holds the keys. */
   | { readonly op: 'DEL'; readonly arg: readonly string[] }
   | { readonly op: 'MGET'; readonly arg: readonly string[] }
-  /** `arg`: keys with their values; of a key named twice, the last counts. */
+  /** `arg` holds key-value pairs. If a key appears twice, the last value wins. */
   | { readonly op: 'MSET'; readonly arg: readonly (readonly [key: string, value: string])[] }
   | { readonly op: 'FLUSHALL' };
 
-/** `MULTI` is a whole transaction: its commands are executed with nothing between them. */
+/** A command or a transaction. `MULTI` is a whole transaction, whose commands are executed atomically. */
 export type KeyValueInvocation = KeyValueCommand | { readonly op: 'MULTI'; readonly arg: readonly KeyValueCommand[] };
 
 /**
- * nil is null, a status its text. An integer is a number, or its digits where a number would not be exact. An error is an object:
- * within a transaction too, where the other commands are executed all the same.
+ * A Redis reply. Nil is null, and a status is its string. An integer is a number, or a string of digits if a number would lose precision.
+ * An error is an object, also within a transaction, whose other commands are still executed.
  */
 export type KeyValueResult = null | string | number | { readonly error: string } | readonly KeyValueResult[];
 
 type Store = ReadonlyMap<string, string>;
 
-/** Redis' strings, from its documentation: https://redis.io/docs/latest/commands/. Without expiry, and without limits on sizes. */
+/** Model of Redis strings, based on its documentation: https://redis.io/docs/latest/commands/. It has no expiry and no size limits. */
 export const keyValueStore = (): Model<Store, KeyValueInvocation, KeyValueResult> => ({ initial: new Map(), step, readOnly, partition });
 
 const COMMANDS = ['GET', 'SET', 'INCR', 'APPEND', 'DEL', 'MGET', 'MSET', 'FLUSHALL', 'MULTI'];
@@ -68,7 +68,7 @@ const step = (store: Store, asked: KeyValueInvocation): Step<Store, KeyValueResu
   }
 };
 
-/** An integer is 64 bits, signed, written as Redis writes it: no plus, no spaces, no zeros in front. */
+/** Implements INCR. The value must be a signed 64-bit integer as Redis formats it: no plus sign, spaces or leading zeros. */
 const increment = (store: Store, key: string): Step<Store, KeyValueResult> => {
   const text = store.get(key) ?? '0';
   if (!/^(0|-?[1-9][0-9]*)$/.test(text) || BigInt(text) !== BigInt.asIntN(64, BigInt(text)))
@@ -87,7 +87,7 @@ const partition = (asked: KeyValueInvocation): string | undefined => {
   return others.length === 0 ? key : undefined;
 };
 
-/** What it touches; nothing, if that is not a few keys. */
+/** Returns the keys that an invocation touches, or an empty list if it touches all keys. */
 const keysOf = (asked: KeyValueInvocation): readonly string[] => {
   switch (asked.op) {
     case 'DEL':

@@ -2,17 +2,17 @@ import { canonicalText } from '../canonical-text.js';
 import type { Invocation } from '../history.js';
 import { type Model, type Step, unknownInvocation } from '../model.js';
 
-/** `key` names the register; without one there is one register. */
+/** An operation on a register. `key` names the register; without it there is a single register. */
 export type RegisterInvocation<Value> =
   | { readonly op: 'read'; readonly key?: string }
   | { readonly op: 'write'; readonly key?: string; readonly arg: Value }
-  /** Compare and set: from the first to the second. */
+  /** Compare-and-set. `arg` holds the expected value and the new value. */
   | { readonly op: 'cas'; readonly key?: string; readonly arg: readonly [Value, Value] };
 
-/** A read answers the value, a write null, a cas whether it found what it compared with. */
+/** The result of a register operation: the value for a read, null for a write, and for a cas whether the expected value matched. */
 export type RegisterResult<Value> = Value | boolean | null;
 
-/** Registers that all hold `initial` at first; values are plain data. */
+/** Model of registers that all start with `initial`. Values must be plain data. */
 export const register = <Value>(initial: Value): Model<Value, RegisterInvocation<Value>, RegisterResult<Value>> => ({
   initial,
   step: (value, asked): Step<Value, RegisterResult<Value>> => {
