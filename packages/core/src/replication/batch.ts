@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, MalformedError, sizeOfBlob } from '../encoding/bytes.js';
 
-/** The payload of a batch: its commands, in order. Logs on disk contain it. */
+/** Encodes the commands of a batch, in order, as the payload of a log entry. This format is persisted in logs on disk. */
 export const encodeCommands = (commands: readonly Uint8Array[]): Uint8Array => {
   let size = 4;
   for (const command of commands) size += sizeOfBlob(command);
@@ -10,7 +10,7 @@ export const encodeCommands = (commands: readonly Uint8Array[]): Uint8Array => {
   return writer.bytes;
 };
 
-/** Throws `MalformedError`. The commands are views. */
+/** Decodes the payload of a batch. The commands are views of `payload`, not copies. Throws `MalformedError`. */
 export const decodeCommands = (payload: Uint8Array): readonly Uint8Array[] => {
   const reader = new ByteReader(payload);
   const commands = new Array<Uint8Array>(reader.count(4));
@@ -21,28 +21,34 @@ export const decodeCommands = (payload: Uint8Array): readonly Uint8Array[] => {
 
 /** The outcome of one command or query at a replica. */
 export interface Outcome {
-  /** False: there is no result, and `bytes` is the reason in UTF-8. */
+  /** True on success. If false, there is no result and `bytes` holds the reason in UTF-8. */
   readonly ok: boolean;
   readonly bytes: Uint8Array;
-  /** It was executed, but its result is too large for a message. */
+  /** True if the call was executed, but its result is too large for a message. */
   readonly withheld?: true;
-  /** The state machine threw at the command, which has no effect. */
+  /** True if the state machine threw while applying the command. The command has no effect. */
   readonly threw?: true;
-  /** The command has no effect: it would have put something into the state that no snapshot keeps. */
+  /** True if the command has no effect because it would have stored a value that snapshots cannot preserve. */
   readonly unkept?: true;
-  /** The result as it was, or the reason in UTF-8 why it is no data. The rest is for those who cannot read this. (`exact-answers.ts`) */
+  /**
+   * The losslessly encoded result. If the result is not plain data, `noData` holds the reason in UTF-8 instead. The other fields serve
+   * versions that cannot read these two. See `exact-answers.ts`.
+   */
   readonly exact?: Uint8Array;
   readonly noData?: Uint8Array;
 }
 
-/** Versions that do not know a code take it for a refusal. */
+/** Wire codes of outcomes. A version that does not know a code treats it as a refusal. */
 const Code = {
   Refused: 0,
   Done: 1,
   Withheld: 2,
   Threw: 3,
   Unkept: 4,
-  /** These two come after all outcomes, and belong to one of them. Other versions take them for those of commands that nobody gave, and pass them over. */
+  /**
+   * `Exact` and `NoData` records follow all outcomes, and each extends one of them. Versions that do not know these codes read them as
+   * outcomes of nonexistent commands and skip them.
+   */
   Exact: 5,
   NoData: 6,
 } as const;
@@ -79,7 +85,7 @@ const writeMore = (writer: ByteWriter, code: number, outcome: number, more: Uint
   writer.blob(bytes);
 };
 
-/** Throws `MalformedError`; there is at least one outcome. */
+/** Decodes a list of one or more outcomes. Throws `MalformedError`. */
 export const decodeOutcomes = (payload: Uint8Array): readonly [Outcome, ...Outcome[]] => {
   const reader = new ByteReader(payload);
   const count = reader.count(5);
@@ -111,7 +117,7 @@ const readMore = (outcomes: Outcome[], what: 'exact' | 'noData', bytes: Uint8Arr
   outcomes[number] = { ...outcome, [what]: bytes.subarray(4) };
 };
 
-/** The form of the results of a batch: all encoded as one or, if one is missing, an outcome for each. */
+/** Layout of the results of a batch: all encoded as one value or, if any result is missing, one outcome per command. */
 const Results = { Together: 1, OneByOne: 0 } as const;
 
 export const togetherResults = (encoded: Uint8Array): Uint8Array => {
@@ -128,7 +134,7 @@ export const oneByOneResults = (outcomes: readonly Outcome[]): Uint8Array => {
   return bytes;
 };
 
-/** Throws `MalformedError`. */
+/** Reads the results of a batch in either layout. Throws `MalformedError`. */
 export const readResults = (
   bytes: Uint8Array,
 ): { readonly together: Uint8Array } | { readonly outcomes: readonly [Outcome, ...Outcome[]] } => {

@@ -1,32 +1,32 @@
 import { joined } from '../encoding/joined.js';
 
-/** U+FEFF in UTF-8. At the beginning of a text some decoders take it for a byte order mark. */
+/** U+FEFF in UTF-8. Some decoders treat it as a byte order mark at the start of a string. */
 const MARK = [0xef, 0xbb, 0xbf] as const;
 
-/** Up to this many bytes msgpackr decodes a string itself, and keeps the mark. */
+/** Max length in bytes of a string that msgpackr decodes with its own code, which preserves the byte order mark. */
 const READ_BY_ITSELF = 64;
 
-/** For the first bytes 0xc0 to 0xdf of a MessagePack value: how many bytes follow, without those that a count announces. */
+/** Number of bytes that follow each MessagePack type byte from 0xc0 to 0xdf, excluding any variable-length content. */
 const FIXED = [0, 0, 0, 0, 1, 2, 4, 2, 3, 5, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 3, 5, 9, 17, 1, 2, 4, 2, 4, 2, 4] as const;
 
-/** The size of that count in bytes, for binary data, extensions and strings. */
+/** Size in bytes of the length prefix of binary data, extensions and strings, by MessagePack type byte. */
 const COUNT: Readonly<Record<number, number>> = { 196: 1, 197: 2, 198: 4, 199: 1, 200: 2, 201: 4, 217: 1, 218: 2, 219: 4 };
 
 /**
- * MessagePack in which every long string that begins with a byte order mark has it twice. Without its native part msgpackr removes the
- * first mark of such a string; with it, none. Replicas that differ in that would have different states.
+ * Doubles the leading byte order mark of every long string in MessagePack data. msgpackr strips the first mark of such a string without its
+ * native add-on, but keeps it with the add-on. Replicas that differ in having the add-on would otherwise diverge.
  */
 export const withMarksTwice = (bytes: Uint8Array): Uint8Array => {
   if (bytes.length <= READ_BY_ITSELF || !hasMark(bytes)) return bytes;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const parts: Uint8Array[] = [];
   let copied = 0;
-  // One value after the other, however they are nested: arrays and maps only say how many follow.
+  // A flat scan visits every value at any depth, because the header of an array or map holds only an element count.
   for (let at = 0; at < bytes.length; ) {
     const first = bytes[at] as number;
     const counted = COUNT[first] ?? 0;
     const from = at + 1 + (first >= 0xc0 && first < 0xe0 ? (FIXED[first - 0xc0] as number) : 0);
-    // Incomplete: the decoder will say so.
+    // The input is truncated, which the decoder will report.
     if (from > bytes.length) break;
     const length = first >= 0xa0 && first < 0xc0 ? first & 0x1f : countAt(view, at + 1, counted);
     if (first >= 0xd9 && first <= 0xdb && length > READ_BY_ITSELF && isMark(bytes, from)) {
@@ -50,7 +50,7 @@ const countAt = (view: DataView, at: number, size: number): number => {
   return size === 1 ? view.getUint8(at) : size === 2 ? view.getUint16(at) : view.getUint32(at);
 };
 
-/** Of a string of so many bytes, which begins with a mark. */
+/** Returns the MessagePack header of a string of `length` bytes, followed by a byte order mark. */
 const stringHead = (length: number): Uint8Array => {
   const head = new Uint8Array(5 + MARK.length);
   head[0] = 0xdb;

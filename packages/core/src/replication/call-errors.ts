@@ -1,9 +1,9 @@
 import { SynodError } from '../errors.js';
 import type { UnknownOutcomeError } from './client.js';
 
-/** The codes of all errors with which `submit` and `query` of a state machine end, and the calls of `replicated`. */
+/** All error codes with which a state machine's `submit` and `query`, and the calls of `replicated`, can fail. */
 export const CALL_ERROR_CODES = [
-  // Nothing happened.
+  // The call had no effect.
   'UNAVAILABLE',
   'OVERLOADED',
   'NO_ROOM',
@@ -18,19 +18,19 @@ export const CALL_ERROR_CODES = [
   'BAD_KEY',
   'QUERY_FAILED',
   'NOT_RUNNING',
-  // The same, unless it ends a `retry`.
+  // The call had no effect, unless this error ends a `retry`.
   'STOPPED',
-  // It happened, but nobody can tell the result.
+  // The call took effect, but its result cannot be returned.
   'RESULT_TOO_LARGE',
-  // Nobody knows.
+  // The call may or may not have taken effect.
   'UNKNOWN_OUTCOME',
 ] as const;
-/** The codes of all errors that calls may end with. */
+/** Any error code with which a call can fail. */
 export type CallErrorCode = (typeof CALL_ERROR_CODES)[number];
 
-/** An error of a call, with a code that a `switch` can exhaust. `UNKNOWN_OUTCOME` has a `retry`. */
+/** An error from a call, typed so that a `switch` on `code` can be exhaustive. An `UNKNOWN_OUTCOME` error has a `retry` method. */
 export type CallError = UnknownOutcomeError | (SynodError & { readonly code: Exclude<CallErrorCode, 'UNKNOWN_OUTCOME'> });
 
-/** False for whatever else may be thrown, such as by `validate` of the state machine. */
+/** Returns true if `error` is a `CallError`, and false for any other thrown value, such as an error from the state machine's `validate`. */
 export const isCallError = (error: unknown): error is CallError =>
   error instanceof SynodError && (CALL_ERROR_CODES as readonly string[]).includes(error.code);

@@ -24,11 +24,12 @@ const KINDS = {
   codecs: 'rules',
 } as const satisfies Record<Capability, 'state' | 'rules'>;
 
+/** The names of all optional members of `StateMachine`. */
 export const CAPABILITIES = Object.keys(KINDS) as readonly Capability[];
 
 /**
- * Gives a wrapper each capability of the wrapped machine that it does not define itself. `target` returns the machine that holds the state;
- * `template` returns one of the same kind, which decides which capabilities exist and answers the `rules` members.
+ * Adds to `wrapper` each capability of the wrapped machine that the wrapper does not define itself. `target` returns the machine that holds
+ * the state. `template` returns a machine of the same kind, which determines which capabilities exist and serves the `rules` members.
  */
 export const forwardCapabilities = (wrapper: StateMachine, target: () => StateMachine, template = target): void => {
   for (const name of CAPABILITIES) {
@@ -49,7 +50,7 @@ export const forwardCapabilities = (wrapper: StateMachine, target: () => StateMa
   }
 };
 
-/** A machine that forwards everything except `overrides`. `target` and `template` are as in `forwardCapabilities`. */
+/** Returns a state machine that forwards everything except `overrides`. `target` and `template` are as in `forwardCapabilities`. */
 export const wrapMachine = (target: () => StateMachine, overrides: Partial<StateMachine> = {}, template = target): StateMachine => {
   const wrapper: StateMachine = {
     apply: (command, at) => target().apply(command, at),
@@ -62,7 +63,7 @@ export const wrapMachine = (target: () => StateMachine, overrides: Partial<State
   return wrapper;
 };
 
-/** The `onDisk` of a wrapper: it forwards to the machine that `target` returns at each call, except for `overrides`. */
+/** Builds the `onDisk` of a wrapper. Except for `overrides`, each call is forwarded to the machine that `target` returns at that time. */
 export const wrapOnDisk = (target: () => StateMachine, overrides: Partial<StateOnDisk>): Required<StateOnDisk> => {
   const disk = (): StateOnDisk => target().onDisk as StateOnDisk;
   return {

@@ -5,56 +5,59 @@ import { decodedBatches, encodedBatches } from './executed-batches.js';
 /** A batch of commands that was executed. */
 export interface ExecutedBatch {
   readonly slot: number;
-  /** Log time, ms since 1970. */
+  /** Log time, in ms since the Unix epoch. */
   readonly time: number;
-  /** As the log has them. */
+  /** The commands, encoded as in the log. */
   readonly commands: Uint8Array;
-  /** As their callers are told. */
+  /** The results, encoded as they are sent to the callers. */
   readonly results: Uint8Array;
 }
 
+/** Limits on how much a `ChangeLog` retains. */
 export interface ChangeLimits {
-  /** Batches. */
+  /** Max number of batches. */
   readonly batches: number;
   readonly bytes: number;
 }
 
-/** About what a batch takes in memory besides its bytes. */
+/** Approximate memory overhead of a batch in bytes, beyond its commands and results. */
 const OVERHEAD = 200;
 
-/** What is there anyway, without anybody who wants to follow later. */
+/** Default limits, which apply when no retention is configured for consumers that resume later. */
 const IN_PASSING: ChangeLimits = { batches: 10_000, bytes: 8 * 1024 * 1024 };
 
 /**
- * What a replica has executed last, in order, for those who follow it. The newest batch is there however large it is. What is kept on purpose is a
- * part of snapshots, too.
+ * Change feed buffer: the batches that a replica executed most recently, in order. The newest batch is always retained, regardless of its
+ * size. If retention is configured, the buffer is also included in snapshots.
  */
 export class ChangeLog {
-  /** Those before `#oldest` are forgotten. */
+  /** The retained batches. Elements before `#oldest` have been evicted. */
   #batches: (ExecutedBatch | undefined)[] = [];
   #oldest = 0;
   #bytes = 0;
   #first = 0;
-  /** Called once when more was executed. */
+  /** One-shot callback, invoked when the next batch is added. */
   #waiting: (() => void) | undefined;
 
-  /** `isLasting`: it is a part of snapshots. */
+  /** If `isLasting` is true, the change log is included in snapshots. */
   constructor(
     private readonly limits: ChangeLimits = IN_PASSING,
     private readonly isLasting = false,
   ) {}
 
-  /** `keep`: bytes that are kept on purpose, if any. */
+  /**
+   * Creates a change log that retains `keep` bytes and is included in snapshots. With 0, it has the default limits and is in memory only.
+   */
   static keeping(keep: number): ChangeLog {
     return keep === 0 ? new ChangeLog() : new ChangeLog({ batches: Number.POSITIVE_INFINITY, bytes: keep }, true);
   }
 
-  /** Everything that was executed in this slot, and in later ones, is here. */
+  /** The first slot from which all executed batches are retained. */
   get first(): number {
     return this.#first;
   }
 
-  /** The last slot in which something was executed, as far as that is here. */
+  /** The slot of the newest retained batch, if there is one. */
   get last(): number | undefined {
     return this.#batches.at(-1)?.slot;
   }
@@ -68,7 +71,7 @@ export class ChangeLog {
     waiting?.();
   }
 
-  /** For a snapshot; undefined if that does without. */
+  /** Encodes the change log for a snapshot. Returns undefined if it is not included in snapshots. */
   saved(): Uint8Array | undefined {
     if (!this.isLasting) return undefined;
     const first = new ByteWriter(8);
@@ -76,7 +79,10 @@ export class ChangeLog {
     return joined([first.bytes, encodedBatches(this.from(this.#first, Number.POSITIVE_INFINITY))]);
   }
 
-  /** The state was replaced by a snapshot of everything below `next`, with what it had `saved`. Throws `MalformedError`. */
+  /**
+   * Resets the change log after the state was replaced by a snapshot of all slots below `next`. `saved` is the change log stored in that
+   * snapshot, if any. Throws `MalformedError`.
+   */
   restore(next: number, saved?: Uint8Array): void {
     this.#batches = [];
     this.#oldest = 0;
@@ -84,11 +90,11 @@ export class ChangeLog {
     this.#first = next;
     if (saved === undefined) return;
     this.#first = new ByteReader(saved).index();
-    // Copied: views would keep the whole snapshot in memory.
+    // Copy the bytes, because views would keep the whole snapshot in memory.
     for (const batch of decodedBatches(saved.slice(8))) this.add(batch);
   }
 
-  /** What was executed in `slot` and later ones: up to about `bytes`, and at least one batch if there is any. */
+  /** Returns the batches executed in `slot` and later, up to about `bytes` in total, but at least one batch if any exists. */
   from(slot: number, bytes: number): readonly ExecutedBatch[] {
     const batches: ExecutedBatch[] = [];
     let size = 0;
@@ -101,7 +107,7 @@ export class ChangeLog {
     return batches;
   }
 
-  /** Calls `call` once, when more was executed. There is one who waits: the last. */
+  /** Invokes `call` once, when the next batch is added. Replaces any callback that is already waiting. */
   whenMore(call: () => void): void {
     this.#waiting = call;
   }
@@ -117,13 +123,13 @@ export class ChangeLog {
     this.#batches[this.#oldest++] = undefined;
     this.#bytes -= weightOf(batch);
     this.#first = batch.slot + 1;
-    // Moving the others costs as much as they are many, so it is done seldom.
+    // Compacting the array takes linear time, so it is done only once half of it has been evicted.
     if (this.#oldest < this.#batches.length / 2) return;
     this.#batches = this.#batches.slice(this.#oldest);
     this.#oldest = 0;
   }
 
-  /** The place of the first batch at `slot` or above. */
+  /** Returns the index of the first batch at or after `slot`. */
   #find(slot: number): number {
     let low = this.#oldest;
     let high = this.#batches.length;

@@ -1,20 +1,23 @@
 import { ConfigurationError } from '../errors.js';
 import type { At } from './state-machine.js';
 
-/** A command that was executed, as it is told to those who follow a group. */
+/** An executed command, as delivered by a group's change feed. */
 export interface Change<Command = unknown, Result = unknown> extends At {
   readonly command: Command;
-  /** What its caller was told. Undefined also if it was larger than `resultBytes`. */
+  /** The result that was returned to the caller. Also undefined if it exceeded `resultBytes`. */
   readonly result: Result | undefined;
-  /** The place behind this command, to go on from. Keep it as it is: what is in it may change. */
+  /** The position after this command, from which the feed can be resumed. Treat it as opaque: its format may change. */
   readonly position: string;
   readonly state?: undefined;
 }
 
-/** Instead of commands that nobody keeps any more: the state after all of them. What comes next follows it without a gap. */
+/**
+ * Delivered in place of commands that are no longer retained: the state after all of them. The next change follows this state without a
+ * gap.
+ */
 export interface ChangedState<Query = unknown, Answer = unknown> extends At {
   readonly state: {
-    /** Queries it. It does not change any more. Throws `QueryError` if the state machine's `query` throws. */
+    /** Queries this state, which is immutable. Throws `QueryError` if the state machine's `query` throws. */
     query(query: Query): Answer;
   };
   readonly position: string;
@@ -22,40 +25,48 @@ export interface ChangedState<Query = unknown, Answer = unknown> extends At {
   readonly result?: undefined;
 }
 
-/** What `changes` takes: where to begin. */
+/** Options of `changes`, which select where the change feed starts. */
 export interface ChangesOptions {
-  /** The `position` of the last change that is known. */
+  /** The `position` of the last change already seen. The feed resumes after it. */
   readonly after?: string | undefined;
   /**
-   * Where to begin without `after`: at the `first` command that there ever was, or with the state where that is forgotten; with the `state` as it is
-   * now; or `now`, with the next command. By default `first`.
+   * Where to start if `after` is not given:
+   * - `first` (the default): at the first command ever executed, or with the state if that command is no longer retained;
+   * - `state`: with the current state;
+   * - `now`: with the next command.
    */
   readonly begin?: 'first' | 'state' | 'now' | undefined;
 }
 
-/** What a group executes, in order and once each. Ask for the next one when you are ready for it; `return()` ends it at any time. */
-// `AsyncIterableIterator` has one type parameter in some versions of TypeScript, and three in others.
+/**
+ * A change feed: the commands that a group executes, in order and exactly once each. Call `next()` when you are ready for another change;
+ * `return()` ends the feed at any time.
+ */
+// This does not extend `AsyncIterableIterator`, which has one type parameter in some TypeScript versions and three in others.
 export interface Changes<Command = unknown, Result = unknown, Query = unknown, Answer = unknown> {
   next(): Promise<IteratorResult<Change<Command, Result> | ChangedState<Query, Answer>, void>>;
   return(): Promise<IteratorResult<Change<Command, Result> | ChangedState<Query, Answer>, void>>;
   [Symbol.asyncIterator](): Changes<Command, Result, Query, Answer>;
 }
 
-/** A place between two commands: the next one is number `index` of the batch in `slot`, from 0, or comes later. */
+/** A position between two commands. The next command is at the zero-based `index` of the batch in `slot`, or later. */
 export interface Place {
   readonly slot: number;
   readonly index: number;
 }
 
-/** What a position says: `log` is a name that no other log has. */
+/** A parsed change feed position. `log` uniquely identifies the log. */
 export interface Position extends Place {
   readonly log: string;
 }
 
-/** `log`: a name of the log that no other has. */
+/** Formats a change feed position as a string. `log` uniquely identifies the log. */
 export const positionText = (log: string, { slot, index }: Place): string => `${log}/${slot}.${index}`;
 
-/** Throws `ConfigurationError` (`BAD_OPTION`) if somebody gives the position itself: all that he has would come once more. */
+/**
+ * Validates the options of `changes`. Throws `ConfigurationError` (`BAD_OPTION`) if they are not an object: a caller that passed a bare
+ * position would otherwise receive all earlier changes again.
+ */
 export const checkedOptions = (options: ChangesOptions): ChangesOptions => {
   if (typeof options === 'object' && options !== null) return options;
   throw new ConfigurationError('BAD_OPTION', `changes was given ${shown(options)}; give it options, such as { after: position }`);
@@ -63,13 +74,13 @@ export const checkedOptions = (options: ChangesOptions): ChangesOptions => {
 
 const BEGINNINGS = ['first', 'state', 'now'] as const;
 
-/** Throws `ConfigurationError` (`BAD_OPTION`) if it is none. */
+/** Validates the `begin` option. Throws `ConfigurationError` (`BAD_OPTION`) if it is invalid. */
 export const readBeginning = (given: ChangesOptions['begin'] = 'first'): (typeof BEGINNINGS)[number] => {
   if (BEGINNINGS.includes(given)) return given;
   throw new ConfigurationError('BAD_OPTION', `begin is ${shown(given)}; allowed are ${BEGINNINGS.join(', ')}`);
 };
 
-/** Throws `ConfigurationError` (`BAD_OPTION`) if it is none. */
+/** Parses a change feed position. Throws `ConfigurationError` (`BAD_OPTION`) if it is invalid. */
 export const readPosition = (text: string): Position => {
   const [, log, slot, index] = (typeof text === 'string' && /^(.+)\/(\d{1,16})\.(\d{1,10})$/.exec(text)) || [];
   if (log !== undefined && Number.isSafeInteger(Number(slot))) return { log, slot: Number(slot), index: Number(index) };

@@ -3,52 +3,53 @@ import { knowCopies } from '../copies.js';
 import { SynodError } from '../errors.js';
 import type { Change, ChangedState, Changes, ChangesOptions } from './changes.js';
 
-/** What `submit` and commands take. */
+/** Options of `submit` and of commands. */
 export interface SubmitOptions {
-  /** ms after which the call ends with what is known by then; by default 5,000. */
+  /** Timeout in ms, after which the call settles with the outcome known at that time. Default: 5,000. */
   readonly deadline?: number;
 }
 
-/** What queries and reads take. */
+/** Options of queries and reads. */
 export interface QueryOptions extends SubmitOptions {
   /**
-   * - `linearizable` (the default): sees every command that was acknowledged to anyone before the query began;
-   * - `sequential`: sees at least what callers of this node have seen before;
-   * - `local`: the present state of this node's replica.
+   * The consistency level of the query:
+   * - `linearizable` (the default): sees every command that was acknowledged to any caller before the query started;
+   * - `sequential`: sees at least the state that callers on this node have already seen;
+   * - `local`: sees the current state of this node's replica.
    */
   readonly consistency?: 'linearizable' | 'sequential' | 'local';
   /**
-   * The `position` of a client of the same group, on any node: the answer sees at least what that one had been told. Where the replica here
-   * is not as far yet, a `sequential` or `local` query costs what a `linearizable` one does.
+   * The `position` of a client of the same group, on any node. The query sees at least the state that this client had seen. If the local
+   * replica has not caught up to it, a `sequential` or `local` query costs as much as a `linearizable` one.
    */
   readonly atLeast?: number;
 }
 
-/** What `node.of(group)` offers for a replicated state machine. */
+/** The client that `node.of(group)` returns for a replicated state machine. */
 export interface ReplicatedClient<Command = unknown, Result = unknown, Query = unknown, Answer = unknown> {
   /**
-   * Executes a command exactly once and resolves with its result. Rejects with `RefusedError` (nothing happened; `OverloadedError` if a
-   * queue was full), `UnknownOutcomeError` (it may have happened, or may still happen), `ResultWithheldError` (it happened), or what
-   * `validate` of the state machine threw.
+   * Executes a command exactly once and resolves with its result. Rejects with `RefusedError` (the command had no effect; `OverloadedError`
+   * if a queue was full), `UnknownOutcomeError` (it may have taken effect, or still may), `ResultWithheldError` (it took effect), or the
+   * error thrown by the state machine's `validate`.
    */
   submit(command: Command, options?: SubmitOptions): Promise<Result>;
-  /** Reads. Rejects with `RefusedError` if no answer came in time, or with `QueryError` if the state machine's `query` threw. */
+  /** Runs a read-only query. Rejects with `RefusedError` if it times out, or with `QueryError` if the state machine's `query` threw. */
   query(query: Query, options?: QueryOptions): Promise<Answer>;
-  /** As `submit`; begins when subscribed to. */
+  /** Observable form of `submit`. Starts on subscription. */
   submit$(command: Command, options?: SubmitOptions): Observable<Result>;
-  /** As `query`; begins when subscribed to. */
+  /** Observable form of `query`. Starts on subscription. */
   query$(query: Query, options?: QueryOptions): Observable<Answer>;
 }
 
-/** The client of a group that can change its members. */
+/** The client of a group that supports reconfiguration (membership changes). */
 export interface ChangesMembers {
   /**
-   * Changes which nodes are the members, while the cluster serves. Resolves once nobody needs those that were left out any more: they may be
-   * turned off, and their data deleted. Rejects with `RefusedError`: `CHANGE_REFUSED`, with the reason; or `UNAVAILABLE` if it is not done
-   * in time, which is 10 minutes unless said. Then it may go on by itself, and who asks again for the same is told of that.
+   * Changes the group's membership while the cluster keeps serving. Resolves once the removed nodes are no longer needed, so that they can
+   * be shut down and their data deleted. Rejects with `RefusedError`: `CHANGE_REFUSED`, with the reason, or `UNAVAILABLE` on timeout
+   * (default: 10 minutes). After a timeout the change may still continue on its own, and repeating the same request reports on that change.
    */
   changeMembers(changes: MemberChanges, options?: SubmitOptions): Promise<void>;
-  /** As `changeMembers`; begins when subscribed to, and tells in words what is waited for. */
+  /** Observable form of `changeMembers`. Starts on subscription, and emits human-readable messages about what the change is waiting for. */
   changeMembers$(changes: MemberChanges, options?: SubmitOptions): Observable<string>;
 }
 
@@ -57,63 +58,66 @@ export interface LogClient<Command = unknown, Result = unknown, Query = unknown,
   extends ReplicatedClient<Command, Result, Query, Answer>,
     ChangesMembers {
   /**
-   * How much of the log the callers of this node have seen: all that they were told is below it. See `atLeast`. Not a fencing token: after a restore, it
-   * continues from the backup.
+   * The log position that callers on this node have seen: all results returned to them come from below it. See `atLeast`. Not a fencing token:
+   * after a restore, it continues from the backup.
    */
   readonly position: number;
   /**
-   * What the group executes, in order and once each, from a position on, also after a restart and at any node:
+   * Returns the group's change feed: the executed commands from a position on, in order and exactly once each. It can be resumed after a
+   * restart and on any node:
    *
-   *     for await (const { command, result, position } of node.of(ledger).changes({ after })) …
+   * ```
+   * for await (const { command, result, position } of node.of(ledger).changes({ after })) …
+   * ```
    *
-   * The next page is read when you have taken in the last one. If what comes next is forgotten, the state is told instead. Ends with `StoppedError`
-   * when the node stops, and with `RefusedError`: `OTHER_LOG` if `after` is of another log, `BEYOND_THE_LOG` if nobody ever was told it, or
-   * `UNAVAILABLE` if no node answers.
+   * The next page is fetched once you have consumed the previous one. If the next commands are no longer retained, the feed delivers the
+   * state instead. Fails with `StoppedError` when the node stops, or with `RefusedError`: `OTHER_LOG` if `after` belongs to another log,
+   * `BEYOND_THE_LOG` if that position was never issued, or `UNAVAILABLE` if no node responds.
    */
   changes(options?: ChangesOptions): Changes<Command, Result, Query, Answer>;
   /**
-   * As `changes`; begins when subscribed to. It waits for what subscribers do at once, and not for promises: if you write to a database, use
-   * `changes`.
+   * Observable form of `changes`. Starts on subscription. It waits for the synchronous work of subscribers but not for promises, so use
+   * `changes` if you write to a database.
    */
   changes$(options?: ChangesOptions): Observable<Change<Command, Result> | ChangedState<Query, Answer>>;
   /**
-   * Switches the log to the newest format that this version of Synod knows, and resolves with that. Call it once every node runs this
-   * version: there is no way back, and older versions can no longer take part. A new log has the newest format from the beginning.
-   * Rejects with `RefusedError`: `OLD_NODES`, with the names of the nodes that do not know the format or do not answer, or `UNAVAILABLE`
-   * if there is no leader that knows of formats.
+   * Switches the log to the newest format that this version of Synod supports, and resolves with that format. Call it once every node runs
+   * this version: it is irreversible, and older versions can no longer participate. A new log starts with the newest format. Rejects with
+   * `RefusedError`: `OLD_NODES`, naming the nodes that do not support the format or do not respond, or `UNAVAILABLE` if there is no leader
+   * that supports log formats.
    */
   upgrade(options?: SubmitOptions): Promise<number>;
 }
 
-/** What a member does for its group; `*` is all of it. */
+/** A role of a member in its group. `*` means all roles. */
 export type MemberRole = 'proposer' | 'leader' | 'acceptor' | 'learner' | '*';
 
-/** Nodes by name; all in one step. */
+/** A membership change. Nodes are given by name, and all changes are applied in one step. */
 export interface MemberChanges {
-  /** Nodes that are running, with empty data, and are to take part. */
+  /** Nodes to add. They must be running, with empty data directories. */
   readonly add?: readonly string[];
-  /** Members that are to leave. They may be down. */
+  /** Members to remove. They may be down. */
   readonly remove?: readonly string[];
-  /** Members that lost their data, or run on another machine without it: they are running again, with empty data. */
+  /** Members that lost their data or moved to another machine without it. They must be running again, with empty data directories. */
   readonly replace?: readonly string[];
   /**
-   * What members play from now on, and nothing else: `{ add: ['d'], roles: { d: ['learner'] } }` takes in a node that never votes. Who comes in
-   * and is not named here plays everything. A node that the cluster began with can only play what it had there.
+   * The complete new set of roles for each listed member: `{ add: ['d'], roles: { d: ['learner'] } }` adds a node that never votes. An
+   * added node that is not listed here gets all roles. A node of the initial topology can only have roles that it had there.
    */
   readonly roles?: Readonly<Record<string, readonly MemberRole[]>>;
   /**
-   * Other quorums, as for the group: `majority`, `counts(…)`, `weighted(…)`, `grid(…)` or `sets(…)`. Those that name nodes are given anew with
-   * each change of who votes.
+   * New quorums, specified as for the group: `majority`, `counts(…)`, `weighted(…)`, `grid(…)` or `sets(…)`. Quorums that name nodes must
+   * be given again whenever the voters change.
    */
   readonly quorums?: (acceptors: readonly string[]) => object;
   /**
-   * Also where too few of the members stay to decide alone among the new ones. If newcomers are then lost for good before the change is
-   * done, no other change can be made any more. One member alone can only grow so.
+   * Allows the change even if the remaining members are too few to form a quorum of the new configuration on their own. If added nodes are
+   * then lost permanently before the change completes, no further change is possible. A single-member group can only grow with this option.
    */
   readonly force?: boolean;
 }
 
-/** The command may have happened, may still happen, or may never happen: nobody answered in time. */
+/** No response arrived in time, so the command may have taken effect, may still take effect, or may never do so. */
 export class UnknownOutcomeError<Result = unknown> extends SynodError {
   static {
     knowCopies(UnknownOutcomeError, 'UnknownOutcomeError');
@@ -125,8 +129,9 @@ export class UnknownOutcomeError<Result = unknown> extends SynodError {
   constructor(
     message: string,
     /**
-     * Asks for the outcome again, and cannot make the command happen twice: it has the same number. Begins when subscribed to; errors are
-     * those of the call. Whoever asks while an earlier question is under way is told the answer to that, and the outcome stays known.
+     * Requests the outcome again. This cannot execute the command twice, because the retry has the same sequence number. Starts on
+     * subscription, and fails with the same errors as the original call. A retry made while another is in flight shares its response, and
+     * the outcome is cached once known.
      */
     readonly retry$: (options?: SubmitOptions) => Observable<Result>,
     options?: { cause?: unknown; settledIn?: number | undefined },
@@ -135,16 +140,19 @@ export class UnknownOutcomeError<Result = unknown> extends SynodError {
     this.settledIn = options?.settledIn;
   }
 
-  /** ms from now on, after which the command has happened or never will, if a majority is up; undefined where nobody can tell. */
+  /**
+   * Time in ms from now after which the command has either taken effect or never will, provided that a majority is up. Undefined if no such
+   * bound is known.
+   */
   readonly settledIn: number | undefined;
 
-  /** As `retry$`; begins at once. */
+  /** Promise form of `retry$`. Starts immediately. */
   retry(options?: SubmitOptions): Promise<Result> {
     return firstValueFrom(this.retry$(options));
   }
 }
 
-/** The state machine's `query` threw. Nothing changed. */
+/** The state machine's `query` threw. The state is unchanged. */
 export class QueryError extends SynodError {
   static {
     knowCopies(QueryError, 'QueryError');
@@ -158,8 +166,8 @@ export class QueryError extends SynodError {
 }
 
 /**
- * The command was executed, but nobody can tell its result: it, or the results of its batch, exceed the protocol's `resultBytes`, or it is no data. The
- * message says which.
+ * The command was executed, but its result cannot be returned: either the result or those of its batch together exceed the protocol's
+ * `resultBytes`, or the result is not plain data. The message gives the cause.
  */
 export class ResultWithheldError extends SynodError {
   static {

@@ -4,12 +4,15 @@ import { decodeCommands, encodeCommands } from './batch.js';
 import { withMarksTwice } from './byte-order-marks.js';
 import { registerTypedArrays } from './typed-arrays.js';
 
-/** Turns values into bytes and back. `decode` throws on bytes that `encode` did not make, and may return views of them. */
+/** Serializes values to bytes and back. `decode` throws on bytes that `encode` did not produce, and may return views of its input. */
 export interface Codec<T> {
-  /** Whoever calls it refuses more than `most` bytes. So a value that has more may be refused here, before all of it is encoded. */
+  /**
+   * Encodes a value. The caller rejects output larger than `most` bytes, so the codec may reject such a value early, before it is fully
+   * encoded.
+   */
   encode(value: T, most?: number): Uint8Array;
   decode(bytes: Uint8Array): T;
-  /** A command as text, for logs and `synod why`. By default they show its fields. */
+  /** Describes a command for logs and `synod why`. By default they show its fields. */
   describe?(value: T): string;
   /** Encodes many values as one, if the codec can do that faster than one by one. */
   readonly batch?: BatchCodec<T>;
@@ -17,30 +20,36 @@ export interface Codec<T> {
   readonly olderLogs?: OlderLogs;
 }
 
-/** How a codec of commands or queries behaves while the log has a format below 8. */
+/** Behaviour of a command or query codec while the log format is below 8. */
 export interface OlderLogs {
   /** The codec of earlier releases, for protocols whose logs have no formats. */
   readonly codec: Codec<unknown>;
-  /** Whether replicas must refuse this value or batch as undecodable, as earlier releases do. */
+  /** Returns true if replicas must reject this value or batch as undecodable, as earlier releases do. */
   cannotHold(bytes: Uint8Array): boolean;
-  /** Encodes such a value again, as earlier releases did. Throws `RefusedError` (`NOT_PLAIN_DATA`) if they refused it. */
+  /**
+   * Re-encodes a value for which `cannotHold` is true, as earlier releases encoded it. Throws `RefusedError` (`NOT_PLAIN_DATA`) if they
+   * rejected it.
+   */
   downgrade(bytes: Uint8Array): Uint8Array;
 }
 
-/** Encodes many values as one: in a batch of small values, a view and a call for each would be most of the cost. */
+/** Encodes many values as one. In a batch of small values, a view and a call per value would dominate the cost. */
 export interface BatchCodec<T> {
-  /** Makes one of values that `encode` has already encoded. */
+  /** Builds a batch from values that `encode` has already encoded. */
   join(encoded: readonly Uint8Array[]): Uint8Array;
   encodeAll(values: readonly T[]): Uint8Array;
-  /** Whether a copy of an object, made of its own keys, is encoded as the object is. */
+  /** True if a copy of an object's own properties has the same encoding as the object. */
   readonly takesCopies?: boolean;
-  /** Throws on bytes that neither `join` nor `encodeAll` made. */
+  /** Decodes a batch. Throws on bytes that neither `join` nor `encodeAll` produced. */
   decodeAll(bytes: Uint8Array): readonly T[];
-  /** The values, each encoded, if they can be told apart without decoding them: so one that cannot be decoded costs no other its own. */
+  /**
+   * Splits a batch into its encoded values, if the codec can do so without decoding them. One undecodable value then does not affect the
+   * others.
+   */
   split?(bytes: Uint8Array): readonly Uint8Array[];
 }
 
-/** Batches for any codec: each value after its length. */
+/** Returns a batch codec for any codec, which prefixes each value with its length. */
 export const lengthPrefixed = <T>(codec: Codec<T>): BatchCodec<T> => ({
   join: encodeCommands,
   encodeAll: (values) => encodeCommands(values.map((value) => codec.encode(value))),
@@ -48,13 +57,14 @@ export const lengthPrefixed = <T>(codec: Codec<T>): BatchCodec<T> => ({
   split: decodeCommands,
 });
 
+/** Returns the codec's own batch codec, or else a length-prefixed one. */
 export const batchOf = <T>(codec: Codec<T>): BatchCodec<T> => codec.batch ?? lengthPrefixed(codec);
 
 registerTypedArrays();
 
-// A command may become a part of the state, and be changed there: the log must not change with it.
+// Buffers are copied because a command may be stored in the state and mutated there, which must not alter the log.
 const packr = new Packr({ useRecords: false, structuredClone: false, copyBuffers: true });
-/** It counts the keys of an object first, so it is slower. The other one writes no object of more than 65,535. */
+/** Fallback for objects with more than 65,535 keys, which `packr` cannot write. It is slower because it counts the keys first. */
 const slowPackr = new Packr({ useRecords: false, structuredClone: false, variableMapSize: true });
 
 const pack = (value: unknown): Uint8Array => {
@@ -65,23 +75,23 @@ const pack = (value: unknown): Uint8Array => {
   }
 };
 
-/** The same on every machine, whether msgpackr has its native part there or not. */
+/** Decodes MessagePack identically on every machine, with or without msgpackr's native add-on. */
 const unpack = (bytes: Uint8Array): unknown => packr.unpack(native(isNativeAccelerationEnabled ? bytes : withMarksTwice(bytes)));
 
-/** Of an array in MessagePack. */
+/** Returns the MessagePack header of an array with `length` elements. */
 const headOf = (length: number): readonly number[] => {
   if (length < 0x10) return [0x90 | length];
   if (length < 0x1_0000) return [0xdc, length >> 8, length & 0xff];
   return [0xdd, length >>> 24, (length >> 16) & 0xff, (length >> 8) & 0xff, length & 0xff];
 };
 
-/** Up to this size, a loop copies faster than a call of `set`. */
+/** Max size in bytes for which a loop copies faster than a call to `set`. */
 const MAX_LOOP_COPY_BYTES = 16;
 
-/** A batch is an array of the values. */
+/** Batch codec that encodes a batch as a MessagePack array of its values. */
 const arrays: BatchCodec<unknown> = {
   takesCopies: true,
-  // Byte for byte as `encodeAll`: replicas compare what comes of both.
+  // The output must match `encodeAll` byte for byte, because replicas compare results produced by either.
   join(encoded) {
     const head = headOf(encoded.length);
     let size = head.length;
@@ -105,12 +115,12 @@ const arrays: BatchCodec<unknown> = {
   },
 };
 
-/** The default: plain data, Uint8Array, Date and bigint, without a schema. A Map comes back as a plain object. */
+/** The default codec: schemaless MessagePack for plain data, Uint8Array, Date and bigint. A Map is decoded as a plain object. */
 export const msgpack = <T>(): Codec<T> => ({
   encode: pack,
   decode: (bytes) => unpack(bytes) as T,
   batch: arrays as BatchCodec<T>,
 });
 
-/** Whether it is the default, or a codec that encodes like it. */
+/** Returns true if the codec is the default codec or shares its `encode` function. */
 export const isMsgpack = ({ encode }: Codec<unknown>): boolean => encode === pack;

@@ -1,16 +1,16 @@
 import { Sfc32 } from '../actor/sfc32.js';
 import type { At } from './state-machine.js';
 
-/** What a command is told besides its argument. */
+/** The context that a command receives in addition to its argument. */
 export interface CommandContext extends At {
-  /** As `Math.random`, but the same at every replica. Whoever knows the log can tell what comes. */
+  /** Like `Math.random`, but deterministic: every replica gets the same numbers. They are predictable for anyone who knows the log. */
   random(): number;
 }
 
-/** The last command that ran on each value. Several replicas may run in one process. */
+/** The last command that ran on each state value. Keyed by value because several replicas may run in one process. */
 const LAST = new WeakMap<object, { index: number; nth: number }>();
 
-/** The context of the next command on this value. Commands of one slot get different random numbers. */
+/** Returns the context for the next command on `value`. Commands in the same slot get different random numbers. */
 export const nextContext = (value: object, at: At): CommandContext => {
   let last = LAST.get(value);
   if (last === undefined) LAST.set(value, (last = { index: at.index, nth: -1 }));
@@ -19,10 +19,10 @@ export const nextContext = (value: object, at: At): CommandContext => {
   return contextOf(at, last.nth);
 };
 
-/** The slot was rolled back, so its commands are counted from 0 again. */
+/** Restarts the command count of `value` at 0, after its slot was rolled back. */
 export const resetContexts = (value: unknown): void => void LAST.delete(Object(value));
 
-/** For the `nth` command of its slot, counted from 0: each has numbers of its own. */
+/** Returns the context for the `nth` command (zero-based) of a slot. Each command has its own random sequence. */
 export const contextOf = ({ index, time }: At, nth: number): CommandContext => {
   let chance: Sfc32 | undefined;
   return {

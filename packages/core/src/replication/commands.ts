@@ -14,55 +14,62 @@ import { UNDECODABLE_COMMAND } from './undecodable.js';
 import { heldBy } from './versions.js';
 import { hasOwnState } from './wrapped-values.js';
 
-/** Encodes the commands of a batch as one, and their results. */
+/** The batch codecs for commands and for their results. */
 export interface CommandBatches {
   readonly commands: BatchCodec<unknown>;
   readonly results: BatchCodec<unknown>;
 }
 
-/** A command at which the state machine threw. */
+/** A command for which the state machine threw. */
 export interface Threw {
-  /** Its place in the batch, from 0. */
+  /** Zero-based index of the command in its batch. */
   readonly command: number;
   readonly cause: unknown;
-  /** The command in words. */
+  /** Human-readable description of the command. */
   readonly what?: string | undefined;
 }
 
-/** What came of a batch. */
+/** The outcome of executing a batch. */
 export interface Executed {
-  /** The results, encoded. */
+  /** The encoded results. */
   readonly results: Uint8Array;
-  /** What replicas compare. */
+  /** The form of the results that replicas compare to detect divergence. */
   readonly compared: Uint8Array;
 }
 
 /**
- * `as released`: as versions did that know no format 7. Then the state is left as commands make it, replicas compare results as they are at the end
- * of the batch, when later commands may have changed them, and of results that have no room together, the last are withheld.
+ * The execution semantics of a batch. `as released` is the behaviour of versions before log format 7: the state is not normalized after
+ * commands; replicas compare results as they are at the end of the batch, when later commands may have mutated them; and if the results do
+ * not fit together, the last ones are withheld.
  */
 export type Rules = 'exact' | 'as released';
 
-/** Characters of commands that are told. */
+/** Max length in characters of a command's description in messages. */
 const MOST_TOLD = 300;
 
 const utf8 = new TextEncoder();
 
-/** Always the same words: those of a decoder may differ between versions, and results are part of the replicated state. */
+/**
+ * The results of an undecodable batch. The wording is fixed, because a decoder's error message may differ between versions and results are
+ * part of the replicated state.
+ */
 const UNDECODABLE = oneByOneResults([{ ok: false, bytes: utf8.encode(UNDECODABLE_COMMAND) }]);
 
-/** Instead of a result that no message can carry: its caller would ask for it again and again. */
+/** Replaces a result that is too large for any message. Its caller would otherwise request it again and again. */
 const WITHHELD: Outcome = { ok: false, bytes: utf8.encode('executed, but the result is too large to be told'), withheld: true };
 
-/** Commands of a batch that have no effect, and what their callers are told. */
+/** The commands of a batch that have no effect, by index, with the outcome to return to each caller. */
 type Without = ReadonlyMap<number, Outcome>;
 
-/** What stands in the way of a batch: a command at which the machine throws, or something in the state that no snapshot keeps. */
+/**
+ * The reason why a batch cannot be executed: a command for which the machine throws, or a value in the state that snapshots cannot
+ * preserve.
+ */
 type Obstacle = { readonly threw: Threw } | { readonly lost: Error; readonly by?: number };
 
 /**
- * Has a state machine execute batches of commands. If it throws, the state is brought back to what it was before the batch, whatever had been
- * done of it.
+ * Executes batches of commands on a state machine. If the machine throws, the state is rolled back to before the batch, including any
+ * commands of it that were already applied.
  */
 export class Commands {
   readonly history: MachineHistory;
@@ -84,8 +91,8 @@ export class Commands {
   }
 
   /**
-   * Returns the results; or, if the state machine threw, at which commands it does, and the state is as before the slot. `known`: those that are to be
-   * passed over. Throws `ApplyError` if there is no way back.
+   * Executes a batch and returns its results. If the state machine threw, rolls back to before the slot and returns the commands that threw
+   * instead. `known` holds the indexes of commands to skip. Throws `ApplyError` if the state cannot be rolled back.
    */
   execute(payload: Uint8Array, at: At, known: ReadonlySet<number> | undefined, rules: Rules): Executed | readonly Threw[] {
     if (this.isTooNew(this.codecs.command, payload)) return { results: UNDECODABLE, compared: UNDECODABLE };
@@ -104,7 +111,8 @@ export class Commands {
       const slot = held?.beginSlot();
       const rollBack = (threw: Threw): void => {
         slot?.rollback();
-        // A wrapper may have restored the machine meanwhile, which replaces its value. The undo log does not cover a wrapper's own state.
+        // A wrapper may have restored the machine in the meantime, which replaces its value. The undo log does not cover a wrapper's own
+        // state.
         if (slot === undefined || heldBy(this.machine) !== held || hasOwnState(this.machine)) this.#goBack(at, threw);
       };
       let done: Executed | Obstacle;
@@ -133,7 +141,7 @@ export class Commands {
         without.set(command, threwOutcome(at, command));
         continue;
       }
-      // The same at every replica, so nobody need ask the others.
+      // This failure is deterministic, so the other replicas need not be consulted.
       rollBack({ command: done.by ?? 0, cause: done.lost, what: this.describe(payload, done.by) });
       if (done.by !== undefined) without.set(done.by, { ok: false, bytes: utf8.encode(done.lost.message), unkept: true });
       isSought = done.by === undefined;
@@ -142,21 +150,21 @@ export class Commands {
 
   #goBack({ index }: At, { command, cause, what }: Threw): void {
     goBack(this.history, placeOf(index, command, what), cause);
-    // The repeated commands belong to earlier slots.
+    // Discard the write digest, because the replayed commands belong to earlier slots.
     heldBy(this.machine)?.takeWriteDigest();
   }
 
-  /** Whether these commands, or this query, need a newer format than the log has. */
+  /** Returns true if the encoded commands or query need a newer format than the log has. */
   isTooNew({ olderLogs }: Codec<unknown>, bytes: Uint8Array): boolean {
     return this.history.format < TRACKED_FORMAT && olderLogs?.cannotHold(bytes) === true;
   }
 
-  /** Whether all callers get results exactly, and none gets what MessagePack would make of them. */
+  /** True if results are only encoded losslessly, so that no caller gets the lossy MessagePack form. */
   get onlyExactResults(): boolean {
     return this.history.format >= TRACKED_FORMAT && heldBy(this.machine) !== undefined;
   }
 
-  /** The commands of a batch in words, or one of them, shortened. */
+  /** Returns a truncated, human-readable description of a batch, or of one command in it. */
   describe(payload: Uint8Array, command?: number): string {
     try {
       const commands = this.batches.commands.decodeAll(payload);
@@ -169,7 +177,7 @@ export class Commands {
     }
   }
 
-  /** One decoded command as text, shortened. */
+  /** Returns a truncated, human-readable description of one decoded command. */
   textOf(command: unknown, maxCharacters = MOST_TOLD): string {
     try {
       const text = this.codecs.command.describe?.(command);
@@ -180,7 +188,10 @@ export class Commands {
     return shortText(command, maxCharacters);
   }
 
-  /** `isSought`: whether the command is sought that puts something into the state that no snapshot keeps. */
+  /**
+   * Makes one attempt to execute the batch. If `isSought` is true, checks the state after each command, to find the one that stores a value
+   * that snapshots cannot preserve.
+   */
   #attempt(commands: readonly unknown[], at: At, without: Without, rules: Rules, isSought: boolean): Executed | Obstacle {
     const held = rules === 'exact' ? heldBy(this.machine)?.legacy : undefined;
     const isTracked = heldBy(this.machine)?.isTracked === true;
@@ -210,7 +221,7 @@ export class Commands {
     const results = this.#encode(taken, commands.length, without, rules);
     if (!(results instanceof Uint8Array)) return results;
     const lost = held?.settle(at.index);
-    // If it was sought and not found, it had been there before, and is gone now.
+    // If the search found no responsible command, the unsupported value predates this batch and has now been dropped.
     if (lost !== undefined && !isSought) return { lost };
     const last = rules === 'exact' ? undefined : taken.now;
     const compared = last && this.#encode(last, commands.length, without, rules);
@@ -223,7 +234,7 @@ export class Commands {
         const bytes = taken.encodeAll();
         if (bytes.length <= this.resultBytes) return togetherResults(bytes);
       } catch {
-        // One of them cannot be encoded.
+        // One of the results cannot be encoded, so fall back to encoding them one by one.
       }
     }
     const encoded: (Outcome | undefined)[] = [];
@@ -234,14 +245,14 @@ export class Commands {
         return { threw: { command, cause } };
       }
     }
-    // Without those that are too large for a message.
+    // Withhold the results that do not fit in a message.
     const sizes = encoded.map((outcome) => (outcome === undefined ? 0 : sizeOfOutcome(outcome)));
     const fit = rules === 'exact' ? fitting(sizes, this.resultBytes) : fittingInOrder(sizes, this.resultBytes);
     let left = this.resultBytes - sizes.reduce((sum, size, i) => (fit.has(i) ? sum + size : sum), 0);
     const outcomes = encoded.map((outcome, i) => {
       if (outcome === undefined) return without.get(i) as Outcome;
       if (fit.has(i)) return outcome;
-      // Perhaps it has room without what others read of it.
+      // The outcome may fit without the fallback encoding for other versions.
       const rest = outcomeWithin(left, outcome);
       if (rest !== undefined) left -= sizeOfOutcome(rest);
       return rest ?? WITHHELD;
@@ -250,7 +261,9 @@ export class Commands {
   }
 }
 
-/** As released: a large result could cost those behind it theirs. */
+/**
+ * Selects the results that fit in `room` bytes, in batch order, as under the `as released` rules. A large result can crowd out later ones.
+ */
 const fittingInOrder = (sizes: readonly number[], room: number): ReadonlySet<number> => {
   const fit = new Set<number>();
   let left = room;
@@ -262,9 +275,12 @@ const fittingInOrder = (sizes: readonly number[], room: number): ReadonlySet<num
   return fit;
 };
 
-/** Nobody waits for it: each replica would do the rest at another time, and tell the caller nothing. */
+/**
+ * Rejects a promise returned by a command. Promises are not awaited, so each replica would run the continuation at a different time, and
+ * the caller would get no result.
+ */
 const refusePromise = (promise: Promise<unknown>): never => {
-  // Otherwise its failure would end the process.
+  // An unhandled rejection would terminate the process.
   promise.catch(() => {});
   throw new TypeError('it returned a Promise, and nobody waits for that: do what must be awaited before the command is submitted');
 };

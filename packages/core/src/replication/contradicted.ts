@@ -2,15 +2,15 @@ import type { Difference } from './first-difference.js';
 import type { Cause } from './repetition.js';
 import { ApplyError } from './thrown.js';
 
-/** What is known of a replica that does not hold what most others hold. */
+/** Divergence report: the known facts about a replica whose state differs from the majority's. */
 export interface Contradicted {
-  /** The slots in which it did something else, and what was executed there if that is known. */
+  /** The slots in which the replica diverged, and the commands executed in them if known. */
   readonly where: string;
   readonly others: readonly string[];
-  /** Where its state differs from that of another node. */
+  /** The location where the replica's state differs from another node's. */
   readonly found?: (Difference & { readonly node: string }) | undefined;
   readonly cause?: Cause | undefined;
-  /** The names of the last queries. */
+  /** The names of the most recent queries. */
   readonly queries: readonly string[];
 }
 
@@ -18,15 +18,17 @@ const QUERY = 'a query that changes what it reads, as value.list.sort(…) does,
 const CLOCK = '"apply" uses a clock, chance, or something else that is not the same everywhere';
 const RULES = 'New rules need a version of their own (docs/upgrade-your-application.md)';
 
-/** What an operator is told of replicas that answered differently, and hold the same. */
+/** Builds the operator message for replicas that returned different results although most of them have the same state. */
 export const answersDiffer = (nodes: string, where: string): string =>
   `${nodes} gave different answers in ${where}. Most hold the same state, so nobody stops for that. Either their programs have other rules for the answer, or it comes from a clock, chance, or something else that is not the same everywhere: let "apply" take the time that it is given`;
 
-/** The same of replicas of which no majority holds the same. `path`: to the first difference, if that is known. */
+/**
+ * Builds the operator message for replicas that diverged with no majority for any state. `path` leads to the first difference, if known.
+ */
 export const allDiffer = (nodes: string, where: string, path: string | undefined): string =>
   `${nodes} each executed ${where} otherwise than the others${path === undefined ? '' : `, first at value${path}`}: their programs have other rules, ${CLOCK}, or there is ${QUERY}`;
 
-/** The error of a replica that stops since it does not do what most do. */
+/** Builds the error with which a replica stops because it diverged from the majority. */
 export const answeredAlone = (known: Contradicted): ApplyError => {
   const { where, others, found } = known;
   const place = found && ` The states differ first at value${found.path}: it is ${found.one} here, and ${found.other} at ${found.node}.`;
@@ -39,7 +41,7 @@ export const answeredAlone = (known: Contradicted): ApplyError => {
 const REPLACE =
   'The state of this node may be wrong from there on: once its program is right, replace it by a node without data (docs/membership.md)';
 
-/** The causes, the most likely one first, and what to do. */
+/** Describes the possible causes of a divergence, most likely first, and the remedy. */
 const whyOf = ({ cause, found, others, queries }: Contradicted): string => {
   const asked = queries.length > 0 ? ` (the last queries here were ${queries.join(', ')})` : '';
   const first = cause?.first;

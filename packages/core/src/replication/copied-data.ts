@@ -2,27 +2,27 @@ import { areNative, native } from '../encoding/native-bytes.js';
 import { RefusedError } from '../errors.js';
 import { pathTo } from './parts.js';
 
-/** What a snapshot makes of a value: data that share nothing with the program. */
+/** A deep copy of a value as a snapshot would preserve it. The copy shares no objects with the program. */
 export interface Copied<Value> {
   readonly copy: Value;
-  /** About how much there is in it: each part counts 1, and so do 16 bytes. */
+  /** Approximate size of the copy: each nested value counts as 1, and so does every 16 bytes of binary data. */
   readonly size: number;
-  /** What is no data, and stands there as `undefined`. */
+  /** The error for the first part that is not plain data. Such parts are `undefined` in the copy. */
   readonly lost: NotPlainError | undefined;
-  /** An instance of a class whose methods are gone. */
+  /** A class instance whose methods were lost in the copy, if there was one. */
   readonly instance: object | undefined;
 }
 
-/** `own`: each place gets an object of its own, also if it is the same one. */
+/** How to copy an object that is referenced more than once. With `own`, each reference gets a separate copy. */
 export type Sharing = 'as it is' | 'own';
 
-/** What becomes of functions beside data in an object. */
+/** How to treat functions in an object that also has data properties. */
 export type Methods = 'refused' | 'left out';
 
-/** What cannot be kept, and where it is. */
+/** Reports a value that snapshots cannot preserve, and its path. */
 export class NotPlainError extends RefusedError {
   constructor(
-    /** Such as `.users[3].greet is a function`. */
+    /** The path and the problem, such as `.users[3].greet is a function`. */
     readonly found: string,
   ) {
     super(
@@ -32,17 +32,17 @@ export class NotPlainError extends RefusedError {
   }
 }
 
-/** Also recognizes the error of another copy of this package. */
+/** Returns true for a `NotPlainError`, including one from another copy of this package. */
 export const isNotPlain = (error: unknown): error is NotPlainError =>
   error instanceof RefusedError && error.code === 'NOT_PLAIN_DATA' && 'found' in error;
 
-/** What an operator is told if nobody can refuse the command. */
+/** Builds the operator message for an unsupported value that was dropped because the command could not be refused. */
 export const goneNow = ({ message }: NotPlainError): string =>
   `${message}. A command has put it there lately, and it is gone now, as it would be after a restart`;
 
 /**
- * Copies all that JavaScript calls data. An instance of a class comes back as its data, or as what its `toJSON` returns; a getter as what it gives; and a
- * frozen object as one that can be changed. Throws `NotPlainError` if it is nested too deep.
+ * Deep-copies any JavaScript data. A class instance is copied as its data properties, or as the result of its `toJSON`; a getter as its
+ * value; and a frozen object as a mutable one. Throws `NotPlainError` if the value is nested too deeply.
  */
 export const copied = <Value>(value: Value, sharing: Sharing = 'as it is', methods: Methods = 'refused'): Copied<Value> => {
   const copier = new Copier(sharing, methods);
@@ -56,10 +56,10 @@ export const copied = <Value>(value: Value, sharing: Sharing = 'as it is', metho
   }
 };
 
-/** Whoever reads the data needs room on the stack for each level, and the same data must pass at every replica. */
+/** Max nesting depth of data. Reading needs stack space for each level, and every replica must accept the same data. */
 const MOST_NESTED = 1000;
 
-/** Whether it is an object or a list that can be changed, and contains no other object. Most are. */
+/** Returns true if the value is a mutable plain object or array that contains no other object, which is the common case. */
 export const isSimple = (value: unknown): value is object => {
   if (typeof value !== 'object' || value === null || !Object.isExtensible(value)) return false;
   if (Object.getPrototypeOf(value) !== Object.prototype && !Array.isArray(value)) return false;
@@ -70,7 +70,7 @@ export const isSimple = (value: unknown): value is object => {
   return true;
 };
 
-/** The same as `copied`, but faster. Undefined if the value is not simple. */
+/** Fast path of `copied` for values that satisfy `isSimple`. Returns undefined for any other value. */
 export const simpleCopy = <Value>(value: Value): Value | undefined => {
   if (!isSimple(value)) return undefined;
   return Array.isArray(value) ? (value.slice() as Value) : { ...value };
@@ -105,7 +105,7 @@ class Copier {
     if (known !== undefined) return known;
     if (++this.#depth > MOST_NESTED) throw new RangeError('nested too deep');
     const copy = Object.getPrototypeOf(value) === Object.prototype ? this.#plain(value, {}) : this.#other(value);
-    // What contains itself still does.
+    // The entry is removed only after the object was copied, so cycles are preserved.
     if (this.sharing === 'own') this.#copies.delete(value);
     this.#depth--;
     return copy;
@@ -119,12 +119,12 @@ class Copier {
   #plain(value: object, copy: object): unknown {
     this.#met(value, copy);
     const method = this.#parts(value, copy as Record<string, unknown>);
-    // There is nothing else that somebody could have meant.
+    // The object holds only functions, so they must have been meant as its content.
     if (method !== undefined && Object.keys(copy).length === 0) this.#lose(method, 'a function');
     return copy;
   }
 
-  /** Returns a function that was left out, if one was. */
+  /** Copies the properties of `value` into `copy`. Returns the first function that was omitted, if any. */
   #parts(value: object, copy: Record<string, unknown>): unknown {
     let method: unknown;
     for (const key in value) {
@@ -171,14 +171,14 @@ class Copier {
   }
 
   #array(items: readonly unknown[]): unknown {
-    // Holes stay. An array of a class of its own would make another such.
+    // `concat` on a plain array preserves holes, and does not create an instance of an Array subclass.
     const copy = this.#met(items, Array.prototype.concat.call([], items));
     for (let i = 0; i < copy.length; i++) {
       const part = copy[i];
       if (typeof part === 'object' || typeof part === 'function' || typeof part === 'symbol') copy[i] = this.copy(part);
       else this.size++;
     }
-    // The result of `match` has it, and more that is no item.
+    // The result of `match` has `index` and other properties that are not elements.
     if (Object.hasOwn(items, 'index'))
       for (const key of Object.keys(items)) if (!(key in copy)) Object.assign(copy, { [key]: this.copy((items as never)[key]) });
     return copy;
@@ -187,7 +187,7 @@ class Copier {
   #instance(value: object): unknown {
     const prototype: unknown = Object.getPrototypeOf(value);
     if (prototype === null) return this.#plain(value, Object.create(null));
-    // That of another realm, such as a `vm` in which a test runs.
+    // This is a plain object from another realm, such as the `vm` context in which a test runs.
     if (Object.getPrototypeOf(prototype) === null) return this.#plain(value, {});
     this.instance ??= value;
     if (hasOwnForm(value)) return this.copy(value.toJSON());
@@ -196,7 +196,7 @@ class Copier {
     return copy;
   }
 
-  /** Promises, WeakMaps, errors and others hold what no program can read. */
+  /** Copies an object with inaccessible internal state, such as a Promise, WeakMap or error. It is lost unless it has `toJSON`. */
   #foreign(value: object, kind: string): unknown {
     if (!hasOwnForm(value)) return this.#lose(value, `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`);
     this.instance ??= value;
@@ -210,7 +210,7 @@ class Copier {
   }
 }
 
-/** What `Object.prototype.toString` calls it, also where it is of another realm. */
+/** Returns the type tag that `Object.prototype.toString` reports, which also works for objects from another realm. */
 export const kindOf = (value: object): string => Object.prototype.toString.call(value).slice('[object '.length, -1);
 
 const hasOwnForm = (value: object): value is { toJSON(): unknown } => 'toJSON' in value && typeof value.toJSON === 'function';

@@ -4,26 +4,32 @@ import { dataOf, isOrdinary, type Tree, treeOf, withPlainBytes } from './exact-d
 
 const codec = msgpack<unknown>();
 
-/** In front of what says how the data are exactly. */
+/** Tags that identify the form of the lossless encoding. */
 const Form = { Tree: 1, PlainBytes: 2 } as const;
 
-/** Instead of a tree: the bytes for every version are exact, if all bytes in them are read as a `Uint8Array`. So they need not be there twice. */
+/**
+ * Marker that replaces the tree if the plain MessagePack encoding is lossless once all binary values are read as `Uint8Array`. It avoids
+ * storing the data twice.
+ */
 export const PLAIN_BYTES = Uint8Array.from(codec.encode([Form.PlainBytes]));
 
-/** A value may be so many times as large for versions that know no object in two places. Beyond, they get nothing, which they refuse. */
+/**
+ * Max factor by which a value may grow when shared objects are duplicated for versions without support for shared references. Beyond it,
+ * those versions get an empty encoding, which they reject.
+ */
 const MOST_EXPANDED = 4;
 const NOTHING = new Uint8Array(0);
 
-/** What all versions read, and if msgpack does not keep the data, what does. */
+/** Encoded data: the encoding that all versions read, followed by a lossless one if MessagePack does not preserve the data. */
 export type Written = readonly [every: Uint8Array] | readonly [every: Uint8Array, exact: Uint8Array];
 
 /**
- * Data as bytes that stay as they are. First come those that every version reads; and if msgpack does not keep the data exactly, those that do.
- * Throws `NotPlainError` if they are nested too deep.
+ * Encodes data into bytes that do not change afterwards: first the encoding that every version reads, then a lossless one if MessagePack
+ * does not preserve the data exactly. Throws `NotPlainError` if the data is nested too deeply.
  */
 export const writtenData = (data: unknown): Written => (isOrdinary(data) ? [codec.encode(data)] : writtenCopy(copied(data).copy));
 
-/** The same for what `copied` has made. `onlyExact`: leaves out the inexact bytes. */
+/** Like `writtenData`, for a value returned by `copied`. `onlyExact` omits the lossy encoding. */
 export const writtenCopy = (data: unknown, onlyExact = false): Written => {
   const tree = treeOf(data);
   const { root, isPlain } = tree;
@@ -32,10 +38,13 @@ export const writtenCopy = (data: unknown, onlyExact = false): Written => {
   return [!onlyExact && isExpandable(tree) ? forEvery(data) : NOTHING, codec.encode([Form.Tree, root])];
 };
 
-/** Whether the data stay reasonably small if each object is written as often as it occurs. */
+/** Returns true if the data stays reasonably small when each shared object is written once per reference. */
 const isExpandable = ({ size, expanded }: Tree): boolean => expanded <= MOST_EXPANDED * size + 10_000;
 
-/** What every version reads. Nothing if the data have a part that older ones do not know at all, such as a `bigint` of more than 64 bits. */
+/**
+ * Returns the encoding that every version reads. It is empty if the data contains a value that older versions do not support at all, such
+ * as a `bigint` of more than 64 bits.
+ */
 export const forEvery = (data: unknown): Uint8Array => {
   try {
     return codec.encode(data);
@@ -44,7 +53,7 @@ export const forEvery = (data: unknown): Uint8Array => {
   }
 };
 
-/** Throws on bytes that `writtenData` did not make. */
+/** Decodes the output of `writtenData`. Throws on any other bytes. */
 export const readData = ([every, exact]: readonly Uint8Array[]): unknown => {
   if (exact === undefined) return codec.decode(every as Uint8Array);
   const [form, root] = codec.decode(exact) as readonly [number, unknown];

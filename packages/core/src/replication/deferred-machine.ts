@@ -2,10 +2,9 @@ import { wrapMachine, wrapOnDisk } from './capabilities.js';
 import type { MachineVersions, StateMachine } from './state-machine.js';
 
 /**
- * A machine that is opened when its state is first needed. Until then `template`, a machine of the same kind, provides codecs and validation.
- *
- * Every client and every thread of a node has a state machine, and has it before the storage is locked. Only the role that executes commands
- * accesses the state, so only that role opens the directory.
+ * Returns a state machine that is opened lazily, when its state is first needed. Until then `template`, a machine of the same kind,
+ * provides codecs and validation. Every client and every thread of a node creates a state machine before the storage is locked. Only the
+ * role that executes commands accesses the state, so only that role opens the directory.
  */
 export const deferredMachine = (template: StateMachine, open: () => StateMachine): StateMachine => {
   let machine: StateMachine | undefined;

@@ -34,13 +34,13 @@ export class Entries<Value> {
     return this.#map.get(key);
   }
 
-  /** Returns the value, so that a command can answer with it. */
+  /** Stores a value and returns it, so that a command can use it as its result. */
   set(key: string, value: Value): Value {
     this.#map.set(key, value);
     return value;
   }
 
-  /** Returns whether the key existed. */
+  /** Deletes a key. Returns true if it existed. */
   delete(key: string): boolean {
     return this.#map.delete(key);
   }
@@ -53,12 +53,12 @@ export class Entries<Value> {
     yield* this.#map;
   }
 
-  /** Encodes the current entries, for the snapshot of a state machine of your own. */
+  /** Encodes the current entries as chunks, for the snapshot of a custom state machine. */
   pieces(): Iterable<Uint8Array> {
     return writePages(this);
   }
 
-  /** Adds the entries in one of the `pieces`. */
+  /** Adds the entries of one chunk produced by `pieces`. */
   add(piece: Uint8Array): void {
     for (const [key, value] of readPage(piece)) this.#map.set(key, value as Value);
   }
@@ -77,6 +77,6 @@ export class Entries<Value> {
   }
 }
 
-/** Values by string keys, as the initial value of a replicated state. */
+/** Creates a map of values by string keys, for use as the initial value of a replicated state. */
 export const entries = <Value>(beginning: Readonly<Record<string, Value>> = {}): Entries<Value> =>
   new Entries(new Map(Object.entries(beginning)));

@@ -5,7 +5,7 @@ const PAGE_BYTES = 65_536;
 
 const codec = msgpack<readonly (readonly [key: string, ...value: Written])[]>();
 
-/** Cuts encoded entries into the pieces that every release reads. There is at least one. */
+/** Splits encoded entries into snapshot pages, in the format that every release reads. Yields at least one page. */
 export function* pagesOf(entries: Iterable<readonly [key: string, value: Written]>): Generator<Uint8Array, void, undefined> {
   let page: (readonly [key: string, ...value: Written])[] = [];
   let bytes = 0;
@@ -21,7 +21,7 @@ export function* pagesOf(entries: Iterable<readonly [key: string, value: Written
   yield codec.encode(page);
 }
 
-/** Each value is encoded by itself, so an object under two keys comes back as two. */
+/** Encodes entries as snapshot pages. Each value is encoded separately, so an object stored under two keys is decoded as two objects. */
 export const writePages = (entries: Iterable<readonly [string, unknown]>): Uint8Array[] => [
   ...pagesOf(Array.from(entries, ([key, value]) => [key, writtenData(value)] as const)),
 ];

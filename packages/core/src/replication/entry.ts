@@ -3,61 +3,64 @@ import type { Field } from '../encoding/fields.js';
 import { StorageError } from '../errors.js';
 import { type Configuration, decodeMembership } from './membership.js';
 
-/** The kinds of entries: what the log holds in one slot. */
+/** The types of log entries. Each slot holds one entry. */
 export const EntryType = {
-  /** Nothing: fills a gap, or marks where a leader begins. */
+  /** A no-op, which fills a gap or marks the start of a leader's entries. */
   Noop: 0,
-  /** Nothing but its time: a deadline of the state machine has come. */
+  /** Carries only its log time, because a deadline of the state machine was reached. */
   Tick: 1,
   /** Opens a session; the payload is its nonce. */
   Open: 2,
-  /** A batch of commands under a session. */
+  /** A batch of commands that belongs to a session. */
   Batch: 3,
   /**
-   * Each leader begins with one, from format 2 on. From here on the log has the format that the payload gives, in a byte, and batches
-   * have an effect only if this leader was the first to propose them. From format 6 on, the payload may go on with a version of the state
-   * machine, in four bytes: it is in force from here on.
+   * The first entry of each leader, from format 2 on. From this slot on, the log has the format given by the first payload byte, and a
+   * batch takes effect only if this leader was the first to propose it. From format 6 on, four more bytes may follow: the state machine
+   * version that is active from this slot on.
    */
   Barrier: 4,
-  /** Other members; the payload tells which. From format 3 on. */
+  /** A membership change; the payload holds the new members. From format 3 on. */
   Members: 5,
-  /** Nobody needs the acceptors of earlier configurations any more; the payload tells since when. From format 3 on. */
+  /**
+   * Completes a reconfiguration: the acceptors of earlier configurations are no longer needed. The payload identifies the configuration
+   * from which this holds. From format 3 on.
+   */
   Settled: 6,
 } as const;
 export type EntryType = (typeof EntryType)[keyof typeof EntryType];
 
-/** What a slot of the log holds. */
+/** The content of one log slot. */
 export interface Entry {
   readonly type: EntryType;
   /**
-   * Log time: ms since 1970 by the leader's clock. Where others propose too, it may be lower than in an earlier slot; then log time
-   * stands still.
+   * Log time, in ms since the Unix epoch by the leader's clock. If other nodes also propose, it may be lower than in an earlier slot; log
+   * time then does not advance.
    */
   readonly time: number;
-  /** The session of a batch: the slot that opened it. */
+  /** The session of a batch, identified by the slot that opened it. */
   readonly session: number;
-  /** Counts the batches of a session from 1. */
+  /** Sequence number of the batch within its session, starting at 1. */
   readonly seq: number;
-  /** The client knows the outcome of every batch below it, and will not ask for it again. */
+  /** The client knows the outcome of every batch with a lower sequence number, and will not request it again. */
   readonly floor: number;
   /** The node whose proposer waits for the outcome. */
   readonly origin: string;
   /** The node whose learner sends the outcome, if the leader's node has no learner; '' if every leader's node has one. */
   readonly learner: string;
-  /** Opaque to leaders and acceptors. */
+  /** The entry's content, which is opaque to leaders and acceptors. */
   readonly payload: Uint8Array;
   /**
-   * The ballot at which it was first proposed, as text. It stays the same if a later leader proposes the entry again. Undefined before
-   * format 2.
+   * The ballot in which the entry was first proposed, as a string. It is preserved when a later leader re-proposes the entry. Undefined
+   * before format 2.
    */
   readonly firstBallot?: string | undefined;
-  /** The deadline of a batch, in log time: in a later slot it has no effect. Undefined if it has none. */
+  /** The deadline of a batch, in log time. The batch has no effect in a slot with a later time. Undefined if there is no deadline. */
   readonly until?: number | undefined;
 }
 
 const NOTHING = new Uint8Array(0);
 
-/** An entry without a command, of a log time in ms. */
+/** Creates an entry without commands. `time` is the log time in ms. */
 export const emptyEntry = (type: typeof EntryType.Noop | typeof EntryType.Tick, time: number): Entry => ({
   type,
   time,
@@ -71,7 +74,7 @@ export const emptyEntry = (type: typeof EntryType.Noop | typeof EntryType.Tick, 
   until: undefined,
 });
 
-/** `version`: that of the state machine which is in force from here on, if this changes it. */
+/** Creates a barrier entry. `version` is given only if the barrier activates another state machine version. */
 export const barrierEntry = (time: number, firstBallot: string, format: number, version?: number): Entry => {
   const payload = new Uint8Array(version === undefined ? 1 : 5);
   payload[0] = format;
@@ -79,11 +82,11 @@ export const barrierEntry = (time: number, firstBallot: string, format: number, 
   return { ...emptyEntry(EntryType.Noop, time), type: EntryType.Barrier, payload, firstBallot };
 };
 
-/** The version that a barrier puts in force, if it does. */
+/** Returns the state machine version that a barrier activates, if any. */
 export const versionOf = ({ type, payload }: Entry): number | undefined =>
   type === EntryType.Barrier && payload.length >= 5 ? new DataView(payload.buffer, payload.byteOffset).getUint32(1) : undefined;
 
-/** What a leader has to say of the members of the cluster. */
+/** Creates an entry with which a leader starts or completes a membership change. */
 export const memberEntry = (
   type: typeof EntryType.Members | typeof EntryType.Settled,
   time: number,
@@ -91,28 +94,33 @@ export const memberEntry = (
   payload: Uint8Array,
 ): Entry => ({ ...emptyEntry(EntryType.Noop, time), type, payload, firstBallot });
 
-/** The first format in which members can change. */
+/** The first log format that supports membership changes. */
 export const MEMBERS_FORMAT = 3;
-/** The first in which a change of members can name the quorums. */
+/** The first log format in which a membership change can specify the quorums. */
 export const QUORUMS_FORMAT = 4;
 
-/** The first in which what was given up stays so: a barrier has no say above that of a later leader. */
+/**
+ * The first log format in which abandoned entries stay abandoned: a barrier has no effect in a slot after the barrier of a later leader.
+ */
 export const GIVEN_UP_FORMAT = 5;
 
-/** The first in which the log says which version of the state machine is in force. */
+/** The first log format that records the active state machine version. */
 export const VERSIONS_FORMAT = 6;
 
-/** The first in which the state becomes after each command what a snapshot would make of it, and what none keeps is refused. */
+/**
+ * The first log format in which the state is normalized after each command, as by a snapshot round trip, and values that snapshots cannot
+ * preserve are refused.
+ */
 export const EXACT_FORMAT = 7;
 
 /** The first format in which each slot is a transaction on the replicated value, with tracked writes and an undo log. */
 export const TRACKED_FORMAT = 8;
 
-/** The oldest format that has all that it says. */
+/** Returns the oldest log format that can represent the configuration. */
 export const formatOfMembers = ({ quorums }: Pick<Configuration, 'quorums'>): number =>
   quorums === undefined ? MEMBERS_FORMAT : QUORUMS_FORMAT;
 
-/** The format that the log has from this entry on, at least, if the entry says so. */
+/** Returns the min format that the log has from this entry on, or undefined if the entry does not imply one. */
 export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefined => {
   if (type === EntryType.Barrier) return payload[0];
   if (type === EntryType.Members) return formatOfMembers(decodeMembership(payload).newest);
@@ -121,9 +129,9 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
 };
 
 /**
- * The newest format of the log that this version writes and reads: it covers entries and snapshots.
+ * The newest log format that this version reads and writes. A format covers both entries and snapshots.
  *
- * | format | first written by | what is in it |
+ * | format | first written by | contents |
  * |---|---|---|
  * | 1 | 524464f | logs, checkpoints and snapshots of the first release |
  * | 2 | 765c4fc | the ballot at which an entry was first proposed, and until when it may have an effect; barriers, the last of which snapshots name |
@@ -134,15 +142,15 @@ export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefi
  * | 7 | 209a3f0 | the same, executed otherwise: after a command the state is what a snapshot makes of it, and what none keeps is refused |
  * | 8 | 055e6179 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands; superseded entries do not advance log time |
  *
- * Every version opens the data of all earlier ones. The last barrier says which format the log has, so all replicas switch at one slot. A new log
- * begins with the newest format that its nodes know (`FirstFormat`). An old one keeps its own until somebody calls `upgrade()`, which asks every listed node
- * first and cannot be undone: older versions do not start on the data from then on.
+ * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
+ * slot. A new log starts with the newest format that its nodes support (`FirstFormat`). An existing log keeps its format until `upgrade()`
+ * is called, which first checks every listed node and is irreversible: older versions then refuse to start on the data.
  *
- * To change the format, give entries and snapshots a form that only the new one has, raise this number, and add a row.
+ * To change the format, give entries and snapshots an encoding that is unique to the new format, increment this number, and add a row.
  */
 export const NEWEST_FORMAT = TRACKED_FORMAT;
 
-/** Whether a ballot is below another, both as text (`Entry.firstBallot`): by their rounds, then by their nodes. */
+/** Returns true if ballot `a` is lower than `b`, comparing rounds and then nodes. Both are strings, as in `Entry.firstBallot`. */
 export const isLowerBallot = (a: string, b: string): boolean => {
   const rounds = Number.parseInt(a, 10) - Number.parseInt(b, 10);
   return rounds < 0 || (rounds === 0 && a < b);
@@ -171,10 +179,10 @@ export const sameEntry = (a: Entry, b: Entry): boolean =>
 
 /** Added to the type byte of an entry that has a first ballot. The ballot and the deadline then follow. */
 const HAS_BALLOT = 0x10;
-/** Stands for "no deadline". */
+/** The encoding of "no deadline". */
 const NEVER = Number.POSITIVE_INFINITY;
 
-/** The bytes that `writeEntry` writes. */
+/** Returns the number of bytes that `writeEntry` writes. */
 export const sizeOfEntry = ({
   origin,
   learner,
@@ -183,7 +191,7 @@ export const sizeOfEntry = ({
 }: Pick<Entry, 'origin' | 'learner' | 'payload' | 'firstBallot'>): number =>
   33 + sizeOfAscii(origin) + sizeOfAscii(learner) + sizeOfBlob(payload) + (firstBallot === undefined ? 0 : sizeOfAscii(firstBallot) + 8);
 
-/** The smallest size of an entry in bytes, to check how many a message claims to hold. */
+/** Min size of an entry in bytes, used to validate the entry count in a message. */
 export const MIN_ENTRY = 39;
 
 /** Writes one entry of the log. */
@@ -204,14 +212,17 @@ export const writeEntry = (entry: Entry, writer: ByteWriter): void => {
   writer.blob(entry.payload);
 };
 
-/** A version that brings a new type switches the log to a newer format first, so only a node that was left out of that meets one. */
+/**
+ * Builds the error for an unknown entry type. A version that introduces a type first switches the log to a newer format, so only a node
+ * that missed that upgrade encounters one.
+ */
 const unknownEntry = (type: number): StorageError =>
   new StorageError(
     'UNKNOWN_FORMAT',
     `an entry of the log has type ${type}, which this version of Synod does not know: the log was written by a newer version, and this one reads formats 1 to ${NEWEST_FORMAT}. Install on this node the version that the others run; its data are as they were`,
   );
 
-/** Throws `StorageError` (`UNKNOWN_FORMAT`), and `MalformedError`. */
+/** Reads one log entry. Throws `StorageError` (`UNKNOWN_FORMAT`) or `MalformedError`. */
 export const readEntry = (reader: ByteReader): Entry => {
   const first = reader.u8();
   const type = first % HAS_BALLOT;
@@ -234,25 +245,25 @@ export const readEntry = (reader: ByteReader): Entry => {
   };
 };
 
-/** The bytes that `writeEntries` writes. */
+/** Returns the number of bytes that `writeEntries` writes. */
 export const sizeOfEntries = (entries: readonly Entry[]): number => {
   let size = 4;
   for (const entry of entries) size += sizeOfEntry(entry);
   return size;
 };
 
-/** Writes entries after their number: `readEntries` reads them. */
+/** Writes the number of entries, followed by the entries. `readEntries` is the inverse. */
 export const writeEntries = (entries: readonly Entry[], writer: ByteWriter): void => {
   writer.u32(entries.length);
   for (const entry of entries) writeEntry(entry, writer);
 };
 
-/** Reads what `writeEntries` wrote. */
+/** Reads entries written by `writeEntries`. */
 export const readEntries = (reader: ByteReader): readonly Entry[] => {
   const entries = new Array<Entry>(reader.count(MIN_ENTRY));
   for (let i = 0; i < entries.length; i++) entries[i] = readEntry(reader);
   return entries;
 };
 
-/** Entries in messages. */
+/** Codec for a message field that holds entries. */
 export const entriesField: Field<readonly Entry[]> = { size: sizeOfEntries, write: writeEntries, read: readEntries };

@@ -8,36 +8,37 @@ import { EXACT } from './value-codecs.js';
 const utf8 = new TextEncoder();
 const NOTHING = new Uint8Array(0);
 
-/** Parts of an answer that is no data, up to which others read what is left of it. */
+/** Max number of parts in a result that is not plain data, for which other versions still get a lossy encoding of its remaining data. */
 const MOST_EXPANDED = 10_000;
 
-/** What callers may be answered. */
+/** The part of the error message that lists the allowed result types. */
 const ALLOWED =
   'Allowed are all data: numbers, texts, dates, bigints, Map, Set, typed arrays, and arrays and objects of these. Answer what says the same, such as the message of an error';
 
 const notDataMessage = (whose: string, { found }: NotPlainError, then: string): string =>
   `${whose} has an answer that is no data: answer${found}. ${ALLOWED}. ${then}`;
 
-/** For versions that know no such data at all. */
+/** The outcome seen by versions that cannot decode the result at all. */
 const NEWER_ONLY: Outcome = {
   ok: false,
   bytes: utf8.encode('executed, but only newer versions of Synod can read the result'),
   withheld: true,
 };
 
-/** Whether callers get the result as it is by this codec alone. It is so for most. */
+/** Returns true if the codec by itself delivers the result to callers unchanged, which is the common case. */
 export const isToldByCodec = (codec: Codec<unknown>, result: unknown): boolean => !isMsgpack(codec) || isOrdinary(result);
 
 /**
- * The outcome with a result that msgpack would change: other versions, and programs that may rely on it, read what msgpack makes of it. Functions beside
- * data are left out, as methods are. `whose`: what answered it, and `then` what became of that, if it is no data. With `onlyExact`, as
- * for values in format 8, no caller gets the changed result.
+ * Encodes a result losslessly where MessagePack would alter it. Other versions, and programs that may rely on the altered form, read the
+ * MessagePack encoding. Functions next to data properties are omitted, like methods. If the result is not plain data, the error message
+ * names its source with `whose` and the consequence with `then`. With `onlyExact`, as for values in format 8, no caller gets the altered
+ * result.
  */
 export const exactOutcome = (result: unknown, whose: () => string, then: string, onlyExact = false): Outcome => {
   const { copy, lost } = copied(result, 'as it is', 'left out');
   if (lost !== undefined) {
     const noData = utf8.encode(notDataMessage(whose(), lost, then));
-    // What contains the same part again and again would take for ever.
+    // Encoding a value with very many references to the same object would take too long.
     const bytes = !onlyExact && treeOf(copy).expanded <= MOST_EXPANDED ? forEvery(result) : NOTHING;
     return bytes.length === 0 ? withheld(noData) : { ok: true, bytes, noData };
   }
@@ -48,7 +49,10 @@ export const exactOutcome = (result: unknown, whose: () => string, then: string,
 
 const withheld = (reason: Uint8Array): Outcome => ({ ok: false, bytes: reason, withheld: true });
 
-/** The outcome in at most so many bytes: if need be, without what others read. Undefined if that is not enough. */
+/**
+ * Fits the outcome into `most` bytes, dropping the fallback encoding for other versions if necessary. Returns undefined if it is still too
+ * large.
+ */
 export const outcomeWithin = (most: number, outcome: Outcome): Outcome | undefined => {
   if (sizeOfOutcome(outcome) <= most) return outcome;
   const { exact, noData } = outcome;
@@ -59,7 +63,7 @@ export const outcomeWithin = (most: number, outcome: Outcome): Outcome | undefin
 
 export const sizeOfOutcome = ({ bytes, exact, noData }: Outcome): number => bytes.length + ((exact ?? noData)?.length ?? 0);
 
-/** The outcome for a caller who reads results by this codec. */
+/** Returns the outcome as seen by a caller that decodes results with `codec`. */
 export const outcomeFor = (codec: Codec<unknown>, outcome: Outcome): Outcome => {
   const { ok, bytes, exact, noData } = outcome;
   if (exact === undefined && noData === undefined) return outcome;
@@ -67,9 +71,9 @@ export const outcomeFor = (codec: Codec<unknown>, outcome: Outcome): Outcome => 
   return noData === undefined ? outcome : withheld(noData);
 };
 
-/** Whether an outcome tells a result. */
+/** Returns true if the outcome contains a result. */
 export const hasResult = ({ ok, exact }: Outcome): boolean => ok || exact !== undefined;
 
-/** The result that it tells. Throws if the bytes were not made by this codec. */
+/** Decodes the result in an outcome. Throws if the bytes were not produced by `codec`. */
 export const resultIn = <Result>({ bytes, exact }: Outcome, codec: Codec<Result>): Result =>
   exact === undefined ? codec.decode(bytes) : (readData([bytes, exact]) as Result);

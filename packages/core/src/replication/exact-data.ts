@@ -2,53 +2,56 @@ import { areNative, native } from '../encoding/native-bytes.js';
 import { kindOf } from './copied-data.js';
 
 /**
- * Data as a tree that msgpack keeps exactly. Most data are such a tree already. What msgpack would lose or change stands there as an array that
- * begins with `SPECIAL` and a kind: an object that was met before, a `Map`, a hole, `-0`. So what comes back behaves as what was there, for everything
- * that JavaScript can tell apart.
+ * Lossless encoding: data as a tree that survives a MessagePack round trip exactly. Most data is already such a tree. A value that
+ * MessagePack would lose or alter (a repeated reference, a `Map`, an array hole, `-0`) is represented as an array that starts with
+ * `SPECIAL` and a kind. The decoded data is therefore indistinguishable from the original in JavaScript.
  */
 export interface Tree {
   readonly root: unknown;
   /**
-   * Whether nothing in it is special: then msgpack alone keeps it. Or whether that is so but for `Uint8Array`s, which all come back as a `Buffer`, and
-   * there is no `Buffer` besides.
+   * True if the tree has no special nodes, so that plain MessagePack preserves it. `'but for bytes'` if the only special nodes are
+   * `Uint8Array`s, which are all decoded as `Buffer`, and the data contains no actual `Buffer`.
    */
   readonly isPlain: boolean | 'but for bytes';
-  /** How many parts it has, and how many there were if each object stood there as often as it is met; infinite if one contains itself. */
+  /**
+   * The number of nodes in the tree. `expanded` is the number if every shared object were repeated for each reference, and is infinite for
+   * cyclic data.
+   */
   readonly size: number;
   readonly expanded: number;
 }
 
-/** No text that people write begins with it. */
+/** Marks a special node. No human-written string starts with this character. */
 const SPECIAL = '\u0000';
 
-/** The numbers stand in snapshots. */
+/** The kinds of special nodes. The numbers are persisted in snapshots. */
 const Kind = {
   /** An array whose first item is `SPECIAL`. */
   Array: 0,
-  /** An object that was met before; the number of others that were met before it. */
+  /** A reference to an earlier object, given by its zero-based index in traversal order. */
   Again: 1,
   Map: 2,
   Set: 3,
-  /** An array with holes, or with keys that are no places, such as the result of `match`: its length, then each key and its value. */
+  /** An array with holes or non-index keys, such as the result of `match`. Encoded as its length, then each key and value. */
   Sparse: 4,
-  /** An object whose keys msgpack does not keep: each key and its value. */
+  /** An object with keys that MessagePack does not preserve. Encoded as each key and value. */
   Object: 5,
   /** An object without a prototype. */
   Bare: 6,
-  /** A `Uint8Array`, where msgpack gives back a `Buffer`. */
+  /** A `Uint8Array`, which MessagePack would decode as a `Buffer`. */
   Bytes: 7,
   ArrayBuffer: 8,
-  /** A text with half a character, as its units of 16 bits. */
+  /** A string with a lone surrogate, encoded as its UTF-16 code units. */
   Text: 9,
   BigInt: 10,
   NegativeZero: 11,
 } as const;
 type Kind = (typeof Kind)[keyof typeof Kind];
 
-/** Deeper data are looked at by those who can say that they are too deep. */
+/** Max nesting depth of the fast check. Deeper data takes the slow path, which can report that it is nested too deeply. */
 const ORDINARY_DEPTH = 100;
 
-/** Whether msgpack alone keeps it as it is, and nothing has to be made of it before. Most data are so, and this is told soon. */
+/** Returns true if plain MessagePack preserves the data without any preprocessing. This is a fast check, and most data passes it. */
 export const isOrdinary = (data: unknown): boolean =>
   typeof data === 'object' && data !== null ? isOrdinaryObject(data, new Met(), 1) : isOrdinaryPart(data);
 
@@ -65,12 +68,12 @@ const isOrdinaryPart = (data: unknown): boolean => {
   }
 };
 
-/** Objects that were met. Most data have a few, for which a list is quicker than a set. */
+/** A set of visited objects. Most data has only a few objects, for which an array is faster than a `Set`. */
 class Met {
   readonly #few: object[] = [];
   #all: Set<object> | undefined;
 
-  /** Returns whether it is new. */
+  /** Adds an object. Returns true if it had not been visited before. */
   add(data: object): boolean {
     if (this.#all === undefined) {
       if (this.#few.includes(data)) return false;
@@ -104,7 +107,7 @@ const isOrdinaryObject = (data: object, met: Met, depth: number): boolean => {
 
 const isShort = (number: bigint): boolean => BigInt.asIntN(64, number) === number || BigInt.asUintN(64, number) === number;
 
-/** `data`: as `copied` makes them. */
+/** Builds the lossless tree of `data`, which must be a copy made by `copied`. */
 export const treeOf = (data: unknown): Tree => {
   const planter = new Planter();
   const root = planter.tree(data);
@@ -112,7 +115,7 @@ export const treeOf = (data: unknown): Tree => {
   return { root, isPlain, size, expanded };
 };
 
-/** The data that msgpack gives back of such as are plain but for bytes, as they were. They are changed in place. */
+/** Turns each `Buffer` in decoded data back into a `Uint8Array`, in place. Used for data whose tree was plain `'but for bytes'`. */
 export const withPlainBytes = (data: unknown): unknown => {
   if (typeof data !== 'object' || data === null) return data;
   if (data instanceof Uint8Array) return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
@@ -122,14 +125,14 @@ export const withPlainBytes = (data: unknown): unknown => {
   return parts;
 };
 
-/** What a tree stands for. The tree becomes a part of it. */
+/** Converts a lossless tree back to data. The result reuses the tree's objects. */
 export const dataOf = (root: unknown): unknown => new Reader().value(root);
 
 class Planter {
   size = 0;
   expanded = 0;
   readonly #numbers = new Map<object, number>();
-  /** What each object adds to `expanded`, by its number; infinite until that is known. */
+  /** Each object's contribution to `expanded`, by object index. Infinite while the object is still being traversed. */
   readonly #expanded: number[] = [];
   #specials = 0;
   #plainBytes = 0;
@@ -199,7 +202,7 @@ class Planter {
   }
 
   #array(items: readonly unknown[]): unknown {
-    // The result of `match` has it, and more that is no item.
+    // The result of `match` has `index` and other properties that are not elements.
     if (Object.hasOwn(items, 'index') || hasHole(items)) return this.#special(Kind.Sparse, [items.length, ...this.#entries(items)]);
     const trees = this.#trees(items);
     return items[0] === SPECIAL ? this.#special(Kind.Array, trees) : trees;
@@ -220,14 +223,14 @@ class Planter {
     return tree;
   }
 
-  /** Each key, and its value. */
+  /** Returns the trees of an object's keys and values, alternating. */
   #entries(data: object): unknown[] {
     return Object.entries(data).flatMap(([key, part]) => [this.tree(key), this.tree(part)]);
   }
 }
 
 class Reader {
-  /** In the order in which `Planter` met them. */
+  /** The objects read so far, in the order in which `Planter` visited them. */
   readonly #objects: unknown[] = [];
 
   value(tree: unknown): unknown {
@@ -267,7 +270,7 @@ class Reader {
     }
   }
 
-  /** What may contain itself: it is met before its parts are read. */
+  /** Reads a collection. It is registered before its elements are read, because it may contain itself. */
   #collection(kind: Kind, parts: readonly unknown[]): unknown {
     switch (kind) {
       case Kind.Array: {
@@ -314,7 +317,7 @@ class Reader {
   }
 }
 
-/** As an assignment, but `__proto__` is a key like any other. */
+/** Sets a property like an assignment, but treats `__proto__` as an ordinary key. */
 const define = (object: object, key: string, value: unknown): void => {
   Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
 };
@@ -326,12 +329,14 @@ const hasHole = (items: readonly unknown[]): boolean => {
   return false;
 };
 
+/** Encodes a string as its UTF-16 code units, which preserves lone surrogates. */
 export const unitsOf = (text: string): Uint8Array => {
   const units = new DataView(new ArrayBuffer(2 * text.length));
   for (let i = 0; i < text.length; i++) units.setUint16(2 * i, text.charCodeAt(i));
   return native(new Uint8Array(units.buffer));
 };
 
+/** Decodes a string encoded by `unitsOf`. */
 export const textOf = ({ buffer, byteOffset, byteLength }: Uint8Array): string => {
   const units = new DataView(buffer, byteOffset, byteLength);
   let text = '';

@@ -1,33 +1,33 @@
 import { oneLine } from '../text/one-line.js';
 import { hasKeys, partsOf, type Step, stepToKey } from './parts.js';
 
-/** Where two values differ first, and what each has there, in words. */
+/** The first difference between two values: its path, and a human-readable description of each value there. */
 export interface Difference {
-  /** As people write it, such as `.scores[0].who`; '' if the values themselves differ. */
+  /** The path in JavaScript notation, such as `.scores[0].who`. Empty if the values differ at the top level. */
   readonly path: string;
   readonly one: string;
   readonly other: string;
 }
 
-/** Characters of a part that are told. */
+/** Default max length in characters of a value's description. */
 const MOST_TOLD = 80;
-/** Characters that are taken of one text. */
+/** Max number of characters taken from one string. */
 const LONGEST_TEXT = 300;
-/** Parts of a part that are looked at for its text. */
+/** Max number of nested values included in a description. */
 const MOST_SHOWN = 40;
 
-/** Stands where the other value has a part. */
+/** Placeholder for a part that exists only in the other value. */
 const NOTHING = Symbol('nothing');
 
 /**
- * The first part in which two values differ; undefined if there is none. That two have their keys in another order is told only if nothing else differs,
- * since it seldom is what went wrong first.
+ * Returns the first difference between two values, or undefined if they are equal. A difference in key order is reported only if nothing
+ * else differs, because it is rarely the root cause.
  */
 export const firstDifference = (one: unknown, other: unknown): Difference | undefined =>
   new Comparison('in any order').of(one, other, '') ?? new Comparison('in this order').of(one, other, '');
 
 class Comparison {
-  /** Pairs that were compared, or are: a value may contain itself. */
+  /** The pairs that have been or are being compared. Tracked because a value may be cyclic. */
   readonly #met = new Map<object, Set<object>>();
 
   constructor(private readonly keys: 'in any order' | 'in this order') {}
@@ -60,7 +60,7 @@ class Comparison {
     return this.#order(namesOf(one), namesOf(other), path);
   }
 
-  /** Objects in sets have no names: they are compared by their places. */
+  /** Compares two sets. Objects in a set have no keys, so they are compared by position. */
   #sets(one: ReadonlySet<unknown>, other: ReadonlySet<unknown>, path: string): Difference | undefined {
     for (const part of one) if (!isObject(part) && !other.has(part)) return differ(`${path}[…]`, part, NOTHING);
     for (const part of other) if (!isObject(part) && !one.has(part)) return differ(`${path}[…]`, NOTHING, part);
@@ -86,7 +86,10 @@ interface Part {
   readonly part: unknown;
 }
 
-/** By what is the same in both values: a key, or if that is an object, its place. Then it is a part itself. */
+/**
+ * Returns the parts of a value, indexed by something that is equal in both compared values: the key, or its position if the key is an
+ * object. An object key is also compared as a part itself.
+ */
 const namedParts = (value: object): ReadonlyMap<unknown, Part> => {
   const parts = new Map<unknown, Part>();
   if (!hasKeys(value)) for (const [step, part] of partsOf(value)) parts.set(step, { step, part });
@@ -103,7 +106,7 @@ const textsOf = (set: ReadonlySet<unknown>): readonly string[] => Array.from(set
 
 const namesOf = (parts: ReadonlyMap<unknown, Part>): readonly string[] => Array.from(parts.values(), ({ step }) => nameIn(step));
 
-/** Of a view of bytes, or of the bytes themselves. */
+/** Returns the elements of an `ArrayBuffer` or of a view of one. */
 const itemsOf = (value: object): ReadonlyMap<unknown, Part> => {
   const items = value instanceof ArrayBuffer ? new Uint8Array(value) : value instanceof DataView ? bytesOf(value) : value;
   return new Map(Array.from(items as Uint8Array, (part, i) => [i, { step: `[${i}]`, part }]));
@@ -117,12 +120,12 @@ const kindOf = (value: object): string => Object.prototype.toString.call(value);
 
 const differ = (path: string, one: unknown, other: unknown): Difference => ({ path, one: shortText(one), other: shortText(other) });
 
-/** Data in words, shortened to so many characters, in one line. */
+/** Formats data as one human-readable line, truncated to `most` characters. */
 export const shortText = (part: unknown, most = MOST_TOLD): string => shortened(oneLine(textOf(part, { left: MOST_SHOWN })), most);
 
 export const shortened = (text: string, most = MOST_TOLD): string => (text.length > most ? `${text.slice(0, most)}…` : text);
 
-/** `budget`: how many parts are still to be looked at. */
+/** Formats a value. `budget` counts how many more nested values may be included. */
 const textOf = (part: unknown, budget: { left: number }): string => {
   if (part === NOTHING) return 'nothing';
   if (typeof part === 'string') return JSON.stringify(part.slice(0, LONGEST_TEXT));
@@ -142,5 +145,5 @@ const textOf = (part: unknown, budget: { left: number }): string => {
   return Array.isArray(part) ? `[${texts.join(', ')}]` : texts.length === 0 ? '{}' : `{ ${texts.join(', ')} }`;
 };
 
-/** `.name` is `name`, and `.get("key")` is `"key"`. */
+/** Extracts the key from a path step: `name` from `.name`, and `"key"` from `.get("key")`. */
 const nameIn = (step: Step): string => /^\.get\((.*)\)$/s.exec(step)?.[1] ?? step.replace(/^\./, '');

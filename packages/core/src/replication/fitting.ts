@@ -1,4 +1,7 @@
-/** Which of these sizes have room together, by their places: the smallest first, so that a large one costs no other its place. */
+/**
+ * Returns the indexes of the sizes that fit in `room` together. The smallest are chosen first, so that a large item cannot crowd out
+ * others.
+ */
 export const fitting = (sizes: readonly number[], room: number): ReadonlySet<number> => {
   const fit = new Set<number>();
   let left = room;

@@ -2,52 +2,62 @@ import type { Codec } from './codec.js';
 import type { LegacyState } from './legacy/legacy-state.js';
 import type { Restoring } from './state-machine.js';
 
-/** All commands of one slot: their writes are kept or reverted together. */
+/** A transaction over all commands of one slot: their writes are committed or rolled back together. */
 export interface SlotTransaction {
   commit(): void;
   rollback(): void;
 }
 
-/** The state of a machine that `state` or `replicated` made. */
+/** The state of a machine created by `state` or `replicated`. */
 export interface HeldState<State> {
-  /** The state, to be read and not changed. It may be a copy. */
+  /** The state, for reading only. It may be a copy. */
   readonly value: State;
-  /** The format of the log whose commands are executed. Undefined if no protocol has set it, as in a copy. */
+  /** The format of the log whose commands are executed. Undefined if no protocol has set it, as in a copy of the machine. */
   readonly format: number | undefined;
-  /** Defined while the log has a format below 8. */
+  /** The state under the legacy rules. Defined while the log format is below 8. */
   readonly legacy: LegacyState<State> | undefined;
-  /** Whether a command's writes are tracked, and reverted if it throws. */
+  /** True if a command's writes are tracked, and rolled back if it throws. */
   readonly isTracked: boolean;
   /**
-   * Whether the replica's machine is a user's wrapper around the machine of this state. Earlier releases never settled such a value, so
-   * `legacy` is undefined for it.
+   * True if the replica's machine is a user's wrapper around the machine that owns this state. Earlier releases never normalized such a
+   * value, so `legacy` is undefined for it.
    */
   isWrapped: boolean;
-  /** What a migration put into the state that is not data, such as `value.users is a Map Iterator`. Undefined after a restore. */
+  /**
+   * Describes a non-data value that a migration stored in the state, such as `value.users is a Map Iterator`. Undefined after a restore.
+   */
   readonly migrationLoss: string | undefined;
   /** Switches to the rules of this format. Call it whenever the format changes, and after a restore. */
   follow(format: number): void;
   /** Keeps the rules of format 7 until `upgrade`, for a protocol whose log has no formats. */
   useLegacyRules(): void;
-  /** Switches to format 8. Returns the function that reinstates the previous value, whose objects the switch leaves unchanged. */
+  /** Switches to format 8. Returns a function that reinstates the previous value, whose objects are not modified by the switch. */
   upgrade(): () => void;
-  /** Call it before the first command of a log. Returns whether it replaced the state, because that format copies `initial` differently. */
+  /**
+   * Prepares the initial value; call it before the first command of a log. Returns true if it replaced the state, because the log's format
+   * copies `initial` differently.
+   */
   prepareInitial(): boolean;
-  /** Undefined unless `isTracked`. Outside a slot transaction, each command is a transaction of its own. */
+  /**
+   * Starts a transaction for one slot, or returns undefined unless `isTracked`. Outside a slot transaction, each command is its own
+   * transaction.
+   */
   beginSlot(): SlotTransaction | undefined;
   /** Runs a command. */
   change<Result>(command: (state: State) => Result): Result;
-  /** Runs a read, which leaves the state unchanged. `name` names it if it tries to write. */
+  /** Runs a read, which leaves the state unchanged. `name` identifies the read in the report if it tries to write. */
   ask<Answer>(query: (state: State) => Answer, name: () => string): Answer;
-  /** Whether any command is known to have written to the state. */
+  /** True if any command is known to have written to the state. */
   readonly hasChanged: boolean;
   pieces(): Iterable<Uint8Array>;
   restoring(): Restoring;
-  /** A deep copy of the state. */
+  /** Returns a deep copy of the state. */
   copy(): State;
-  /** Equal wherever the same commands were executed by the same rules; undefined if the state is large. */
+  /**
+   * Returns a digest that is equal on all replicas that executed the same commands under the same rules. Undefined if the state is large.
+   */
   digest(): string | undefined;
-  /** A 32-bit digest of the writes committed since the previous call; 0 if writes are not tracked. */
+  /** Returns a 32-bit digest of the writes committed since the previous call, or 0 if writes are not tracked. */
   takeWriteDigest(): number;
 }
 

@@ -7,17 +7,18 @@ import { locate } from './values/locate.js';
 import { lostMethodsOf } from './values/warnings.js';
 
 /**
- * Whether a program has `reads` or `read`, or the older `queries` or `query`, or neither. It matters only for compatibility: how logs below
- * format 8 are executed, and whether an `initial` that is not data stops the program or is only warned about.
+ * The API style of a program: `now` if it defines `reads` or `read`; `as released` if it defines the older `queries` or `query`, or
+ * neither. It matters only for compatibility: how logs below format 8 are executed, and whether an `initial` that is not plain data is an
+ * error or only a warning.
  */
 export type Written = 'now' | 'as released';
 
 const INSTEAD = 'Keep data in the value, and functions in the program';
 
 /**
- * What an operator should know of a value with which a state begins: something in it that is no data, or a class whose methods no command finds there.
- * '' if there is nothing. `place`: the value, as its author finds it, such as `replicated({ … }): initial`. Throws `ConfigurationError`
- * (`BAD_STATE_MACHINE`) for what is refused.
+ * Validates an initial value. Returns a warning for the operator if it contains non-data, or a class instance whose methods commands will
+ * not see; otherwise ''. `place` names the value as in the user's source, such as `replicated({ … }): initial`. Throws `ConfigurationError`
+ * (`BAD_STATE_MACHINE`) if the value is refused.
  */
 export const remarkOn = (place: string, initial: unknown, written: Written): string => {
   if (initial instanceof Entries) return remarkOnRefused(place, new Map(initial));
@@ -38,7 +39,10 @@ const remarkOnInstance = (place: string, instance: object): string => {
   return `${place} is an instance of ${name}; commands find its data there, without ${without}. Make functions of its methods, which take the data`;
 };
 
-/** Finds what a command could not store, such as a getter. Earlier releases accepted it in `initial`, so it is not refused. */
+/**
+ * Returns a warning about a part that a command could not store, such as a getter. Earlier releases accepted such parts in `initial`, so
+ * they are not refused.
+ */
 const remarkOnRefused = (place: string, initial: unknown): string => {
   try {
     new Adopter({ locate: (part) => locate(initial, part) }).adopt(initial);

@@ -3,20 +3,24 @@ import { type Difference, firstDifference } from './first-difference.js';
 import type { StateMachine } from './state-machine.js';
 import { heldBy } from './versions.js';
 
-/** How the states of two replicas compare that have executed the same slots. */
+/** The result of a divergence check: how the states of two replicas compare after executing the same slots. */
 export interface Likeness {
-  /** `unknown`: their snapshots differ, which those of equal states may do if the state machine is no value and has no digest. */
+  /**
+   * The verdict. `unknown` means that the snapshots differ, which is possible for equal states if the state machine is not a plain value
+   * and has no digest.
+   */
   readonly is: 'same' | 'other' | 'unknown';
-  /** Where they differ, if that can be told. */
+  /** The first difference, if it can be determined. */
   readonly first?: Difference;
 }
 
-/** Compares the states of two machines that were made by the same program. It reads all of both. */
+/** Compares the states of two machines created by the same program. Reads both states in full. */
 export const likenessOf = (one: StateMachine, other: StateMachine): Likeness => {
   if (haveSamePieces(one, other)) return { is: 'same' };
   const [held, heldThere] = [heldBy(one), heldBy(other)];
   if (held !== undefined && heldThere !== undefined) {
-    // As a snapshot has them: the one may just come from one, and the other have what no snapshot keeps.
+    // Compare normalized copies: one state may have just been restored from a snapshot, while the other holds values that snapshots do not
+    // preserve.
     const first = firstDifference(held.copy(), heldThere.copy());
     return first === undefined ? { is: 'unknown' } : { is: 'other', first };
   }

@@ -7,79 +7,86 @@ import { newerFormat, type SnapshotHead } from './snapshot-head.js';
 import { ApplyError } from './thrown.js';
 
 /**
- * What follows from the executed log alone, whatever a state machine makes of its commands: after the same slot it is the same at all learners. Only
- * the replica that executes the log writes it; all others read.
+ * The replica state that follows from the executed log only, regardless of how the state machine handles the commands. After a given slot
+ * it is identical on all learners. Only the replica that executes the log writes it; everything else reads it.
  */
 export abstract class LogState {
   #next = 0;
   #time = 0;
   readonly #reign = new Reign();
   #membership: Membership | undefined;
-  /** The batches that were executed without some of their commands. */
+  /** The batches that were executed with some of their commands skipped. */
   readonly passed = new PassedBatches();
 
-  /** All slots below it are executed. */
+  /** The next slot to execute. All lower slots have been executed. */
   get next(): number {
     return this.#next;
   }
 
-  /** The time of the last executed slot. */
+  /** The log time of the last executed slot. */
   get time(): number {
     return this.#time;
   }
 
-  /** The format of the log, and of snapshots. */
+  /** The format of the log and of snapshots. */
   get format(): number {
     return this.#reign.format;
   }
 
-  /** What the log says of the members of the cluster, if it ever did. */
+  /** The cluster membership recorded in the log, if any. */
   get membership(): Membership | undefined {
     return this.#membership;
   }
 
-  /** The ballot of the highest barrier, as text; undefined before format 5, whose barriers do not tell. */
+  /** The ballot of the highest barrier, as a string. Undefined before format 5, where barriers do not reveal it. */
   get barrier(): string | undefined {
     return this.format < GIVEN_UP_FORMAT ? undefined : (this.ballot ?? '0.');
   }
 
-  /** Whether the barrier of that ballot, or of a higher one, was executed. From there on no proposal of an earlier leader has an effect. */
+  /**
+   * Returns true if the barrier of `ballot` or of a higher ballot has been executed. After it, no proposal of an earlier leader takes
+   * effect.
+   */
   hasBegun(ballot: string): boolean {
     return this.ballot !== undefined && !isLowerBallot(this.ballot, ballot);
   }
 
-  /** What will be said of slot `next`, which is a batch. */
+  /** Returns a `LookAhead`, which finds the skipped commands that later entries record for the batch in slot `next`. */
   lookAhead(): LookAhead {
     return new LookAhead(this.#next, this.#reign.copy());
   }
 
-  /** What an entry for slot `next` says of an earlier one, unless it was given up. */
+  /** Returns the skipped commands that an entry for slot `next` records for an earlier slot, unless the entry was abandoned. */
   passedOverBy(entry: Entry): PassedOver | undefined {
     return this.isGivenUp(entry, true) ? undefined : passedOverIn(entry);
   }
 
-  // ── for its owner ──────────────────────────────────────────────────────────────────────────────────────────────────
+  // ── for the owning replica ──
 
-  /** That of the barrier that counts. */
+  /** The ballot of the barrier in effect. */
   protected get ballot(): string | undefined {
     return this.#reign.ballot;
   }
 
-  /** Whether an entry for slot `next` has no effect, since a later leader had begun without it. `isUsed`: somebody has used the log. */
+  /**
+   * Returns true if an entry for slot `next` has no effect, because a later leader started without it. `isUsed` is true if the log has been
+   * used.
+   */
   protected isGivenUp(entry: Entry, isUsed: boolean): boolean {
     return this.#reign.isOver(entry, isUsed);
   }
 
-  /** All below `next` is executed, and log time is `time`. */
+  /** Records that all slots below `next` are executed, and that log time is `time`. */
   protected goTo(next: number, time: number): void {
     this.#next = next;
     this.#time = time;
   }
 
-  /** Takes over what the barrier of a leader in that slot says, or an entry about members. Throws `ApplyError` (`NEWER_FORMAT`). */
+  /** Applies a leader's barrier or a membership entry in `slot`. Throws `ApplyError` (`NEWER_FORMAT`). */
   protected follow(entry: Entry, slot: number): void {
     const isBarrier = entry.type === EntryType.Barrier;
-    // The barrier that says which format members need may have lost its slot, and a snapshot of an older format would not have all of them.
+    // The barrier that set the format required by membership changes may have lost its slot, and a snapshot in an older format could not
+    // hold the full membership.
     const format = formatOf(entry) ?? (isBarrier ? 0 : MEMBERS_FORMAT);
     if (format > NEWEST_FORMAT) throw new ApplyError('NEWER_FORMAT', `slot ${slot}: ${newerFormat('the log from here on', format)}`);
     this.#reign.format = Math.max(this.format, format);
@@ -87,19 +94,22 @@ export abstract class LogState {
     else this.#membership = changedBy(entry, this.#membership) ?? this.#membership;
   }
 
-  /** For another cluster, which goes on from this state: its members are those that it begins with, and its ballots begin anew. */
+  /**
+   * Clears the membership and the ballot, for a new cluster that continues from this state. That cluster has its own initial members, and
+   * its ballots start over.
+   */
   forgetMembers(): void {
     this.#membership = undefined;
     this.#reign.ballot = undefined;
   }
 
-  /** What a snapshot says of it. */
+  /** The fields of this state that are stored in a snapshot header. */
   protected get inHead(): Pick<SnapshotHead, 'format' | 'next' | 'time' | 'ballot' | 'membership' | 'passed'> {
     const { format, next, time, ballot, membership } = this;
     return { format, next, time, ballot, membership, passed: this.passed.saved() };
   }
 
-  /** The state was replaced by that of a snapshot. */
+  /** Restores this state from a snapshot header. */
   protected restoreLog({ format, next, time, ballot, membership, passed }: SnapshotHead): void {
     this.passed.restore(next, passed);
     this.goTo(next, time);

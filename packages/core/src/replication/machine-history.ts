@@ -4,74 +4,85 @@ import { readCalls, writtenCalls } from './legacy/written-calls.js';
 import type { At, Restoring, StateMachine } from './state-machine.js';
 import { checkState, heldBy } from './versions.js';
 
-/** Up to this many bytes the state is copied whenever a new copy is due; if it is larger, only where it is written to a snapshot anyway. */
+/**
+ * Max size in bytes of a state that is copied whenever a copy is due. A larger state is copied only while it is written to a snapshot
+ * anyway.
+ */
 export const COPIED = 1024 * 1024;
-/** A larger state is not kept. */
+/** Max size in bytes of a state of which a copy is kept. */
 const LARGEST = 32 * 1024 * 1024;
-/** A copy is due after commands of so many bytes, and so many times the bytes of the last copy: then copies take next to no time. */
+/**
+ * A new copy is due after commands totalling `bytes` plus `times` the size of the last copy, which makes the cost of copying negligible.
+ */
 const EVERY = { bytes: 256 * 1024, times: 16 };
-/** The same where the state is settled with each copy: who reads a snapshot of it does all these commands again. */
+/**
+ * The copy interval if the state is normalized with each copy. It is shorter than `EVERY`, because the reader of a snapshot replays all
+ * commands since the copy.
+ */
 const EVERY_SETTLED = { bytes: 64 * 1024, times: 2 };
-/** About what a call takes besides its commands, in bytes. */
+/** Approximate memory overhead of a call in bytes, beyond its commands. */
 const OVERHEAD = 256;
-/** The most bytes of commands that are kept. */
+/** Max total size in bytes of the retained calls. */
 const MOST = 128 * 1024 * 1024;
-/** Calls of so many bytes are repeated at another machine. It takes a moment in which the node does nothing else. */
+/** Max total size in bytes of the calls that are replayed on another machine. The replay briefly blocks the node. */
 const REPEATED = 4 * 1024 * 1024;
-/** If more has to be repeated to go back, a copy is taken there: whoever makes the machine throw once often does so again. */
+/**
+ * If a rollback has to replay more calls than this, a new copy is taken, because a caller that makes the machine throw once often does so
+ * again.
+ */
 const MANY = 16;
 
-/** What the machine was told at one place of the log. */
+/** One call to the state machine at a position in the log. */
 export interface MachineCall {
-  /** The commands, encoded; undefined if the time alone advanced, or the version. */
+  /** The encoded commands. Undefined if only the time or the version advanced. */
   readonly payload: Uint8Array | undefined;
-  /** The version that is in force from here on, if that changed. */
+  /** The state machine version that is active from this call on, if it changed. */
   readonly version?: number;
   readonly at: At;
-  /** Those of the commands at which it threw. */
+  /** The indexes of the commands that threw and are skipped. */
   readonly passedOver: ReadonlySet<number> | undefined;
-  /** By which the commands were executed. */
+  /** The rules under which the commands were executed. */
   readonly rules?: Rules;
-  /** The format of the log at that time. Absent in calls that a snapshot contained. */
+  /** The log format at the time of the call. Absent in calls read from a snapshot. */
   readonly format?: number;
 }
 
 /**
- * A copy of a state machine's state as it was, and what the machine was told since. From them it gets back the state that it had before a
- * command that threw. Its state is to be read and replaced through this object alone.
+ * Rollback log of a state machine: an earlier copy of its state, plus the calls made since. Restoring the copy and replaying the calls
+ * recovers the state before a command that threw. The machine's state must be read and replaced only through this object.
  *
- * A value in format 8 rolls back with its undo log. A copy of it is kept only while it is small, to diagnose a replica that differs. A wrapper
- * around it may have state of its own, and keeps its copy.
+ * A value in format 8 rolls back with its undo log instead. A copy of it is kept only while it is small, to diagnose a diverged replica. A
+ * wrapper around such a value may have its own state, and so keeps its copy.
  *
- * In format 7, a value that is too large to be settled after each slot is settled where it is copied. That is done at the same slots everywhere, also where a replica
- * has started again: its snapshot is the last copy, and what was done since.
+ * In format 7, a value that is too large to be normalized after every slot is normalized when it is copied. This happens at the same slots
+ * on every replica, even after a restart, because a snapshot consists of the last copy and the calls since.
  *
- * Of a state that lies on disk there is no copy.
+ * State that lives on disk is never copied.
  */
 export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'> {
   #copy: readonly Uint8Array[] | undefined;
-  /** Those since the copy; none while there is none, nor is one being made. */
+  /** The calls since the copy. Empty while no copy exists or is being made. */
   #calls: MachineCall[] = [];
   #isKept = false;
-  /** Counts all calls: the number of the first in `#calls`, or of the next one. */
+  /** The running number of the first call in `#calls`, or of the next call if `#calls` is empty. */
   #first = 0;
   #bytes = 0;
-  /** When it has so many bytes of calls, the next copy is due. */
+  /** The total size of calls, in bytes, at which the next copy is due. */
   #due = 0;
-  /** The number of the first call of the present slot. */
+  /** The running number of the first call of the current slot. */
   #slot = 0;
-  /** Whether the state was settled where it was copied last, and nowhere since. */
+  /** True if the state was normalized when it was last copied, and not since. */
   #isSettledThere = false;
 
   #format = 1;
 
-  /** `repeat` makes the machine execute the commands of a call again. */
+  /** `repeat` replays the commands of a call on the machine. */
   constructor(
     private readonly machine: StateMachine,
     private readonly repeat: (payload: Uint8Array, call: MachineCall) => void,
   ) {}
 
-  /** Whether the state was small when it was last copied. */
+  /** True if the state was small when it was last copied. */
   get isSmall(): boolean {
     return this.#due < Number.POSITIVE_INFINITY;
   }
@@ -80,19 +91,19 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     return this.#format;
   }
 
-  /** The log has this format from here on. */
+  /** Switches to the log format that applies from this point on. */
   follow(format: number): void {
     const isNowTracked = this.#format < TRACKED_FORMAT && format >= TRACKED_FORMAT;
     this.#format = format;
     this.#applyFormat();
     const held = heldBy(this.machine);
     if (held?.isTracked !== true || (!isNowTracked && (this.isSmall || held.isWrapped))) return;
-    // The copy is large, or belongs to the earlier rules.
+    // Discard the copy, which is either large or was made under the earlier rules.
     this.#replaced(new Copy(0));
     if (isNowTracked) this.#due = 0;
   }
 
-  /** Call it before the first command of the log. */
+  /** Prepares the initial state. Call it before the first command of the log. */
   prepareInitial(): void {
     if (heldBy(this.machine)?.prepareInitial() !== true) return;
     this.#replaced(new Copy(0));
@@ -100,7 +111,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     this.#take();
   }
 
-  /** Call it before each slot. `rules`: those by which its commands will be executed. */
+  /** Takes a copy of the state if one is due. Call it before each slot, with the `rules` under which the slot will be executed. */
   prepare(rules: Rules): void {
     if (this.machine.onDisk !== undefined) return;
     this.#slot = this.#first + this.#calls.length;
@@ -113,12 +124,12 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     if (isLarger) held?.settleHere();
     this.#take();
     if (this.isSmall) return;
-    // Larger than one that is copied.
+    // The state is too large for periodic copies.
     this.#isSettledThere = false;
     held?.settleElsewhere();
   }
 
-  /** The machine has done this. */
+  /** Records a call that the machine has executed. */
   add(call: MachineCall): void {
     if (!this.#isKept) {
       this.#first++;
@@ -129,15 +140,17 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     if (this.#bytes > MOST) this.#forget();
   }
 
-  /** What was done in the present slot is to be done again later: the next `goBack` leads to the state before it. */
+  /**
+   * Drops the calls of the current slot, which will be executed again later. The next `goBack` then restores the state before that slot.
+   */
   leaveSlot(): void {
     this.#drop(this.#slot - this.#first, this.#calls.length);
   }
 
-  /** Gives the machine the state that it had after the last call. Returns false if there is no copy to begin with. */
+  /** Rolls the machine back to its state after the last recorded call. Returns false if there is no copy to start from. */
   goBack(): boolean {
     if (this.#copy === undefined) return false;
-    // The machine may keep views of what it is given, and change them.
+    // Pass copies, because the machine may keep views of the chunks and mutate them.
     this.machine.restore(this.#copy.map((piece) => piece.slice()));
     this.#applyFormat();
     const before = this.#calls.slice(0, this.#slot - this.#first);
@@ -149,8 +162,8 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
   }
 
   /**
-   * What gives another machine the copy, and has it do what this one has done since, as often as it is called. Undefined if there is no copy, or too much
-   * was done since.
+   * Returns a reusable function that restores the copy into another machine and replays the recorded calls there. Returns undefined if
+   * there is no copy, or too much to replay.
    */
   repeated(): ((other: MachineHistory) => void) | undefined {
     if (this.#copy === undefined || this.#bytes > REPEATED) return undefined;
@@ -174,7 +187,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     }
   }
 
-  /** A machine with versions replaces its value whenever it is restored. */
+  /** Sets the format on the machine's value. This is needed after every restore, because a versioned machine then replaces its value. */
   #applyFormat(format = this.#format): void {
     heldBy(this.machine)?.follow(format);
   }
@@ -184,12 +197,12 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     return held?.isTracked === true && !held.isWrapped ? COPIED : LARGEST;
   }
 
-  /** What was done since the machine had the state that `snapshot` gives; undefined if it has it now. */
+  /** The encoded calls since the state that `snapshot` returns. Undefined if that is the current state. */
   get since(): Uint8Array | undefined {
     return this.#isSettledThere && this.#copy !== undefined ? writtenCalls(this.#calls) : undefined;
   }
 
-  /** The state that the machine has, or had before what `since` tells. Whoever writes it leaves a copy here. */
+  /** Returns the machine's current state, or its state before the calls in `since`. Reading the snapshot also stores a copy here. */
   snapshot(): Iterable<Uint8Array> {
     if (this.#isSettledThere && this.#copy !== undefined) return this.#copy;
     if (this.machine.onDisk !== undefined) return this.machine.snapshot();
@@ -207,18 +220,18 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     })();
   }
 
-  /** `goOn` is to follow where a snapshot came with `since`. */
+  /** Restores the machine's state. If the snapshot included `since`, call `goOn` next. */
   restore(pieces: Iterable<Uint8Array>): void {
     if (this.machine.onDisk !== undefined) return this.machine.restore(pieces);
     const copy = new Copy(LARGEST, (first) => checkState(this.machine, first));
     const all = copy.whileRead(pieces);
-    // The machine may leave off before the end.
+    // The machine may stop reading early, so the remaining chunks are drained for the copy.
     this.machine.restore({ [Symbol.iterator]: () => ({ next: () => all.next() }) });
     for (const _ of all);
     this.#replaced(copy);
   }
 
-  /** The same, piece by piece. */
+  /** Like `restore`, but takes the snapshot one chunk at a time. */
   restoring(): Restoring {
     const { machine } = this;
     const pieces: Uint8Array[] = [];
@@ -241,7 +254,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     };
   }
 
-  /** Does what was done since the state that was just restored. Throws `MalformedError`. */
+  /** Replays the calls made since the state that was just restored. Throws `MalformedError`. */
   goOn(since: Uint8Array): void {
     heldBy(this.machine)?.legacy?.settleHere();
     this.#isSettledThere = true;
@@ -259,7 +272,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     this.#keep(copy, this.#slot);
   }
 
-  /** The state is another one. That counts as a call: somebody may still read the one before, and would leave a copy of it here. */
+  /** Records that the state was replaced. This counts as a call, so that a reader of the previous state cannot store a stale copy here. */
   #replaced(copy: Copy): void {
     this.#isSettledThere = false;
     this.#forget();
@@ -267,9 +280,9 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     this.#keep(copy, this.#first);
   }
 
-  /** `copy` is the state before call number `end`. */
+  /** Stores `copy`, which is the state before call number `end`. */
   #keep(copy: Copy, end: number): void {
-    // Some of the calls since may be gone.
+    // The copy is unusable if it is incomplete, or if some of the calls since it were dropped.
     if (!copy.isWhole || end < this.#first) {
       if (this.#copy === undefined) this.#forget();
       return;
@@ -291,7 +304,7 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
     for (const call of this.#calls.splice(first, count)) this.#bytes -= weightOf(call);
   }
 
-  /** There is no way back until the next copy. */
+  /** Drops the copy and the calls. Rollback is impossible until the next copy. */
   #forget(): void {
     this.#copy = undefined;
     this.#first += this.#calls.length;
@@ -304,13 +317,13 @@ export class MachineHistory implements Pick<StateMachine, 'snapshot' | 'restore'
 
 const weightOf = ({ payload }: MachineCall): number => OVERHEAD + (payload?.length ?? 0);
 
-/** A copy of a state that somebody reads. */
+/** A copy of a state, collected while its snapshot is being read. */
 class Copy {
   pieces: Uint8Array[] = [];
   bytes = 0;
   isWhole = false;
 
-  /** `check` is given the first piece. */
+  /** `check` is called with the first chunk. */
   constructor(
     private readonly maxBytes: number,
     private readonly check: (first: Uint8Array) => void = () => {},
@@ -324,11 +337,11 @@ class Copy {
     if (this.bytes === 0) this.check(piece);
     this.bytes += piece.length;
     if (this.isTooLarge) this.pieces = [];
-    // Whoever gets the piece may keep a view of it, and change that.
+    // Copy the chunk, because its consumer may keep a view of it and mutate that.
     else this.pieces.push(piece.slice());
   }
 
-  /** All pieces have come. */
+  /** Marks the end of the chunks. */
   end(): void {
     this.isWhole = !this.isTooLarge;
   }

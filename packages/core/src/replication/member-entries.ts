@@ -2,11 +2,13 @@ import { ByteReader, ByteWriter } from '../encoding/bytes.js';
 import { type Entry, EntryType, memberEntry } from './entry.js';
 import { decodeMembership, encodeMembership, type Membership } from './membership.js';
 
-/** The entry that makes `membership` the one that is known, if it follows on what its prefix of the log says. */
+/**
+ * Creates the entry that installs `membership`. It takes effect only if it is the successor of the membership recorded earlier in the log.
+ */
 export const membersEntry = (time: number, firstBallot: string, membership: Membership): Entry =>
   memberEntry(EntryType.Members, time, firstBallot, encodeMembership(membership));
 
-/** The entry that settles an era: see `Membership.settled`. */
+/** Creates the entry that completes the reconfiguration to an era. See `Membership.settled`. */
 export const settledEntry = (time: number, firstBallot: string, { era, floor }: Membership['settled']): Entry => {
   const writer = new ByteWriter(16);
   writer.f64(era);
@@ -14,7 +16,7 @@ export const settledEntry = (time: number, firstBallot: string, { era, floor }: 
   return memberEntry(EntryType.Settled, time, firstBallot, writer.bytes);
 };
 
-/** What a `settledEntry` says. Throws `MalformedError`. */
+/** Decodes the payload of a `settledEntry`. Throws `MalformedError`. */
 export const settledIn = ({ payload }: Entry): Membership['settled'] => {
   const reader = new ByteReader(payload);
   return { era: reader.index(), floor: reader.index() };
@@ -23,9 +25,9 @@ export const settledIn = ({ payload }: Entry): Membership['settled'] => {
 const BEGINNING = { version: 0, era: 0, settled: 0 };
 
 /**
- * What is known after the entry, if that changes anything. It depends on nothing but what the log says below it, so all replicas agree;
- * `known` is undefined where nothing was ever changed. A change is one if it follows on the newest configuration, and nothing before that is
- * still needed: so there is one at a time. (`consensus/RULES.md` §4.5, C2)
+ * Returns the membership after `entry`, or undefined if the entry changes nothing. The result depends only on the log before the entry, so
+ * all replicas agree. `known` is undefined if the membership has never changed. A change is valid only if it directly follows the newest
+ * configuration and no earlier configuration is still needed, so only one reconfiguration runs at a time. (`consensus/RULES.md` §4.5, C2)
  */
 export const changedBy = (entry: Entry, known: Membership | undefined): Membership | undefined => {
   const { version, era, settled } = known === undefined ? BEGINNING : { ...known.newest, settled: known.settled.era };

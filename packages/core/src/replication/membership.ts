@@ -1,71 +1,73 @@
 import { MalformedError } from '../encoding/bytes.js';
 import { blob, type Field } from '../encoding/fields.js';
 
-/** The data with which a cluster was formed: what a member is known by that was there from the beginning. */
+/** The placeholder generation that identifies a founding member: the data directory with which the cluster was bootstrapped. */
 export const FORMED = '';
 
-/** A node, known by its name and by its data: who lost that is somebody else. */
+/** A member, identified by its node name and the generation of its data directory. A node that lost its data is a different member. */
 export interface Member {
   readonly node: string;
-  /** The generation of its data; `FORMED` of one that the cluster began with. */
+  /** The generation of the member's data directory; `FORMED` for a founding member. */
   readonly data: string;
-  /** As in a topology; `*` is every role. */
+  /** The member's roles, as in a topology. `*` means all roles. */
   readonly roles: readonly string[];
-  /** Where others reach it, as its transport says. Empty while that is not known. */
+  /** The member's address, as reported by its transport. Empty while it is unknown. */
   readonly at: string;
 }
 
-/** A rule of quorums that every node can make, as plain JSON. */
+/** A quorum rule as plain JSON, from which every node can build the quorum system. */
 export interface QuorumRule {
   readonly name: string;
-  /** What it is given besides the acceptors, if anything. */
+  /** The rule's arguments other than the acceptors, if any. */
   readonly given?: unknown;
 }
 
-/** Who plays what, from some slot of the log on. */
+/** A cluster configuration: the members and their roles, from some log slot on. */
 export interface Configuration {
-  /** Counts the changes. */
+  /** The number of membership changes so far. */
   readonly version: number;
-  /** Counts those of them that changed the acceptors: each ballot belongs to one era. */
+  /** The number of membership changes that changed the acceptors. Each ballot belongs to one era. */
   readonly era: number;
   readonly members: readonly Member[];
   /**
-   * Groups without a log of their own whose members are these too, ever since the first change. One that was not among them then holds its
-   * states elsewhere, and stays as it is.
+   * Dependent groups: groups without their own log that have shared this membership since the first change. A group that was not listed
+   * then keeps its state elsewhere, and is unaffected.
    */
   readonly followers?: readonly string[];
-  /** Absent until somebody changes it: then it is the rule that the group was given. From format 4 on. */
+  /** The quorum rule. Absent until it is first changed, in which case the group's configured rule applies. From format 4 on. */
   readonly quorums?: QuorumRule | undefined;
-  /** With `quorums`: how those call themselves that the group began with. The number of the group in frames depends on them for good. */
+  /**
+   * The description of the group's initial quorums, present together with `quorums`. The group's id in frames permanently depends on it.
+   */
   readonly began?: string | undefined;
 }
 
 /**
- * What is known of the configurations that matter: at most two at any time. All of it is true for ever, whoever tells it, so it is told
- * and replaced as a whole. (`consensus/RULES.md` §4.5)
+ * The known configurations that are still relevant, at most two at a time. Its facts stay true forever, whichever node reports them, so it
+ * is sent and replaced as a whole. (`consensus/RULES.md` §4.5)
  */
 export interface Membership {
   readonly newest: Configuration;
-  /** That of the era before; undefined before the first change. */
+  /** The configuration of the previous era. Undefined before the first change. */
   readonly before?: Configuration | undefined;
   /**
-   * The last era of which it is known that everything chosen at ballots before it is below `floor`, and all below `floor` is in durable
-   * snapshots of its members. Nobody needs the acceptors of eras before it.
+   * The last era whose reconfiguration is known to be complete: everything chosen in ballots of earlier eras is below `floor`, and all
+   * slots below `floor` are in durable snapshots of this era's members. The acceptors of earlier eras are no longer needed.
    */
   readonly settled: { readonly era: number; readonly floor: number };
 }
 
-/** Whether `a` tells more than `b`. */
+/** Returns true if `a` is more up to date than `b`. */
 export const isNewer = (a: Membership, b: Membership): boolean =>
   a.newest.version > b.newest.version || (a.newest.version === b.newest.version && a.settled.era > b.settled.era);
 
-// As JSON: it is told seldom, and a later version may add to it what this one passes on and does not read.
+// Memberships are encoded as JSON: they are rarely sent, and a later version may add fields that this one forwards without reading.
 
 const utf8 = new TextEncoder();
 
 export const encodeMembership = (membership: Membership): Uint8Array => utf8.encode(JSON.stringify(membership));
 
-/** Throws `MalformedError`. */
+/** Decodes and validates a membership. Throws `MalformedError`. */
 export const decodeMembership = (bytes: Uint8Array): Membership => {
   const found = parsed(bytes, 'members are told as JSON');
   if (!isMembership(found)) throw new MalformedError('no description of members');
@@ -110,7 +112,7 @@ const isMembership = (value: unknown): value is Membership => {
   return isConfiguration(newest) && (before === undefined || isConfiguration(before)) && isIndex(settled?.era) && isIndex(settled?.floor);
 };
 
-/** A rule as a field of a message. */
+/** Codec for a message field that holds a quorum rule. */
 export const ruleField: Field<QuorumRule> = {
   size: (rule) => blob.size(utf8.encode(JSON.stringify(rule))),
   write: (rule, writer) => blob.write(utf8.encode(JSON.stringify(rule)), writer),
@@ -121,7 +123,7 @@ export const ruleField: Field<QuorumRule> = {
   },
 };
 
-/** It as a field of a message. */
+/** Codec for a message field that holds a membership. */
 export const membershipField: Field<Membership> = {
   size: (membership) => blob.size(encodeMembership(membership)),
   write: (membership, writer) => blob.write(encodeMembership(membership), writer),

@@ -1,12 +1,13 @@
-/** How a part is reached, as people write it: `.name`, `["odd name"]`, `[3]`, or `.get("key")`. */
+/** One step of a property path, in JavaScript notation: `.name`, `["odd name"]`, `[3]`, or `.get("key")`. */
 export type Step = string;
 
+/** Returns the path step to an object's property. */
 export const stepTo = (key: string): Step => (/^[\p{L}_$][\p{L}\d_$]*$/u.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`);
 
-/** To what a `Map` or `entries()` has under a key. */
+/** Returns the path step to the value under `key` in a `Map` or `entries()`. */
 export const stepToKey = (key: unknown): Step => `.get(${typeof key === 'string' ? JSON.stringify(key) : String(key)})`;
 
-/** What a value contains, in its order. */
+/** Yields the direct children of a value in order, each with its path step. */
 export function* partsOf(value: unknown): Generator<readonly [step: Step, part: unknown], void, undefined> {
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return;
   if (hasKeys(value)) for (const [key, part] of value) yield [stepToKey(key), part];
@@ -17,11 +18,11 @@ export function* partsOf(value: unknown): Generator<readonly [step: Step, part: 
       else if (key !== 'length') yield [/^\d+$/.test(key) ? `[${key}]` : stepTo(key), part];
 }
 
-/** As a `Map`, or `entries()`. */
+/** Returns true if the value is map-like, such as a `Map` or `entries()`. */
 export const hasKeys = (value: object): value is Iterable<readonly [unknown, unknown]> =>
   'get' in value && 'keys' in value && Symbol.iterator in value && typeof value.keys === 'function';
 
-/** The steps to a part, or to the object that it is; undefined if it is not there. */
+/** Returns the path from `value` to `sought`, which is matched by identity, or undefined if `value` does not contain it. */
 export const pathTo = (value: unknown, sought: unknown, met = new Set<unknown>()): string | undefined => {
   if (value === sought) return '';
   if (typeof value !== 'object' || value === null || met.has(value)) return undefined;

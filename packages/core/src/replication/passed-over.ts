@@ -3,18 +3,18 @@ import { type Field, index, list, structure, u32 } from '../encoding/fields.js';
 import { type Entry, EntryType, emptyEntry } from './entry.js';
 import type { Reign } from './reign.js';
 
-/** Commands of a batch that have no effect, since the state machine threw at them. */
+/** The commands of a batch that are skipped because the state machine threw while applying them. */
 export interface PassedOver {
   readonly slot: number;
-  /** Their places in the batch, in order. */
+  /** The indexes of the skipped commands in the batch, in order. */
   readonly commands: readonly number[];
 }
 
 export const passedOverField: Field<PassedOver> = structure<PassedOver>({ slot: index, commands: list(u32, 4) });
 
 /**
- * The entry that says so, above the batch. It is a tick with something to it: versions that do not know that pass it by, and do not get here, since
- * they stop at the batch.
+ * Creates the entry that records skipped commands, in a slot after their batch. It is a tick with a payload. Versions that do not know this
+ * payload would ignore it, and never reach the entry because they stop at the batch.
  */
 export const passedOverEntry = (time: number, firstBallot: string | undefined, passed: PassedOver): Entry => {
   const writer = new ByteWriter(passedOverField.size(passed));
@@ -22,16 +22,16 @@ export const passedOverEntry = (time: number, firstBallot: string | undefined, p
   return { ...emptyEntry(EntryType.Tick, time), firstBallot, payload: writer.bytes };
 };
 
-/** What such an entry says. Throws `MalformedError`. */
+/** Returns the skipped commands that an entry records, if it is a `passedOverEntry`. Throws `MalformedError`. */
 export const passedOverIn = ({ type, payload }: Entry): PassedOver | undefined =>
   type === EntryType.Tick && payload.length > 0 ? passedOverField.read(new ByteReader(payload)) : undefined;
 
-/** Looks for what the log says of a batch in later slots, before the batch is executed. */
+/** Scans later log slots for a record of the commands to skip in a batch, before that batch is executed. */
 export class LookAhead {
-  /** All below it was looked at. */
+  /** The next slot to scan. */
   next: number;
 
-  /** `reign`: as it is at the batch; it is changed. */
+  /** `reign` is the leader fence as of the batch's slot. The scan mutates it. */
   constructor(
     private readonly slot: number,
     private readonly reign: Reign,
@@ -39,7 +39,7 @@ export class LookAhead {
     this.next = slot + 1;
   }
 
-  /** The commands that have no effect, once the log has said so; `entryAt` returns chosen entries. */
+  /** Returns the indexes of the commands to skip, once the log has recorded them. `entryAt` returns chosen entries. */
   look(entryAt: (slot: number) => Entry | undefined): readonly number[] | undefined {
     for (let entry = entryAt(this.next); entry !== undefined; entry = entryAt(++this.next)) {
       this.reign.follow(entry);
@@ -50,18 +50,18 @@ export class LookAhead {
   }
 }
 
-/** Batches that are remembered: the log says soon after a batch what has no effect. */
+/** Max number of batches to remember. The log records skipped commands soon after their batch. */
 const REMEMBERED = 10_000;
 
 const rememberedField = structure<{ readonly since: number; readonly slots: readonly number[] }>({ since: index, slots: list(index, 8) });
 
 /**
- * The last batches of which not every command had an effect. They are a part of snapshots: who takes one over may still meet with what the log says of
- * them, and must know whether the state agrees with it.
+ * The most recent batches in which commands were skipped. They are stored in snapshots, because a node that installs a snapshot may still
+ * reach the entries that record the skips, and must know whether its state agrees with them.
  */
 export class PassedBatches {
   #slots = new Set<number>();
-  /** Of batches before it nothing is known, since an older version wrote the snapshot. */
+  /** Nothing is known about batches below this slot, because an older version wrote the snapshot. */
   #since = 0;
 
   add(slot: number): void {
@@ -69,7 +69,7 @@ export class PassedBatches {
     if (this.#slots.size > REMEMBERED) this.#slots.delete(this.#slots.values().next().value as number);
   }
 
-  /** False if every command of that batch had its effect. */
+  /** Returns false if every command of the batch in `slot` is known to have taken effect. */
   has(slot: number): boolean {
     return slot < this.#since || this.#slots.has(slot);
   }
@@ -81,7 +81,10 @@ export class PassedBatches {
     return writer.bytes;
   }
 
-  /** The state was replaced by a snapshot of everything below `next`, with what it had `saved`. Throws `MalformedError`. */
+  /**
+   * Resets the set after the state was replaced by a snapshot of all slots below `next`. `saved` is the set stored in that snapshot. Throws
+   * `MalformedError`.
+   */
   restore(next: number, saved: Uint8Array | undefined): void {
     const { since, slots } = saved === undefined ? { since: next, slots: [] } : rememberedField.read(new ByteReader(saved));
     this.#since = since;

@@ -6,14 +6,17 @@ import { hiddenContents } from './values/adopter.js';
 const ALLOWED =
   'Allowed are numbers, strings, booleans, null, bigints of 64 bits, Date, typed arrays such as Uint8Array, and arrays and objects of these. Nothing happened';
 
-/** How a `Map` or `Set` is sent: as it is; a `Map` as a plain object and a `Set` not at all; never; or not until the log is upgraded. */
+/**
+ * How a `Map` or `Set` is sent: unchanged (`exact`); a `Map` as a plain object and a `Set` not at all (`maps as objects`); never
+ * (`refused`); or only once the log is upgraded (`after upgrade`).
+ */
 export type Collections = 'exact' | 'maps as objects' | 'refused' | 'after upgrade';
 
 /**
- * As `msgpack`, for values from callers: one with a part that would be lost is refused with `RefusedError` (`NOT_PLAIN_DATA`), which names
- * that part. So is one that is certainly too large (`TOO_LARGE`), before it is encoded: a list with one entry far behind, or with the same
- * part again and again, would hold up the process. `what`: the value's name in messages, such as "the command". A `Map` arrives as a plain
- * object, unless `maps` refuses it.
+ * Returns a validating `msgpack` codec for values from callers. A value with a part that encoding would lose is refused with `RefusedError`
+ * (`NOT_PLAIN_DATA`), which names that part. A value that is certain to be too large is refused with `TOO_LARGE` before it is encoded,
+ * because a huge sparse array or very many references to one object would block the process. `what` names the value in messages, such as
+ * "the command". A `Map` arrives as a plain object, unless `maps` refuses it.
  */
 export const plainData = <T>(what: string, maps: 'as objects' | 'refused' = 'as objects'): Codec<T> => {
   const codec = msgpack<T>();
@@ -26,7 +29,10 @@ export const plainData = <T>(what: string, maps: 'as objects' | 'refused' = 'as 
   };
 };
 
-/** Throws as `plainData` does. Returns whether MessagePack cannot encode the value: it contains a `Map`, a `Set` or a lone surrogate. */
+/**
+ * Validates a value, throwing the same errors as `plainData`. Returns true if plain MessagePack cannot encode it, because it contains a
+ * `Map`, a `Set` or a lone surrogate.
+ */
 export const checkSendable = (value: unknown, what: string, most: number | undefined, collections: Collections): boolean => {
   const room = new Room(most ?? Number.POSITIVE_INFINITY, what, collections);
   try {
@@ -35,14 +41,14 @@ export const checkSendable = (value: unknown, what: string, most: number | undef
     const allowed = collections === 'exact' ? ALLOWED.replace('Date,', 'Date, Map, Set,') : ALLOWED;
     throw new RefusedError('NOT_PLAIN_DATA', `${what}${lost}, which cannot be sent. ${allowed}`);
   } catch (cause) {
-    // A stack overflow.
+    // A `RangeError` here is a stack overflow.
     if (cause instanceof RangeError)
       throw new RefusedError('NOT_PLAIN_DATA', `${what} contains itself, or is nested too deep. ${ALLOWED}`, { cause });
     throw cause;
   }
 };
 
-/** Bytes that are left for the parts of a value, each of which takes one at least, and a text one for each character. */
+/** The remaining byte budget while a value is validated. Each part counts at least one byte, and a string one per character. */
 class Room {
   needsTree = false;
   #left: number;
@@ -69,7 +75,7 @@ class Room {
   }
 }
 
-/** What would arrive as an array, and what to send instead. */
+/** Types that would arrive as an array, each with its description and what to send instead. */
 const OTHERWISE = [
   [Set, 'a Set', 'an array'],
   [RegExp, 'a RegExp', 'its text'],
@@ -79,7 +85,7 @@ const OTHERWISE = [
   [Boolean, 'a Boolean that was made with "new"', 'true or false'],
 ] as const;
 
-/** The path to the first part of a value that would be lost in encoding, and what it is. */
+/** Returns the path and a description of the first part of `value` that encoding would lose, if any. */
 const lostIn = (value: unknown, room: Room): string | undefined => {
   switch (typeof value) {
     case 'string':
@@ -101,7 +107,7 @@ const lostIn = (value: unknown, room: Room): string | undefined => {
 const lostInObject = (value: object, room: Room): string | undefined => {
   if (Array.isArray(value)) return lostInItems(value, room);
   const kind: unknown = value.constructor;
-  // The `constructor` of an iterator is `Object`, too.
+  // Exclude iterators, whose `constructor` is also `Object`.
   if ((kind === Object || kind === undefined) && !(Symbol.iterator in value)) return lostInEntries(value, room);
   if (ArrayBuffer.isView(value)) {
     room.take(value.byteLength);
@@ -114,7 +120,7 @@ const lostInObject = (value: object, room: Room): string | undefined => {
       return ` is a ${value instanceof Map ? 'Map' : 'Set'} (the log of this group has an older format: call upgrade() first)`;
     if (value instanceof Map) return lostInMap(value, room);
   }
-  // An `apply` that takes it for what it was would stop every replica.
+  // An `apply` that expects the original type would stop every replica.
   for (const [type, name, instead] of OTHERWISE) if (value instanceof type) return ` is ${name} (send ${instead} instead)`;
   return value instanceof ArrayBuffer || hasOwnForm(value) ? undefined : lostInInstance(value, room);
 };
@@ -150,13 +156,13 @@ const lostInItems = (items: readonly unknown[], room: Room): string | undefined 
   return undefined;
 };
 
-/** Functions beside data are left out, as methods are. An object with nothing but functions is refused. */
+/** Checks an object's properties. Functions next to data properties are omitted, like methods. An object with only functions is refused. */
 const lostInEntries = (value: object, room: Room): string | undefined => {
   let hasData = false;
   let method: string | undefined;
   for (const key in value) {
     if (!Object.hasOwn(value, key)) continue;
-    // Decoders give it another name, since it would be taken for what the object inherits from.
+    // Decoders rename this key, because it would otherwise set the object's prototype.
     if (key === '__proto__') return ' has the key "__proto__" (send an array of keys and values instead)';
     const part = (value as Readonly<Record<string, unknown>>)[key];
     if (typeof part !== 'function') room.take(1 + key.length);
@@ -169,18 +175,18 @@ const lostInEntries = (value: object, room: Room): string | undefined => {
   return hasData ? undefined : method;
 };
 
-/** An instance of a class is sent as its data, without its methods. It need not have any data. */
+/** Checks a class instance, which is sent as its data properties without its methods. It need not have any data. */
 const lostInInstance = (value: object, room: Room): string | undefined => {
   if (value instanceof Promise) return ' is a Promise that was not awaited';
   const data = Object.entries(value).filter(([, part]) => typeof part !== 'function');
-  // A class of the program may have a `Symbol.toStringTag` and ordinary data. Those of the platform are iterable, or have no properties.
+  // A user-defined class may have a `Symbol.toStringTag` and ordinary data. Built-in classes are iterable, or have no own properties.
   const hidden = data.length === 0 || Symbol.iterator in value ? hiddenContents(value) : undefined;
   if (hidden !== undefined) return ` is ${hidden} (send its contents instead)`;
   if (data.length === 0 && inheritsGetter(value)) return ' has only getters, so it would arrive empty (send its contents instead)';
   return lostInEntries(Object.fromEntries(data), room);
 };
 
-/** The last prototype is that of all objects, which has the getter `__proto__`. */
+/** Returns true if the object inherits a getter. The root prototype is ignored, because it gives all objects the `__proto__` getter. */
 const inheritsGetter = (value: object): boolean => {
   const prototype: object | null = Object.getPrototypeOf(value);
   if (prototype === null || Object.getPrototypeOf(prototype) === null) return false;

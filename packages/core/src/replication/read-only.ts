@@ -1,21 +1,21 @@
 import type { Entries } from './entries.js';
 
-/** What is left as it is: nothing in it is replicated by itself. */
+/** Types that are left unchanged, because they have no separately replicated parts. */
 type Whole = string | number | bigint | boolean | symbol | null | undefined | ArrayBuffer | ((...given: never) => unknown);
 
 declare const CHANGEABLE: unique symbol;
 
-/** The methods by which dates, typed arrays and a `Buffer` change themselves. */
+/** The names of the mutating methods of dates, typed arrays and `Buffer`. */
 type Changing = `set${string}` | 'fill' | 'sort' | 'reverse' | 'copyWithin' | `write${string}` | `swap${string}`;
 
-/** Goes wherever a `Value` does, but whoever sees that it is this cannot change it. */
+/** A type that is assignable to `Value`, but whose mutating methods cannot be called. */
 type Unchanging<Value> = { readonly [Key in keyof Value]: Key extends Changing ? never : Value[Key] } & { readonly [CHANGEABLE]?: Value };
 
-/** Whether a class keeps something private: then a copy of its type, property by property, is another type. */
+/** True if a class has private members, so that a property-by-property copy of its type is a different type. */
 type HasPrivate<Value> = { [Key in keyof Value]: Value[Key] } extends Value ? false : true;
 
-/** What a function of `reads` gets: `Value`, of which nothing can be changed, however deep. */
-// Some compilers take a typed array for an `ArrayBuffer`, so it comes first.
+/** The state as a function in `reads` receives it: `Value`, read-only at every depth. */
+// Typed arrays are tested first, because some compiler versions treat them as an `ArrayBuffer`.
 export type DeepReadonly<Value> = unknown extends Value
   ? Value
   : Value extends Date | ArrayBufferView
@@ -36,7 +36,7 @@ export type DeepReadonly<Value> = unknown extends Value
                 ? Value
                 : { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
 
-/** `entries()` for somebody who only reads. */
+/** The read-only interface of `entries()`. */
 export interface ReadonlyEntries<Value> extends Iterable<readonly [key: string, value: DeepReadonly<Value>]> {
   readonly size: number;
   has(key: string): boolean;
@@ -44,7 +44,7 @@ export interface ReadonlyEntries<Value> extends Iterable<readonly [key: string, 
   keys(): IterableIterator<string>;
 }
 
-/** What a caller gets of a function of `reads`: a copy that belongs to him, so he may change it. */
+/** The result that a caller receives from a function in `reads`: a mutable copy that the caller owns. */
 export type OwnCopy<Value> = unknown extends Value
   ? Value
   : Value extends Date | ArrayBufferView

@@ -1,11 +1,11 @@
-/** The most names that are remembered. */
+/** Max number of query names to remember. */
 const MOST = 8;
-/** The most characters of a name: a longer text is no name. */
+/** Max length of a query name in characters. A longer string is not treated as a name. */
 const LONGEST = 60;
 
 /**
- * The names of the queries that were asked last, each once: if something has changed the state that was no command, it may have been one of them. It is
- * told of each query, so it looks only for a name that stands there ready.
+ * The distinct names of the most recent queries. If the state was changed by something other than a command, one of these queries may be
+ * the cause. This runs for every query, so it only uses a name that is directly available.
  */
 export class RecentQueries {
   readonly #names = new Set<string>();
@@ -20,13 +20,16 @@ export class RecentQueries {
     if (this.#names.size > MOST) for (const oldest of this.#names) return void this.#names.delete(oldest);
   }
 
-  /** The last one first. */
+  /** The names, most recent first. */
   get names(): readonly string[] {
     return [...this.#names].reverse();
   }
 }
 
-/** Those of `replicated({ queries })` are arrays that begin with it; `query` of `state({ … })` is often given a text. */
+/**
+ * Returns a query's name, if it has one. Queries of `replicated({ queries })` are arrays that start with the name; `query` of `state({ …
+ * })` often takes a string.
+ */
 const nameOf = (query: unknown): string | undefined => {
   const name: unknown = Array.isArray(query) ? query[0] : query;
   return typeof name === 'string' ? name : undefined;

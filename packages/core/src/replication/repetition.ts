@@ -1,23 +1,24 @@
 import type { Difference } from './first-difference.js';
 import type { Replica } from './replica.js';
 
-/** What has made a state what it is, as far as repeating its last commands can tell. */
+/** The cause of a replica's state, as far as replaying its last commands can determine it. */
 export interface Cause {
   /**
-   * - `apply`: the same commands lead to something else each time.
-   * - `other code`: they always lead to another state than this one.
-   * - `commands`: they lead to this state.
+   * The verdict of the replay:
+   * - `apply`: the same commands produce a different state each time.
+   * - `other code`: they always produce the same state, but not the replica's.
+   * - `commands`: they produce the replica's state.
    */
   readonly by: 'apply' | 'other code' | 'commands';
-  /** Where what came of them differs from this state, or if that is by `apply`, from what came of them before. */
+  /** The first difference between the replayed state and the replica's state or, for `apply`, between the two replays. */
   readonly first?: Difference | undefined;
 }
 
-/** Repeats the last commands of a replica twice, beside it, to find out whether they have made its state what it is. */
+/** Determinism check: replays a replica's last commands twice on separate replicas, to find out whether they account for its state. */
 export class Repetition {
   readonly #once: Replica | undefined;
 
-  /** `state`: a copy of what it holds. `repeat`: see `Replica.repeated`. */
+  /** `state` is a copy of the replica. For `repeat`, see `Replica.repeated`. */
   constructor(
     private readonly state: Replica,
     private readonly repeat: () => Replica,
@@ -25,7 +26,10 @@ export class Repetition {
     this.#once = this.#repeated();
   }
 
-  /** Repeats them again: call it some ms later, when clocks have gone on. Undefined if nothing can be told. */
+  /**
+   * Runs the second replay and returns the cause, or undefined if the check is inconclusive. Read it a few ms after construction, so that
+   * clocks have advanced.
+   */
   get cause(): Cause | undefined {
     const again = this.#repeated();
     if (this.#once === undefined || again === undefined) return undefined;
@@ -36,7 +40,10 @@ export class Repetition {
     return found.is === 'same' ? { by: 'commands' } : { by: 'other code', first: found.first };
   }
 
-  /** Undefined if the state machine throws: it may keep something beside its state, which is not as it was. */
+  /**
+   * Replays the commands. Returns undefined if the state machine throws, which can happen if it depends on data outside its state that has
+   * since changed.
+   */
   #repeated(): Replica | undefined {
     try {
       return this.repeat();

@@ -25,22 +25,28 @@ import { answerOf, checkKnown, digestOf } from './versions.js';
 /** The outcome of a slot, for the proposer that waits for it. */
 export type SlotOutcome =
   | { readonly outcome: 'opened'; readonly session: number }
-  /** `repeated`: it was executed in an earlier slot already, with these results. */
+  /** `repeated` is true if the batch was already executed in an earlier slot, with these results. */
   | { readonly outcome: 'executed'; readonly results: Uint8Array; readonly repeated: boolean }
   | { readonly outcome: 'stale' | 'no session' | 'too many outstanding' }
-  /** Too late to have an effect: after its deadline, or after a later leader had begun. A batch was not executed in an earlier slot either. */
+  /**
+   * The entry had no effect, because it came after its deadline or after a later leader had started. If it is a batch, it was not executed
+   * in an earlier slot either.
+   */
   | { readonly outcome: 'late' };
 
-/** The state machine threw at these commands of a batch. All is as before it: it is to be executed again once they are to be passed over. */
+/**
+ * The state machine threw for these commands of a batch, and the state was rolled back. The batch must be executed again once it is decided
+ * that they are skipped.
+ */
 export interface Thrown {
   readonly outcome: 'threw';
   readonly threw: readonly Threw[];
 }
 
-/** What a replica has besides the state of its state machine. */
+/** A replica's state other than that of its state machine. */
 export interface Remembered {
   readonly format: number;
-  /** Of the barrier that counts. */
+  /** The ballot of the barrier in effect. */
   readonly ballot: string | undefined;
   readonly membership: Membership | undefined;
   readonly sessions: readonly RememberedSession[];
@@ -48,7 +54,7 @@ export interface Remembered {
 
 const LATE: SlotOutcome = { outcome: 'late' };
 
-/** ms of log time after which the rest is done of what was due. */
+/** Delay in ms of log time before `advance` is called again for due work that it left unfinished. */
 const REST_AFTER = 10;
 
 const MAX_COMMAND_CHARACTERS = 200;
@@ -56,8 +62,8 @@ const MAX_COMMAND_CHARACTERS = 200;
 const utf8 = new TextEncoder();
 
 /**
- * Executes a decided log, slot by slot: the state machine, and the sessions that make every command happen once. What follows from the log alone is in
- * `LogState`. It counts no votes: the caller of `execute` must give it only decided slots, in order.
+ * Executes a decided log slot by slot. It drives the state machine and the sessions that provide exactly-once execution. State that follows
+ * from the log only is in `LogState`. A replica counts no votes: the caller of `execute` must pass only decided slots, in order.
  */
 export class Replica extends LogState {
   readonly #sessions: SessionTable;
@@ -65,7 +71,10 @@ export class Replica extends LogState {
   readonly #recent = new RecentAnswers();
   readonly #commands: Commands;
   readonly #queries = new RecentQueries();
-  /** Most others contradict it. Until it is known who is right, it is to execute nothing, and nobody is told what it holds. */
+  /**
+   * True while a majority of replicas disagrees with this one. Until the divergence is resolved, it must execute nothing and its state is
+   * not exposed.
+   */
   isInDoubt = false;
 
   constructor(
@@ -74,9 +83,9 @@ export class Replica extends LogState {
     limits: SessionLimits = DEFAULT_SESSION_LIMITS,
     readonly resultBytes = Number.POSITIVE_INFINITY,
     private readonly batches: CommandBatches = { commands: lengthPrefixed(codecs.command), results: lengthPrefixed(codecs.result) },
-    /** What was executed last. */
+    /** The most recently executed batches. */
     readonly changes = new ChangeLog(),
-    /** Makes another one like it, which has executed nothing: to try things on. Absent if no further state machine can be made. */
+    /** Creates a fresh replica of the same kind, for trial runs. Absent if no further state machine can be created. */
     readonly another?: () => Replica,
   ) {
     super();
@@ -89,35 +98,39 @@ export class Replica extends LogState {
   }
 
   /**
-   * Digests, oldest first: after slots that are the same on all nodes, since those that are busy are seldom equally far, and as it is now. They are of
-   * the state, if the state machine has them, and otherwise of what was answered since the last of these slots.
+   * Digests for comparing replicas, oldest first. They are taken at fixed slots, because busy nodes are rarely at the same slot, and the
+   * last is the current one. They cover the state if the state machine provides a digest, and otherwise the results since the previous
+   * fixed slot.
    */
   get digests(): readonly Digest[] {
     return this.#digests.upTo(this.next);
   }
 
-  /** What it has done since the last call, for others to compare. */
+  /** Returns the result digests since the previous call, for comparison with other replicas. */
   takeAnswers(): Answers {
     return this.#recent.take(this.next, digestOf(this.machine) ?? '');
   }
 
-  /** Of the state changes since the last call. Undefined if they are not tracked, or the state is on disk, where a replay may repeat no write. */
+  /**
+   * Returns a digest of the state changes since the previous call. Undefined if writes are not tracked, or if the state is on disk, where a
+   * replay may not repeat the writes.
+   */
   takeWriteDigest(): number | undefined {
     const digest = this.machine.onDisk === undefined ? this.machine.takeWriteDigest?.() : undefined;
     return digest === undefined ? undefined : digest >>> 0;
   }
 
-  /** The node stops, and the last slot must not stay in a state on disk. */
+  /** Rolls back uncommitted changes to an on-disk state, because the node is stopping and the last slot must not persist. */
   discardUncommitted(): void {
     this.machine.onDisk?.discard?.();
   }
 
-  /** The commands of a batch in words, or one of them, shortened. */
+  /** Returns a truncated, human-readable description of a batch, or of one command in it. */
   describe(payload: Uint8Array, command?: number): string {
     return this.#commands.describe(payload, command);
   }
 
-  /** Each command of a batch as text, shortened. A batch that cannot be decoded counts as one command. */
+  /** Returns a truncated description of each command in a batch. An undecodable batch counts as one command. */
   describeEach(payload: Uint8Array): readonly string[] {
     try {
       return this.batches.commands.decodeAll(payload).map((command) => this.#commands.textOf(command, MAX_COMMAND_CHARACTERS));
@@ -127,8 +140,8 @@ export class Replica extends LogState {
   }
 
   /**
-   * Executes the next batch without the commands `passedOver` on a copy of the state, and returns the other commands that throw. Undefined
-   * if the state cannot be copied. Throws whatever copying throws.
+   * Executes the next batch on a copy of the state, skipping the commands in `passedOver`, and returns the indexes of the other commands
+   * that throw. Returns undefined if the state cannot be copied. Errors during copying propagate.
    */
   tryOnCopy(entry: Entry, passedOver: ReadonlySet<number>): readonly number[] | undefined {
     const copy = this.machine.onDisk === undefined ? this.another?.() : undefined;
@@ -138,14 +151,14 @@ export class Replica extends LogState {
     return outcome?.outcome === 'threw' ? outcome.threw.map(({ command }) => command) : [];
   }
 
-  /** How its state compares with that of one that has executed the same slots. */
+  /** Compares this replica's state with that of a replica that has executed the same slots. */
   likenessTo(other: Replica): Likeness {
     return likenessOf(this.machine, other.machine);
   }
 
   /**
-   * What makes a replica with the state to which the last commands alone lead, from a copy of the state before them. Undefined if there is no copy, or no
-   * further state machine can be made.
+   * Returns a function that builds a new replica by replaying the last commands on a copy of the state before them. Returns undefined if
+   * there is no copy, or if no further state machine can be created.
    */
   repeated(): (() => Replica) | undefined {
     const { another } = this;
@@ -158,12 +171,12 @@ export class Replica extends LogState {
     };
   }
 
-  /** The names of the last queries, as far as they have names. */
+  /** The names of the most recent named queries. */
   get queries(): readonly string[] {
     return this.#queries.names;
   }
 
-  /** The version of the state machine that is in force, and the newest that this program knows. */
+  /** The active version of the state machine. `newestVersion` is the newest that this program supports. */
   get version(): number {
     return this.machine.versions?.inForce ?? 1;
   }
@@ -179,31 +192,35 @@ export class Replica extends LogState {
     return this.machine.versions?.waits === true;
   }
 
-  /** Throws what the migration to the newest version throws on a copy of the present state. It takes as long as the switch itself. */
+  /**
+   * Dry-runs the migration to the newest version on a copy of the current state, and propagates its error. It takes as long as the real
+   * migration.
+   */
   tryNewestVersion(): void {
     this.machine.versions?.tryNewest();
   }
 
-  /** For people and checkers. */
+  /** The replica's bookkeeping, for diagnostics and invariant checkers. */
   get remembered(): Remembered {
     const { format, ballot, membership } = this;
     return { format, ballot, membership, sessions: this.#sessions.remembered };
   }
 
-  /** Whether replies to the client of this session may tell the log time. */
+  /** Returns true if replies to this session's client may include the log time. */
   isToldTime(session: number): boolean {
     return this.format >= 2 && this.#sessions.isMarked(session);
   }
 
-  /** The log time at which the state machine wants a tick, if any. */
+  /** The log time at which the state machine needs a tick, if any. */
   get deadline(): number | undefined {
     const deadline = this.machine.deadline?.();
-    // `advance` did a part of what was due, so as not to take long.
+    // A deadline in the past means that `advance` did only part of the due work, to avoid blocking.
     return deadline !== undefined && deadline <= this.time ? this.time + REST_AFTER : deadline;
   }
 
   /**
-   * Executes slot `next`. Undefined if nobody waits for its outcome. `passedOver`: commands of the batch that have no effect. Throws `ApplyError`.
+   * Executes slot `next` and returns its outcome, or undefined if no caller waits for one. `passedOver` holds the indexes of commands to
+   * skip. Throws `ApplyError`.
    */
   execute(entry: Entry, passedOver?: ReadonlySet<number>): SlotOutcome | Thrown | undefined {
     const index = this.next;
@@ -268,50 +285,59 @@ export class Replica extends LogState {
     }
   }
 
-  /** Whether a snapshot takes next to no time. */
+  /** True if taking a snapshot costs negligible time. */
   get isSmall(): boolean {
     return this.#commands.history.isSmall;
   }
 
-  /** Whether a copy in memory does: a state on disk is saved in next to no time, however large it is. */
+  /**
+   * True if copying the state in memory costs negligible time. `isSmall` does not imply this, because an on-disk state of any size is saved
+   * quickly.
+   */
   get isCopied(): boolean {
     return this.isSmall && (this.bytesOnDisk ?? 0) <= COPIED;
   }
 
-  /** The state after slot `next - 1`, as a view that later slots do not change. */
+  /** Returns a snapshot of the state after slot `next - 1`. Later slots do not affect it. */
   snapshot(): Iterable<Uint8Array> {
     const { history } = this.#commands;
     return this.#written(history.since, history.snapshot());
   }
 
-  /** The same, with what a query may have changed: `snapshot` does not have that where it tells of commands that are to be repeated. */
+  /**
+   * Like `snapshot`, but includes any changes made by queries. `snapshot` lacks them if it consists of an earlier copy plus commands to
+   * replay.
+   */
   asItIs(): Iterable<Uint8Array> {
     return this.#written(undefined, this.machine.snapshot());
   }
 
-  /** What brings this node back to slot `next`, for its own storage alone: the state, or where on disk it is. */
+  /**
+   * Returns the checkpoint that restores this node to slot `next`: the state, or a reference to it on disk. It is valid only in this node's
+   * own storage.
+   */
   checkpoint(): Iterable<Uint8Array> {
     const { onDisk } = this.machine;
     return onDisk === undefined ? this.snapshot() : this.#written(undefined, onDisk.checkpoint());
   }
 
-  /** What must have ended before that is written; undefined if there is nothing to wait for. */
+  /** The sync operation that must complete before a checkpoint is written. Undefined if none is needed. */
   get syncing(): (() => ObservableInput<unknown>) | undefined {
     const { onDisk } = this.machine;
     return onDisk?.sync?.bind(onDisk);
   }
 
-  /** That is durable. */
+  /** Notifies an on-disk state that the last checkpoint is durable. */
   saved(): void {
     this.machine.onDisk?.saved();
   }
 
-  /** Whether `execute` would wait for a disk now. */
+  /** True if `execute` would currently block on disk I/O. */
   get isBusy(): boolean {
     return this.machine.onDisk?.isBusy?.() === true;
   }
 
-  /** Bytes of a state that lies on disk; undefined if it is in memory. */
+  /** Size in bytes of an on-disk state. Undefined if the state is in memory. */
   get bytesOnDisk(): number | undefined {
     return this.machine.onDisk?.bytes();
   }
@@ -325,14 +351,14 @@ export class Replica extends LogState {
         yield head;
         isWanted = true;
       } finally {
-        // A state on disk may hold something open for it.
+        // Close the unread iterator, because an on-disk state may hold resources open for it.
         if (!isWanted && isOnDisk) machine[Symbol.iterator]().return?.();
       }
       yield* machine;
     })();
   }
 
-  /** Replaces the state by one that `snapshot` made. Throws `MalformedError`. */
+  /** Replaces the state with one produced by `snapshot`. Throws `MalformedError`. */
   restore(pieces: Iterable<Uint8Array>): void {
     const iterator = pieces[Symbol.iterator]();
     const head = iterator.next();
@@ -342,7 +368,7 @@ export class Replica extends LogState {
     begin();
   }
 
-  /** The same, piece by piece. */
+  /** Like `restore`, but takes the snapshot one chunk at a time. */
   restoring(): Restoring {
     const state = this.#commands.history.restoring();
     let begin: (() => void) | undefined;
@@ -359,7 +385,10 @@ export class Replica extends LogState {
     };
   }
 
-  /** Reads the first piece, which tells of all but the state machine; what it returns puts that in force, once the machine has its state. */
+  /**
+   * Parses the snapshot header, which is the first chunk and covers everything but the state machine. Returns a function that applies the
+   * header once the machine's state is restored.
+   */
   #readHead(piece: Uint8Array): () => void {
     const head = readHead(piece);
     return () => {
@@ -372,12 +401,15 @@ export class Replica extends LogState {
     };
   }
 
-  /** Whether it comes too late to have an effect: it was given up, or its client was told after its last moment that the outcome is unknown. */
+  /**
+   * Returns true if the entry is too late to take effect: it was abandoned, or it is past the deadline after which its client was informed
+   * that the outcome is unknown.
+   */
   #isLate(entry: Entry): boolean {
     return (entry.until !== undefined && this.time > entry.until) || this.isGivenUp(entry, this.#sessions.size > 0);
   }
 
-  /** Versions never go down. */
+  /** Migrates the state machine to `version`. Versions never decrease, so a lower one is ignored. */
   #putInForce(version: number, index: number): void {
     if (version <= this.version) return;
     const { machine } = this;
@@ -418,7 +450,7 @@ export class Replica extends LogState {
   }
 }
 
-/** A nonce is kept, and compared, as text. */
+/** Converts a nonce to the hex string by which it is stored and compared. */
 const nonceOf = (payload: Uint8Array): string => {
   let text = '';
   for (const byte of payload.subarray(0, 32)) text += byte.toString(16).padStart(2, '0');

@@ -7,8 +7,8 @@ const WARNING =
   '"apply" returned what looks like the next state, and did not change the one that it was given. What it returns is the answer to the caller, and nothing else: the state is what it was. Change it in place, such as value.total += 1, or Object.assign(value, next)';
 
 /**
- * Warns once of an `apply` that is written as a reducer: it returns the next state and changes nothing, so every command would be lost. It
- * is only a warning, since a command of a correct `apply` may do the same.
+ * Warns once if `apply` is written as a reducer, which returns the next state without mutating the current one, so that every command would
+ * be lost. This is only a warning, because a correct `apply` can behave the same way for some commands.
  */
 export class ReturnedState {
   readonly #initial: Uint8Array | undefined;
@@ -22,7 +22,7 @@ export class ReturnedState {
     this.#isOver = this.#initial === undefined;
   }
 
-  /** Call it after each command. Cheap once a command has changed the state. */
+  /** Checks a command's result; call it after each command. Cheap once a command has changed the state. */
   check(state: unknown, command: unknown, result: unknown): void {
     if (this.#isOver || !isLike(state, command, result)) return;
     if (!this.#isInitial(state)) this.#isOver = true;
@@ -32,7 +32,7 @@ export class ReturnedState {
     }
   }
 
-  /** The state was replaced, and is no longer the initial one. */
+  /** Stops checking, because the initial state was replaced. */
   end(): void {
     this.#isOver = true;
   }
@@ -43,7 +43,7 @@ export class ReturnedState {
   }
 }
 
-/** Undefined if only a codec of the user's own can encode it. */
+/** Encodes a value, or returns undefined if only a custom codec can encode it. */
 const encoded = (value: unknown): Uint8Array | undefined => {
   try {
     return codec.encode(value);
@@ -52,7 +52,10 @@ const encoded = (value: unknown): Uint8Array | undefined => {
   }
 };
 
-/** Whether the result of a command looks like the state or, while the state is empty, like an entry that the command names. */
+/**
+ * Returns true if a command's result looks like the next state. While the state is empty, that means that the result has a key that the
+ * command names.
+ */
 const isLike = (state: unknown, command: unknown, result: unknown): boolean => {
   if (!isObject(state) || !isObject(result) || result === state || Array.isArray(state) !== Array.isArray(result)) return false;
   if (Array.isArray(state)) return true;

@@ -1,49 +1,47 @@
 import { ByteReader, ByteWriter, sizeOfAscii, sizeOfBlob } from '../encoding/bytes.js';
 
+/** Limits on the size of the session table. */
 export interface SessionLimits {
-  /** Sessions kept at most. */
+  /** Max number of sessions. */
   readonly sessions: number;
-  /** Bytes of results kept at most, over all sessions. */
+  /** Max total size in bytes of the cached results of all sessions. */
   readonly bytes: number;
-  /** Batches of one session whose results are kept at most: what a client may have outstanding. */
+  /** Max number of batches per session whose results are cached. This bounds the batches that a client may have in flight. */
   readonly outstanding: number;
 }
 
 export const DEFAULT_SESSION_LIMITS: SessionLimits = { sessions: 10_000, bytes: 64 * 1024 * 1024, outstanding: 4096 };
 
-/** The length of the random value with which a client opens a session. */
+/** Length in bytes of the random nonce with which a client opens a session. */
 export const NONCE_BYTES = 16;
 
 interface Session {
   readonly nonce: string;
   floor: number;
   bytes: number;
-  /** Results by seq; a seq at or above the floor that is not here was never executed. */
+  /** Results by sequence number. A number at or above the floor that is missing here was never executed. */
   readonly results: Map<number, Uint8Array>;
 }
 
-/** What is remembered of a session. */
+/** A summary of a session's stored state. */
 export interface RememberedSession {
   readonly id: number;
-  /** The client knows the outcome of all numbers below it. */
+  /** The client knows the outcome of all batches with a lower sequence number. */
   readonly floor: number;
-  /** The numbers whose results are kept. */
+  /** The sequence numbers whose results are cached. */
   readonly results: readonly number[];
 }
 
-/** What the table says of a batch before it is executed. */
+/** The session table's verdict on a batch before it is executed. */
 export type BatchStatus =
   | { readonly status: 'execute' }
-  /** Executed before, with this result. */
+  /** The batch was already executed, with this result. */
   | { readonly status: 'executed'; readonly result: Uint8Array }
-  /** Below the floor: the client itself said that it knows the outcome. A late duplicate. */
+  /** A late duplicate: the batch is below the floor, so the client has already acknowledged its outcome. */
   | { readonly status: 'stale' }
-  /**
-   * There is no such session: it was never opened, or it was evicted. Whether the batch was executed before is unknown; it is not
-   * executed now.
-   */
+  /** The session was never opened, or was evicted. The batch is not executed, and it is unknown whether it was executed earlier. */
   | { readonly status: 'no session' }
-  /** The client has more outstanding than the table keeps. Never executed. */
+  /** The client has more batches in flight than the table can hold. The batch was never executed. */
   | { readonly status: 'too many outstanding' };
 
 const EXECUTE: BatchStatus = { status: 'execute' };
@@ -52,12 +50,12 @@ const NO_SESSION: BatchStatus = { status: 'no session' };
 const TOO_MANY: BatchStatus = { status: 'too many outstanding' };
 
 /**
- * Exactly-once execution: recognizes the retries of a client by session and number, and keeps the results for them. It is part of the
- * replicated state: every replica has the same table at the same index, so sessions are evicted by the order of their use in the log,
+ * Exactly-once execution: deduplicates a client's retries by session and sequence number, and caches the results for them. The table is
+ * part of the replicated state and must be identical on every replica at a given slot, so sessions are evicted by order of use in the log,
  * never by a clock. (Ongaro, Consensus: Bridging Theory and Practice §6.3)
  */
 export class SessionTable {
-  /** In the order of use, the longest unused first. */
+  /** The sessions in LRU order, least recently used first. */
   #sessions = new Map<number, Session>();
   readonly #byNonce = new Map<string, number>();
   #bytes = 0;
@@ -68,7 +66,7 @@ export class SessionTable {
     return this.#sessions.size;
   }
 
-  /** Whether no session has had a batch executed. */
+  /** True if no session has had a batch executed. */
   get isUnused(): boolean {
     for (const { floor, results } of this.#sessions.values()) if (floor > 1 || results.size > 0) return false;
     return true;
@@ -78,7 +76,7 @@ export class SessionTable {
     return Array.from(this.#sessions, ([id, { floor, results }]) => ({ id, floor, results: [...results.keys()] }));
   }
 
-  /** Opens a session whose id is `index`; a nonce that was seen before names the session that it opened then. */
+  /** Opens a session with id `index` and returns the id. For a nonce seen before, returns the session that it opened then. */
   open(nonce: string, index: number): number {
     const existing = this.#byNonce.get(nonce);
     if (existing !== undefined) return existing;
@@ -88,12 +86,17 @@ export class SessionTable {
     return index;
   }
 
-  /** Whether the client marked its nonce by one more byte than the usual 16: it understands replies with the log time. */
+  /**
+   * Returns true if the client's nonce has one byte more than the usual 16, which signals that it understands replies with the log time.
+   */
   isMarked(id: number): boolean {
     return (this.#sessions.get(id)?.nonce.length ?? 0) > 2 * NONCE_BYTES;
   }
 
-  /** Call it for each batch of the log, before it is executed. `floor`: the client knows the outcome of all numbers below it. */
+  /**
+   * Decides whether to execute a batch. Call it for each batch in the log, before execution. The client knows the outcome of all sequence
+   * numbers below `floor`.
+   */
   admit(id: number, seq: number, floor: number): BatchStatus {
     const session = this.#sessions.get(id);
     if (session === undefined) return NO_SESSION;
@@ -108,11 +111,11 @@ export class SessionTable {
     return session.results.size >= this.limits.outstanding ? TOO_MANY : EXECUTE;
   }
 
-  /** Keeps the result of a batch that `admit` let execute. */
+  /** Caches the result of a batch that `admit` allowed to execute. */
   executed(id: number, seq: number, result: Uint8Array): void {
     const session = this.#sessions.get(id);
     if (session === undefined) return;
-    // Copied: a view would keep everything that was written beside it in memory, as long as the session lives.
+    // Copy a view, because it would keep its whole buffer in memory for the lifetime of the session.
     session.results.set(seq, result.length < result.buffer.byteLength ? result.slice() : result);
     session.bytes += result.length;
     this.#bytes += result.length;
@@ -139,7 +142,7 @@ export class SessionTable {
     }
   }
 
-  /** The whole table, in its order. Made in one go, since `limits.bytes` bounds it. */
+  /** Serializes the whole table in LRU order. It is built as one buffer, because `limits.bytes` bounds its size. */
   snapshot(): Uint8Array {
     let size = 4;
     for (const { nonce, results } of this.#sessions.values()) {
@@ -161,7 +164,7 @@ export class SessionTable {
     return writer.bytes;
   }
 
-  /** Throws `MalformedError`. */
+  /** Replaces the table with the output of `snapshot`. Throws `MalformedError`. */
   restore(bytes: Uint8Array): void {
     const reader = new ByteReader(bytes);
     this.#sessions = new Map();

@@ -1,21 +1,24 @@
-/** V8 allocates typed arrays of up to this size on its heap, which is several times cheaper than a view of a shared buffer. */
+/**
+ * Max encoded size in bytes for the fast path. V8 allocates typed arrays up to this size on its heap, which is several times cheaper than a
+ * view of a shared buffer.
+ */
 const MAX_BYTES = 64;
 
 const [FIXARRAY, FIXSTR, NIL, FALSE, TRUE, UINT8, UINT16, UINT32, MAP16] = [0x90, 0xa0, 0xc0, 0xc2, 0xc3, 0xcc, 0xcd, 0xce, 0xde];
 const [MAX_FIXINT, MAX_FIXARRAY, MAX_FIXSTR] = [0x7f, 15, 31];
 
-/** The `write` functions return the next position, or this one if the value is not supported. */
+/** Returned by the `write` functions instead of the next offset if the value is not supported. */
 const UNSUPPORTED = MAX_BYTES + 1;
 
-/** Has room for the header of one more value beyond `MAX_BYTES`. */
+/** Scratch buffer, with space for one more value's header beyond `MAX_BYTES`. */
 const scratch = new Uint8Array(MAX_BYTES + 8);
-/** A getter in the value may submit another command. */
+/** Reentrancy guard: a getter in the value may submit another command. */
 let isEncoding = false;
 
 /**
- * A fast path for typical commands: up to 64 bytes of unsigned integers, short ASCII strings, booleans, `null`, arrays and plain objects.
- * Returns exactly the bytes of `msgpack()`, whose setup for each call costs more than encoding such a value. Returns undefined for any
- * other value. What it encodes needs no further validation.
+ * Fast path for encoding typical commands: up to 64 bytes of unsigned integers, short ASCII strings, booleans, `null`, arrays and plain
+ * objects. Returns exactly the same bytes as `msgpack()`, whose per-call setup costs more than encoding such a value. Returns undefined for
+ * any other value. A value that this function encodes needs no further validation.
  */
 export const encodeSmall = (value: unknown): Uint8Array | undefined => {
   if (isEncoding) return undefined;

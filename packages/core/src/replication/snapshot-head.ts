@@ -3,28 +3,28 @@ import { StorageError } from '../errors.js';
 import { MEMBERS_FORMAT, NEWEST_FORMAT } from './entry.js';
 import { decodeMembership, encodeMembership, type Membership } from './membership.js';
 
-/** What a snapshot says before the state of the state machine. */
+/** The snapshot header, which precedes the state machine's state. */
 export interface SnapshotHead {
-  /** Of the log: a node that does not know it does not know that of snapshots. */
+  /** The log format, which also determines the snapshot format. */
   readonly format: number;
-  /** Everything below it is in the snapshot. */
+  /** The snapshot covers all slots below this one. */
   readonly next: number;
   readonly time: number;
-  /** Of the barrier that counts. */
+  /** The ballot of the barrier in effect. */
   readonly ballot: string | undefined;
   readonly membership: Membership | undefined;
   readonly sessions: Uint8Array;
-  /** What was executed last, if that is kept. */
+  /** The encoded change log of recently executed batches, if it is retained. */
   readonly changes: Uint8Array | undefined;
-  /** The batches that had not all of their effect; absent if an older version wrote it. */
+  /** The encoded set of batches with skipped commands. Absent if an older version wrote the snapshot. */
   readonly passed?: Uint8Array | undefined;
-  /** What the state machine has done since it had the state that follows. */
+  /** The encoded calls that the state machine executed after the state that follows this header. */
   readonly since?: Uint8Array | undefined;
 }
 
 const NOTHING = new Uint8Array(0);
 
-/** As a change log that keeps nothing on purpose. */
+/** Returns the encoding of an empty change log, for snapshots without configured retention. */
 const noChanges = (next: number): Uint8Array => {
   const writer = new ByteWriter(12);
   writer.f64(next);
@@ -32,6 +32,7 @@ const noChanges = (next: number): Uint8Array => {
   return writer.bytes;
 };
 
+/** Encodes a snapshot header. */
 export const writtenHead = (head: SnapshotHead): Uint8Array => {
   const { format, next, time, ballot = '', membership, sessions, passed, since, changes = passed && noChanges(next) } = head;
   const members = membership === undefined ? NOTHING : encodeMembership(membership);
@@ -45,14 +46,14 @@ export const writtenHead = (head: SnapshotHead): Uint8Array => {
   if (format > 1) writer.ascii(ballot);
   if (format >= MEMBERS_FORMAT) writer.blob(members);
   writer.blob(sessions);
-  // The last ones: older versions do not read them.
+  // These fields come last, because older versions do not read them.
   if (changes !== undefined) writer.blob(changes);
   if (passed !== undefined) writer.blob(passed);
   if (since !== undefined) writer.blob(since);
   return writer.bytes;
 };
 
-/** Throws `MalformedError`, and `StorageError` (`SNAPSHOT_VERSION`). */
+/** Decodes a snapshot header. Throws `MalformedError` or `StorageError` (`SNAPSHOT_VERSION`). */
 export const readHead = (piece: Uint8Array): SnapshotHead => {
   const reader = new ByteReader(piece);
   const format = reader.u8();
@@ -69,12 +70,13 @@ export const readHead = (piece: Uint8Array): SnapshotHead => {
   return { format, next, time, ballot: ballot || undefined, membership, sessions, changes, passed, since };
 };
 
-/** How far a snapshot goes, by its first bytes. */
+/** Reads a snapshot's next slot and log time from its first bytes. */
 export const placeOf = (snapshot: Uint8Array): { readonly next: number; readonly time: number } => {
   const reader = new ByteReader(snapshot);
   reader.u8();
   return { next: reader.index(), time: reader.f64() };
 };
 
+/** Builds the error message for data in a format that this version does not support. */
 export const newerFormat = (what: string, format: number): string =>
   `${what} has format ${format}, and this version of Synod reads formats 1 to ${NEWEST_FORMAT}; install the version that wrote it, or a later one`;

@@ -4,28 +4,28 @@ import { simpleCopy } from './copied-data.js';
 import { exactOutcome, isToldByCodec } from './exact-answers.js';
 
 /**
- * The results of a batch, each as it is when its command has run: what a command returns may be a part of the state, which the next one changes. So an
- * object is copied if it is a simple one, or encoded at once. All others are encoded together, which is faster.
+ * Captures each result of a batch as it is right after its command has run. A result may be part of the state, which the next command can
+ * mutate, so an object is copied if it is flat, and otherwise encoded immediately. All other results are encoded together, which is faster.
  */
 export class TakenResults {
   readonly #encoded: (Uint8Array | undefined)[] = [];
   readonly #copies: (object | undefined)[] = [];
-  /** Those that the codec would change. */
+  /** Lossless outcomes of the results that the codec would alter, by command index. */
   #exact: Map<number, Outcome> | undefined;
 
   constructor(
     private readonly codec: Codec<unknown>,
     private readonly batch: BatchCodec<unknown>,
     private readonly values: unknown[],
-    /** Names a command whose result is no data. Without it, results are what the codec makes of them. */
+    /** Names a command whose result is not plain data. If absent, results are encoded by the codec only, even if that alters them. */
     private readonly nameOf?: (command: number) => string,
     private readonly onlyExact = false,
   ) {}
 
-  /** `mayChange`: whether a later command may change what the result contains. */
+  /** Captures a command's result. `mayChange` is true if a later command may mutate its contents. */
   take(command: number, result: unknown, mayChange: boolean): void {
     this.values[command] = result;
-    // Most are one, and it is told soon.
+    // Fast path: most results are numbers.
     if (typeof result === 'number' && result !== 0) return;
     const { nameOf } = this;
     if (nameOf !== undefined && !isToldByCodec(this.codec, result)) {
@@ -42,12 +42,12 @@ export class TakenResults {
     else this.#copies[command] = copy;
   }
 
-  /** Whether the codec tells all of them as they are: otherwise each has an outcome of its own. */
+  /** True if the codec preserves all results, so that they can be encoded together. Otherwise each has its own outcome. */
   get areTogether(): boolean {
     return this.#exact === undefined;
   }
 
-  /** Throws if it cannot be encoded. */
+  /** Returns the outcome of one command. Throws if its result cannot be encoded. */
   outcome(command: number): Outcome {
     return this.#exact?.get(command) ?? { ok: true, bytes: this.#encode(command) };
   }
@@ -60,13 +60,13 @@ export class TakenResults {
     return this.#copies[command] ?? this.values[command];
   }
 
-  /** All as one. Throws if one of them cannot be encoded. */
+  /** Encodes all results as one value. Throws if any of them cannot be encoded. */
   encodeAll(): Uint8Array {
     if (this.#encoded.length > 0) return this.batch.join(this.values.map((_, i) => this.#encode(i)));
     return this.batch.encodeAll(this.#copies.length === 0 ? this.values : this.values.map((_, i) => this.#value(i)));
   }
 
-  /** As they are now; undefined if they cannot have changed. */
+  /** The results as they are at present, including later mutations. Undefined if they cannot have changed. */
   get now(): TakenResults | undefined {
     return this.#encoded.length + this.#copies.length === 0 ? undefined : new TakenResults(this.codec, this.batch, this.values);
   }

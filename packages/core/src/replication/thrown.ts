@@ -6,29 +6,31 @@ import type { Threw } from './commands.js';
 import type { MachineHistory } from './machine-history.js';
 import type { PassedOver } from './passed-over.js';
 
-/** Stops the node: this replica could not do what the others did. */
+/** A fatal error that stops the node: this replica could not execute the log as the others did. */
 export class ApplyError extends SynodError {
   override readonly name = 'ApplyError';
 }
 
-/** Characters of what was thrown that are told. A command may be in it. */
+/** Max number of characters of a thrown value in a message. The value may contain a whole command. */
 const MOST = 1000;
 
 /**
- * What is said of a state machine that threw where the command cannot be passed over: the log keeps it, so all replicas come to the same end. Only one
- * that is executed before it is chosen, as in Speculative Paxos, may be gone after a restart. `where`: the command, as its protocol counts.
+ * Builds the message for a state machine that threw where the command cannot be skipped. The log retains the command, so all replicas fail
+ * in the same way. Only a command that is executed before it is chosen, as in Speculative Paxos, may be gone after a restart. `where`
+ * identifies the command in its protocol's terms.
  */
 export const threwAt = (where: string, cause: unknown): string =>
   `the state machine threw at ${where}: ${thrownText(cause)} Every replica stops at this command, and again after a restart if its log has it, until "apply" returns a result for it`;
 
 /**
- * What the caller is told: the same words at every replica, since results are part of the replicated state, and texts of JavaScript's own errors differ
- * between versions. `where`: the command, as its protocol counts.
+ * Builds the message for the caller of a command that threw. The wording must be identical on every replica, because results are part of
+ * the replicated state, and JavaScript's own error messages differ between versions. `where` identifies the command in its protocol's
+ * terms.
  */
 export const noEffect = (where: string): string =>
   `the state machine threw at ${where}, so this command has no effect; what it threw is in the log of each node that executed it`;
 
-/** Brings a state machine back to where it was before a command that threw `cause`. Throws `ApplyError`. */
+/** Rolls a state machine back to before a command that threw `cause`. Throws `ApplyError`. */
 export const goBack = (history: Pick<MachineHistory, 'goBack'>, where: string, cause: unknown): void => {
   const threw = `the state machine threw at ${where}: ${thrownText(cause)}`;
   let isBack: boolean;
@@ -45,11 +47,14 @@ export const goBack = (history: Pick<MachineHistory, 'goBack'>, where: string, c
   if (!isBack) throw new ApplyError('APPLY_FAILED', `${threwAt(where, cause)}; its state is too large to be brought back`, { cause });
 };
 
-/** Where a command stands, and which one it is if that is known. */
+/** Describes a command's position in the log, and the command itself if known. */
 export const placeOf = (slot: number, command: number, what?: string): string =>
   `slot ${slot}, command ${command} of its batch${what === undefined ? '' : ` (${what})`}`;
 
-/** The error of a machine that keeps its state on disk: it tells callers what their commands threw, so this is the trouble of its node alone. */
+/**
+ * Builds the error for a throw from an on-disk state machine. Such a machine returns command errors to callers, so a throw is a failure
+ * local to this node.
+ */
 export const stateNotKept = (slot: number, cause: unknown): ApplyError =>
   new ApplyError(
     'STATE_NOT_KEPT',
@@ -57,11 +62,11 @@ export const stateNotKept = (slot: number, cause: unknown): ApplyError =>
     { cause },
   );
 
-/** What makes one node throw where others do not, or the other way round: the most frequent cause first. */
+/** The reasons why one node throws where others do not, or vice versa, most common first. */
 const DIFFERENT_HERE =
   'another version of your program; something that "apply" reads beside the state, such as a variable, a file or a setting; another version of a library or of Node; or too little memory';
 
-/** The error at a command that may have had an effect already. */
+/** Builds the error for a throw at a command that may already have taken effect before this node started. */
 export const threwLater = (where: string, cause: unknown): ApplyError =>
   new ApplyError(
     'APPLY_FAILED',
@@ -69,7 +74,7 @@ export const threwLater = (where: string, cause: unknown): ApplyError =>
     { cause },
   );
 
-/** The error at a command that others execute. */
+/** Builds the error for a throw at a command that other replicas executed successfully. */
 export const threwAlone = (where: string, cause: unknown): ApplyError =>
   new ApplyError(
     'THREW_ALONE',
@@ -77,7 +82,7 @@ export const threwAlone = (where: string, cause: unknown): ApplyError =>
     { cause },
   );
 
-/** The error after commands that the others have passed over. `kept`: where this node has their effect. */
+/** Builds the error for a node that executed commands that the other replicas skipped. `kept` is where this node holds their effect. */
 export const astray = ({ slot, commands }: PassedOver, kept: 'memory' | 'its data', what?: string): ApplyError =>
   new ApplyError(
     'EXECUTED_ALONE',
@@ -88,14 +93,19 @@ export const astray = ({ slot, commands }: PassedOver, kept: 'memory' | 'its dat
     }. See what is different here: ${DIFFERENT_HERE}`,
   );
 
-/** The error of a restore from the snapshot of such a node, which did not know it yet. */
+/**
+ * Builds the error for a restore from the snapshot of a node that executed commands that the others skipped, and had not yet detected it.
+ */
 export const savedAlone = ({ slot, commands }: PassedOver, node: string): ApplyError =>
   new ApplyError(
     'EXECUTED_ALONE',
     `node ${node} has executed ${placeOf(slot, commands[0] as number)}, at which the state machines of the others threw, so that it has no effect; and its snapshot, the newest of these copies, has that effect. Restore from the copies of the other nodes alone`,
   );
 
-/** Tells an operator of commands of one batch that have no effect, and why: once for each reason, since a batch may have thousands. */
+/**
+ * Reports to the operator the commands of a batch that threw, and why. Each distinct reason is reported once, because a batch may hold
+ * thousands of commands.
+ */
 export const tellThrew = ({ logger }: Pick<ActorContext, 'logger'>, effects: Effects, slot: number, threw: readonly Threw[]): void => {
   const byReason = new Map<string, { readonly first: Threw; times: number }>();
   for (const one of threw) {
@@ -112,7 +122,10 @@ export const tellThrew = ({ logger }: Pick<ActorContext, 'logger'>, effects: Eff
   }
 };
 
-/** What somebody else's code has thrown, as one sentence in one line. JavaScript's own errors end with a full stop, and others do not. */
+/**
+ * Formats a value thrown by user code as a one-line sentence. JavaScript's own error messages end with a full stop and others do not, so
+ * one is added if missing.
+ */
 export const thrownText = (thrown: unknown): string => {
   const text = textOf(thrown);
   const told = oneLine(text.length > MOST ? `${text.slice(0, MOST)}…` : text);

@@ -1,9 +1,12 @@
 import { addExtension } from 'msgpackr';
 
-/** MessagePack's type of a view of bytes as msgpackr writes it where it is told to. Otherwise it writes garbage; and what reads it is always there. */
+/**
+ * The MessagePack extension type that msgpackr uses for typed arrays when configured to. Without that configuration it writes garbage for
+ * them, but it can always read this type.
+ */
 const VIEW = 0x74;
 
-/** By the number that says which view it is. `Uint8Array` is missing: it is bytes, which have a form of their own. */
+/** Typed array constructors by their type number. `Uint8Array` is absent, because MessagePack has its own binary type for it. */
 const VIEWS = new Map<number, new (buffer: ArrayBuffer) => ArrayBufferView>([
   [0, Int8Array],
   [2, Uint8ClampedArray],
@@ -24,7 +27,7 @@ const read = (bytes: Uint8Array): unknown => {
   return View === undefined ? buffer : new View(buffer);
 };
 
-/** Has every `Packr` of this process write them so. */
+/** Makes every `Packr` in this process write typed arrays with the `VIEW` extension type. */
 export const registerTypedArrays = (): void => {
   for (const [number, View] of VIEWS)
     addExtension({

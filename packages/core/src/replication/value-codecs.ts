@@ -8,9 +8,9 @@ import { encodeSmall } from './small-values.js';
 import type { StateMachineCodecs } from './state-machine.js';
 
 /*
- * The default codecs of `replicated` and `state`. Data without a `Map`, `Set` or lone surrogate is plain MessagePack, which every release reads. Other data
- * is `TREE_MARK` and a tree (`exact-data.ts`). A batch that contains such a command is `TREE_MARK` and the length-prefixed commands. No
- * MessagePack value begins with that byte, so earlier releases refuse both.
+ * The default codecs of `replicated` and `state`. Data without a `Map`, `Set` or lone surrogate is plain MessagePack, which every release
+ * reads. Other data is `TREE_MARK` followed by a lossless tree (`exact-data.ts`). A batch that contains such a command is `TREE_MARK`
+ * followed by the length-prefixed commands. No MessagePack value starts with that byte, so earlier releases reject both forms.
  */
 
 const TREE_MARK = 0xc1;
@@ -27,7 +27,7 @@ const marked = (bytes: Uint8Array): Uint8Array => {
   return result;
 };
 
-/** Encodes data exactly. The codecs of this file decode it. */
+/** Encodes data losslessly, in the form that this file's codecs decode. */
 const encodeTree = (data: unknown): Uint8Array => marked(plain.encode(treeOf(copied(data, 'as it is', 'left out').copy).root));
 
 const decode = (bytes: Uint8Array): unknown => (isMarked(bytes) ? dataOf(plain.decode(bytes.subarray(1))) : plain.decode(bytes));
@@ -35,7 +35,7 @@ const decode = (bytes: Uint8Array): unknown => (isMarked(bytes) ? dataOf(plain.d
 const join = (encoded: readonly Uint8Array[]): Uint8Array =>
   encoded.some(isMarked) ? marked(encodeCommands(encoded)) : plainBatch.join(encoded);
 
-/** A codec that refuses data it would change. `what`: the name of the value in error messages. */
+/** Returns a codec for commands or queries that refuses data it would alter. `what` names the value in error messages. */
 export const argumentCodec = (what: string, written: Written): Codec<unknown> => {
   const encode = (value: unknown, most?: number): Uint8Array =>
     encodeSmall(value) ?? (checkSendable(value, what, most, 'exact') ? encodeTree(value) : plain.encode(value));
@@ -60,7 +60,7 @@ export const argumentCodec = (what: string, written: Written): Codec<unknown> =>
   };
 };
 
-/** For programs with `reads`: their callers get exact results under format 7, too. (`exact-answers.ts`) */
+/** The result codec for programs with `reads`, whose callers get lossless results under format 7 too. (`exact-answers.ts`) */
 export const EXACT: Codec<unknown> = { ...plain, decode };
 
 const RESULTS: Codec<unknown> = { ...plain, decode };
@@ -72,6 +72,7 @@ const codecsFor = (written: Written, results: Codec<unknown>): StateMachineCodec
   answer: results,
 });
 
+/** The default codecs of `replicated` and `state`, by API style. */
 export const VALUE_CODECS: Readonly<Record<Written, StateMachineCodecs>> = {
   now: codecsFor('now', EXACT),
   'as released': codecsFor('as released', RESULTS),

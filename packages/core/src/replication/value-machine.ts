@@ -12,49 +12,52 @@ import { valueSnapshot } from './wrapped-values.js';
 
 /** A state machine whose whole state is one value of plain data. */
 export interface ValueMachine<State, Command, Result, Query, Answer> {
-  /** An object or an array, since `apply` changes it in place; or `entries()`, where there are many. */
+  /** The initial state. It must be an object or an array, because `apply` mutates it in place. Use `entries()` for many keyed values. */
   readonly initial: State;
-  /** Changes `state` in place, deterministically. It returns the answer to the caller, not the next state. */
+  /** Mutates `state` in place, deterministically. Returns the result for the caller, not the next state. */
   apply(state: State, command: Command, at: At): Result;
   query(state: State, query: Query): Answer;
-  /** As `StateMachine.undo`: called before `apply`, returns what brings `state` back to what it is now. */
+  /** Returns a function that rolls `state` back to its current value. Called before `apply`; see `StateMachine.undo`. */
   undo?(state: State, command: Command): () => void;
-  /** If it throws, the command is refused before anything is sent. */
+  /** Validates a command. If it throws, the command is refused before anything is sent. */
   validate?(command: Command): void;
   readonly codecs?: Partial<StateMachineCodecs<Command, Result, Query, Answer>>;
-  /** Encodes the state for snapshots. By default that is done so that it comes back exactly as it was. */
+  /** The codec for the state in snapshots. The default encoding is lossless. */
   readonly stateCodec?: Codec<State>;
-  /** What a query is called in messages. */
+  /** Returns the name of a query for use in messages. */
   nameOf?(query: Query): string;
 }
 
-/** Characters of a query that are told. */
+/** Max length in characters of a query or command in a message. */
 const MOST_TOLD = 200;
 
-/** Limits the warnings of one machine. */
+/** Max number of distinct warnings per machine. */
 const MAX_WARNINGS = 100;
 
 const HELD = sharedByCopies<HeldState<unknown>>('held');
 
-/** The state of a machine that is made of a value; undefined for any other. */
+/** Returns the state of a value-based machine, or undefined for any other machine. */
 export const heldIn = (machine: object): HeldState<unknown> | undefined => HELD.get(machine);
 
-/** Only a warning: an async `apply` that awaits nothing works, if its callers ignore the answer. */
+/**
+ * The warning for an async `apply`. It is not an error, because an async `apply` that awaits nothing works if its callers ignore the
+ * result.
+ */
 const PROMISED =
   '"apply" returned a Promise, and nobody waits for it: what "apply" does after its first await, each replica does at another time. Take "async" away from it, and do what must be awaited before the command is submitted';
 
 const REJECTED = 'the Promise that "apply" returned was rejected, and what it did before stays';
 
 /**
- * A fresh state machine on its own copy of `initial`. `warn` is called for a state that no command can change, for an `apply` that seems to return the
- * next state, and for one that is async.
+ * Creates a state machine with its own copy of `initial`. `warn` is called if no command can change the state, if `apply` seems to return
+ * the next state, or if `apply` is async.
  */
 export const valueMachine = <State, Command, Result, Query, Answer>(
   { initial, apply, query, undo, validate, codecs, stateCodec, nameOf = described }: ValueMachine<State, Command, Result, Query, Answer>,
   warn: (message: string) => void,
   origin: Origin = {},
 ): StateMachine<Command, Result, Query, Answer> => {
-  // A query that reads it would always answer the same. A machine without state may begin with anything.
+  // Warn only if `query` reads the state, since its answer could never change. A stateless machine may have any initial value.
   if (!isChangeable(initial) && query?.length > 0)
     warn(
       `initial is ${kindOf(initial)}, which no command can change: "apply" changes what is inside of the state, and what it returns is only the answer to the caller. Begin with an object, such as { value: … }, and let "apply" set its value`,
@@ -64,15 +67,15 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
   const tell: Tell = (kind, message) => {
     if (warned.has(kind) || warned.size >= MAX_WARNINGS) return;
     warned.add(kind);
-    // All other warnings are about a command.
+    // All other kinds of warnings concern a command, so they name the last one.
     warn(kind === 'initial' || kind.startsWith('query ') ? message : `${message}. The last command was ${shortText(latest, MOST_TOLD)}`);
   };
   const held: HeldState<State> = stateCodec === undefined ? new ValueState(initial, origin, tell) : new CodedState(initial, stateCodec);
-  // Without a format it is a trial or a copy.
+  // A state without a format belongs to a dry run or a copy, which need no warning.
   if (held.migrationLoss !== undefined && held.format !== undefined)
     warn(`"migrate" returned something that is not data, and it was dropped: ${held.migrationLoss}`);
   const returned = new ReturnedState(held.value, warn);
-  // It has methods, so nobody takes it for a reducer's.
+  // `Entries` has methods, so it is unlikely to be mistaken for the state of a reducer.
   if (initial instanceof Entries) returned.end();
   let hasPromised = false;
   /** The `undo` that was requested for the next command. */
@@ -96,7 +99,7 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
   const undoOf = (create: NonNullable<typeof undo>, command: Command): (() => void) => {
     const request = { isNeeded: true };
     nextUndo = request;
-    // A rollback here must not look like that of a command: other replicas may not call `undo` at all.
+    // Use a slot transaction, so that a throw here is not treated as a command's rollback: other replicas may not call `undo` at all.
     const outsideCommand = <Value>(run: (state: State) => Value): Value => {
       const slot = held.beginSlot();
       try {
@@ -126,7 +129,7 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
       latest = command;
       const result = execute(command, at);
       if (result instanceof Promise) {
-        // Otherwise it would end the process, at every replica.
+        // An unhandled rejection would terminate the process on every replica.
         result.catch((error) => warn(`${REJECTED}: ${thrownText(error)}`));
         if (!hasPromised) warn(PROMISED);
         hasPromised = true;
@@ -154,7 +157,7 @@ export const valueMachine = <State, Command, Result, Query, Answer>(
   return machine;
 };
 
-/** A query as it was asked. */
+/** Formats a query as one truncated line for messages. */
 const described = (query: unknown): string => oneLine(textOf(query)).slice(0, MOST_TOLD);
 
 const textOf = (query: unknown): string => {

@@ -21,14 +21,14 @@ import { isSnapshotHeader, SnapshotReader, SnapshotWriter } from './values/snaps
 import { TrackedValue } from './values/tracked-value.js';
 import { instanceWarner, isDevelopment, writingReadMessage } from './values/warnings.js';
 
-/** Where a state comes from. */
+/** The origin of a state: its previous version, and the program's API style. */
 export interface Origin {
   /** The state of the previous version, if `initial` was migrated from it. */
   readonly before?: HeldState<unknown> | undefined;
   readonly written?: Written;
 }
 
-/** Operators compare digests only of states up to this size. */
+/** Max size in bytes of a state for which a digest is computed for operators to compare. */
 const MAX_DIGESTED_BYTES = 65_536;
 
 const AMBIGUOUS_INITIAL =
@@ -39,28 +39,29 @@ const OLDER_INITIAL =
 
 const ROLLED_BACK = sharedByCopies<true>('rolled back');
 
-/** Whether a command threw this outside a slot transaction, and was rolled back. */
+/** Returns true if `error` was thrown by a command that ran outside a slot transaction and was rolled back. */
 export const wasRolledBack = (error: unknown): boolean => ROLLED_BACK.has(Object(error));
 
 /**
- * A value that follows the rules of its log's format: tracked writes (`values/`) from format 8 on, and the rules of earlier releases
- * (`legacy/`) below it and under protocols without formats. Every replica converts its value at the slot where format 8 begins.
+ * A replicated value that follows the rules of its log's format. From format 8 on, writes are tracked (`values/`). Below it, and under
+ * protocols without formats, the rules of earlier releases apply (`legacy/`). Every replica converts its value at the slot where format 8
+ * starts.
  */
 export class ValueState<State> implements HeldState<State> {
   format: number | undefined;
   isWrapped = false;
   migrationLoss: string | undefined;
-  /** A new or restored value stays in the legacy form until it is used, because the format is not known before. */
+  /** The value. A new or restored value stays in the legacy form until its first use, because the format is not known earlier. */
   #state: LegacyState<State> | TrackedValue;
-  /** Of the first version, while `prepareInitial` may need it. */
+  /** The initial value, kept for `prepareInitial`. Set only for the first version of the state machine. */
   readonly #initial: { readonly value: State } | undefined;
-  /** Whether `#state` is an exact copy of `#initial`. */
+  /** True if `#state` is an exact copy of `#initial`. */
   #isPristine = true;
   #isFormatless = false;
   #hasDigest: boolean;
   readonly #isEntries: boolean;
   readonly #written: Written;
-  /** The facade of the current root, if the value is `entries()`. */
+  /** The cached `Entries` facade over the current root, if the value is `entries()`. */
   #facade: { readonly map: unknown; readonly entries: Entries<unknown> } | undefined;
 
   constructor(
@@ -75,7 +76,7 @@ export class ValueState<State> implements HeldState<State> {
     this.#initial = before === undefined ? { value: initial } : undefined;
     if (before === undefined) this.#state = this.#legacyOf(initial, 'own');
     else {
-      // A trial migrates through several versions at once. A log has reported the losses of earlier ones.
+      // A dry run migrates through several versions at once, so it carries earlier losses forward. With a log, they were already reported.
       if (before.format === undefined) this.migrationLoss = before.migrationLoss;
       const owned = this.#adoptMigrated(initial);
       const isTracked = before.format !== undefined && this.isTracked;
@@ -127,7 +128,7 @@ export class ValueState<State> implements HeldState<State> {
     const wanted = this.#legacyOf(this.#copiedByFormat(value), 'own');
     if ((this.format ?? EXACT_FORMAT) < EXACT_FORMAT) this.#warnIfInitialIsAmbiguous(OLDER_INITIAL);
     if (!this.#isPristine) {
-      // Restored from the snapshot of an unused log, which any release may have written. Any other state is left alone.
+      // The state may come from the snapshot of an unused log, which any release may have written. Any other state is left unchanged.
       const current = this.#bytesOf(this.value);
       const equals = (other: State): boolean => samePieces(current, this.#bytesOf(other));
       if (equals(wanted.value) || !(equals(this.#legacyOf(value, 'own').value) || equals(msgpackCopyIfPossible(value)))) return false;
@@ -230,7 +231,10 @@ export class ValueState<State> implements HeldState<State> {
     return this.#state instanceof TrackedValue ? this.#state.takeWriteDigest() : 0;
   }
 
-  /** A log without formats, or below format 7, does not record which release began it, and releases copied some `initial` values differently. */
+  /**
+   * Warns if earlier releases would have copied `initial` differently. A log without formats, or below format 7, does not record which
+   * release created it.
+   */
   #warnIfInitialIsAmbiguous(warning: string): void {
     if (this.#written === 'now' || this.#initial === undefined) return;
     const { value } = this.#initial;
@@ -239,7 +243,7 @@ export class ValueState<State> implements HeldState<State> {
       this.tell('initial', warning);
   }
 
-  /** The state in the form that the format requires. */
+  /** Returns the state, after converting it to the form that the format requires. */
   #current(): LegacyState<State> | TrackedValue {
     const state = this.#state;
     if (state instanceof TrackedValue) {
@@ -248,7 +252,10 @@ export class ValueState<State> implements HeldState<State> {
     return this.#state;
   }
 
-  /** Entries are adopted as their snapshot has them, so replicas agree whether or not they were restored. */
+  /**
+   * Converts a legacy state to owned objects. Entries are taken in their snapshot form, so that replicas agree whether or not they were
+   * restored.
+   */
   #adopted(state: LegacyState<State>): unknown {
     return this.#owned(this.#isEntries ? state.copy() : state.value);
   }
@@ -292,8 +299,8 @@ export class ValueState<State> implements HeldState<State> {
   }
 
   /**
-   * Below format 7, a value passes through MessagePack when it becomes the state; otherwise it is returned as it is. A program with `reads`
-   * is newer than those formats, so it is exempt where it evidently began its log itself (format 1), or could not run without the exact value.
+   * Below format 7, copies a value through MessagePack when it becomes the state; otherwise returns it unchanged. A program with `reads` is
+   * newer than these formats, so it is exempt if it evidently created the log itself (format 1), or could not run without the exact value.
    */
   #copiedByFormat(value: State): State {
     if ((this.format ?? EXACT_FORMAT) >= EXACT_FORMAT) return value;
@@ -301,7 +308,7 @@ export class ValueState<State> implements HeldState<State> {
     return msgpackCopyIfPossible(value);
   }
 
-  /** What commands get for the exposed root. */
+  /** Returns the state as commands receive it: the exposed root, wrapped in `Entries` if the value is `entries()`. */
   #exposed(root: unknown): State {
     if (!this.#isEntries) return root as State;
     if (this.#facade?.map !== root) this.#facade = { map: root, entries: new Entries(root as Map<string, unknown>) };
@@ -321,7 +328,10 @@ export class ValueState<State> implements HeldState<State> {
 const samePieces = (one: readonly Uint8Array[], other: readonly Uint8Array[]): boolean =>
   one.length === other.length && one.every((piece, i) => sameBytes(piece, other[i] as Uint8Array));
 
-/** A value that MessagePack cannot encode never ran on a release that used it. */
+/**
+ * Like `msgpackCopy`, but returns the value itself if MessagePack cannot encode it. Such a value never ran on a release that copied through
+ * MessagePack.
+ */
 const msgpackCopyIfPossible = <Value>(value: Value): Value => {
   try {
     return msgpackCopy(value);

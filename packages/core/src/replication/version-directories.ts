@@ -3,18 +3,21 @@ import type { StateMachine, StateOnDisk } from './state-machine.js';
 import type { Version } from './versions.js';
 
 /**
- * The open machines of a versioned state on disk. Each version has its own directory, so a migration never changes the files that the last checkpoint
- * refers to: after a crash the log repeats it into an empty directory.
+ * Manages the open machines of a versioned on-disk state. Each version has its own directory, so a migration never changes the files that
+ * the last checkpoint refers to. After a crash, log replay repeats the migration into an empty directory.
  */
 export class VersionDirectories {
-  /** Earlier versions stay open until the node stops, because another node may still be reading their snapshots. */
+  /**
+   * The open machines by version. Earlier versions stay open until the node stops, because another node may still be reading their
+   * snapshots.
+   */
   readonly #open = new Map<number, StateMachine>();
-  /** The version in the last checkpoint that was taken, and in the last one that is durable. */
+  /** The version in the last checkpoint taken. `#saved` is the version in the last durable checkpoint. */
   #checkpointed = 1;
   #saved = 1;
   readonly onDisk: StateOnDisk;
 
-  /** `current`: the active version. `marked`: adds that version to the pieces of a state. */
+  /** `current` returns the active version. `marked` prepends that version to the chunks of a state. */
   constructor(
     private readonly chain: readonly Version[],
     current: () => number,
@@ -26,7 +29,7 @@ export class VersionDirectories {
         this.#checkpointed = current();
         return marked(diskOf(current()).checkpoint());
       },
-      // The version may have changed since the checkpoint.
+      // Sync the checkpointed version, because the active version may have changed since the checkpoint.
       sync: () => diskOf(this.#checkpointed).sync?.() ?? [],
       saved: () => {
         this.#saved = this.#checkpointed;
@@ -36,14 +39,14 @@ export class VersionDirectories {
     });
   }
 
-  /** The machine on whatever the directory of this version holds. */
+  /** Returns the machine of `version`, opened on the current contents of its directory. */
   open(version: number): StateMachine {
     let machine = this.#open.get(version);
     if (machine === undefined) this.#open.set(version, (machine = this.#of(version).open()));
     return machine;
   }
 
-  /** Migrates the state of `before` into the emptied directory of this version. */
+  /** Empties the directory of `version`, and migrates the state of `before` into it. */
   migrate(before: StateMachine, version: number): StateMachine {
     const { open, remove, release } = this.#of(version);
     const abandoned = this.#open.get(version);
@@ -59,7 +62,10 @@ export class VersionDirectories {
     for (const { version } of this.chain) if (version < this.#saved) this.#of(version).remove();
   }
 
-  /** Only machines from `stateMachine(…)` have `onDisk`, and their versions have all methods. */
+  /**
+   * Returns a version's definition. The cast is safe: only machines from `stateMachine(…)` have `onDisk`, and their versions have all
+   * methods.
+   */
   #of(version: number): Required<Version> {
     return this.chain.find((each) => each.version === version) as Required<Version>;
   }

@@ -8,24 +8,24 @@ import { heldIn } from './value-machine.js';
 import { VersionDirectories } from './version-directories.js';
 import { isValueSnapshot, valueSnapshot, wrappedBy } from './wrapped-values.js';
 
-/** One version of a state machine: its rules, and how it goes on from the state of the version before. */
+/** One version of a state machine: its rules, and its migration from the previous version's state. */
 export interface Version {
   readonly version: number;
-  /** A fresh machine; or, if there was a version before, one with its state. Does not change `before`. */
+  /** Creates a fresh machine, or one with the state migrated from `before`, the previous version's machine. Does not modify `before`. */
   create(before?: StateMachine): StateMachine;
-  /** As `create`, but a machine on disk gets the persistent directory of this version instead of a temporary one. */
+  /** Like `create`, but an on-disk machine gets this version's persistent directory instead of a temporary one. */
   open?(before?: StateMachine): StateMachine;
-  /** Deletes that directory. */
+  /** Deletes this version's persistent directory. */
   remove?(): void;
   /** Closes a machine of any version that is no longer used. */
   release?(machine: StateMachine): void;
-  /** Whether the log goes to it only when an operator wants it (`upgrade`). */
+  /** True if the log switches to this version only at an operator's request (`upgrade`). */
   readonly waits?: boolean;
-  /** Whether a command cannot be given to the version before. */
+  /** Returns true if the previous version does not support the command. */
   isNew?(command: unknown): boolean;
 }
 
-/** Throws `ConfigurationError` (`BAD_VERSION`) if a version does not follow on the one before. */
+/** Validates a version number. Throws `ConfigurationError` (`BAD_VERSION`) unless it is a 32-bit integer above `before`. */
 export const checkVersion = (version: number, before = 1): number => {
   if (Number.isInteger(version) && version > before && version <= 0xffff_ffff) return version;
   throw new ConfigurationError(
@@ -34,7 +34,10 @@ export const checkVersion = (version: number, before = 1): number => {
   );
 };
 
-/** Throws `ConfigurationError` (`BAD_VERSION`) if options without `before` are meant for a later version than the first. */
+/**
+ * Validates options that have no `before`. Throws `ConfigurationError` (`BAD_VERSION`) if they are meant for a later version than the
+ * first.
+ */
 export const checkFirst = (options: object): void => {
   const { version = 1 } = options as { readonly version?: unknown };
   if (version === 1 && !('migrate' in options)) return;
@@ -44,7 +47,7 @@ export const checkFirst = (options: object): void => {
   );
 };
 
-/** The bytes before the number, in the first piece of a state of a later version than the first. */
+/** The marker that precedes the version number in the first chunk of a state. The first version has no such chunk. */
 const MARK = new TextEncoder().encode('\u0000state machine version\u0000');
 
 const markOf = (version: number): Uint8Array => {
@@ -54,16 +57,16 @@ const markOf = (version: number): Uint8Array => {
   return writer.bytes;
 };
 
-/** The version that a first piece names; undefined if it is one of the first version, which names none. */
+/** Returns the version named by the first chunk of a state, or undefined for a state of the first version, which names none. */
 export const versionIn = (piece: Uint8Array): number | undefined =>
   piece.length === MARK.length + 4 && MARK.every((byte, i) => piece[i] === byte)
     ? new ByteReader(piece.subarray(MARK.length)).u32()
     : undefined;
 
-/** As a query: which version is in force. No codec makes these bytes of a query. */
+/** The internal query that asks for the active version. No codec encodes a query as these bytes. */
 export const WHICH_VERSION = new TextEncoder().encode('\u0000which version is in force\u0000');
 
-/** Of the answer to that. */
+/** The codec for the answer to `WHICH_VERSION`. */
 export const VERSION: Codec<unknown> = {
   encode(version) {
     const writer = new ByteWriter(4);
@@ -76,13 +79,16 @@ export const VERSION: Codec<unknown> = {
 const isWhichVersion = (query: Uint8Array): boolean =>
   query.length === WHICH_VERSION.length && WHICH_VERSION.every((byte, i) => query[i] === byte);
 
-/** The answer to that; undefined if it is another query. */
+/** Answers the `WHICH_VERSION` query. Returns undefined for any other query. */
 export const answerOf = (query: Uint8Array, machine: StateMachine): Uint8Array | undefined => {
   if (!isWhichVersion(query)) return undefined;
   return VERSION.encode(machine.versions?.inForce ?? 1);
 };
 
-/** Throws `StorageError` if the machine does not know that version: `OLDER_PROGRAM`, or `MISSING_VERSION` if it knows a later one. `what` has it. */
+/**
+ * Throws `StorageError` if the machine does not support `version`: `OLDER_PROGRAM`, or `MISSING_VERSION` if it supports a later one. `what`
+ * names the data that has this version.
+ */
 export const checkKnown = (machine: StateMachine, what: string, version: number): void => {
   const known = machine.versions?.known ?? [1];
   if (known.includes(version)) return;
@@ -99,35 +105,37 @@ export const checkKnown = (machine: StateMachine, what: string, version: number)
   );
 };
 
-/** The same for the version that the first piece of a state names. */
+/** Runs `checkKnown` on the version named by the first chunk of a state. */
 export const checkState = (machine: StateMachine, first: Uint8Array): void => checkKnown(machine, 'the state', versionIn(first) ?? 1);
 
-/** The state of a machine that is made of a value, or wraps such a machine; undefined for any other. */
+/** Returns the state of a value-based machine, or of one inside a wrapper. Returns undefined for any other machine. */
 export const heldBy = (machine: object): HeldState<unknown> | undefined => {
   const direct = machine instanceof VersionedMachine ? machine.held : heldIn(machine);
   const inner = direct === undefined ? wrappedBy(machine) : undefined;
   if (inner === undefined) return direct;
   const held = heldBy(inner);
-  // Each version and each restore of a machine with versions creates a new state.
+  // Set the flag on every call, because a versioned machine creates a new state for each version and each restore.
   if (held !== undefined) held.isWrapped = true;
   return held;
 };
 
-/** A digest of the whole state; undefined if the machine has none, or its state is too large, and empty while it is not known. */
+/**
+ * Returns a digest of the whole state. It is undefined if the machine has none or its state is too large, and empty while it is unknown.
+ */
 export const digestOf = (machine: StateMachine): string | undefined =>
   machine.digest?.() ?? (machine instanceof VersionedMachine ? machine.digestOfValue : heldIn(machine)?.digest());
 
 /**
- * A state machine that executes by the rules of the version that is in force, and goes to another when it is told to. It begins with the first one
- * that it knows.
+ * A state machine that delegates to the active version, and migrates to another version on request. It starts with the first version that
+ * it supports.
  */
 export class VersionedMachine implements StateMachine, MachineVersions {
   readonly versions = this;
   #machine: StateMachine;
   #now = 1;
-  /** Of the newest version: for questions that do not concern the state. */
+  /** A machine of the newest version, for calls that do not depend on the state. */
   readonly #newest: StateMachine;
-  /** Undefined if the state is in memory. */
+  /** The directories of an on-disk state. Undefined if the state is in memory. */
   readonly #directories: VersionDirectories | undefined;
   readonly onDisk: StateOnDisk | undefined;
   readonly undo?: (command: unknown) => () => void;
@@ -167,18 +175,18 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     return this.#now;
   }
 
-  /** As `heldIn`. */
+  /** The active machine's state, if it is value-based. See `heldIn`. */
   get held(): HeldState<unknown> | undefined {
     return heldIn(this.#machine);
   }
 
-  /** Of a state that is a value. */
+  /** The digest of the active machine's state, if it is value-based. */
   get digestOfValue(): string | undefined {
     const digest = this.held?.digest();
     return digest && this.#marked(digest);
   }
 
-  /** Programs that know only the first version have digests without one. */
+  /** Prefixes a digest with the active version. Version 1 has no prefix, to match programs that support only the first version. */
   #marked(digest: string): string {
     return this.#now === 1 || digest === '' ? digest : `${this.#now} ${digest}`;
   }
@@ -191,7 +199,7 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     this.#replace(this.#from(this.#machine, this.#now, version, migrate), version);
   }
 
-  /** On a copy of the present state. */
+  /** Dry-runs the migration to the newest version on a copy of the current state. */
   tryNewest(): void {
     const copy = this.#at(this.#now);
     copy.restore(this.#machine.snapshot());
@@ -202,7 +210,7 @@ export class VersionedMachine implements StateMachine, MachineVersions {
         'BAD_STATE_MACHINE',
         `"migrate" returned something that is not data: ${loss}. Convert it to data, or leave it out`,
       );
-    // What cannot be written to a snapshot is no state.
+    // The migrated state is valid only if it can be written to a snapshot.
     for (const _ of migrated.snapshot());
     this.#release(migrated);
   }
@@ -279,7 +287,7 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     };
   }
 
-  /** One of that version, with a state that is to be replaced. */
+  /** Creates a machine of `version`, whose state the caller will replace. */
   #at(version: number): StateMachine {
     return this.#from(this.chain[0].create(), 1, version);
   }

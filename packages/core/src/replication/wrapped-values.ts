@@ -2,8 +2,8 @@ import { sharedByCopies } from '../copies.js';
 import type { StateMachine } from './state-machine.js';
 
 /*
- * An activation handler of `STATE_MACHINE` may replace the machine of `state` or `replicated` with a wrapper. The value behind the wrapper
- * must still follow the format of the log, and the wrapper may have replicated state of its own, which the undo log does not cover.
+ * An activation handler of `STATE_MACHINE` may replace the machine of `state` or `replicated` with a wrapper. The wrapped value must still
+ * follow the log format, and the wrapper may have its own replicated state, which the undo log does not cover.
  */
 
 const WRAPPED = sharedByCopies<StateMachine>('wrapped-machines');
@@ -12,14 +12,14 @@ const VALUE_SNAPSHOTS = sharedByCopies<true>('value-snapshots');
 /** Records that `wrapper` has replaced `machine`. */
 export const linkWrapper = (wrapper: StateMachine, machine: StateMachine): void => {
   WRAPPED.set(wrapper, machine);
-  // Wrappers that were written for earlier releases do not forward it.
+  // Wrappers written for earlier releases do not forward `takeWriteDigest`.
   if (wrapper.takeWriteDigest === undefined) Reflect.set(wrapper, 'takeWriteDigest', () => machine.takeWriteDigest?.());
 };
 
-/** The machine that `wrapper` has replaced, if any. */
+/** Returns the machine that `wrapper` has replaced, if any. */
 export const wrappedBy = (wrapper: object): StateMachine | undefined => WRAPPED.get(wrapper);
 
-/** Marks a snapshot that contains nothing but a value. */
+/** Marks a snapshot as containing only a value. */
 export const valueSnapshot = (pieces: Iterable<Uint8Array>): Iterable<Uint8Array> => {
   VALUE_SNAPSHOTS.set(pieces, true);
   return pieces;
@@ -27,7 +27,7 @@ export const valueSnapshot = (pieces: Iterable<Uint8Array>): Iterable<Uint8Array
 
 export const isValueSnapshot = (pieces: Iterable<Uint8Array>): boolean => VALUE_SNAPSHOTS.has(pieces);
 
-/** Whether `machine` is a wrapper that builds its own snapshots, and so may have state besides the value. */
+/** Returns true if `machine` is a wrapper that builds its own snapshots, and so may have state in addition to the value. */
 export const hasOwnState = (machine: StateMachine): boolean => {
   if (!WRAPPED.has(machine)) return false;
   const pieces = machine.snapshot();

@@ -9,24 +9,27 @@ import type { LegacyState } from './legacy-state.js';
 import { Queries } from './queries.js';
 import type { ViewToRead } from './view-to-read.js';
 
-/** Up to this size, as `copied` tells it, a state is settled after each slot. A larger one is so seldom that it costs no more, or by `settleHere`. */
+/**
+ * Max size, as measured by `copied`, of a state that is normalized after every slot. A larger state is normalized rarely enough that the
+ * average cost is no higher, or by `settleHere`.
+ */
 const SMALL = 100;
 
-/** Bytes of a state, encoded, up to which a digest of it is made now and then. */
+/** Max encoded size in bytes of a state for which digests are computed. */
 const DIGESTED = 65_536;
 
-/** The size that is assumed of what is nested too deep to be looked at. */
+/** The size assumed for a value that is nested too deeply to be measured. */
 const MANY = 1_000_000;
 
-/** What digests are made of: the same in versions that keep no more than this. */
+/** The encoding from which digests are computed. It gives the same bytes in versions that preserve only the MessagePack form. */
 const codec = msgpack<unknown>();
 
-/** A state that is one value of data. */
+/** The legacy state (formats 1 to 7) for a single plain data value. */
 export class DataState<State> implements LegacyState<State> {
   #value: State;
-  /** Whether it was settled after the last slot. What cannot be kept can only have come since. */
+  /** True if the state was normalized after the last slot. Any unsupported value must then have been stored since. */
   #isSmall: boolean;
-  /** The slot before which it is not settled. */
+  /** The slot at which the next normalization of a large state is due. */
   #due = 0;
   #isSettledElsewhere = false;
   #hasDigest = true;
@@ -81,7 +84,7 @@ export class DataState<State> implements LegacyState<State> {
     const { copy, lost, instance, size: before } = copiedIfPossible(this.#value);
     if (instance !== undefined) this.#tellOf(instance);
     this.#value = copy;
-    // As whoever reads a snapshot of it will see it.
+    // Measure the size that a reader of a snapshot would see.
     const size = lost === undefined && instance === undefined ? before : copiedIfPossible(copy).size;
     this.#isSmall = size <= SMALL;
     return { size, lost };
@@ -118,7 +121,10 @@ export class DataState<State> implements LegacyState<State> {
     return this.#hasDigest ? extendDigest(0, digestBytes(bytes as Uint8Array)).toString(16) : undefined;
   }
 
-  /** As what a snapshot of every version gives back: half a character, as `slice` leaves it, is another one there. */
+  /**
+   * Encodes the value as a snapshot of any version would restore it. For example, such a round trip replaces a lone surrogate left by
+   * `slice`.
+   */
   #bytes(): Uint8Array | undefined {
     if (isOrdinary(this.#value)) return codec.encode(this.#value);
     const { root, expanded } = treeOf(this.#value);
@@ -126,7 +132,7 @@ export class DataState<State> implements LegacyState<State> {
     try {
       return codec.encode(codec.decode(codec.encode(this.#value)));
     } catch {
-      // Other versions cannot keep it at all.
+      // Other versions cannot store this value at all.
       return codec.encode(root);
     }
   }
@@ -142,7 +148,7 @@ export class DataState<State> implements LegacyState<State> {
   }
 }
 
-/** The value itself if it is nested too deep. */
+/** Like `copied`, but returns the value itself if it is nested too deeply. */
 const copiedIfPossible = <Value>(value: Value): Copied<Value> => {
   try {
     return copied(value);

@@ -6,7 +6,10 @@ import { Queries } from './queries.js';
 import { SettledEntries } from './settled-entries.js';
 import { ShownEntries } from './shown-entries.js';
 
-/** Many values by their keys. Only those that commands have had in hand are settled, so it is done after each slot. */
+/**
+ * The legacy state (formats 1 to 7) for `entries()`. Only the values that commands accessed are normalized, so this is done after every
+ * slot.
+ */
 export class EntriesState<Value> implements LegacyState<Entries<Value>> {
   #value: Entries<Value>;
   #isTracked = false;
@@ -29,7 +32,7 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
     this.#value.track();
   }
 
-  /** Of each command only what it had in hand. */
+  /** Always true, because only the values that a command accessed are normalized. */
   readonly isSmall = true;
 
   settleHere(): void {}
@@ -69,7 +72,7 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
     return read(this.#value.pieces());
   }
 
-  /** There are too many. */
+  /** Returns no digest, because there are too many entries. */
   digest(): undefined {}
 }
 

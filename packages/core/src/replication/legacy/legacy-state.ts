@@ -1,32 +1,35 @@
 import type { NotPlainError } from '../copied-data.js';
 
 /**
- * A value under the rules of formats 1 to 7. Commands change it directly, and may store anything: objects that the program also keeps,
- * instances of classes, frozen constants. Format 7 *settles* it, that is, replaces it by what a snapshot would make of it, at the same slots
- * on every replica.
+ * A value under the rules of log formats 1 to 7. Commands mutate it directly, and may store anything: objects that the program also
+ * references, class instances, frozen constants. Format 7 normalizes ("settles") the value at the same slots on every replica, by replacing
+ * it with the result of a snapshot round trip.
  */
 export interface LegacyState<State> {
   /** The value that commands change. */
   readonly value: State;
-  /** From now on `settle` is called after each slot. */
+  /** Announces that `settle` will be called after every slot from this point on. */
   track(): void;
-  /** Whether it is small enough to be settled after each slot. */
+  /** True if the value is small enough to be normalized after every slot. */
   readonly isSmall: boolean;
-  /** Settles a larger value now, and stops `settle` from doing so. Must be called at the same slots on every replica. */
+  /** Normalizes a large value immediately, and stops `settle` from doing so. Must be called at the same slots on every replica. */
   settleHere(): void;
-  /** Makes `settle` handle a larger value again. */
+  /** Makes `settle` responsible for normalizing a large value again. */
   settleElsewhere(): void;
-  /** Called after the commands of a slot. Returns what was lost, if this slot must have stored it; the caller then rolls the slot back. */
+  /**
+   * Normalizes the value after the commands of a slot. If data was lost that this slot must have stored, returns the error, and the caller
+   * rolls the slot back.
+   */
   settle(slot: number): NotPlainError | undefined;
-  /** Warns about what `settle` returned, if the slot is not rolled back. */
+  /** Warns about an error returned by `settle`, if the slot is not rolled back. */
   tell(lost: NotPlainError): void;
-  /** What `settle` would return. */
+  /** The error that `settle` would return. */
   readonly lost: NotPlainError | undefined;
-  /** Runs a read. `name` names it if it is caught writing. */
+  /** Runs a read. `name` identifies the read in the report if it tries to write. */
   ask<Answer>(query: (state: State) => Answer, name: () => string): Answer;
   pieces(): Iterable<Uint8Array>;
   restore(pieces: Iterable<Uint8Array>): void;
   copy(): State;
-  /** Undefined if the state is large. */
+  /** Returns a digest of the state, or undefined if the state is large. */
   digest(): string | undefined;
 }

@@ -7,8 +7,8 @@ import { partsOf } from '../parts.js';
 const codec = msgpack<unknown>();
 
 /**
- * Copies a value as the releases with formats 1 to 6 copied `initial` and migrated values: through MessagePack. Holes become `undefined`, a
- * `Map` becomes an object, a `Set` an array, and binary data a `Buffer`. Throws if those releases could not copy the value either.
+ * Copies a value through MessagePack, as the releases with formats 1 to 6 copied `initial` and migrated values. Holes become `undefined`, a
+ * `Map` becomes an object, a `Set` an array, and binary data a `Buffer`. Throws if these releases could not copy the value either.
  */
 export const msgpackCopy = <Value>(value: Value): Value => {
   if (value instanceof Entries)
@@ -16,7 +16,7 @@ export const msgpackCopy = <Value>(value: Value): Value => {
   return codec.decode(codec.encode(withoutViews(value))) as Value;
 };
 
-/** Those releases wrote a typed array as `byteLength` bytes, beginning with the low byte of each element. */
+/** Converts typed arrays as the releases with formats 1 to 6 wrote them: `byteLength` bytes, starting with the low byte of each element. */
 const withoutViews = (value: unknown): unknown => {
   if (!contains(value, isWideView)) return value;
   if (isWideView(value as object)) {
@@ -33,7 +33,7 @@ const withoutViews = (value: unknown): unknown => {
 
 const isWideView = (value: object): boolean => ArrayBuffer.isView(value) && kindOf(value) !== 'Uint8Array';
 
-/** Whether `msgpackCopy` would replace a part with an object that lacks its methods. */
+/** Returns true if `msgpackCopy` would replace a part of the value with an object that lacks its methods. */
 export const losesMethods = (value: unknown): boolean =>
   contains(value, (part) => part instanceof Map || part instanceof Set || isWideView(part));
 

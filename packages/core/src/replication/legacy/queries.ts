@@ -4,8 +4,8 @@ import { isDevelopment } from '../values/warnings.js';
 import { ViewToRead } from './view-to-read.js';
 
 /**
- * Runs queries on a read-only view, because a change would reach only this replica and would make a later replay differ. A query that tries
- * to write fails in development. Elsewhere it runs again on a copy, and the operator gets a warning.
+ * Runs queries on a read-only proxy, because a write would reach only this replica and make a later replay diverge. A query that tries to
+ * write fails in development. Otherwise it is rerun on a copy, and the operator gets a warning.
  */
 export class Queries {
   readonly #view = new ViewToRead();
@@ -32,14 +32,17 @@ export class Queries {
 
 const globals = globalThis as unknown as { structuredClone: (value: unknown, options?: unknown) => unknown };
 
-/** Lets `structuredClone` accept views while `run` executes. Otherwise a query that clones one entry would copy the whole state each time. */
+/**
+ * Lets `structuredClone` accept read-only proxies while `run` executes. Otherwise a query that clones one entry would copy the whole state
+ * each time.
+ */
 const withCloneOf = <Answer>(view: ViewToRead, run: () => Answer): Answer => {
   const outer = globals.structuredClone;
   globals.structuredClone = (value, options) => {
     try {
       return outer(view.originalOf(value), options);
     } catch (error) {
-      // The views are inside an object that the query has created.
+      // The proxies are nested in an object that the query created.
       const { copy, lost, instance } = copied(value);
       if (lost !== undefined || instance !== undefined) throw error;
       return outer(copy, options);
@@ -53,16 +56,16 @@ const withCloneOf = <Answer>(view: ViewToRead, run: () => Answer): Answer => {
 };
 
 /**
- * Whether the query did what cannot be done with a view, such as `Map.prototype.get.call`. Any other error is its own, and a copy of the whole state would only
- * lead to it again: most often it has looked for something that is not there.
+ * Returns true if the query failed on an operation that proxies do not support, such as `Map.prototype.get.call`. Any other error, most
+ * often from looking up a missing item, is the query's own and would only recur on a copy of the whole state.
  */
 const needsNoView = (error: unknown): boolean =>
   error instanceof Error && (error.name === 'DataCloneError' || error.message.includes('incompatible receiver'));
 
-/** A state, as queries get it. */
+/** The two forms in which a query can receive the state. */
 export interface Shown<State> {
-  /** A read-only view. */
+  /** Returns a read-only proxy of the state. */
   shown(view: ViewToRead): State;
-  /** A copy that the query may change. */
+  /** Returns a copy of the state that the query may mutate. */
   copy(): State;
 }

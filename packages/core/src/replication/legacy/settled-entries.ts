@@ -3,7 +3,7 @@ import { type Written, writtenData } from '../data-pieces.js';
 import { Entries } from '../entries.js';
 import { pagesOf } from '../entry-pages.js';
 
-/** The most values that one iteration has copied. More of them would take several times as long as the iteration itself. */
+/** Max number of values that one iteration marks for copying. Copying more would take several times as long as the iteration itself. */
 const MOST_COPIED = 1000;
 
 interface Touched<Value> {
@@ -12,12 +12,15 @@ interface Touched<Value> {
   readonly isNew: boolean;
 }
 
-/** `entries()` in formats up to 7. It notes which values commands have accessed, and its snapshot is written while commands continue. */
+/**
+ * The implementation of `entries()` in formats up to 7. It tracks which values commands have accessed, and writes copy-on-write snapshots
+ * while commands continue.
+ */
 export class SettledEntries<Value> extends Entries<Value> {
   readonly #map: Map<string, Value>;
-  /** Those that are being read. Weak, since one that nobody reads to its end is never told to be over. */
+  /** The snapshots being read. Held weakly, because a snapshot that is not read to the end is never closed. */
   #views: readonly WeakRef<View>[] = [];
-  /** What commands have had in hand since `settle`, in order; undefined until somebody is to call that. */
+  /** The values that commands accessed since the last `settle`, in order. Undefined until `track` is called. */
   #touched: Touched<Value>[] | undefined;
 
   constructor() {
@@ -33,7 +36,7 @@ export class SettledEntries<Value> extends Entries<Value> {
     return value;
   }
 
-  /** Returns the value, so that a command can answer with it. */
+  /** Stores a value and returns it, so that a command can use it as its result. */
   override set(key: string, value: Value): Value {
     this.#keep(key);
     this.#map.set(key, value);
@@ -41,7 +44,7 @@ export class SettledEntries<Value> extends Entries<Value> {
     return value;
   }
 
-  /** Whether it was there. */
+  /** Deletes a key. Returns true if it existed. */
   override delete(key: string): boolean {
     this.#keep(key);
     return this.#map.delete(key);
@@ -56,19 +59,19 @@ export class SettledEntries<Value> extends Entries<Value> {
     }
   }
 
-  /** All of it as it is now, however late it is read. Each call of it can be read once. */
+  /** Returns a point-in-time snapshot of the entries, however late it is read. The returned iterable can be read only once. */
   override pieces(): Iterable<Uint8Array> {
     const view = new View([...this.#map.keys()]);
     this.#views = [...this.#views.filter((each) => each.deref() !== undefined), new WeakRef(view)];
     return this.#read(view);
   }
 
-  /** From now on `settle` is called after each slot. */
+  /** Starts tracking accesses. `settle` must then be called after every slot. */
   override track(): void {
     this.#touched ??= [];
   }
 
-  /** The first thing that commands have put there since `settle`, and that no snapshot keeps. */
+  /** The first value that commands stored since the last `settle` and that snapshots cannot preserve. */
   override get lost(): NotPlainError | undefined {
     for (const { key } of this.#touched ?? []) {
       const { lost } = copied(this.#map.get(key));
@@ -77,12 +80,12 @@ export class SettledEntries<Value> extends Entries<Value> {
     return undefined;
   }
 
-  /** Gives each key that was touched a value of its own, as a snapshot would. Returns what `lost` would. */
+  /** Gives each accessed key its own copy of its value, as a snapshot round trip would. Returns the same error as `lost`. */
   override settle(): NotPlainError | undefined {
     if (this.#touched === undefined || this.#touched.length === 0) return undefined;
     let lost: NotPlainError | undefined;
     for (const { key, value: touched, isNew } of this.#touched) {
-      // It is still the object that was made here, and contains no other.
+      // The value is still the copy that was made here, and contains no other object.
       if (!isNew && isSimple(touched)) continue;
       const value = this.#map.get(key) as Value;
       const simple = simpleCopy(value);
@@ -106,7 +109,7 @@ export class SettledEntries<Value> extends Entries<Value> {
     for (const key of keys) yield [key, kept.get(key) ?? writtenData(this.#map.get(key))];
   }
 
-  /** Somebody may change the value of this key. */
+  /** Saves the value of `key` for all open snapshots, because it may be about to change. */
   #keep(key: string): void {
     if (this.#views.length === 0 || !this.#map.has(key)) return;
     for (const each of this.#views) {
@@ -119,10 +122,10 @@ export class SettledEntries<Value> extends Entries<Value> {
 const isPrimitive = (value: unknown): boolean =>
   typeof value === 'object' ? value === null : typeof value !== 'function' && typeof value !== 'symbol';
 
-/** An encoder gives views of large buffers, of which each would be held. */
+/** Copies encoded bytes. The encoder returns views of large buffers, which would otherwise all stay in memory. */
 const ownOf = (written: Written): Written => written.map((bytes) => bytes.slice()) as unknown as Written;
 
-/** The entries as they were at one moment: the keys, and the values of those that were touched since. */
+/** A point-in-time snapshot of the entries: the keys, and the original values of keys that were accessed since. */
 class View {
   readonly kept = new Map<string, Written>();
 

@@ -1,8 +1,8 @@
 import { Entries } from '../entries.js';
 
-/** Entries for a query, which sees each value as `show` gives it. */
+/** A read-only `Entries` for queries, which passes each value through `show`. */
 export class ShownEntries<Value> extends Entries<Value> {
-  /** What it was given, so that it gets the same object again. */
+  /** The values already handed to the query, so that it gets the same object on every access. */
   readonly #given = new Map<string, Value>();
 
   constructor(

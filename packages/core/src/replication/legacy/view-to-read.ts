@@ -1,7 +1,7 @@
 import { sameBytes } from '../../encoding/bytes.js';
 import { copied, kindOf } from '../copied-data.js';
 
-/** The methods by which these change. */
+/** The mutating methods of `Map` and `Set`. */
 const CHANGING: Readonly<Record<string, readonly string[]>> = { Map: ['set', 'delete', 'clear'], Set: ['add', 'delete', 'clear'] };
 
 interface Given {
@@ -10,24 +10,24 @@ interface Given {
 }
 
 /**
- * Shows data to code that must not change them. Each part is a view of its original, made when it is first asked for, so nothing is copied but dates and
- * bytes. Whoever tries to change a part gets an error.
+ * Creates deep read-only proxies for code that must not mutate the data. Each nested proxy is created on first access, so only dates and
+ * binary data are copied. An attempt to write throws.
  */
 export class ViewToRead {
   readonly #views = new WeakMap<object, object>();
   readonly #originals = new WeakMap<object, object>();
-  /** Copies, since `begin`. */
+  /** The copies handed out since `begin`. */
   #given: Given[] = [];
   #wasRefused = false;
 
-  /** Somebody else reads, and the data may have changed. */
+  /** Starts a new read. Discards earlier copies, because the data may have changed. */
   begin(): void {
     for (const { original } of this.#given) this.#views.delete(original);
     this.#given = [];
     this.#wasRefused = false;
   }
 
-  /** Whether somebody has tried to change something since then. */
+  /** True if a write was attempted since `begin`. */
   get wasRefused(): boolean {
     return this.#wasRefused || this.#given.some(({ original, copy }) => !isSame(original, copy));
   }
@@ -43,13 +43,13 @@ export class ViewToRead {
     return view as Data;
   }
 
-  /** Of a view; anything else is returned as it is. */
+  /** Returns the original object of a proxy. Any other value is returned unchanged. */
   originalOf<Data>(data: Data): Data {
     return (typeof data === 'object' && data !== null ? (this.#originals.get(data) ?? data) : data) as Data;
   }
 
   #viewOf(data: object): object {
-    // Of what can no longer be changed, a view may not differ.
+    // A proxy of a frozen object must return its real properties, so use a copy instead.
     if (!Object.isExtensible(data)) return this.#copyOf(data);
     if (Object.getPrototypeOf(data) === Object.prototype || Array.isArray(data)) return new Proxy(data, this.#parts);
     const kind = kindOf(data);
@@ -60,7 +60,7 @@ export class ViewToRead {
 
   #copyOf(data: object): object {
     const { copy, lost, instance } = copied(data);
-    // An unsettled value may hold objects that a copy would damage.
+    // A value that is not normalized may hold objects that copying would corrupt.
     if (lost !== undefined || instance !== undefined) return data;
     this.#given.push({ original: data, copy });
     return copy;
@@ -106,7 +106,7 @@ export class ViewToRead {
         if (key === Symbol.iterator) return () => (kind === 'Map' ? this.#pairs(all) : this.#each(all.values()));
         const found: unknown = Reflect.get(data, key, data);
         if (typeof found !== 'function' || key === 'constructor') return found;
-        // The others read all of it.
+        // The remaining methods read the whole collection.
         return (...args: unknown[]) =>
           Reflect.apply(found, kind === 'Map' ? new Map(this.#pairs(all)) : new Set(this.#each(all.values())), args);
       },
@@ -124,7 +124,7 @@ export class ViewToRead {
   }
 }
 
-/** Of dates and bytes. Anything else was frozen, and so nobody can have changed it. */
+/** Returns true if a date or binary value equals its copy. Any other copied value was frozen, and so cannot have changed. */
 const isSame = (a: object, b: object): boolean => {
   if (a instanceof Date) return Object.is(a.getTime(), (b as Date).getTime());
   return !(ArrayBuffer.isView(a) || a instanceof ArrayBuffer) || sameBytes(bytesOf(a), bytesOf(b));

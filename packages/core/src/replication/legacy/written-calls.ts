@@ -23,7 +23,7 @@ const field = list(
   22,
 );
 
-/** For a snapshot: what a state machine was told since it had the state that the snapshot begins with. */
+/** Encodes, for a snapshot, the calls that a state machine executed since the state with which the snapshot starts. */
 export const writtenCalls = (calls: readonly MachineCall[]): Uint8Array => {
   const written = calls.map(
     ({ payload, version, at, passedOver, rules }): Written => ({
@@ -40,7 +40,7 @@ export const writtenCalls = (calls: readonly MachineCall[]): Uint8Array => {
   return writer.bytes;
 };
 
-/** Throws `MalformedError`. */
+/** Decodes the output of `writtenCalls`. Throws `MalformedError`. */
 export const readCalls = (bytes: Uint8Array): readonly MachineCall[] =>
   field.read(new ByteReader(bytes)).map(({ payload, version, slot, time, passedOver, isExact }) => ({
     payload: payload?.slice(),

@@ -5,20 +5,25 @@ import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaves.
 import { isForeign, isObject, Owned, rawOf } from './ownership.js';
 import { ABSENT, digestOfWrite } from './write-digest.js';
 
-/** Limits the nesting of what one command stores. Under any policy, it also ends an endless chain of getters or `toJSON` methods. */
+/**
+ * Max nesting depth of the data that one command stores. Under any policy, it also ends an endless chain of getters or `toJSON` methods.
+ */
 const MAX_DEPTH = 1000;
 
 const checkDepth = (depth: number): void => {
   if (depth > MAX_DEPTH) throw new NotPlainError(` is nested more than ${MAX_DEPTH} levels deep`);
 };
 
-/** What an `Adopter` does besides copying. */
+/** Configures how an `Adopter` validates and reports while it copies. */
 export interface AdoptionPolicy {
-  /** Returns the path from the root of the value to a part, for messages. Without it nothing is refused: what is not data becomes `undefined`. */
+  /**
+   * Returns the path from the root of the value to a part, for messages. If absent, nothing is refused, and non-data values become
+   * `undefined`.
+   */
   readonly locate?: (part: unknown) => string;
-  /** Called for a part that becomes `undefined`. */
+  /** Called for each non-data value that is replaced by `undefined`. */
   readonly onLoss?: (part: unknown, problem: string) => void;
-  /** Called for an instance of a class, which loses its methods. */
+  /** Called for each class instance, which loses its methods in the copy. */
   readonly onInstance?: (instance: object) => void;
 }
 
@@ -28,16 +33,19 @@ interface Unfilled {
   readonly depth: number;
 }
 
-/** Validates foreign data and copies it into owned objects. An object that one adopter meets twice is copied once. */
+/**
+ * Validates data from outside the state, and copies it into objects that the state owns. An object that one adopter encounters twice is
+ * copied once.
+ */
 export class Adopter {
-  /** The sum of the write digests of all that was copied. */
+  /** The sum of the write digests of everything copied. */
   digest = 0;
   readonly #copies = new Map<object, unknown>();
   readonly #unfilled: Unfilled[] = [];
 
   constructor(private readonly policy: AdoptionPolicy = {}) {}
 
-  /** Throws `NotPlainError` if the policy refuses, or the data never end. */
+  /** Returns an owned copy of `value`. Throws `NotPlainError` if the policy refuses it, or if it is nested endlessly. */
   adopt(value: unknown): unknown {
     const root = this.#visit(value, 0);
     for (let next = this.#unfilled.pop(); next !== undefined; next = this.#unfilled.pop()) {
@@ -94,7 +102,7 @@ export class Adopter {
     return copy;
   }
 
-  /** A getter would become a constant, so it is refused. */
+  /** Returns a record's fields. A getter is refused, because it would become a constant. */
   #fieldsOf(record: object, shape: Shape, depth: number): Contents {
     const keys = Object.keys(record);
     const values = keys.map((key) => {

@@ -11,9 +11,9 @@ class Placeholder extends Array<unknown> {
   }
 }
 
-/** As a key of stored values: their positions have moved, so the whole array is searched. */
+/** Sentinel key for stored values whose indexes have shifted. It causes the whole array to be searched. */
 const ANYWHERE = -1;
-/** Spreading more arguments could overflow the stack. */
+/** Max number of items to spread as arguments. More could overflow the stack. */
 const MAX_SPREAD_ITEMS = 1000;
 
 const indexOf = (key: string): number => {
@@ -22,7 +22,7 @@ const indexOf = (key: string): number => {
   throw new NotPlainError(` would have an array with the property ${JSON.stringify(key)}`);
 };
 
-/** Tracks an array. */
+/** Proxy handler that tracks the writes to an array in a replicated value. */
 export class ArrayView extends ProxyView<unknown[]> implements Container {
   protected createPlaceholder(): object {
     return new Placeholder();
@@ -77,7 +77,10 @@ export class ArrayView extends ProxyView<unknown[]> implements Container {
     raw[index] = value;
   }
 
-  /** Moves the items natively, not one by one through the proxy. `start` is within the array. Returns the raw removed items. */
+  /**
+   * Splices the raw array natively, instead of moving items one by one through the proxy. `start` must be within the array. Returns the raw
+   * removed items.
+   */
   splice(start: number, count: number, items: readonly unknown[]): unknown[] {
     const { raw } = this;
     const transaction = beginWrite(raw);
@@ -103,7 +106,7 @@ export class ArrayView extends ProxyView<unknown[]> implements Container {
   }
 }
 
-/** As `splice`, for any number of items, which may have holes. */
+/** Like `splice`, but supports any number of items, and holes. */
 const replaceRange = (raw: unknown[], start: number, count: number, items: readonly unknown[]): void => {
   if (items.length <= MAX_SPREAD_ITEMS && !items.includes(undefined)) return void raw.splice(start, count, ...items);
   const tail = items.concat(raw.slice(start + count));
@@ -131,7 +134,7 @@ class ItemIterator extends ValueIterator {
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 const NATIVE = Array.prototype as unknown as Readonly<Record<string, Method>>;
 
-/** Replacements for native methods, which behave the same and save two proxy traps per item. */
+/** Replacements for native array methods. They behave identically, but avoid two proxy traps per item. */
 const FAST_METHODS = new Map<unknown, Method>();
 
 const accelerate = (name: string, fast: (view: ArrayView, args: unknown[], native: Method) => unknown): void => {

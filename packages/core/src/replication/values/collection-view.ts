@@ -7,7 +7,9 @@ import { CollectionTable } from './table.js';
 type Pair = [key: unknown, value: unknown];
 type Callback = (value: unknown, key: unknown, collection: object) => void;
 
-/** Iterates over the raw collection and then over the uncommitted additions. It sees changes made meanwhile, as a native iterator does. */
+/**
+ * Iterates over the raw collection and then over the uncommitted additions. Like a native iterator, it sees changes made during iteration.
+ */
 class TableIterator extends ValueIterator {
   #pairs: Iterator<Pair>;
   #isPastRaw = false;
@@ -39,7 +41,7 @@ const tableOf = (collection: object): CollectionTable => Owned.table(collection)
 const pickKey = (pair: Pair): unknown => expose(pair[0]);
 const pickValue = (pair: Pair): unknown => expose(pair[1]);
 const pickBoth = (pair: Pair): Pair => [expose(pair[0]), expose(pair[1])];
-/** `Map` and `Set` store -0 as 0. */
+/** Returns the raw key, with -0 normalized to 0 as `Map` and `Set` do. */
 const keyOf = (key: unknown): unknown => (key === 0 ? 0 : rawOf(key));
 
 const COMMON = {
@@ -83,7 +85,7 @@ const MAP_METHODS = {
   },
 };
 
-/** Methods of newer engines that write to a `Map`. */
+/** Tracked versions of the mutating `Map` methods that newer JavaScript engines provide. */
 const NEWER_MAP_METHODS: Readonly<Record<string, unknown>> = {
   getOrInsert(this: AnyMap, key: unknown, value: unknown): unknown {
     return (this.has(key) ? this : this.set(key, value)).get(key);
@@ -106,7 +108,9 @@ const SET_METHODS = {
   },
 };
 
-/** Other native methods, such as `union`, read internal slots and would miss uncommitted changes, so they run on a copy. */
+/**
+ * Wraps a native method, such as `union`, so that it runs on a copy. Native methods read internal slots and would miss uncommitted changes.
+ */
 const onCopy = (native: object, name: string) =>
   function (this: Iterable<never>, ...args: unknown[]): unknown {
     return Reflect.apply(Reflect.get(native, name), native === Map.prototype ? new Map(this) : new Set(this), args);
@@ -129,7 +133,10 @@ const descriptorsOf = (native: object, methods: object): PropertyDescriptorMap =
 const MAP_DESCRIPTORS = descriptorsOf(Map.prototype, MAP_METHODS);
 const SET_DESCRIPTORS = descriptorsOf(Set.prototype, SET_METHODS);
 
-/** Tracks a `Map` or `Set`. It stays a real one, because native code rejects proxies, and gets own methods that shadow the native ones. */
+/**
+ * Tracks the writes to a `Map` or `Set`. The object stays a real collection, because native code rejects proxies, and gets own methods that
+ * shadow the native ones.
+ */
 export class CollectionView implements Tracker {
   readonly table: CollectionTable;
 

@@ -6,21 +6,21 @@ import { detach } from './detach.js';
 import { isObject, Owned } from './ownership.js';
 
 /**
- * A snapshot in the encoding of earlier releases, for protocols whose logs have no formats: nothing tells a node there that all of its peers
- * read the streamed encoding. It is written at once. Undefined if that encoding cannot represent the value exactly.
+ * Returns a snapshot in the encoding of earlier releases, for protocols whose logs have no formats: there a node cannot know that all its
+ * peers read the streamed encoding. The snapshot is encoded eagerly. Returns undefined if that encoding cannot represent the value exactly.
  */
 export const compatibleSnapshot = (root: unknown, isEntries: boolean): Iterable<Uint8Array> | undefined => {
   try {
     if (!isEntries) return writtenData(detach(root));
     return areIndependent(root as object) ? writePages(detach(root) as Map<string, unknown>) : undefined;
   } catch (error) {
-    // Nested too deep.
+    // The value is nested too deeply.
     if (error instanceof NotPlainError) return undefined;
     throw error;
   }
 };
 
-/** Whether all keys are well-formed strings, and no object is reachable from two entries. */
+/** Returns true if all keys are well-formed strings, and no object is reachable from two entries. */
 const areIndependent = (entries: object): boolean => {
   const { keys = [], values } = contentsOf(entries, classify(entries) as never);
   if (!keys.every((key) => typeof key === 'string' && key.isWellFormed())) return false;

@@ -6,13 +6,13 @@ import { Owned, type TrackerFactory } from './ownership.js';
 import { RecordView, recordKeys } from './record-view.js';
 import { MAP, RECORD, SET } from './storage.js';
 
-/** The kinds of containers in a value. Snapshots contain these numbers. */
+/** The kinds of containers in a value. The numbers are persisted in snapshots. */
 export const Shape = {
   Record: 0,
   /** A record without a prototype. */
   Dictionary: 1,
   Array: 2,
-  /** An array with holes, or with named properties, as `match` returns it. Its contents have keys, the first of which is `length`. */
+  /** An array with holes or named properties, such as the result of `match`. Its contents have keys, the first of which is `length`. */
   SparseArray: 3,
   Map: 4,
   Set: 5,
@@ -26,7 +26,10 @@ export interface Contents {
   readonly values: readonly unknown[];
 }
 
-/** The list of allowed object types. An `instance` is an object of a class; an `opaque` object keeps its contents out of reach. */
+/**
+ * Classifies an object, which defines the allowed object types. An `instance` is an object of a class; an `opaque` object has inaccessible
+ * contents.
+ */
 export const classify = (value: object): Shape | 'leaf' | 'instance' | 'opaque' => {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype) return Shape.Record;
@@ -35,7 +38,7 @@ export const classify = (value: object): Shape | 'leaf' | 'instance' | 'opaque' 
   switch (kindOf(value)) {
     case 'Object':
       if (prototype === null) return Shape.Dictionary;
-      // A plain object of another realm, such as the `vm` context of a test runner.
+      // Also accept a plain object from another realm, such as the `vm` context of a test runner.
       return Object.getPrototypeOf(prototype) === null ? Shape.Record : 'instance';
     case 'Map':
       return Shape.Map;
@@ -54,7 +57,7 @@ const isDense = (items: readonly unknown[]): boolean => {
   return !Object.hasOwn(items, 'index');
 };
 
-/** The contents of an owned or foreign container, with uncommitted changes. */
+/** Returns the contents of an owned or foreign container, including uncommitted changes. */
 export const contentsOf = (raw: object, shape: Shape): Contents => {
   const table = Owned.table(raw);
   switch (shape) {
@@ -107,8 +110,9 @@ const trackArray: TrackerFactory = (raw) => new ArrayView(raw);
 const trackCollection: TrackerFactory = (raw) => new CollectionView(raw);
 const trackLeaf: TrackerFactory = (raw) => new LeafView(raw);
 
-/** A new, empty container that belongs to a value. */
+/** Creates an empty container that is owned by a replicated value. */
 export const ownedEmptyOf = (shape: Shape): object =>
   new Owned(emptyOf(shape), shape <= Shape.Dictionary ? trackRecord : shape <= Shape.SparseArray ? trackArray : trackCollection);
 
+/** Marks a leaf as owned by a replicated value. */
 export const ownedLeaf = (leaf: Leaf): object => new Owned(leaf, trackLeaf);

@@ -6,12 +6,12 @@ import { isObject, Owned, rawOf } from './ownership.js';
 
 const PLAIN_PROTOTYPES = new Set<unknown>([Object.prototype, Array.prototype, Map.prototype, Set.prototype, null]);
 
-/** Limits the nesting of objects outside the state, whose getters may create objects without end. */
+/** Max nesting depth of objects outside the state, whose getters may create objects endlessly. */
 const MAX_FOREIGN_DEPTH = 10_000;
 
 /**
- * Deep-copies data so that it contains no views and shares nothing with the state. It refuses only endless data. Instances of classes are kept as
- * they are, for a codec to encode, unless `instances` says otherwise. `entries()` becomes a `Map`.
+ * Deep-copies data so that it contains no views and shares nothing with the state. Only endlessly nested data is refused. Class instances
+ * are kept unchanged, for a codec to encode, unless `instances` is `'copy'`. `entries()` becomes a `Map`.
  */
 export const detach = (root: unknown, instances: 'keep' | 'copy' = 'keep'): unknown => {
   if (!isObject(root)) return root;

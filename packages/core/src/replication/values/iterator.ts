@@ -1,7 +1,7 @@
-/** The base of iterators over parts of a value. Unlike a generator, and like a native iterator, it continues after a `break`. */
+/** Base class of iterators over parts of a value. Like a native iterator, and unlike a generator, it can be resumed after a `break`. */
 export abstract class ValueIterator implements IterableIterator<unknown> {
   static {
-    // Inherits `map`, `filter` and `toArray` where the engine has them.
+    // Inherit `map`, `filter` and `toArray` if the JavaScript engine provides them.
     Object.setPrototypeOf(ValueIterator.prototype, Object.getPrototypeOf(Object.getPrototypeOf([].values())));
   }
 

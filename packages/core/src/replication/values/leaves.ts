@@ -9,10 +9,12 @@ import { digestOfWrite } from './write-digest.js';
 /** A mutable object that contains no other objects. */
 export type Leaf = Date | ArrayBuffer | ArrayBufferView;
 
-/** The time of a `Date`, or the bytes of any other leaf. */
+/** The contents of a leaf: the timestamp of a `Date`, or the bytes of any other leaf. */
 export type Image = number | Uint8Array;
 
-/** `Date`, `ArrayBuffer`, `Buffer`, or the name of a global view class. Snapshots contain these names. */
+/**
+ * Returns a leaf's type name: `Date`, `ArrayBuffer`, `Buffer`, or the name of a global view class. These names are persisted in snapshots.
+ */
 export const typeOfLeaf = (leaf: Leaf): string => (ArrayBuffer.isView(leaf) && areNative(leaf) ? 'Buffer' : kindOf(leaf));
 
 const liveImageOf = (leaf: Leaf): Image => {
@@ -20,6 +22,7 @@ const liveImageOf = (leaf: Leaf): Image => {
   return 'getTime' in leaf ? leaf.getTime() : new Uint8Array(leaf);
 };
 
+/** Returns a copy of a leaf's contents. */
 export const imageOf = (leaf: Leaf): Image => {
   const image = liveImageOf(leaf);
   return typeof image === 'number' ? image : image.slice();
@@ -27,7 +30,7 @@ export const imageOf = (leaf: Leaf): Image => {
 
 export const digestOfImage = (image: Image): number => (typeof image === 'number' ? image : digestBytes(image));
 
-/** The leaf takes over the buffer of `image`, which must hold nothing else. */
+/** Creates a leaf from its type name and contents. The leaf takes ownership of the buffer of `image`, which must hold nothing else. */
 export const leafOf = (type: string, image: Image): Leaf => {
   if (typeof image === 'number') return new Date(image);
   if (type === 'ArrayBuffer') return image.buffer as ArrayBuffer;
@@ -36,9 +39,12 @@ export const leafOf = (type: string, image: Image): Leaf => {
   return new View(image.buffer);
 };
 
-/** Tracks a leaf. Native code writes to it directly, so its contents are saved when a transaction first accesses it. */
+/**
+ * Tracks the writes to a date or binary value. Native code writes to it directly, so its contents are saved when a transaction first
+ * accesses it.
+ */
 export class LeafView implements Tracker {
-  /** The transaction that has a before-image. */
+  /** The transaction that holds a before-image of the leaf. */
   #savedIn: Transaction | undefined;
 
   constructor(private readonly leaf: Leaf) {

@@ -20,7 +20,7 @@ const pathOf = (place: Place | undefined, last: string): string => {
   return path;
 };
 
-/** The shortest path from `root` to `sought`, such as `.users[3].greet`, or '' if there is none. It may scan the whole state. */
+/** Returns the shortest path from `root` to `sought`, such as `.users[3].greet`, or '' if there is none. May scan the whole state. */
 export const locate = (root: unknown, sought: unknown): string => {
   if (!isObject(root)) return '';
   const seen = new Set<object>([root]);

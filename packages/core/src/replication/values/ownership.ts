@@ -10,7 +10,7 @@ export interface Tracker {
 
 export type TrackerFactory = (raw: never) => Tracker;
 
-/** Reading this key from a view returns the raw object behind it. */
+/** Reading this key from a view returns the underlying raw object. */
 export const RAW = Symbol('raw');
 
 export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
@@ -27,7 +27,7 @@ class Identity {
  * keys, never pause the process to rehash.
  */
 export class Owned extends Identity {
-  /** The factory until the object is first accessed. */
+  /** The object's tracker, or its factory until the object is first accessed. */
   #tracker: Tracker | TrackerFactory;
   #mayBeShared = false;
 
@@ -40,7 +40,7 @@ export class Owned extends Identity {
     return #tracker in value;
   }
 
-  /** Creates the tracker on first use. Returns undefined for an object that is not owned. */
+  /** Returns an object's tracker, which is created on first use, or undefined if the object is not owned. */
   static tracker(value: object): Tracker | undefined {
     if (!(#tracker in value)) return undefined;
     const tracker = value.#tracker;
@@ -51,7 +51,7 @@ export class Owned extends Identity {
     return #tracker in value && typeof value.#tracker !== 'function' ? value.#tracker.table : undefined;
   }
 
-  /** Records that the object was stored again, so more than one place may refer to it. */
+  /** Records that the object was stored again, so it may have more than one reference. */
   static share(value: object): void {
     if (#mayBeShared in value) value.#mayBeShared = true;
   }
@@ -65,10 +65,10 @@ export class Owned extends Identity {
 export const expose = (value: unknown): unknown =>
   typeof value === 'object' && value !== null ? (Owned.tracker(value)?.expose() ?? value) : value;
 
-/** The inverse of `expose`. */
+/** Returns the raw object of a view, and any other value unchanged. The inverse of `expose`. */
 export const rawOf = (value: unknown): unknown =>
   typeof value === 'object' && value !== null ? ((value as { [RAW]?: object })[RAW] ?? value) : value;
 
-/** Whether a value must be validated and copied before it becomes part of the state. */
+/** Returns true if a value must be validated and copied before it becomes part of the state. */
 export const isForeign = (value: unknown): boolean =>
   typeof value === 'object' ? value !== null && !Owned.has(value) : typeof value === 'function' || typeof value === 'symbol';

@@ -2,7 +2,7 @@ import { NotPlainError } from '../copied-data.js';
 import { RAW, rawOf, type Tracker } from './ownership.js';
 import { activeTransaction } from './transaction.js';
 
-/** Node's `console.log` inspects the target of a proxy, and calls this method of it with the proxy as `this`. */
+/** Node's custom inspection hook. `console.log` inspects a proxy's target, and calls this method on it with the proxy as `this`. */
 export const INSPECT = Symbol.for('nodejs.util.inspect.custom');
 
 /**
@@ -13,7 +13,7 @@ export const INSPECT = Symbol.for('nodejs.util.inspect.custom');
  * raw object. When the command ends, the object gets a new proxy, so it is mutable again, as it would be after a restart.
  */
 export abstract class ProxyView<Raw extends object> implements ProxyHandler<object>, Tracker {
-  /** Any other target is a mirror. */
+  /** The current proxy's empty target. A trap that receives any other target is working on a mirror. */
   #placeholder: object | undefined;
   #proxy: object;
 
@@ -23,7 +23,7 @@ export abstract class ProxyView<Raw extends object> implements ProxyHandler<obje
   }
 
   protected abstract createPlaceholder(): object;
-  /** Returns a view, also of an inherited property. */
+  /** Returns the view of an own or inherited property. */
   protected abstract read(key: string | symbol): unknown;
   protected abstract write(key: string, raw: unknown): void;
   protected abstract remove(key: string): void;

@@ -9,9 +9,9 @@ class Placeholder {
   }
 }
 
-/** Tracks a plain object. */
+/** Proxy handler that tracks the writes to a plain object in a replicated value. */
 export class RecordView extends ProxyView<Record<string | symbol, unknown>> {
-  /** Created by the first write. */
+  /** Transactional access to the object. Created on the first write. */
   table: Table | undefined;
 
   protected createPlaceholder(): object {
@@ -41,10 +41,10 @@ export class RecordView extends ProxyView<Record<string | symbol, unknown>> {
   }
 }
 
-/** The keys of a record in the order of `Object.keys`, with uncommitted changes. */
+/** Returns the keys of a record in the order of `Object.keys`, including uncommitted changes. */
 export const recordKeys = (raw: object, table: Table | undefined): string[] => {
   if (table?.overlay === undefined) return Object.keys(raw);
-  // The engine puts integer keys first.
+  // Insert the keys into an object, so that the JavaScript engine orders integer keys first.
   const ordered: Record<string, null> = Object.create(null);
   for (const key of table.keys()) ordered[key as string] = null;
   return Object.keys(ordered);

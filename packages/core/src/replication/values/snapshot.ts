@@ -7,35 +7,36 @@ import { isObject, Owned } from './ownership.js';
 import type { OpenSnapshot } from './transaction.js';
 
 /*
- * The snapshot of a value in format 8: the header, then a depth-first stream of tokens, cut into pieces anywhere. A piece is the MessagePack
- * array [tags, operands]. A container is `Open`, its keys and values in turn, and `Close`. Objects are numbered in order of appearance.
+ * The snapshot of a value in format 8 is the header, followed by a depth-first stream of tokens that may be split into chunks anywhere. A
+ * chunk is the MessagePack array [tags, operands]. A container is `Open`, its alternating keys and values, and `Close`. Objects are
+ * numbered in order of appearance.
  */
 
-/** 0xc1 never begins MessagePack, so no earlier format begins like this. */
+/** The first chunk of a snapshot. No MessagePack value starts with 0xc1, so it cannot be confused with an earlier format. */
 const HEADER = Uint8Array.of(0xc1, ...new TextEncoder().encode('value 8'));
 
 const Tag = {
-  /** Operand: a primitive that MessagePack preserves. */
+  /** A primitive that MessagePack preserves. Operand: the value. */
   Primitive: 0,
   Close: 1,
-  /** Operand: the number of an earlier object. */
+  /** A reference to an earlier object. Operand: that object's number. */
   Reference: 2,
-  /** Operands: its type and its image. */
+  /** A date or binary value. Operands: its type name and its `Image`. */
   Leaf: 3,
   NegativeZero: 4,
-  /** Operand: decimal digits. */
+  /** A bigint. Operand: its decimal digits. */
   BigInt: 5,
-  /** Operand: the UTF-16 code units of a string with a lone surrogate. */
+  /** A string with a lone surrogate. Operand: its UTF-16 code units. */
   IllFormedString: 6,
-  /** Plus the `Shape`. */
+  /** Opens a container. The actual tag is this value plus the container's `Shape`. */
   Open: 16,
 } as const;
 
 const PIECE_BYTES = 65_536;
-/** The estimated size of a token, without its string or bytes. */
+/** Estimated size of a token in bytes, excluding any string or binary content. */
 const TOKEN_BYTES = 6;
 
-/** Copying a smaller container again costs less than remembering it. */
+/** Min number of items for a container to be remembered as already reached. Copying a smaller one again costs less. */
 const MIN_REMEMBERED_ITEMS = 256;
 
 const codec = msgpack<readonly [tags: Uint8Array, operands: readonly unknown[]]>();
@@ -44,17 +45,20 @@ export const isSnapshotHeader = (piece: Uint8Array): boolean => sameBytes(piece,
 
 interface Frame {
   readonly contents: Contents;
-  /** Counts keys and values. */
+  /** Position in the container, counting both keys and values. */
   position: number;
 }
 
-/** Writes the value as it was at construction, while commands continue: the first write to an object makes a shallow copy of it. */
+/**
+ * Copy-on-write snapshot writer. It writes the value as it was at construction while commands continue: the first write to an object saves
+ * a shallow copy of it.
+ */
 export class SnapshotWriter implements OpenSnapshot {
   isOpen = true;
   readonly #preserved = new Map<object, Contents | Image>();
-  /** Only objects that may appear twice are remembered. */
+  /** The numbers of written objects. Only objects that may appear twice are recorded. */
   readonly #numbers = new Map<object, number>();
-  /** Large containers that were reached, so that a later write need not copy them. */
+  /** Large containers that the writer has already reached, so that a later write need not copy them. */
   readonly #reached = new Set<object>();
   #objects = 0;
   readonly #stack: Frame[] = [];
@@ -71,7 +75,7 @@ export class SnapshotWriter implements OpenSnapshot {
     if (this.isOpen && !this.#preserved.has(raw) && !this.#reached.has(raw)) this.#preserved.set(raw, shallowCopyOf(raw));
   }
 
-  /** Can be read once. */
+  /** Yields the snapshot's chunks. Can be read only once. */
   *pieces(): Generator<Uint8Array, void, undefined> {
     try {
       yield HEADER.slice();
@@ -116,7 +120,7 @@ export class SnapshotWriter implements OpenSnapshot {
       else this.#token(Tag.IllFormedString, unitsOf(value));
     } else if (typeof value === 'bigint') this.#token(Tag.BigInt, String(value));
     else if (Object.is(value, -0)) this.#tags.push(Tag.NegativeZero);
-    // NaN has many bit patterns, and equal states must have equal snapshots.
+    // Canonicalize NaN: it has many bit patterns, and equal states must have equal snapshots.
     else this.#token(Tag.Primitive, Number.isNaN(value) ? Number.NaN : value);
   }
 
@@ -152,7 +156,7 @@ interface Unfinished {
   key: unknown;
 }
 
-/** Rebuilds a value from the pieces that follow the header. Throws `MalformedError`. */
+/** Rebuilds a value from the snapshot chunks that follow the header. Throws `MalformedError`. */
 export class SnapshotReader {
   readonly #objects: object[] = [];
   readonly #stack: Unfinished[] = [];

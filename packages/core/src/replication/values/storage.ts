@@ -7,7 +7,7 @@ export interface Storage {
   keys(raw: object): unknown[];
 }
 
-/** The same, with the operations that only `Map` and `Set` have. */
+/** `Storage` plus the operations that only `Map` and `Set` have. */
 export interface CollectionStorage extends Storage {
   size(raw: object): number;
   clear(raw: object): void;

@@ -3,16 +3,16 @@ import type { CollectionStorage, Storage } from './storage.js';
 import { type Adopt, activeTransaction, beginWrite, type Container, type Transaction } from './transaction.js';
 import { ABSENT } from './write-digest.js';
 
-/** Changes that wait for the commit, because reinserting a deleted key on rollback would change the order of the keys. */
+/** Changes that are deferred until commit, because reinserting a deleted key on rollback would change the key order. */
 interface Overlay {
   readonly owner: Transaction;
-  /** Keys that are still in the raw container, and count as deleted. */
+  /** Keys that count as deleted, but are still in the raw container. */
   readonly deleted: Set<unknown>;
   /** Entries that follow the entries of the raw container. */
   appended: Map<unknown, unknown>;
-  /** Whether the undo log has a full copy of the container. Deletions then need not wait. */
+  /** True if the undo log has a full copy of the container. Deletions then need not be deferred. */
   isSaved: boolean;
-  /** How often iterators have stepped over a deleted key. */
+  /** The number of times that iterators have skipped a deleted key. */
   skipped: number;
 }
 
@@ -38,7 +38,7 @@ export class Table<Native extends Storage = Storage> implements Container {
     return overlay.deleted.has(key) ? undefined : this.storage.get(this.raw, key);
   }
 
-  /** In insertion order. */
+  /** Returns the keys in insertion order. */
   keys(): unknown[] {
     const { overlay } = this;
     const keys = this.storage.keys(this.raw);
@@ -48,7 +48,7 @@ export class Table<Native extends Storage = Storage> implements Container {
   set(key: unknown, value: unknown): void {
     const { raw, storage } = this;
     const transaction = beginWrite(raw);
-    // A foreign key waits in the overlay, where its copy can take its position.
+    // A key that is not yet owned stays in the overlay, where its owned copy can later take its position.
     const overlay = this.overlay !== undefined || isForeign(key) ? this.overlayOf(transaction) : undefined;
     const isLogged = transaction.isLastLogged(raw, key) && overlay === undefined;
     if (isLogged || (storage.has(raw, key) && !overlay?.deleted.has(key))) {
@@ -104,7 +104,7 @@ export class Table<Native extends Storage = Storage> implements Container {
       overlay.appended = new Map(Array.from(overlay.appended, ([key, value]) => [isForeign(key) ? adopt(key) : key, value]));
   }
 
-  /** A read that runs inside a slot works on its own copy of the slot's overlay. */
+  /** Returns the overlay of `owner`, creating it if needed. A read that runs inside a slot gets its own copy of the slot's overlay. */
   protected overlayOf(owner: Transaction): Overlay {
     const outer = this.overlay;
     if (outer?.owner === owner) return outer;
@@ -122,7 +122,7 @@ export class Table<Native extends Storage = Storage> implements Container {
   }
 }
 
-/** The table of a `Map` or `Set`. */
+/** Transactional access to a `Map` or `Set`, which adds `size`, `clear` and support for iterators. */
 export class CollectionTable extends Table<CollectionStorage> {
   get size(): number {
     const { overlay } = this;
@@ -139,11 +139,11 @@ export class CollectionTable extends Table<CollectionStorage> {
     overlay.appended.clear();
   }
 
-  /** Whether an iterator must step over this key of the raw container. */
+  /** Returns true if an iterator must skip this key of the raw container. */
   skips(key: unknown): boolean {
     const { overlay } = this;
     if (overlay === undefined || !overlay.deleted.has(key)) return false;
-    // Draining a queue from its head would otherwise take quadratic time.
+    // Apply the deletions after many skips, or draining a queue from its head would take quadratic time.
     if (++overlay.skipped > this.storage.size(this.raw) && overlay.owner === activeTransaction()) this.#save(overlay);
     return true;
   }

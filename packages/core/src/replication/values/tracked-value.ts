@@ -12,7 +12,9 @@ const globals = globalThis as unknown as { structuredClone: Clone };
 let nativeClone = globals.structuredClone;
 const cloneOfViews = (value: unknown, options?: unknown): unknown => nativeClone(detach(value, 'copy'), options);
 
-/** The native `structuredClone` rejects proxies, so it is wrapped while a slot or read runs, which is synchronous. Returns the previous function. */
+/**
+ * Wraps the global `structuredClone`, which rejects proxies, for the synchronous duration of a slot or read. Returns the previous function.
+ */
 const wrapClone = (): Clone => {
   const before = globals.structuredClone;
   if (before !== cloneOfViews) nativeClone = before;
@@ -20,17 +22,17 @@ const wrapClone = (): Clone => {
   return before;
 };
 
-/** A value whose writes are tracked, with an undo log: the mechanism of log format 8. */
+/** A transactional value with write tracking and an undo log. This is the mechanism of log format 8. */
 export class TrackedValue {
   #hasChanged = false;
   #root: unknown;
   #slot: Transaction | undefined;
-  /** Weak, because a snapshot that is abandoned before it is read never reports its end. */
+  /** The open snapshots. Held weakly, because a snapshot that is abandoned before it is read is never closed. */
   #snapshots: WeakRef<SnapshotWriter>[] = [];
   #writeDigest = 0;
   #outerClone = nativeClone;
 
-  /** `root` consists of owned objects. `policy` applies to what commands store. */
+  /** `root` must consist of owned objects. `policy` applies to the values that commands store. */
   constructor(
     root: unknown,
     private readonly policy: AdoptionPolicy,
@@ -38,12 +40,12 @@ export class TrackedValue {
     this.#root = root;
   }
 
-  /** Must not be changed. */
+  /** The raw root of the value. Callers must not mutate it. */
   get root(): unknown {
     return this.#root;
   }
 
-  /** Whether any command has written to it, including the running one. */
+  /** True if any command has written to the value, including the running one. */
   get hasChanged(): boolean {
     return this.#hasChanged || this.#slot?.hasWritten === true;
   }
@@ -62,7 +64,7 @@ export class TrackedValue {
     this.#writeDigest = 0;
   }
 
-  /** A slot is `begin`, any number of `run`, and `commit` or `rollback`. */
+  /** Starts a slot transaction. Follow it with any number of `run` calls, and then `commit` or `rollback`. */
   begin(): void {
     this.#slot = new Transaction(this.#openSnapshots());
     this.#outerClone = wrapClone();
@@ -86,7 +88,10 @@ export class TrackedValue {
     return slot;
   }
 
-  /** Runs a command of the open slot. Its result shares nothing with the state. Throws `NotPlainError` if it stored something that is not data. */
+  /**
+   * Runs a command in the open slot. The returned result shares nothing with the state. Throws `NotPlainError` if the command stored a
+   * non-data value.
+   */
   run(command: (value: unknown) => unknown): unknown {
     const slot = this.#slot as Transaction;
     const outer = slot.enter();
@@ -95,7 +100,7 @@ export class TrackedValue {
       if (slot.hasStored()) this.#adopt(slot, this.policy);
       return detach(result);
     } catch (error) {
-      // A wrapper around the machine may catch the error and let the slot commit.
+      // Adopt the stored values anyway, because a wrapper around the machine may catch the error and let the slot commit.
       if (slot.hasStored()) this.#adopt(slot, {});
       throw error;
     } finally {
@@ -131,7 +136,7 @@ export class TrackedValue {
     return digest;
   }
 
-  /** The value as it is now, however late the pieces are read. */
+  /** Returns a point-in-time snapshot of the value, however late its chunks are read. */
   pieces(pieceBytes?: number): Iterable<Uint8Array> {
     const writer = new SnapshotWriter(this.#root, pieceBytes);
     this.#snapshots.push(new WeakRef(writer));

@@ -16,18 +16,18 @@ export interface OpenSnapshot {
   preserve(raw: object): void;
 }
 
-/** A `Date` or binary data that was handed out, with its contents at that time. */
+/** The before-image of a `Date` or binary value: its contents when it was handed to a command. */
 export interface BeforeImage {
-  /** The digest of the change, or undefined if there is none. */
+  /** Returns the digest of the change since the image was taken, or undefined if there is none. */
   changeDigest(): number | undefined;
 }
 
 let active: Transaction | undefined;
 
-/** The transaction of the command or read that is running. Both are synchronous. */
+/** Returns the transaction of the running command or read. A single variable suffices, because both are synchronous. */
 export const activeTransaction = (): Transaction | undefined => active;
 
-/** Call before changing an owned object. Throws if no command or read is running. */
+/** Registers a write to an owned object; call it before the write. Throws if no command or read is running. */
 export const beginWrite = (raw: object): Transaction => {
   if (active === undefined)
     throw new TypeError(
@@ -47,7 +47,7 @@ export class Transaction {
   #onCommit: (() => void)[] | undefined;
   #images: BeforeImage[] | undefined;
   #afterCommand: (() => void)[] | undefined;
-  /** Where the running command has stored foreign values. */
+  /** The containers and keys under which the running command has stored values that are not yet owned. */
   #stored: Map<Container, unknown[]> | undefined;
   #lastLoggedIn: object | undefined;
   #lastLoggedKey: unknown;
@@ -78,7 +78,10 @@ export class Transaction {
     this.#undoLog.push(undo);
   }
 
-  /** Whether the undo log already restores this key, which was the last to be overwritten. A counter then costs one record per slot. */
+  /**
+   * Returns true if this key was the last one overwritten, so the undo log already restores it. A counter then costs only one undo record
+   * per slot.
+   */
   isLastLogged(raw: object, key: unknown): boolean {
     return raw === this.#lastLoggedIn && key === this.#lastLoggedKey;
   }
@@ -105,7 +108,7 @@ export class Transaction {
     this.digest = (this.digest + digestOfWrite(key, old, value)) | 0;
   }
 
-  /** Notes that `value` was stored in `container`, as `key` or under it. */
+  /** Records that `value` was stored in `container`, either as `key` or under it. */
   store(container: Container, key: unknown, value: unknown): void {
     if (!isForeign(value)) {
       if (isObject(value)) Owned.share(value);
@@ -116,7 +119,7 @@ export class Transaction {
     else keys.push(key);
   }
 
-  /** Whether the running command has stored foreign values: anywhere, or in this container. */
+  /** Returns true if the running command has stored values that are not yet owned: in `container` if given, otherwise anywhere. */
   hasStored(container?: Container): boolean {
     return this.#stored !== undefined && (container === undefined || this.#stored.has(container));
   }
@@ -125,7 +128,7 @@ export class Transaction {
     for (const [container, keys] of this.#stored ?? []) container.adopt(keys, adopt);
   }
 
-  /** Whether anything was written, including dates and binary data. */
+  /** True if anything was written, including dates and binary data. */
   get hasChanges(): boolean {
     return this.hasWritten || this.#images?.some((image) => image.changeDigest() !== undefined) === true;
   }

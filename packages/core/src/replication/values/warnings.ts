@@ -1,6 +1,6 @@
 import type { Tell } from '../held-state.js';
 
-/** Test runners and development servers set `NODE_ENV` to one of these. */
+/** The values of `NODE_ENV` that test runners and development servers set. */
 const DEVELOPMENT = ['development', 'test'];
 
 export const isDevelopment = (): boolean => {
@@ -8,12 +8,13 @@ export const isDevelopment = (): boolean => {
   return DEVELOPMENT.includes(process?.env?.NODE_ENV ?? '');
 };
 
+/** Builds the warning for a query that wrote to the state. */
 export const writingReadMessage = (name: string): string =>
   `the query ${name} changes the value that it reads. The change was rolled back. Change a copy instead: value.list.toSorted(…) or [...value.list].sort(…), not value.list.sort(…)`;
 
 const MAX_METHODS_NAMED = 3;
 
-/** The first few methods and getters that an instance loses when it is copied; '' if it has none. */
+/** Lists the first few methods and getters that an instance loses when it is copied. Returns '' if it has none. */
 export const lostMethodsOf = (instance: object): string =>
   Object.getOwnPropertyNames(Object.getPrototypeOf(instance))
     .filter((method) => method !== 'constructor')

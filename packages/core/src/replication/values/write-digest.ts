@@ -2,12 +2,12 @@ import { digestText, extendDigest } from '../../encoding/digest.js';
 
 const float = new DataView(new ArrayBuffer(8));
 
-/** Objects all have one digest: their contents are digested when they are stored. */
+/** Returns the digest of a primitive. All objects share one constant digest, because their contents are digested when they are stored. */
 const digestOf = (value: unknown): number => {
   switch (typeof value) {
     case 'number':
       if ((value | 0) === value) return value;
-      // The bits of NaN differ between processors.
+      // The bit pattern of NaN differs between processors.
       if (Number.isNaN(value)) return 0x7ff8_0001;
       float.setFloat64(0, value);
       return extendDigest(float.getInt32(0), Math.imul(float.getInt32(4), 31)) | 0;
@@ -24,7 +24,7 @@ const digestOf = (value: unknown): number => {
   }
 };
 
-/** Stands for the value of a key that does not exist. */
+/** Sentinel for the value of a key that does not exist. */
 export const ABSENT = Symbol('absent');
 
 const mix = (digest: number, element: number): number => {
@@ -32,7 +32,10 @@ const mix = (digest: number, element: number): number => {
   return mixed ^ (mixed >>> 15);
 };
 
-/** The digest of one write. Digests of writes are summed, so reordering independent writes does not change the total. Logs persist these sums. */
+/**
+ * Returns the digest of one write. Write digests are summed, so reordering independent writes does not change the total. These sums are
+ * persisted in logs.
+ */
 export const digestOfWrite = (key: unknown, old: unknown, value: unknown): number => {
   const withOld = mix(mix(0x5bd1_e995, digestOf(key)), typeof old === 'string' ? old.length : digestOf(old));
   return mix(withOld, value === ABSENT ? 0x7ff8_0007 : digestOf(value));
