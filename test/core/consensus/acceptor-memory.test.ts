@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { aheadRecord } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { readLeftLog } from '../../../packages/core/src/consensus/multi-paxos/acceptor/left-log.js';
 import { VotedLog } from '../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/options.js';
@@ -202,6 +203,12 @@ test('what an acceptor has left on a disk is told in words', () => {
   const left = readLeftLog({ records: acceptor.records });
   expect(left).toMatchObject({ promised: '1.A', votes: { count: 3, first: 3, end: 6 }, formed: true });
   expect([...left.events()].map(({ event }) => event)).toEqual(['epoch', 'formed', 'on record', 'vote', 'vote', 'vote', 'enrol']);
+});
+
+test('the records of an acceptor can be inspected after its clock was set', () => {
+  const acceptor = new AcceptorBench('a1');
+  const events = [...readLeftLog({ records: [...acceptor.records, aheadRecord(-3000)] }).events()];
+  expect(events.at(-1)).toEqual({ event: 'log time offset', ms: -3000 });
 });
 
 describe('an acceptor writes a checkpoint', () => {

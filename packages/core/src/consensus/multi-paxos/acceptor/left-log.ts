@@ -7,7 +7,7 @@ import { membershipField } from '../../../replication/membership.js';
 import { ballotField, formatBallot, readStep } from '../../ballot.js';
 import { noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
 import { lastOf } from '../../enrolment/epochs.js';
-import { head, Kind, recoverAcceptor } from './acceptor-log.js';
+import { FAR_AHEAD, head, Kind, recoverAcceptor } from './acceptor-log.js';
 
 /** Human-readable summary of the data that a log's acceptor has persisted. */
 export interface LeftLog {
@@ -77,6 +77,8 @@ const read = (kind: number, reader: ByteReader): TraceEvent => {
       return { event: 'members', members: membershipField.read(reader).newest.members.map(({ node }) => node) };
     case Kind.Lease:
       return { event: 'lease', longest: index.read(reader) };
+    case Kind.Ahead:
+      return { event: 'log time offset', ms: index.read(reader) - FAR_AHEAD };
     case Kind.Head:
       return { event: 'truncate', below: head.read(reader).truncatedBelow };
     default:
