@@ -139,7 +139,7 @@ export type {
 
 // ── Errors.
 
-export * from './errors.js';
+export { ConfigurationError, errorFrom, OverloadedError, RefusedError, StoppedError, StorageError, SynodError } from './errors.js';
 export { type CallError, type CallErrorCode, isCallError } from './replication/call-errors.js';
 export { QueryError, ResultWithheldError, UnknownOutcomeError } from './replication/client.js';
 

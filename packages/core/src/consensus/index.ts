@@ -26,22 +26,82 @@ export { ONE_OF_MANY, QUORUMS_AT_FIRST, STATE_MACHINE, STATE_MACHINES, type Stat
 export { sameBytes } from '../encoding/bytes.js';
 export { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 export { contextOf } from '../replication/command-context.js';
-export * from '../replication/entry.js';
 export {
+  barrierEntry,
+  type Entry,
+  EntryType,
+  EXACT_FORMAT,
+  emptyEntry,
+  entriesField,
+  formatOf,
+  formatOfMembers,
+  GIVEN_UP_FORMAT,
+  isLowerBallot,
+  isSuperseded,
+  MEMBERS_FORMAT,
+  MIN_ENTRY,
   /** @deprecated Use `MIN_ENTRY`. */
   MIN_ENTRY as LEAST_ENTRY,
+  memberEntry,
+  NEWEST_FORMAT,
+  QUORUMS_FORMAT,
+  readEntries,
+  readEntry,
+  sameEntry,
+  sizeOfEntries,
+  sizeOfEntry,
+  TRACKED_FORMAT,
+  VERSIONS_FORMAT,
+  versionOf,
+  writeEntries,
+  writeEntry,
 } from '../replication/entry.js';
 export { plainData } from '../replication/plain-data.js';
 export { checkKnown } from '../replication/versions.js';
-export * from './back-off.js';
-export * from './ballot.js';
-export * from './calls/batched-calls.js';
-export * from './calls/call.js';
+export { BackOff } from './back-off.js';
+export {
+  type Ballot,
+  ballotField,
+  ballotName,
+  ballotNamed,
+  ballotOf,
+  beginOf,
+  compareBallots,
+  compareSteps,
+  eraOf,
+  formatBallot,
+  higherBallot,
+  isPlausible,
+  NO_BALLOT,
+  readBallot,
+  readStep,
+  type Step,
+  sameBallot,
+  sameStep,
+  sizeOfBallot,
+  sizeOfStep,
+  stepField,
+  writeBallot,
+  writeStep,
+} from './ballot.js';
+export { BatchedCalls, type CallBatch, type CallLimits, type CallTaker, type CallTooLate, type FlushCalls } from './calls/batched-calls.js';
+export {
+  type AskAgain,
+  because,
+  type Call,
+  type CallAnswer,
+  type CallOutcome,
+  type CallSettled,
+  type Look,
+  outcomesField,
+  type SubmitCall,
+  withinBytes,
+} from './calls/call.js';
 export { CallClient, type CallDoor, type CallRules } from './calls/call-client.js';
 export { CallSessions, type LoggedCalls } from './calls/call-sessions.js';
 export { clockNow, isFresh, lastMoment, type ToldClock } from './calls/last-moment.js';
-export * from './election/contact.js';
-export * from './election/election-timeout.js';
+export { Contact } from './election/contact.js';
+export { ElectionTimeout, type Patience } from './election/election-timeout.js';
 export {
   Admission,
   type AdmittedAmong,
@@ -62,27 +122,64 @@ export {
   writeAdmission,
 } from './enrolment/admission-log.js';
 export { Enrolment } from './enrolment/enrolment.js';
-export * from './enrolment/messages.js';
-export * from './enrolment/upgrading-admission.js';
-export * from './execution-digests.js';
-export * from './log-clock.js';
-export * from './log-executor.js';
+export {
+  type AdmissionMessage,
+  type Enrol,
+  type Enrolled,
+  type EnrolTimer,
+  type EpochTimer,
+  enrolWire,
+  settledWire,
+} from './enrolment/messages.js';
+export { type SupportedFormat, supportedFormatWire, type Upgrader, UpgradingAdmission } from './enrolment/upgrading-admission.js';
+export { type DigestMessage, type DigestRules, ExecutionDigests } from './execution-digests.js';
+export { LogClock, lowerMedian, SLOWEST } from './log-clock.js';
+export { type DigestListener, type FrozenLog, LogExecutor, type LoggedEntry, type LogPlace, placeOfLog } from './log-executor.js';
 export { type BatchDigest, CalledMachine, checkOf, codecsOf, ExecutionError, isReplicatedValue } from './machine-calls.js';
 export { PromiseSurvey } from './promise-survey.js';
-export * from './protocol-part.js';
+export { machineProtocolPart, needRoles, type ProtocolParts, protocolPart, refuseDeadlines } from './protocol-part.js';
 export { meetsEveryPhase1, type QuorumSystem, type Quorums } from './quorum.js';
 export { atLeast } from './quorums/counts.js';
 export { QUORUMS, quorumsOf } from './quorums/part.js';
-export * from './quorums/refuse.js';
+export { describeGap, onlyMembers, refuse, wholeNumber } from './quorums/refuse.js';
 export { unknownRecord } from './record.js';
-export * from './round-log.js';
-export * from './settings.js';
-export * from './small-state.js';
-export * from './state-transfer/messages.js';
+export { RoundLog } from './round-log.js';
+export { SettingsCheck, shown } from './settings.js';
+export { type Checkpointed, SmallState } from './small-state.js';
+export { type NextStatePart, type StatePart, stateTransferWire } from './state-transfer/messages.js';
 export { StateReceiver, StateSender, StateTransfers } from './state-transfer/transfers.js';
-export * from './stop-errors.js';
 export {
+  StopErrors,
   /** @deprecated Use `StopErrors`. */
   StopErrors as LastWords,
+  withObstacle,
 } from './stop-errors.js';
-export * from './trace-events.js';
+export {
+  type ApplyEvent,
+  type AskEvent,
+  type ChooseEvent,
+  type ConsensusEvent,
+  type EvictedEvent,
+  type GrantLeaseEvent,
+  type IgnoreEvent,
+  type InstallEvent,
+  type LeadEvent,
+  type NeverEvent,
+  type PreemptedEvent,
+  type PromiseEvent,
+  type ProposeEvent,
+  type ReadByLeaseEvent,
+  type ReadByQuorumEvent,
+  type ReadEvent,
+  type RecordEvent,
+  type RequestEvent,
+  type RestEvent,
+  type SendEvent,
+  type SnapshotEvent,
+  type SnapshottedEvent,
+  type StandEvent,
+  type TruncateEvent,
+  tracesAt,
+  tracesEntries,
+  type VoteEvent,
+} from './trace-events.js';

@@ -59,7 +59,50 @@ export { always, between, type Delay, mostly } from './delay.js';
 export { type DiskCopy, quickDisk, SimulatedDisk } from './disk.js';
 export { type Damage, SECTOR_BYTES } from './disk-contents.js';
 export type { DiskFault, DiskLatency, DiskOperation, Impairment } from './disk-medium.js';
-export * from './faults/index.js';
+export {
+  allFaults,
+  bitRot,
+  blackouts,
+  bridges,
+  chains,
+  clientFaults,
+  clientRestarts,
+  clockDrifts,
+  clockJumps,
+  constrained,
+  crashes,
+  delayBursts,
+  diskFaults,
+  duplicationBursts,
+  type Fault,
+  type FaultKind,
+  failedSyncs,
+  flappingLinks,
+  fullDisks,
+  hungDisks,
+  interruptions,
+  isFormed,
+  isOnRecord,
+  leaderOf,
+  lossBursts,
+  lostWrites,
+  lulls,
+  misdirectedWrites,
+  networkFaults,
+  oldCopies,
+  oldReplays,
+  oneWayCuts,
+  partitions,
+  pauses,
+  processFaults,
+  quorumLosses,
+  reorderingBursts,
+  retryStorms,
+  rings,
+  shortDeadlines,
+  slowDisks,
+  wipedDisks,
+} from './faults/index.js';
 export { Host, type NodeFactory, type NodeParts, type ReplicaState } from './host.js';
 export { boundedQueues } from './invariants/bounded-queues.js';
 export { describeProgress, type Onlooked } from './invariants/eventual-progress.js';
