@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { beginOf } from '../../../packages/core/src/consensus/ballot.js';
 import type { Admission } from '../../../packages/core/src/consensus/enrolment/admission.js';
 import { genesis } from '../../../packages/core/src/consensus/membership/configuration.js';
-import { LogRights } from '../../../packages/core/src/consensus/multi-paxos/members/log-rights.js';
+import { LogVotingEligibility } from '../../../packages/core/src/consensus/multi-paxos/members/log-voting-eligibility.js';
 import { Roster } from '../../../packages/core/src/consensus/multi-paxos/members/roster.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
 import { majority } from '../../../packages/core/src/consensus/quorums/majority.js';
@@ -78,7 +78,7 @@ describe('the rights of an acceptor in a cluster that began with a, b and c', ()
     const began = colocated(['a', 'b', 'c']);
     const admission = { listedIn: () => {}, settled: () => {}, mayVoteIn: () => true } as unknown as Admission;
     const roster = new Roster(placementOf(began), began, quorums === 'of the same nodes' ? undefined : quorums);
-    const rights = new LogRights(
+    const rights = new LogVotingEligibility(
       context,
       effects as Effects<never>,
       roster,

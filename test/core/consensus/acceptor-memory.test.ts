@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { aheadRecord } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
-import { readLeftLog } from '../../../packages/core/src/consensus/multi-paxos/acceptor/left-log.js';
+import { timeOffsetRecord } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
+import { readLeftLog } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log-dump.js';
 import { VotedLog } from '../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { passedOverEntry } from '../../../packages/core/src/replication/passed-over.js';
@@ -207,7 +207,7 @@ test('what an acceptor has left on a disk is told in words', () => {
 
 test('the records of an acceptor can be inspected after its clock was set', () => {
   const acceptor = new AcceptorBench('a1');
-  const events = [...readLeftLog({ records: [...acceptor.records, aheadRecord(-3000)] }).events()];
+  const events = [...readLeftLog({ records: [...acceptor.records, timeOffsetRecord(-3000)] }).events()];
   expect(events.at(-1)).toEqual({ event: 'log time offset', ms: -3000 });
 });
 

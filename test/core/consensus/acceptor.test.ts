@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { keptIn, votesInPieces, votesRecord } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
+import { entriesBackedBy, votesRecord, votesRecordChunks } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { AcceptorBench, addressOf, ballotOf, entryOf, promised, votesOf, wordOf } from './synod.js';
 
 describe('an acceptor', () => {
@@ -64,7 +64,7 @@ describe('an acceptor', () => {
     ]) {
       const entries = words.map((word) => ({ ...entryOf(word), learner: word.slice(0, 5) }));
       const record = votesRecord(ballot, 4, entries, 3);
-      const kept = keptIn(record, ballot, entries);
+      const kept = entriesBackedBy(record, ballot, entries);
       expect(kept).toEqual(entries.map((entry) => ({ ...entry, payload: new Uint8Array(entry.payload) })));
       for (const { payload } of kept) expect(payload.buffer.byteLength).toBe(record.length);
       expect(new Set(kept.map(({ payload }) => payload.buffer)).size).toBe(1);
@@ -73,7 +73,7 @@ describe('an acceptor', () => {
 
   test('keeps large entries as they came, and its record of them is the one that it makes of small ones', () => {
     const entries = [entryOf('small'), { ...entryOf('large'), payload: new Uint8Array(100_000).fill(7) }];
-    const pieces = votesInPieces(ballotOf('2.B'), 4, entries, 3);
+    const pieces = votesRecordChunks(ballotOf('2.B'), 4, entries, 3);
     expect(pieces).toContain(entries[1]?.payload);
     expect(Buffer.compare(Buffer.concat(pieces), votesRecord(ballotOf('2.B'), 4, entries, 3))).toBe(0);
   });

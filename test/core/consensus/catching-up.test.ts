@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { AwaitedSuccessor } from '../../../packages/core/src/consensus/multi-paxos/leader/election/awaited-successor.js';
-import { Lateness } from '../../../packages/core/src/consensus/multi-paxos/snapshots/lateness.js';
+import { PendingTransfer } from '../../../packages/core/src/consensus/multi-paxos/leader/election/pending-transfer.js';
+import { LagDetector } from '../../../packages/core/src/consensus/multi-paxos/snapshots/lag-detector.js';
 
 describe('a learner', () => {
   /** Each step: at that time everything below `commit` is known to be chosen, and below `next` executed. */
   const after = (...steps: readonly (readonly [at: number, commit: number, next: number])[]): boolean => {
-    const lateness = new Lateness();
+    const lateness = new LagDetector();
     for (const [at, commit, next] of steps) lateness.look(commit, next, at);
     return lateness.isLagging;
   };
@@ -18,7 +18,7 @@ describe('a learner', () => {
 
   test('is behind as soon as it hears a leader that has chosen much more, and not for a little', () => {
     const hears = (commit: number): boolean => {
-      const lateness = new Lateness();
+      const lateness = new LagDetector();
       lateness.look(1, 1, 0);
       lateness.hearLeader(commit, 1, 0);
       lateness.look(commit, 1, 10);
@@ -44,7 +44,7 @@ describe('a learner', () => {
   });
 
   test('does not count as caught up for reaching a commit index from before it heard the leader', () => {
-    const lateness = new Lateness();
+    const lateness = new LagDetector();
     lateness.look(10, 5, 0);
     lateness.hearLeader(600, 5, 10);
     lateness.look(600, 10, 20);
@@ -55,14 +55,14 @@ describe('a learner', () => {
     [300, 300],
     [30_000, 2000],
   ])('that was behind for %d ms must keep up for %d ms', (took, probation) => {
-    const lateness = new Lateness();
+    const lateness = new LagDetector();
     lateness.hearLeader(600, 0, 0);
     lateness.look(600, 600, took);
     expect([lateness.isBehind(took + probation - 1), lateness.isBehind(took + probation)]).toEqual([true, false]);
   });
 
   test('that has only replayed its own log is ready at once', () => {
-    const lateness = new Lateness();
+    const lateness = new LagDetector();
     lateness.look(600, 0, 0);
     lateness.look(600, 600, 500);
     expect(lateness.isBehind(500)).toBe(false);
@@ -73,7 +73,7 @@ describe('a node that is to lead', () => {
   const asked = { kind: 'handOver', to: 'b', within: 4000, otherwise: 'stay' } as const;
 
   test('has executed what was chosen when it was asked, and said so since', () => {
-    const awaited = new AwaitedSuccessor({ commit: 10 }, asked, 1000);
+    const awaited = new PendingTransfer({ commit: 10 }, asked, 1000);
     expect(awaited.isNear({ applied: 9, at: 1005 }, 1005)).toBe(false);
     expect(awaited.isNear({ applied: 10, at: 1005 }, 1005)).toBe(true);
     expect(awaited.isNear({ applied: 10, at: 900 }, 1005)).toBe(false);
@@ -81,14 +81,14 @@ describe('a node that is to lead', () => {
   });
 
   test('counts by its last report if its version does not answer', () => {
-    const awaited = new AwaitedSuccessor({ commit: 10 }, asked, 1000);
+    const awaited = new PendingTransfer({ commit: 10 }, asked, 1000);
     expect(awaited.isNear({ applied: 10, at: 900 }, 1300)).toBe(true);
     expect(awaited.isNear({ applied: 9, at: 900 }, 1300)).toBe(false);
   });
 
   test('must have more the longer it takes, since more is chosen meanwhile', () => {
     const leading = { commit: 10 };
-    const awaited = new AwaitedSuccessor(leading, asked, 0);
+    const awaited = new PendingTransfer(leading, asked, 0);
     leading.commit = 500;
     awaited.moveOn(600);
     awaited.moveOn(1200);

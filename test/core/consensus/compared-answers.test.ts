@@ -1,13 +1,13 @@
 import { silentLogger } from '@synod/core';
 import { type ActorContext, Effects } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
-import { ComparedAnswers } from '../../../packages/core/src/consensus/multi-paxos/features/answers/compared-answers.js';
+import { DivergenceDetector } from '../../../packages/core/src/consensus/multi-paxos/features/divergence/divergence-detector.js';
 import type { Contradicted } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { addressOf } from './synod.js';
 
 /** ms of the quickest of some hundreds of reports, after so many slots. */
 const reporting = (slots: number): number => {
-  const answers = new ComparedAnswers({ gauges: {} } as ActorContext, new Effects(() => {}), { learners: ['a', 'b', 'c'] });
+  const answers = new DivergenceDetector({ gauges: {} } as ActorContext, new Effects(() => {}), { learners: ['a', 'b', 'c'] });
   const report = (first: number, count: number): void => answers.told('a', { first, digests: new Array<number>(count).fill(7), state: '' });
   for (let first = 0; first < slots; first += 1000) report(first, 1000);
   const times = Array.from({ length: 20 }, (_, round) => {
@@ -35,7 +35,7 @@ const comparing = (self: string) => {
     address: (role: string) => addressOf(self, role),
   };
   const effects = new Effects((effect) => void (effect.effect === 'send' && told.push(effect.message as Contradicted)));
-  const answers = new ComparedAnswers(context as unknown as ActorContext, effects, { learners: ['a', 'b', 'c'] });
+  const answers = new DivergenceDetector(context as unknown as ActorContext, effects, { learners: ['a', 'b', 'c'] });
   /** Each answers one slot, and holds a state after it. */
   const report = (slot: number, ...done: readonly (readonly [answer: number, state: string])[]): void => {
     for (const [i, [answer, state]] of done.entries()) answers.told('abc'[i] as string, { first: slot, digests: [answer], state });

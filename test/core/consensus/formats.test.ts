@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { NodeFacts } from '../../../packages/core/src/consensus/multi-paxos/leader/node-facts.js';
+import { NodeInfoPoller } from '../../../packages/core/src/consensus/multi-paxos/leader/node-info-poller.js';
 import type { MultiPaxosMessage } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { UpgradeUnderWay } from '../../../packages/core/src/consensus/multi-paxos/versions/upgrade-under-way.js';
+import { PendingUpgrade } from '../../../packages/core/src/consensus/multi-paxos/versions/pending-upgrade.js';
 import { type Entry, formatOf, NEWEST_FORMAT } from '../../../packages/core/src/replication/entry.js';
 import { Transcript } from './transcript.js';
 
@@ -115,7 +115,7 @@ test('a call for the newest format ends when the last of those who wait for it g
   const context = { self: { node: 'B' }, now: () => 0, address: () => undefined };
   const effects = { send: (_: unknown, message: MultiPaxosMessage) => sent.push(message) };
   const given = [context, effects, { leader: 'A' }, { format: NEWEST_FORMAT, retry: 300 }];
-  const upgrade = new UpgradeUnderWay(...(given as unknown as ConstructorParameters<typeof UpgradeUnderWay>));
+  const upgrade = new PendingUpgrade(...(given as unknown as ConstructorParameters<typeof PendingUpgrade>));
   const told = () => sent.splice(0).filter(({ kind }) => kind === 'upgraded');
   for (const deadline of [1000, 500]) upgrade.begin({ kind: 'upgrade', deadline });
   upgrade.look(999);
@@ -142,7 +142,7 @@ test('what a node said of formats counts no more once it has started again: it m
   };
   const roles = { acceptors: ['B', 'C'], learners: [], leaders: [], proposers: [] };
   const given = [context, { send: () => {} }, roles];
-  const facts = new NodeFacts(...(given as unknown as ConstructorParameters<typeof NodeFacts>));
+  const facts = new NodeInfoPoller(...(given as unknown as ConstructorParameters<typeof NodeInfoPoller>));
   for (const node of ['B', 'C']) facts.told(node, { format: 7, clock: 0 });
   expect([facts.missing(['B', 'C'], 7), facts.commonFormat(['B', 'C'])]).toEqual([[], 7]);
   lives.C = 2;

@@ -1,7 +1,7 @@
 import { colocated } from '@synod/core';
 import { type ActorContext, Effects } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
-import { Forwarding } from '../../../packages/core/src/consensus/multi-paxos/leader/forwarding.js';
+import { RequestForwarder } from '../../../packages/core/src/consensus/multi-paxos/leader/request-forwarder.js';
 import { Roster } from '../../../packages/core/src/consensus/multi-paxos/members/roster.js';
 import type { Read, Request } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
@@ -31,7 +31,7 @@ const forwarding = () => {
   return {
     said,
     watch,
-    waits: new Forwarding(context, effects, watch, Roster.of(placementOf(colocated(['a', 'b', 'c'])))),
+    waits: new RequestForwarder(context, effects, watch, Roster.of(placementOf(colocated(['a', 'b', 'c'])))),
   };
 };
 

@@ -4,12 +4,12 @@ import type { Message } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import { expect, test } from 'vitest';
 import { CommandCall } from '../../../packages/core/src/consensus/multi-paxos/client/calls.js';
-import { ChangeReading } from '../../../packages/core/src/consensus/multi-paxos/features/reading/change-calls.js';
-import { ChangeReader } from '../../../packages/core/src/consensus/multi-paxos/features/reading/change-reader.js';
-import { StateReading } from '../../../packages/core/src/consensus/multi-paxos/features/reading/state-calls.js';
-import { StateReader } from '../../../packages/core/src/consensus/multi-paxos/features/reading/state-reader.js';
+import { ChangeFeedCursor } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-feed-client.js';
+import { ChangePageFetcher } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-page-fetcher.js';
+import { StateCursor } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-client.js';
+import { StateStreamFetcher } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-fetcher.js';
 import type { ExecutedRequest, StateRequest } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { Outstanding } from '../../../packages/core/src/consensus/multi-paxos/proposer/outstanding.js';
+import { InFlightBatches } from '../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
 import { encodeCommands } from '../../../packages/core/src/replication/batch.js';
 import { addressOf } from './synod.js';
 
@@ -25,7 +25,7 @@ const held = async (made: readonly WeakRef<object>[]): Promise<readonly unknown[
 };
 
 test('of commands whose callers gave up, a proposer keeps no more than its window, however many they were', async () => {
-  const outstanding = new Outstanding(1000, encodeCommands);
+  const outstanding = new InFlightBatches(1000, encodeCommands);
   const giveUp = (): readonly WeakRef<object>[] => {
     const call = new CommandCall(new Uint8Array(100), 0, { resolve: () => {}, reject: () => {} });
     expect(outstanding.hasRoom(200)).toBe(true);
@@ -42,19 +42,19 @@ test('of readers that left without a word, a proposer keeps nothing once they ha
   let said: Message | undefined;
   const context = { self: { node: 'A' }, now: () => 0, random: new SeededRandom(1), address: () => undefined };
   const effects = { send: (_: unknown, message: Message) => (said = message), startTimer: () => {} };
-  const given = [context, effects, { learners: ['A'] }, 300] as unknown as ConstructorParameters<typeof StateReader>;
-  const [changes, states] = [new ChangeReader(...given), new StateReader(...given)];
+  const given = [context, effects, { learners: ['A'] }, 300] as unknown as ConstructorParameters<typeof StateStreamFetcher>;
+  const [changes, states] = [new ChangePageFetcher(...given), new StateStreamFetcher(...given)];
   const learner = addressOf('A', 'learner');
   const bytes = new Uint8Array(1);
   const readChanges = (): WeakRef<object> => {
-    const reading = new ChangeReading();
+    const reading = new ChangeFeedCursor();
     changes.readChanges({ kind: 'readChanges', reading, slot: 3 });
     const { reader } = said as ExecutedRequest;
     changes.executed({ kind: 'executed', reader, slot: 3, at: 0, size: 1, first: 0, next: 4, end: 4, bytes }, learner);
     return new WeakRef(reading);
   };
   const readState = (): WeakRef<object> => {
-    const reading = new StateReading(0);
+    const reading = new StateCursor(0);
     states.readOn({ kind: 'readOn', reading, fragment: 0 });
     const { transfer } = said as StateRequest;
     states.snapshotFragment({ kind: 'snapshotFragment', transfer, cut: 7, fragment: 0, next: 5, ends: false, last: false, bytes }, learner);

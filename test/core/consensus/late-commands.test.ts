@@ -3,7 +3,7 @@ import type { Envelope } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
 import type { Reply, Request } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { withDefaults } from '../../../packages/core/src/consensus/multi-paxos/options.js';
-import { type LastMoment, LastMoments } from '../../../packages/core/src/consensus/multi-paxos/time/last-moments.js';
+import { type ProposalDeadline, ProposalDeadlines } from '../../../packages/core/src/consensus/multi-paxos/time/proposal-deadlines.js';
 import { NOON, Transcript } from './transcript.js';
 
 const slotsOf = (t: Transcript, first: number, count: number): (string | undefined)[] =>
@@ -153,11 +153,11 @@ describe('a command whose client is told until when it may happen', () => {
 
   test('may rely on it however clocks drift, and one who waits for ever has a last moment, too', () => {
     const { clockDrift, election } = withDefaults(options);
-    const moments = new LastMoments({ clockDrift, election });
+    const moments = new ProposalDeadlines({ clockDrift, election });
     expect(moments.of(1000)).toBeUndefined();
     moments.told({ ballot: '2.A', time: 5000, format: 7 }, 0);
     for (const deadline of [1, 1000, 60_000, 3_600_000]) {
-      const { ballot, until } = moments.of(deadline) as LastMoment;
+      const { ballot, until } = moments.of(deadline) as ProposalDeadline;
       expect(ballot).toBe('2.A');
       // The clock of the leader runs as slowly as it may, and that of the proposer as fast.
       expect(until - 5000).toBeLessThanOrEqual((deadline * (1 - clockDrift)) / (1 + clockDrift));

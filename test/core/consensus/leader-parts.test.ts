@@ -4,8 +4,8 @@ import { compareBallots, NO_BALLOT, readBallot, sizeOfBallot, writeBallot } from
 import { Contact } from '../../../packages/core/src/consensus/election/contact.js';
 import { ElectionTimeout } from '../../../packages/core/src/consensus/election/election-timeout.js';
 import { LogClock } from '../../../packages/core/src/consensus/log-clock.js';
-import type { NodeFacts } from '../../../packages/core/src/consensus/multi-paxos/leader/node-facts.js';
-import { type Phase1Result, proposedAgain, Scout } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.js';
+import type { NodeInfoPoller } from '../../../packages/core/src/consensus/multi-paxos/leader/node-info-poller.js';
+import { entriesToRepropose, type Phase1Result, Scout } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.js';
 import type { Backlog } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/backlog.js';
 import { Barrier } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/barrier.js';
 import { Commander } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/commander.js';
@@ -146,7 +146,7 @@ describe('a scout', () => {
     const phase1 = scout(3);
     phase1.promise('a', promise({ votes: [vote(4, '1.a', 'x')] }));
     const result = phase1.promise('b', promise({ votes: [vote(6, '1.a', 'y')] }));
-    const again = proposedAgain(result as Phase1Result, 7);
+    const again = entriesToRepropose(result as Phase1Result, 7);
     expect(again.map((entry) => (entry.type === EntryType.Noop ? 'no-op' : wordOf(entry)))).toEqual(['no-op', 'x', 'no-op', 'y']);
   });
 });
@@ -157,7 +157,7 @@ test('a leader begins though phase 1 found more entries than a call takes argume
   const phase2: Pick<Phase2, 'propose'> = { propose: (entries) => void proposed.push([...entries]) };
   const learner = { format: 1 } as LearnerState;
   const found = new Array<Entry>(200_000).fill(entryOf('x'));
-  const parts = [leader as unknown as Phase2Context, phase2 as Phase2, {} as NodeFacts, {} as Backlog] as const;
+  const parts = [leader as unknown as Phase2Context, phase2 as Phase2, {} as NodeInfoPoller, {} as Backlog] as const;
   new Barrier(...parts, learner, found).proposeAfter(found, found.length);
   expect(proposed.map(({ length }) => length)).toEqual([200_001]);
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { fitted, type MultiPaxosSettings, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/options.js';
+import { fitToFrameSize, type MultiPaxosSettings, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 
 const MIB = 1024 * 1024;
 
 const on = (maxFrameBytes: number, settings: MultiPaxosSettings = {}) => {
-  const { commandBytes, batchBytes, resultBytes } = fitted(withDefaults(settings), settings, maxFrameBytes);
+  const { commandBytes, batchBytes, resultBytes } = fitToFrameSize(withDefaults(settings), settings, maxFrameBytes);
   return { commandBytes, batchBytes, resultBytes };
 };
 

@@ -3,9 +3,9 @@ import type { Message } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import { QueryCall } from '../../../packages/core/src/consensus/multi-paxos/client/calls.js';
 import { type MultiPaxosOptions, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/options.js';
-import { ReadsUnderWay } from '../../../packages/core/src/consensus/multi-paxos/reads/reads-under-way.js';
+import { PendingReads } from '../../../packages/core/src/consensus/multi-paxos/reads/pending-reads.js';
 
-type Given = ConstructorParameters<typeof ReadsUnderWay>;
+type Given = ConstructorParameters<typeof PendingReads>;
 
 const NODES = ['A', 'B', 'C'];
 
@@ -21,7 +21,7 @@ export const readsOfB = (
   const membership = { newest: { era: 0 }, settled: { era: 0 } };
   const known = { acceptors: NODES, learners: ['B'], quorum: majority(NODES), membership, ...members };
   const given = [context, effects, { leader: 'A', learner: 'B', ...belief }, known] as unknown as [Given[0], Given[1], Given[2], Given[3]];
-  const reads = new ReadsUnderWay(...given, withDefaults(options), (calls) => {
+  const reads = new PendingReads(...given, withDefaults(options), (calls) => {
     for (const call of calls) if (call !== undefined) told.push(call as QueryCall);
   });
   const call = (deadline = 1000, consistency: QueryCall['consistency'] = 'linearizable') =>

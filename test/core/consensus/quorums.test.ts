@@ -4,7 +4,7 @@ import { SeededRandom } from '@synod/core/simulation';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Ballots } from '../../../packages/core/src/consensus/multi-paxos/leader/election/ballots.js';
-import { PreVoting } from '../../../packages/core/src/consensus/multi-paxos/leader/election/pre-vote.js';
+import { PreVoteRound } from '../../../packages/core/src/consensus/multi-paxos/leader/election/pre-vote.js';
 import { Roster } from '../../../packages/core/src/consensus/multi-paxos/members/roster.js';
 import type { MultiPaxosMessage } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/options.js';
@@ -250,8 +250,8 @@ test('a leader on a grid waits for an acceptor of every column before the first 
   const effects = new Effects<MultiPaxosMessage>(() => {});
   const roster = Roster.of(placementOf(colocated(nodes(4)), rule));
   const ballots = new Ballots(context, effects, roster, DEFAULTS);
-  const preVote = (): PreVoting => {
-    const asked = new PreVoting(context, effects, roster, ballots);
+  const preVote = (): PreVoteRound => {
+    const asked = new PreVoteRound(context, effects, roster, ballots);
     asked.ask(1000, 0);
     return asked;
   };

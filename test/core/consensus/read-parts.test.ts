@@ -1,11 +1,11 @@
 import type { Message } from '@synod/core/consensus';
 import { SeededRandom } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { ChangeReading } from '../../../packages/core/src/consensus/multi-paxos/features/reading/change-calls.js';
-import { ChangeReader } from '../../../packages/core/src/consensus/multi-paxos/features/reading/change-reader.js';
-import { HOLD } from '../../../packages/core/src/consensus/multi-paxos/features/reading/change-teller.js';
-import { StateReading } from '../../../packages/core/src/consensus/multi-paxos/features/reading/state-calls.js';
-import { StateReader } from '../../../packages/core/src/consensus/multi-paxos/features/reading/state-reader.js';
+import { ChangeFeedCursor } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-feed-client.js';
+import { LONG_POLL_TIMEOUT_MS } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-feed-server.js';
+import { ChangePageFetcher } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/change-page-fetcher.js';
+import { StateCursor } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-client.js';
+import { StateStreamFetcher } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-fetcher.js';
 import type { Phase2Context } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
 import type {
   Executed,
@@ -156,7 +156,7 @@ describe('what a proposer reads from learners in parts', () => {
       },
       startTimer: (name: string) => timers.push(name),
     };
-    const given = [context, effects, { learners }, RETRY] as unknown as ConstructorParameters<typeof StateReader>;
+    const given = [context, effects, { learners }, RETRY] as unknown as ConstructorParameters<typeof StateStreamFetcher>;
     const told = () => sent.splice(0).flatMap((message) => ('found' in message ? [message.found] : []));
     return { sent, asked: () => asked.splice(0), told, clock, timers, given };
   };
@@ -164,8 +164,8 @@ describe('what a proposer reads from learners in parts', () => {
   describe('is a state', () => {
     const reads = (...learners: string[]) => {
       const { sent, given, ...rest } = proposer(...learners);
-      const reader = new StateReader(...given);
-      const reading = new StateReading(0);
+      const reader = new StateStreamFetcher(...given);
+      const reading = new StateCursor(0);
       const ask = (fragment: number | undefined): void => reader.readOn({ kind: 'readOn', reading, fragment });
       ask(0);
       const [{ transfer }] = sent as unknown as [StateRequest];
@@ -243,8 +243,8 @@ describe('what a proposer reads from learners in parts', () => {
   describe('is a page of changes', () => {
     const reads = (...learners: string[]) => {
       const { sent, given, ...rest } = proposer(...learners);
-      const reader = new ChangeReader(...given);
-      const reading = new ChangeReading();
+      const reader = new ChangePageFetcher(...given);
+      const reading = new ChangeFeedCursor();
       const ask = (slot: number | undefined): void => reader.readChanges({ kind: 'readChanges', reading, slot });
       ask(3);
       const [{ reader: id }] = sent as unknown as [ExecutedRequest];
@@ -294,7 +294,7 @@ describe('what a proposer reads from learners in parts', () => {
         reader.followTimer();
         return asked();
       };
-      const late = HOLD + 2 * RETRY;
+      const late = LONG_POLL_TIMEOUT_MS + 2 * RETRY;
       expect([asked(), waits(late - 1)]).toEqual([['A'], []]);
       expect(['A', ...waits(1), ...waits(late)].sort()).toEqual(['A', 'B', 'C']);
       expect(waits(late)).toEqual(['A']);
@@ -314,7 +314,7 @@ describe('what a proposer reads from learners in parts', () => {
 
     test('that is asked for again in time, however many others read, and one that leaves before it has asked for any', () => {
       const { reader, timers } = reads('A');
-      for (const slot of [3, 3, undefined]) reader.readChanges({ kind: 'readChanges', reading: new ChangeReading(), slot });
+      for (const slot of [3, 3, undefined]) reader.readChanges({ kind: 'readChanges', reading: new ChangeFeedCursor(), slot });
       expect(timers).toEqual(['follow']);
     });
   });

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { CommandCall } from '../../../packages/core/src/consensus/multi-paxos/client/calls.js';
 import { MultiPaxosClient } from '../../../packages/core/src/consensus/multi-paxos/client.js';
 import type { Ask, Reply, Request, Retry, Submit } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
-import { Outstanding } from '../../../packages/core/src/consensus/multi-paxos/proposer/outstanding.js';
+import { InFlightBatches } from '../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
 import { encodeCommands } from '../../../packages/core/src/replication/batch.js';
 import { NEWEST_FORMAT } from '../../../packages/core/src/replication/entry.js';
 import { Transcript } from './transcript.js';
@@ -164,7 +164,7 @@ describe('a command', () => {
   });
 
   test('is awaited as long as one caller of its batch is, though another may ask again no more', () => {
-    const outstanding = new Outstanding(100, encodeCommands);
+    const outstanding = new InFlightBatches(100, encodeCommands);
     const [shared, alone] = [outstanding.add([call(), call()]), outstanding.add([call()])];
     for (const batch of [shared, alone]) outstanding.abandon(batch, 0);
     expect(outstanding.hasRoom(1)).toBe(false);
@@ -173,7 +173,7 @@ describe('a command', () => {
   });
 
   test('can be asked for until its room is needed, the oldest first to go', () => {
-    const outstanding = new Outstanding(100, encodeCommands);
+    const outstanding = new InFlightBatches(100, encodeCommands);
     const calls = [call(), call(), call()];
     const batches = calls.map((one) => outstanding.add([one]));
     const bytes = batches.reduce((sum, { payload }) => sum + payload.length, 0);

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Phase2Context } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/phase-2.js';
 import { SpareAcceptors } from '../../../packages/core/src/consensus/multi-paxos/leader/phase-2/spare-acceptors.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
-import { PIECE_BYTES } from '../../../packages/core/src/consensus/multi-paxos/sizes.js';
+import { MESSAGE_CHUNK_BYTES } from '../../../packages/core/src/consensus/multi-paxos/sizes.js';
 import { entryOf } from './synod.js';
 import { Transcript } from './transcript.js';
 import type { Link } from './wire.js';
@@ -106,7 +106,7 @@ describe('an acceptor that no quorum needs', () => {
     const spare = spareOf('A', sent);
     spare.look(0, new Set(['A', 'B']));
     spare.hold(0, [entryOf('x')], 0, false);
-    const large = { ...entryOf('x'), payload: new Uint8Array(PIECE_BYTES / 2) };
+    const large = { ...entryOf('x'), payload: new Uint8Array(MESSAGE_CHUNK_BYTES / 2) };
     spare.hold(1, [large], 0, false);
     expect(sent).toEqual([]);
     spare.hold(2, [large], 0, false);

@@ -5,8 +5,8 @@ import { describe, expect, test } from 'vitest';
 import type { MultiPaxosMessage } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
-import { LeaderBelief } from '../../../packages/core/src/consensus/multi-paxos/proposer/leader-belief.js';
-import { ReadsForOthers } from '../../../packages/core/src/consensus/multi-paxos/reads/reads-for-others.js';
+import { LeaderHint } from '../../../packages/core/src/consensus/multi-paxos/proposer/leader-hint.js';
+import { ReadProxy } from '../../../packages/core/src/consensus/multi-paxos/reads/read-proxy.js';
 import { encodeOutcomes, type Outcome } from '../../../packages/core/src/replication/batch.js';
 import { readsOfB } from './proposer-reads.js';
 import { addressOf } from './synod.js';
@@ -65,7 +65,7 @@ test('it says which leader answers again', () => {
 test('a leader that does not answer is not asked for 5 s, nor taken for the one that passes on', () => {
   let now = 0;
   const nodes = ['A', 'B', 'C'];
-  const belief = new LeaderBelief('A', placementOf(colocated(nodes)), new SeededRandom(1), () => now);
+  const belief = new LeaderHint('A', placementOf(colocated(nodes)), new SeededRandom(1), () => now);
   const asked = () => {
     const turns = Array.from({ length: 2 * nodes.length }, () => {
       belief.doubt();
@@ -82,9 +82,9 @@ test('a leader that does not answer is not asked for 5 s, nor taken for the one 
 
 describe('a leader that answered late once', () => {
   /** Its answer came so many ms after it had been given up. */
-  const late = (ms: number): LeaderBelief => {
+  const late = (ms: number): LeaderHint => {
     let now = 0;
-    const belief = new LeaderBelief('A', placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => now);
+    const belief = new LeaderHint('A', placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => now);
     belief.told('C');
     belief.doubt();
     now = ms;
@@ -116,7 +116,7 @@ describe('a leader that answered late once', () => {
 
 test('two nodes that take each other for the leader do not send a proposer to and fro without a pause', () => {
   let now = 0;
-  const belief = new LeaderBelief('C', placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => now);
+  const belief = new LeaderHint('C', placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => now);
   const goes = (): number => Array.from({ length: 100 }, (_, i) => belief.told(i % 2 === 0 ? 'A' : 'B')).filter(Boolean).length;
   expect(goes()).toBe(3);
   now += 101;
@@ -124,7 +124,7 @@ test('two nodes that take each other for the leader do not send a proposer to an
 });
 
 test('nor does a node that is no member take it for that one', () => {
-  const belief = new LeaderBelief('D', placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => 0);
+  const belief = new LeaderHint('D', placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => 0);
   belief.told('C');
   const through = Array.from({ length: 6 }, () => {
     belief.doubt();
@@ -134,8 +134,8 @@ test('nor does a node that is no member take it for that one', () => {
 });
 
 test('a node passes nothing on that leads, or whose own leader role did not answer', () => {
-  const beliefOf = (own: string, leader: string): LeaderBelief => {
-    const belief = new LeaderBelief(own, placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => 0);
+  const beliefOf = (own: string, leader: string): LeaderHint => {
+    const belief = new LeaderHint(own, placementOf(colocated(['A', 'B', 'C'])), new SeededRandom(1), () => 0);
     belief.told(leader);
     belief.doubt();
     return belief;
@@ -150,7 +150,7 @@ test('a node passes nothing on that leads, or whose own leader role did not answ
 test('what a node answers that passes on a read is told to the node that asks, as far as it is new there', () => {
   const sent: unknown[] = [];
   const effects = { send: (_: unknown, message: unknown) => sent.push(message) } as unknown as Effects<MultiPaxosMessage>;
-  const reads = new ReadsForOthers(
+  const reads = new ReadProxy(
     effects,
     () => 0,
     () => {},

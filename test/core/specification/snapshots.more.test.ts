@@ -1,7 +1,7 @@
 import { explore, rulesOf, snapshotSpecification, snapshotWorld, type Value, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
 import type { Ballot } from '../../../packages/core/src/consensus/ballot.js';
-import type { Reached } from '../../../packages/core/src/consensus/multi-paxos/specification/snapshot-specification.js';
+import type { AppliedState } from '../../../packages/core/src/consensus/multi-paxos/specification/snapshot-specification.js';
 import { isLong } from '../../support/histories.js';
 
 const [first, second] = [1, 2].map((round) => Object.freeze({ round, node: `leader ${round}` })) as [Ballot, Ballot];
@@ -49,7 +49,7 @@ test.each(rulesOf(snapshotSpecification(two, 2)).filter(([, rule]) => rule !== M
   },
 );
 
-test.each<[string, Partial<Reached>]>([
+test.each<[string, Partial<AppliedState>]>([
   ['the barrier that counts', { leader: first }],
   ['the members', { members: 0 }],
   ['the results that sessions remember', { answered: [] }],

@@ -9,7 +9,7 @@ import { type Checkpointed, SmallState } from './small-state.js';
  *
  * This is the only state that a leader must remember, and its actor persists nothing else. If the data directory is a stale copy, the
  * number is too low. The owner must therefore ask the acceptors for their promises before its first ballot in each incarnation (in
- * Multi-Paxos, `PreVoting.answered`).
+ * Multi-Paxos, `PreVoteRound.answered`).
  */
 export class RoundLog {
   #used = 0;

@@ -176,7 +176,7 @@ export const acceptorMutants: readonly Mutant[] = [
     name: 'second-value-voted-for',
     file: 'packages/core/src/consensus/multi-paxos/acceptor/voted-log.ts',
     find: "return 'contradiction';",
-    replace: "novelty = 'new';",
+    replace: "voteComparison = 'new';",
     also: {
       file: 'packages/core/src/consensus/multi-paxos/leader/phase-2/commander.ts',
       find: 'propose(entry, now, slot = this.#next) {',

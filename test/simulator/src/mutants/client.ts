@@ -11,14 +11,14 @@ import type { Mutant } from './mutant.js';
  */
 
 const session = 'packages/core/src/consensus/multi-paxos/proposer/client-session.ts';
-const outstanding = 'packages/core/src/consensus/multi-paxos/proposer/outstanding.ts';
-const reads = 'packages/core/src/consensus/multi-paxos/reads/reads-under-way.ts';
+const outstanding = 'packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.ts';
+const reads = 'packages/core/src/consensus/multi-paxos/reads/pending-reads.ts';
 
 export const clientMutants: readonly Mutant[] = [
   {
     name: 'two-leaders-to-and-fro',
-    file: 'packages/core/src/consensus/multi-paxos/proposer/leader-belief.ts',
-    find: 'return ++this.#moves <= MOVES;',
+    file: 'packages/core/src/consensus/multi-paxos/proposer/leader-hint.ts',
+    find: 'return ++this.#moves <= MAX_REDIRECTS_PER_WINDOW;',
     replace: 'return true;',
     breaks: 'a proposer that two nodes send to each other pauses',
   },
@@ -53,7 +53,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'sent-again-under-a-new-session',
     file: session,
-    find: 'this.#outstanding = this.#newOutstanding();\n        if',
+    find: 'this.#inFlightBatches = this.#newOutstanding();\n        if',
     replace: 'if',
     breaks: 'what was sent under an evicted session is not sent under another',
   },
@@ -67,7 +67,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'asked-again-under-a-new-number',
     file: session,
-    find: 'const known = this.#outstanding.resume(unknown, call);',
+    find: 'const known = this.#inFlightBatches.resume(unknown, call);',
     replace: 'return this.add([call]);',
     breaks: 'who asks again asks under the same number',
   },
@@ -81,7 +81,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'wanted-batch-let-go',
     file: outstanding,
-    find: 'if (isWanted(oldest))\n                return false;',
+    find: 'if (hasWaitingCaller(oldest))\n                return false;',
     replace: '',
     breaks: 'a batch that somebody waits for is not let go',
   },

@@ -59,7 +59,7 @@ export const lateCommandMutants: readonly Mutant[] = [
   },
   {
     name: 'late-at-a-lower-ballot',
-    file: 'packages/core/src/consensus/multi-paxos/time/batch-times.ts',
+    file: 'packages/core/src/consensus/multi-paxos/time/batch-deadlines.ts',
     find: '(lateAt === undefined || isLowerBallot(lateAt, last.ballot))',
     replace: 'lateAt === undefined',
     breaks: 'that a copy came too late says nothing of those for higher ballots',
@@ -73,7 +73,7 @@ export const lateCommandMutants: readonly Mutant[] = [
   },
   {
     name: 'last-moment-after-the-deadline',
-    file: 'packages/core/src/consensus/multi-paxos/time/last-moments.ts',
+    file: 'packages/core/src/consensus/multi-paxos/time/proposal-deadlines.ts',
     find: 'until: reign.time',
     replace: 'until: reign.time + 1000',
     breaks: 'a request names no later moment than the deadline of its callers',
@@ -87,7 +87,7 @@ export const lateCommandMutants: readonly Mutant[] = [
   },
   {
     name: 'late-proposal-tells-time',
-    file: 'packages/core/src/consensus/multi-paxos/time/voted-time.ts',
+    file: 'packages/core/src/consensus/multi-paxos/time/log-time-estimator.ts',
     find: ' && first + i >= end',
     replace: '',
     breaks: 'an acceptor takes no log time from a proposal that comes again, or late',
@@ -122,7 +122,7 @@ export const lateCommandMutants: readonly Mutant[] = [
   {
     name: 'ahead-forgotten',
     file: 'packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.ts',
-    find: 'state.ahead = index.read(reader) - FAR_AHEAD;',
+    find: 'state.ahead = index.read(reader) - TIME_OFFSET_BIAS_MS;',
     replace: 'index.read(reader);',
     breaks: 'an acceptor that starts again knows by how much log time is ahead of its clock',
   },

@@ -17,8 +17,8 @@ import type { Mutant } from './mutant.js';
 
 const learner = 'packages/core/src/consensus/multi-paxos/learner/learner.ts';
 const execution = 'packages/core/src/consensus/multi-paxos/learner/execution.ts';
-const catchingUp = 'packages/core/src/consensus/multi-paxos/snapshots/catching-up.ts';
-const fetching = 'packages/core/src/consensus/multi-paxos/snapshots/fetching.ts';
+const catchingUp = 'packages/core/src/consensus/multi-paxos/snapshots/catch-up-client.ts';
+const fetching = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-fetcher.ts';
 const logState = 'packages/core/src/replication/log-state.ts';
 const transfer = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-transfer.ts';
 const writer = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-writer.ts';
@@ -63,8 +63,8 @@ export const learnerMutants: readonly Mutant[] = [
   {
     name: 'votes-forgotten-with-a-snapshot',
     file: 'packages/core/src/consensus/multi-paxos/acceptor/acceptor.ts',
-    find: 'this.#handover.resume(next);',
-    replace: 'this.#handover.resume(next); this.voting.truncate(next);',
+    find: 'this.#learnerFeed.resume(next);',
+    replace: 'this.#learnerFeed.resume(next); this.voting.truncate(next);',
     breaks: 'an acceptor keeps its votes until a leader lets it forget them, whatever its learner takes over',
   },
   {

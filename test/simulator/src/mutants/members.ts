@@ -20,7 +20,7 @@ const roster = 'packages/core/src/consensus/multi-paxos/members/roster.ts';
 const electorate = 'packages/core/src/consensus/membership/electorate.ts';
 const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting.ts';
 const standing = 'packages/core/src/consensus/membership/rights.ts';
-const settling = 'packages/core/src/consensus/multi-paxos/members/settling.ts';
+const settling = 'packages/core/src/consensus/multi-paxos/members/reconfiguration-finalizer.ts';
 const memberChanges = 'packages/core/src/consensus/multi-paxos/members/member-changes.ts';
 const state = 'packages/core/src/consensus/multi-paxos/leader/state.ts';
 const salvage = 'packages/core/src/consensus/multi-paxos/salvage.ts';
@@ -28,8 +28,8 @@ const phase1 = 'packages/core/src/consensus/multi-paxos/leader/phase-1/phase-1.t
 
 /** Another guard against the same. */
 const GOES_AT_ONCE = {
-  file: 'packages/core/src/consensus/multi-paxos/proposer/leader-belief.ts',
-  find: 'return ++this.#moves <= MOVES;',
+  file: 'packages/core/src/consensus/multi-paxos/proposer/leader-hint.ts',
+  find: 'return ++this.#moves <= MAX_REDIRECTS_PER_WINDOW;',
   replace: 'return true;',
 };
 
@@ -94,7 +94,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'settled-before-the-barrier',
     protocol,
     file: memberChanges,
-    find: 'if (!leading.barrier.isChosen || ',
+    find: 'if (!activeLeader.barrier.isChosen || ',
     replace: 'if (',
     breaks: 'an era is settled once all that phase 1 found is chosen in it',
   },
@@ -102,16 +102,16 @@ export const memberMutants: readonly Mutant[] = [
     name: 'floor-where-the-ballot-began',
     protocol,
     file: memberChanges,
-    find: 'leading.settling.look(leading.era, leading.barrier.slot,',
-    replace: 'leading.settling.look(leading.era, leading.first,',
+    find: 'activeLeader.settling.look(activeLeader.era, activeLeader.barrier.slot,',
+    replace: 'activeLeader.settling.look(activeLeader.era, activeLeader.first,',
     breaks: 'the floor of an era is the barrier of the leader that settles it',
   },
   {
     name: 'unchosen-members-used',
     protocol,
     file: memberChanges,
-    find: 'this.#written = { by: leading, slot, wish, next };',
-    replace: 'this.#written = { by: leading, slot, wish, next, early: this.roster.learn({ newest: next, before, settled }) };',
+    find: 'this.#written = { by: activeLeader, slot, wish, next };',
+    replace: 'this.#written = { by: activeLeader, slot, wish, next, early: this.roster.learn({ newest: next, before, settled }) };',
     breaks: 'other members count once the log has decided on them',
   },
   {
@@ -187,7 +187,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'unready-replacement',
     protocol,
-    file: 'packages/core/src/consensus/multi-paxos/leader/learners.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/learner-tracker.ts',
     find: '(data === FORMED || data === (told.by ?? data))',
     replace: 'true',
     breaks: 'a newcomer is taken in once it has caught up, whatever another with its name had',
@@ -203,7 +203,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'endless-change',
     protocol,
-    file: 'packages/core/src/consensus/multi-paxos/members/wished-members.ts',
+    file: 'packages/core/src/consensus/multi-paxos/members/member-change-validator.ts',
     find: 'next.era === newest.era ? undefined : ',
     replace: 'true ? undefined : ',
     breaks: 'a change begins only if those answer without whom it would never end',
@@ -212,7 +212,7 @@ export const memberMutants: readonly Mutant[] = [
     name: 'move-without-electors',
     protocol: flexible,
     nodes: 4,
-    file: 'packages/core/src/consensus/multi-paxos/members/next-era.ts',
+    file: 'packages/core/src/consensus/multi-paxos/members/reconfiguration-readiness.ts',
     find: 'return this.#isNextReady && this.#isLastReady;',
     replace: 'return this.#isNextReady;',
     breaks: 'a leader goes on in its era until enough acceptors of both answer to elect it in the next',
@@ -220,11 +220,11 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'callers-sent-to-and-fro',
     protocol,
-    file: 'packages/core/src/consensus/multi-paxos/leader/forwarding.ts',
+    file: 'packages/core/src/consensus/multi-paxos/leader/request-forwarder.ts',
     find: 'if (known !== undefined)',
     replace: 'if (true)',
     also: [
-      { file: 'packages/core/src/consensus/multi-paxos/leader/forwarding.ts', find: 'node: known', replace: 'node: leader' },
+      { file: 'packages/core/src/consensus/multi-paxos/leader/request-forwarder.ts', find: 'node: known', replace: 'node: leader' },
       GOES_AT_ONCE,
     ],
     breaks: 'nobody is said to lead who merely may: callers would be sent to and fro without a pause',

@@ -75,7 +75,7 @@ export const toldMutants: readonly Mutant[] = [
   },
   {
     name: 'outage-forgotten',
-    file: 'packages/core/src/consensus/multi-paxos/time/voted-time.ts',
+    file: 'packages/core/src/consensus/multi-paxos/time/log-time-estimator.ts',
     find: 'this.context.wallClock() + (this.state.ahead ?? 0)',
     replace: '0',
     breaks: 'log time goes on while nodes are down',

@@ -8,8 +8,8 @@ import { plainData } from '../../replication/plain-data.js';
 import type { StateMachine } from '../../replication/state-machine.js';
 import type { Topology } from '../../wiring/topology.js';
 import type { Quorums } from '../quorum.js';
-import { CommandCall, WaitingCalls } from './client/calls.js';
-import { answering, replicaOf } from './log-protocol.js';
+import { CommandCall, PendingCalls } from './client/calls.js';
+import { replicaOf, withCommonHandlers } from './log-protocol.js';
 import type { ProposerMessage } from './messages.js';
 import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from './options.js';
 import { type Placement, placementOf } from './placement.js';
@@ -29,7 +29,7 @@ export interface LogAgent extends AgentOptions {
   readonly settings?: MultiPaxosSettings;
 }
 
-type Create = (options: MultiPaxosOptions, placement: Placement) => Parameters<typeof answering>[1];
+type Create = (options: MultiPaxosOptions, placement: Placement) => Parameters<typeof withCommonHandlers>[1];
 
 /** Runs a Multi-Paxos role as a node does, but without storage. Throws `ConfigurationError` (`BAD_ROLE`). */
 const played = (role: string, who: LogAgent, network$: Observable<Envelope>, create: Create): Observable<Envelope> => {
@@ -41,7 +41,7 @@ const played = (role: string, who: LogAgent, network$: Observable<Envelope>, cre
       `the cluster gives node ${node} ${roles.join(', ')}; an agent plays one role, and here it is ${role}`,
     );
   const options = withDefaults(settings);
-  return agent<Message>(role, who, answering(options, create(options, placementOf(cluster, quorums))), network$);
+  return agent<Message>(role, who, withCommonHandlers(options, create(options, placementOf(cluster, quorums))), network$);
 };
 
 /** Runs a leader, which campaigns when no other leader is active, and then proposes the requests that it receives. */
@@ -78,7 +78,7 @@ export const proposer = (
     const codec = plainData<unknown>('the command');
     const role = new Proposer(context, effects, placement, options, batchOf(codec).join);
     // Register the calls as waiting, because the proposer drops abandoned calls.
-    const waiting = new WaitingCalls();
+    const waiting = new PendingCalls();
     const settle = { resolve: () => {}, reject: () => {} };
     const start = (): void => {
       const calls = commands.map((command) => new CommandCall(codec.encode(command), Number.POSITIVE_INFINITY, settle));

@@ -10,9 +10,9 @@ import type { ClientPort } from '../../wiring/protocol.js';
 import { outcome$, type Settle } from '../calls/settle.js';
 import { StopErrors } from '../stop-errors.js';
 import { LogCalls } from './client/log-calls.js';
-import { ChangeCalls } from './features/reading/change-calls.js';
-import { observed } from './features/reading/observed.js';
-import { reached, StateCalls } from './features/reading/state-calls.js';
+import { ChangeFeedClient } from './features/change-feed/change-feed-client.js';
+import { awaitReadBarrier, StateStreamClient } from './features/change-feed/state-stream-client.js';
+import { toObservable } from './features/change-feed/to-observable.js';
 import { MemberCalls } from './members/member-calls.js';
 import type {
   Ask,
@@ -31,15 +31,15 @@ import type {
 import { UpgradeCalls } from './versions/upgrade-calls.js';
 import { VersionGate } from './versions/version-gate.js';
 
-const NOTHING = new Uint8Array(0);
+const EMPTY_BYTES = new Uint8Array(0);
 
 /** The node interface that the client needs. */
-export interface Door extends Pick<ClientPort, 'now' | 'soon' | 'logs' | 'obstacle' | 'failure' | 'meter'> {
+export interface MultiPaxosClientPort extends Pick<ClientPort, 'now' | 'soon' | 'logs' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Submit | Retry | Ask | Upgrade | MembersWish | ReadOn | ReadChanges): void;
 }
 
 /** The messages from the proposer to the client. */
-export type Told = Settled | Upgraded | ChangeTold | ReadSoFar | ChangesRead;
+export type ProposerResponse = Settled | Upgraded | ChangeTold | ReadSoFar | ChangesRead;
 
 /**
  * The Multi-Paxos client: the application's interface to a log, through the proposer on its node. It delegates each kind of request to a
@@ -50,13 +50,13 @@ export class MultiPaxosClient implements LogClient, GivesState {
   readonly #calls: LogCalls;
   readonly #upgrades: UpgradeCalls;
   readonly #members: MemberCalls;
-  readonly #states: StateCalls;
-  readonly #changes: ChangeCalls;
+  readonly #states: StateStreamClient;
+  readonly #changes: ChangeFeedClient;
   readonly #versions: VersionGate | undefined;
 
   /** `validate` throws if a command must not be sent. `commandBytes` is the max size of an encoded command. */
   constructor(
-    private readonly door: Door,
+    private readonly multiPaxosClientPort: MultiPaxosClientPort,
     codecs: StateMachineCodecs,
     validate: (command: unknown, now: number) => void,
     commandBytes: number,
@@ -67,12 +67,12 @@ export class MultiPaxosClient implements LogClient, GivesState {
     needs?: (command: unknown) => number,
   ) {
     if (needs !== undefined) this.#versions = new VersionGate(needs, (options) => this.#versionInForce(options));
-    this.#calls = new LogCalls(door, codecs, validate, commandBytes, results);
-    this.#upgrades = new UpgradeCalls(door);
-    this.#members = new MemberCalls(door);
-    this.#states = new StateCalls(door);
-    this.#changes = new ChangeCalls(
-      door,
+    this.#calls = new LogCalls(multiPaxosClientPort, codecs, validate, commandBytes, results);
+    this.#upgrades = new UpgradeCalls(multiPaxosClientPort);
+    this.#members = new MemberCalls(multiPaxosClientPort);
+    this.#states = new StateStreamClient(multiPaxosClientPort);
+    this.#changes = new ChangeFeedClient(
+      multiPaxosClientPort,
       { codecs, batches: { commands, results }, newReplica },
       {
         end: () => this.#reaches(0).then(() => this.position),
@@ -127,7 +127,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
   }
 
   changes$(options?: ChangesOptions): Observable<Change | ChangedState> {
-    return observed(() => this.changes(options));
+    return toObservable(() => this.changes(options));
   }
 
   reached(deadline: number): Promise<number> {
@@ -138,7 +138,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
     return this.#states.read(atLeast);
   }
 
-  told(message: Told): void {
+  told(message: ProposerResponse): void {
     if (message.kind === 'settled') this.#calls.settled(message);
     else if (message.kind === 'readSoFar') this.#states.told(message);
     else if (message.kind === 'changesRead') this.#changes.told(message);
@@ -148,7 +148,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
 
   /** Fails all pending calls, because the node is stopping or has failed. */
   stop(): void {
-    const errors = new StopErrors(this.door);
+    const errors = new StopErrors(this.multiPaxosClientPort);
     this.#upgrades.stop(errors.stopped('before it could answer'));
     this.#states.stop(errors.stopped('before the state was read'));
     this.#changes.stop(errors.stopped('before it told more changes; go on from the last position'));
@@ -158,7 +158,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
 
   /** Resolves once a linearizable read has seen all slots below `slot`. */
   #reaches(slot: number, deadline?: number): Promise<void> {
-    return reached((settle) => this.#calls.read(NOTHING, deadline, slot, settle));
+    return awaitReadBarrier((settle) => this.#calls.read(EMPTY_BYTES, deadline, slot, settle));
   }
 
   #versionInForce({ deadline }: SubmitOptions = {}): Observable<number> {

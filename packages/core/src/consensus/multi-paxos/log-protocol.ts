@@ -27,22 +27,22 @@ import { needRoles } from '../protocol-part.js';
 import type { QuorumSystem, Quorums } from '../quorum.js';
 import { groupQuorums, type Rules } from '../quorums/named.js';
 import { QUORUMS } from '../quorums/part.js';
-import { MultiPaxosClient, type Told } from './client.js';
-import { ChangeReader } from './features/reading/change-reader.js';
-import { ChangeTeller } from './features/reading/change-teller.js';
-import { StateReader } from './features/reading/state-reader.js';
-import { StateReads } from './features/reading/state-reads.js';
-import { NodeTeller } from './leader/node-facts.js';
+import { MultiPaxosClient, type ProposerResponse } from './client.js';
+import { ChangeFeedServer } from './features/change-feed/change-feed-server.js';
+import { ChangePageFetcher } from './features/change-feed/change-page-fetcher.js';
+import { StateStreamFetcher } from './features/change-feed/state-stream-fetcher.js';
+import { StateStreamServer } from './features/change-feed/state-stream-server.js';
+import { NodeInfoResponder } from './leader/node-info-poller.js';
 import { HighestVotes, type Picks } from './leader/phase-1/pick.js';
-import { type LeaderWays, waysOf } from './leader/ways.js';
-import { briefLogStatus, leaderless, logStatus } from './log-status.js';
-import { beginningOf } from './members/beginning.js';
+import { type LeaderWays, strategiesOf } from './leader/strategies.js';
+import { briefLogStatus, leaderlessReason, logStatus } from './log-status.js';
+import { initialMembershipOf } from './members/initial-membership.js';
 import { Roster } from './members/roster.js';
 import { type AskNode, laterWire, type MultiPaxosMessage } from './messages.js';
-import { fitted, type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from './options.js';
+import { fitToFrameSize, type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from './options.js';
 import type { Placement } from './placement.js';
 import { LogSalvage } from './salvage.js';
-import { completed, type LogVariant } from './variant.js';
+import { completeVariant, type LogVariant } from './variant.js';
 
 /** Creates a role. Its `Effects` may send any message of the protocol. */
 export type RoleOf<Given extends readonly unknown[] = []> = (
@@ -101,7 +101,7 @@ const LEARNER = token<Actor>('learner');
  * `learner`. Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = {}): ProtocolPart<ReplicatesStateMachine> => {
-  const protocol = completed(given);
+  const protocol = completeVariant(given);
   const options = withDefaults(settings);
   if (options.reads !== 'index' && protocol.leases !== true)
     throw new ConfigurationError(
@@ -119,7 +119,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
         const rule = context.get(QUORUMS, { optional: true });
         const { topology, joins } = context.get(NODE_IDENTITY);
         const named = groupQuorums(protocol.quorumsOf, protocol.rules ?? {}, rule);
-        const { first, quorums } = beginningOf(topology, named, context.get(QUORUMS_AT_FIRST, { optional: true }));
+        const { first, quorums } = initialMembershipOf(topology, named, context.get(QUORUMS_AT_FIRST, { optional: true }));
         // The binding is transient because each role tracks membership changes in its own roster.
         if (!protocol.changesMembers) return first;
         const followers = context.get(FOLLOWERS, { optional: true });
@@ -127,10 +127,10 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
       })
       .inTransientScope();
     bind(OPTIONS)
-      .toResolvedValue(({ maxFrameBytes }) => fitted(options, settings, maxFrameBytes), [LIMITS])
+      .toResolvedValue(({ maxFrameBytes }) => fitToFrameSize(options, settings, maxFrameBytes), [LIMITS])
       .inSingletonScope();
     bind(WAYS)
-      .toDynamicValue((context) => waysOf(protocol, (token) => context.getAll(token, { optional: true }) ?? []))
+      .toDynamicValue((context) => strategiesOf(protocol, (token) => context.getAll(token, { optional: true }) ?? []))
       .inSingletonScope();
     bind(PROPOSER).toResolvedValue(
       (placement, options, machine) =>
@@ -141,8 +141,8 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
           (context, effects) => {
             const roster = Roster.of(placement);
             return extended(
-              new StateReader(context, effects, roster, options.retry),
-              new ChangeReader(context, effects, roster, options.retry),
+              new StateStreamFetcher(context, effects, roster, options.retry),
+              new ChangePageFetcher(context, effects, roster, options.retry),
             );
           },
         ),
@@ -165,7 +165,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
           options,
           (context, effects) => protocol.learner(context, effects, placement, options, replica),
           undefined,
-          (context, effects) => extended(new StateReads(context, effects, replica), new ChangeTeller(context, effects, replica)),
+          (context, effects) => extended(new StateStreamServer(context, effects, replica), new ChangeFeedServer(context, effects, replica)),
         );
       },
       [PLACEMENT, OPTIONS, STATE_MACHINE, { serviceIdentifier: STATE_MACHINES, optional: true }],
@@ -184,7 +184,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
  * Wraps a role so that it also answers `AskNode`. If `placement` is given, the role forwards membership changes to the groups that follow
  * this one. `more` adds handlers that this role has in every protocol.
  */
-export const answering =
+export const withCommonHandlers =
   (
     { format }: MultiPaxosOptions,
     create: (context: ActorContext, effects: Effects) => Role<never>,
@@ -194,15 +194,15 @@ export const answering =
   (context: ActorContext, effects: Effects): Role<Message> => {
     if (placement instanceof Roster) placement.tellFollowers(context, effects);
     const told = effects as Effects<MultiPaxosMessage>;
-    const teller: Role<AskNode> = new NodeTeller(context, told, format);
+    const teller: Role<AskNode> = new NodeInfoResponder(context, told, format);
     return extended(create(context, effects), more === undefined ? teller : extended(teller, more(context, told))) as Role<Message>;
   };
 
 /**
- * Wraps a role with `answering` and turns it into an actor. The container uses one type for all actors, but each receives only its own
+ * Wraps a role with `withCommonHandlers` and turns it into an actor. The container uses one type for all actors, but each receives only its own
  * role's messages.
  */
-export const actor = (...role: Parameters<typeof answering>): Actor => react<Message>(answering(...role));
+export const actor = (...role: Parameters<typeof withCommonHandlers>): Actor => react<Message>(withCommonHandlers(...role));
 
 /** Creates the replica that executes the log at a learner. `machines` is a factory for further instances of the state machine. */
 export const replicaOf = (machine: StateMachine, options: MultiPaxosOptions, machines?: StateMachines): Replica => {
@@ -253,8 +253,8 @@ const wired = (
   },
   client: (port) => client(port, options, machine, machines),
   ...(changesMembers && { changesMembers: 'by call' }),
-  status: (gauges) => logStatus(gauges, leaderless(election)),
-  brief: (gauges) => briefLogStatus(gauges, leaderless(election)),
+  status: (gauges) => logStatus(gauges, leaderlessReason(election)),
+  brief: (gauges) => briefLogStatus(gauges, leaderlessReason(election)),
   givesState: true,
   salvage: (purpose) =>
     new LogSalvage(
@@ -281,7 +281,7 @@ const client = (port: ClientPort, options: MultiPaxosOptions, machine: StateMach
     machine.versions && ((command) => machine.versions?.needs(command) ?? 1),
   );
   port.replies$.subscribe({
-    next: (message) => replicated.told(message as Told),
+    next: (message) => replicated.told(message as ProposerResponse),
     complete: () => {
       replicated.stop();
       machine.onDisk?.close();

@@ -1,11 +1,11 @@
 import type { BriefStatus, Gauges } from '../../wiring/protocol.js';
-import type { LeaderWays } from './leader/ways.js';
+import type { LeaderWays } from './leader/strategies.js';
 
 /**
- * Builds the full status of a log group from the gauges of its roles on this node. `leaderless` is the message to report if there is no
+ * Builds the full status of a log group from the gauges of its roles on this node. `leaderlessReason` is the message to report if there is no
  * leader.
  */
-export const logStatus = (gauges: Gauges, leaderless: string): Readonly<Record<string, unknown>> => {
+export const logStatus = (gauges: Gauges, leaderlessReason: string): Readonly<Record<string, unknown>> => {
   const { learner: { saving: __, saveProgress: ____, ...learner } = {}, acceptor = {}, proposer = {} } = gauges;
   const { whyStays: ___, ...leader } = gauges.leader ?? {};
   const { underWay: _, ...rest } = proposer;
@@ -16,7 +16,7 @@ export const logStatus = (gauges: Gauges, leaderless: string): Readonly<Record<s
     ...rest,
     ...leader,
     ...(leader.executed !== undefined && { executed: executedBy(leader.executed as Progress) }),
-    ...briefLogStatus(gauges, leaderless),
+    ...briefLogStatus(gauges, leaderlessReason),
     digests,
     format: highest(learner.format, proposer.format) ?? 1,
     chosen: highest(leader.chosen, learner.chosen, acceptor.chosen),
@@ -29,10 +29,10 @@ const executedBy = (told: Progress): Readonly<Record<string, number>> =>
   Object.fromEntries([...told].map(([node, { applied }]) => [node, applied]));
 
 /** Builds the subset of the status that is polled frequently. */
-export const briefLogStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges, leaderless: string): BriefStatus => {
+export const briefLogStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Gauges, leaderlessReason: string): BriefStatus => {
   const { members, membersVersion, unknownQuorums, underWay, change = underWay } = proposer;
   const hears = hearsLeaders(leader);
-  const nobodyLeads = hears ? [leaderless, underWay].filter(Boolean).join('; ') : undefined;
+  const nobodyLeads = hears ? [leaderlessReason, underWay].filter(Boolean).join('; ') : undefined;
   // An acceptor that is not a voter is not waiting for admission, and its node is served by the voters.
   const waits = acceptor.noVote === undefined ? acceptor.obstacle : undefined;
   return {
@@ -51,7 +51,7 @@ export const briefLogStatus = ({ leader = {}, acceptor = {}, proposer = {} }: Ga
 const hearsLeaders = (leader: Readonly<Record<string, unknown>>): boolean => 'phase' in leader && leader.mayLead !== false;
 
 /** Returns the status message for a group without a leader. `election` is the group's custom election rule, which may name no live node. */
-export const leaderless = (election: LeaderWays['election']): string =>
+export const leaderlessReason = (election: LeaderWays['election']): string =>
   `no node leads: enough of the voting nodes must be up, and hear each other${election === undefined ? '' : ', and election(…) must name one that is up'}`;
 
 /**

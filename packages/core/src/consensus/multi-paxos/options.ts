@@ -102,15 +102,15 @@ export type MultiPaxosSettings = {
 };
 
 /** The options that may be fractional: durations and `clockDrift`. All others must be integers. */
-const FRACTIONS: readonly string[] = ['heartbeat', 'election.least', 'election.most', 'commitDelay', 'retry', 'clockDrift'];
+const FRACTIONAL_OPTIONS: readonly string[] = ['heartbeat', 'election.least', 'election.most', 'commitDelay', 'retry', 'clockDrift'];
 
-const check = new SettingsCheck('multiPaxos', FRACTIONS, [], ['keep'], {
+const check = new SettingsCheck('multiPaxos', FRACTIONAL_OPTIONS, [], ['keep'], {
   reads: ['index', 'lease', 'quorum'],
   changedReplay: ['refuse', 'accept'],
 });
 const refuse = (what: string): never => check.refuse(what);
 
-const MOST_KEPT = 256 * 1024 * 1024;
+const MAX_KEEP_BYTES = 256 * 1024 * 1024;
 
 /** Merges the settings with the defaults and validates them. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
 export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
@@ -122,7 +122,8 @@ export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
       `logBytes is ${whole.logBytes}; it must be at least four times snapshot.bytes, ${4 * whole.snapshot.bytes}, or the log fills up before a snapshot lets it be truncated`,
     );
   if (whole.format > NEWEST_FORMAT) refuse(`format is ${whole.format}; this version of Synod knows formats 1 to ${NEWEST_FORMAT}`);
-  if (whole.keep > MOST_KEPT) refuse(`keep is ${whole.keep}; at most ${MOST_KEPT} bytes are allowed, since each snapshot holds them`);
+  if (whole.keep > MAX_KEEP_BYTES)
+    refuse(`keep is ${whole.keep}; at most ${MAX_KEEP_BYTES} bytes are allowed, since each snapshot holds them`);
   check.ordered(whole.election, 'election');
   if (whole.reads === 'lease' && !(leaseTime(whole) > whole.heartbeat))
     refuse(
@@ -138,19 +139,19 @@ export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
 export const leaseTime = ({ election, clockDrift }: Pick<MultiPaxosOptions, 'election' | 'clockDrift'>): number =>
   (election.least * (1 - clockDrift)) / (1 + clockDrift);
 
-/** Min size in bytes that `fitted` reduces a limit to. Failing to start is better than starting and refusing every command. */
-const MIN_FITTED = 1024;
+/** Min size in bytes that `fitToFrameSize` reduces a limit to. Failing to start is better than starting and refusing every command. */
+const MIN_FITTED_BYTES = 1024;
 
 /**
  * Fits the options to a transport with frames of at most `maxFrameBytes`, by reducing the sizes that were not set explicitly. Throws
  * `ConfigurationError` (`BAD_OPTION`) if an explicit size does not fit.
  */
-export const fitted = (options: MultiPaxosOptions, settings: MultiPaxosSettings, maxFrameBytes: number): MultiPaxosOptions => {
+export const fitToFrameSize = (options: MultiPaxosOptions, settings: MultiPaxosSettings, maxFrameBytes: number): MultiPaxosOptions => {
   const room = maxFrameBytes - ENVELOPE_BYTES;
   const {
     batchBytes,
-    commandBytes = Math.min(options.commandBytes, Math.max(MIN_FITTED, room - batchBytes)),
-    resultBytes = Math.min(options.resultBytes, Math.max(MIN_FITTED, room)),
+    commandBytes = Math.min(options.commandBytes, Math.max(MIN_FITTED_BYTES, room - batchBytes)),
+    resultBytes = Math.min(options.resultBytes, Math.max(MIN_FITTED_BYTES, room)),
   } = { batchBytes: options.batchBytes, ...settings };
   const largest = Math.max(commandBytes + batchBytes, resultBytes) + ENVELOPE_BYTES;
   if (largest > maxFrameBytes)

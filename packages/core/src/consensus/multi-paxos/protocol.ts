@@ -1,10 +1,10 @@
 import type { ProtocolPart, ReplicatesStateMachine } from '../../wiring/group.js';
 import { type LogProtocol, replicatedLog } from './log-protocol.js';
 import type { MultiPaxosSettings } from './options.js';
-import { completed } from './variant.js';
+import { completeVariant } from './variant.js';
 
 /** The `LogProtocol` that `multiPaxos` is built from. */
-export const multiPaxosLog: LogProtocol = completed({
+export const multiPaxosLog: LogProtocol = completeVariant({
   name: 'multi-paxos/2',
   takes: ['election', 'backOff', 'picks', 'phase2', 'confirmation', 'guard'],
   leases: true,

@@ -1,19 +1,19 @@
 import { type Entry, sameEntry, sizeOfEntry } from '../../../replication/entry.js';
 import { type Ballot, ballotOf, compareBallots, compareSteps, NO_BALLOT, type Step, sameBallot, sameStep } from '../../ballot.js';
 import type { Vote } from '../messages.js';
-import { PIECE_BYTES } from '../sizes.js';
+import { MESSAGE_CHUNK_BYTES } from '../sizes.js';
 
 /**
  * How proposals for consecutive slots compare with the existing votes. A `repetition` means that all of them already have votes at the same
  * ballot.
  */
-export type Novelty = 'new' | 'repetition' | 'contradiction';
+export type VoteComparison = 'new' | 'repetition' | 'contradiction';
 
 /** Max number of earlier leaders whose commit indexes are kept. */
-const MOST_EARLIER = 64;
+const MAX_EARLIER_LEADERS = 64;
 
 /** The leader of `ballot` reported that all slots below `commit` are chosen. */
-export interface CommitTold {
+export interface ReportedCommit {
   readonly ballot: Ballot;
   readonly commit: number;
 }
@@ -35,7 +35,7 @@ export class VotedLog {
    * The last commit index of each earlier leader, oldest first. They prove that votes older than the latest leader are for the chosen
    * entries.
    */
-  #earlier: CommitTold[] = [];
+  #earlier: ReportedCommit[] = [];
   #truncatedBelow = 0;
 
   /** The commit index reported by the leader of `commitBallot`: all slots below it are chosen. */
@@ -46,7 +46,7 @@ export class VotedLog {
     return this.#commitBallot;
   }
 
-  get earlier(): readonly CommitTold[] {
+  get earlier(): readonly ReportedCommit[] {
     return this.#earlier;
   }
 
@@ -81,14 +81,14 @@ export class VotedLog {
     return this.#votes.get(slot);
   }
 
-  noveltyOf(ballot: Step, first: number, entries: readonly Entry[]): Novelty {
-    let novelty: Novelty = 'repetition';
+  noveltyOf(ballot: Step, first: number, entries: readonly Entry[]): VoteComparison {
+    let voteComparison: VoteComparison = 'repetition';
     for (let i = 0; i < entries.length; i++) {
       const held = this.#votes.get(first + i);
-      if (held === undefined || !sameStep(held.ballot, ballot)) novelty = 'new';
+      if (held === undefined || !sameStep(held.ballot, ballot)) voteComparison = 'new';
       else if (!sameEntry(held.entry, entries[i] as Entry)) return 'contradiction';
     }
-    return novelty;
+    return voteComparison;
   }
 
   /**
@@ -112,7 +112,7 @@ export class VotedLog {
   learnCommit(ballot: Ballot, commit: number): void {
     if (commit <= this.#commit) return;
     if (!sameBallot(ballot, this.#commitBallot) && this.#commit > this.#truncatedBelow)
-      this.#earlier = [...this.#earlier.slice(1 - MOST_EARLIER), { ballot: this.#commitBallot, commit: this.#commit }];
+      this.#earlier = [...this.#earlier.slice(1 - MAX_EARLIER_LEADERS), { ballot: this.#commitBallot, commit: this.#commit }];
     this.#commit = commit;
     this.#commitBallot = ballot;
   }
@@ -138,7 +138,7 @@ export class VotedLog {
     let bytes = 0;
     for (const vote of this.#votes.values()) {
       if (vote.slot < from) continue;
-      if (bytes > PIECE_BYTES) {
+      if (bytes > MESSAGE_CHUNK_BYTES) {
         pieces.push((piece = []));
         bytes = 0;
       }
@@ -162,7 +162,7 @@ export class VotedLog {
     const entries: Entry[] = [];
     let bytes = 0;
     for (let slot = first; slot < this.#commit; slot++) {
-      if (bytes >= PIECE_BYTES) return { entries, more: true };
+      if (bytes >= MESSAGE_CHUNK_BYTES) return { entries, more: true };
       const vote = this.#proven(slot);
       if (vote === undefined) break;
       entries.push(vote.entry);

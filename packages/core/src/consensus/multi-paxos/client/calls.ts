@@ -2,12 +2,12 @@ import type { QueryOptions } from '../../../replication/client.js';
 import type { Codec } from '../../../replication/codec.js';
 import type { Settle } from '../../calls/settle.js';
 
-const NOWHERE = -1;
+const NO_INDEX = -1;
 
 /** A pending call. The client creates it, and the proposer returns the same object with the outcome. It never leaves the node. */
 abstract class Call {
-  /** The call's index in `WaitingCalls`. */
-  place = NOWHERE;
+  /** The call's index in `PendingCalls`. */
+  place = NO_INDEX;
   /** When the call was made, on this node's clock. */
   begun = 0;
 
@@ -42,7 +42,7 @@ export class QueryCall extends Call {
 }
 
 /** The set of pending calls. Adding and removing cost only an array access, because both happen for every command. */
-export class WaitingCalls {
+export class PendingCalls {
   readonly #calls: (CommandCall | QueryCall)[] = [];
 
   add(call: CommandCall | QueryCall): void {
@@ -51,24 +51,24 @@ export class WaitingCalls {
   }
 
   has(call: CommandCall | QueryCall): boolean {
-    return call.place !== NOWHERE;
+    return call.place !== NO_INDEX;
   }
 
   /** Removes a call. Returns false if it was not pending. */
   remove(call: CommandCall | QueryCall): boolean {
-    if (call.place === NOWHERE) return false;
+    if (call.place === NO_INDEX) return false;
     const last = this.#calls.pop() as CommandCall | QueryCall;
     if (last !== call) {
       this.#calls[call.place] = last;
       last.place = call.place;
     }
-    call.place = NOWHERE;
+    call.place = NO_INDEX;
     return true;
   }
 
   removeAll(): readonly (CommandCall | QueryCall)[] {
     const calls = this.#calls.splice(0);
-    for (const call of calls) call.place = NOWHERE;
+    for (const call of calls) call.place = NO_INDEX;
     return calls;
   }
 }

@@ -12,11 +12,11 @@ import { encodedWithin, resolveAs, resolveWith, type Settle } from '../../calls/
 import { type Doubtful, unknownOutcome } from '../../calls/unknown-outcome.js';
 import type { StopErrors } from '../../stop-errors.js';
 import type { Ask, Retry, Settled, Submit } from '../messages.js';
-import { CommandCall, QueryCall, WaitingCalls } from './calls.js';
-import { failure, refusal, type Trouble } from './outcomes.js';
+import { CommandCall, PendingCalls, QueryCall } from './calls.js';
+import { type FailedSettlement, failure, refusal } from './outcomes.js';
 
 /** The node interface that `LogCalls` needs. */
-interface Door extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
+interface LogCallsPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Submit | Retry | Ask): void;
 }
 
@@ -29,13 +29,13 @@ type Call = CommandCall | QueryCall;
 export class LogCalls {
   /** Every result returned to a caller on this node comes from a slot below this position. */
   position = 0;
-  readonly #waiting = new WaitingCalls();
+  readonly #waiting = new PendingCalls();
   #commands: CommandCall[] = [];
   #queries: QueryCall[] = [];
 
   /** `validate` throws if a command must not be sent. `commandBytes` is the max size of an encoded command. */
   constructor(
-    private readonly door: Door,
+    private readonly logCallsPort: LogCallsPort,
     private readonly codecs: StateMachineCodecs,
     private readonly validate: (command: unknown, now: number) => void,
     private readonly commandBytes: number,
@@ -67,7 +67,7 @@ export class LogCalls {
 
   submit(command: unknown, { deadline }: SubmitOptions = {}, settle: Settle): Call {
     // Read the clock only once: a read costs half as much as everything else here.
-    const now = this.door.now();
+    const now = this.logCallsPort.now();
     this.validate(command, now);
     const call = new CommandCall(
       encodedWithin(this.codecs.command, command, this.commandBytes, 'command'),
@@ -82,7 +82,7 @@ export class LogCalls {
   }
 
   query(query: unknown, { deadline, consistency = 'linearizable', atLeast }: QueryOptions = {}, settle: Settle): Call {
-    const now = this.door.now();
+    const now = this.logCallsPort.now();
     const call = new QueryCall(
       encodedWithin(this.codecs.query, query, this.commandBytes, 'query'),
       endOfCall(now, deadline),
@@ -98,7 +98,7 @@ export class LogCalls {
    * the answer.
    */
   read(bytes: Uint8Array, deadline: number | undefined, slot: number, settle: Settle, codec?: Codec<unknown>): Call {
-    const now = this.door.now();
+    const now = this.logCallsPort.now();
     return this.#ask(new QueryCall(bytes, endOfCall(now, deadline), settle, 'linearizable', slot, codec), now);
   }
 
@@ -117,7 +117,7 @@ export class LogCalls {
 
   /** Schedules a send after the current synchronous code, so that all calls of this turn are batched. */
   #sendSoon(): void {
-    if (this.#commands.length === 0 && this.#queries.length === 0) this.door.soon(() => this.#send());
+    if (this.#commands.length === 0 && this.#queries.length === 0) this.logCallsPort.soon(() => this.#send());
   }
 
   #send(): void {
@@ -131,7 +131,7 @@ export class LogCalls {
 
   #hand(message: Submit | Ask): void {
     try {
-      this.door.send(message);
+      this.logCallsPort.send(message);
     } catch (error) {
       this.#each(message.calls, ({ settle }) => settle.reject(errorFrom(error)));
     }
@@ -141,9 +141,9 @@ export class LogCalls {
 
   /** Records the metrics of settled calls. The calls of one message are either all commands or all reads. */
   #measure(calls: Settled['calls'], end: CallEnd): void {
-    const { meter } = this.door;
+    const { meter } = this.logCallsPort;
     if (meter === undefined) return;
-    const now = this.door.now();
+    const now = this.logCallsPort.now();
     const asked = calls.find((call) => call !== undefined) instanceof QueryCall ? 'read' : 'command';
     let waited = 0;
     for (const call of calls) {
@@ -177,7 +177,7 @@ export class LogCalls {
       const codec = isQuery ? (call.codec ?? this.codecs.answer) : this.codecs.result;
       const outcome = outcomeFor(codec, told);
       if (hasResult(outcome)) resolveAs(call.settle, () => resultIn(outcome, codec));
-      else if (!this.#resendForOlderLog(call, outcome)) call.settle.reject(failure(outcome, isQuery, this.door));
+      else if (!this.#resendForOlderLog(call, outcome)) call.settle.reject(failure(outcome, isQuery, this.logCallsPort));
     });
   }
 
@@ -219,10 +219,10 @@ export class LogCalls {
     }
   }
 
-  #errorOf(trouble: Trouble, call: Call): Error {
-    return trouble.status === 'unknown'
-      ? this.#unknown(trouble.reason, call as CommandCall, trouble.settledIn)
-      : refusal(trouble, call, this.door);
+  #errorOf(failedSettlement: FailedSettlement, call: Call): Error {
+    return failedSettlement.status === 'unknown'
+      ? this.#unknown(failedSettlement.reason, call as CommandCall, failedSettlement.settledIn)
+      : refusal(failedSettlement, call, this.logCallsPort);
   }
 
   /**
@@ -239,15 +239,15 @@ export class LogCalls {
       mayBe: `it may have happened${later}`,
       settledIn,
       ask: (settle, { deadline } = {}) => {
-        const now = this.door.now();
+        const now = this.logCallsPort.now();
         const next = new CommandCall(call.bytes, endOfCall(now, deadline), settle);
         next.begun = now;
-        this.door.send({ kind: 'retry', call: next, unknown: asked });
+        this.logCallsPort.send({ kind: 'retry', call: next, unknown: asked });
         this.#waiting.add(next);
         asked = next;
         return () => this.#waiting.remove(next);
       },
     };
-    return unknownOutcome(reason, command, this.door);
+    return unknownOutcome(reason, command, this.logCallsPort);
   }
 }

@@ -6,7 +6,7 @@ import type { Settlement } from '../messages.js';
 import type { CommandCall, QueryCall } from './calls.js';
 
 /** A settlement without a result, and its reason. */
-export type Trouble = Extract<Settlement, { readonly status: string }>;
+export type FailedSettlement = Extract<Settlement, { readonly status: string }>;
 
 const utf8 = new TextDecoder();
 
@@ -15,19 +15,19 @@ export const failure = ({ bytes, withheld, threw, unkept }: Outcome, isQuery: bo
   errorOf(isQuery ? 'failed' : threw ? 'threw' : unkept ? 'unkept' : withheld ? 'withheld' : 'invalid', utf8.decode(bytes), door);
 
 /** Returns the error for a call that certainly had no effect. */
-export const refusal = (trouble: Trouble, call: CommandCall | QueryCall, door: Pick<ClientPort, 'obstacle'>): Error => {
-  switch (trouble.status) {
+export const refusal = (failedSettlement: FailedSettlement, call: CommandCall | QueryCall, door: Pick<ClientPort, 'obstacle'>): Error => {
+  switch (failedSettlement.status) {
     case 'no room':
       return new RefusedError(
         'NO_ROOM',
-        `the disks of ${trouble.nodes.join(', ')} are nearly full, so nothing new is taken, while reads go on. Make room there, then try again. Nothing happened`,
+        `the disks of ${failedSettlement.nodes.join(', ')} are nearly full, so nothing new is taken, while reads go on. Make room there, then try again. Nothing happened`,
       );
     case 'beyond the log':
       return new RefusedError(
         'BEYOND_THE_LOG',
-        `atLeast is ${(call as QueryCall).atLeast}, and the log ends at ${trouble.end}: give a position that a client of this group told`,
+        `atLeast is ${(call as QueryCall).atLeast}, and the log ends at ${failedSettlement.end}: give a position that a client of this group told`,
       );
     default:
-      return errorOf(trouble.status === 'overloaded' ? 'overloaded' : 'refused', trouble.reason, door);
+      return errorOf(failedSettlement.status === 'overloaded' ? 'overloaded' : 'refused', failedSettlement.reason, door);
   }
 };

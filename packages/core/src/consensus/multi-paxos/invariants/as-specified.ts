@@ -40,7 +40,7 @@ import {
   acceptorOf,
   type Electorate,
   multiPaxosSpecification,
-  NOTHING,
+  NOOP_VALUE,
   type Proposal,
   type State,
   type Steps,
@@ -78,7 +78,7 @@ export const asSpecified = (
   },
 });
 
-interface Cast {
+interface CastVote {
   readonly ballot: Step;
   readonly slot: number;
 }
@@ -97,7 +97,7 @@ class AsSpecified implements Observer {
    * (`#untold`).
    */
   readonly #told = new Map<string, Ballot>();
-  readonly #untold = new Map<string, Cast[]>();
+  readonly #untold = new Map<string, CastVote[]>();
   /** The value of each rolled-back vote, by acceptor, slot and ballot. */
   readonly #takenBack = new Map<string, string>();
   /** Acceptors whose disks were lost. */
@@ -156,7 +156,7 @@ class AsSpecified implements Observer {
     if (untold === undefined || untold.length === 0) return;
     // Votes written before a received one are durable too.
     const { first = 0, count = 0 } = told;
-    const isTold = ({ ballot, slot }: Cast): boolean =>
+    const isTold = ({ ballot, slot }: CastVote): boolean =>
       compareBallots(ballot, told.ballot) < 0 || (sameStep(ballot, told.ballot) && slot >= first && slot < first + count);
     this.#untold.set(at, untold.slice(untold.findLastIndex(isTold) + 1));
   }
@@ -172,7 +172,7 @@ class AsSpecified implements Observer {
     this.#asked.clear();
     const untold = this.#untold.get(at) ?? [];
     // The previous incarnation may have run on a stale copy, which lacked votes that the newest data has.
-    const isBack = ({ slot, ballot }: Cast): boolean => this.#takenBack.has(`${at} ${slot} ${formatBallot(ballot)}`);
+    const isBack = ({ slot, ballot }: CastVote): boolean => this.#takenBack.has(`${at} ${slot} ${formatBallot(ballot)}`);
     const back = this.#takenBack.size === 0 ? [] : [...votes].filter(isBack);
     for (const { slot, ballot } of back) this.#wasCast(at, { ballot, first: slot, count: 1 });
     this.#untold.set(at, back);
@@ -347,8 +347,8 @@ class AsSpecified implements Observer {
   }
 
   #valueIn(entry: Entry, digest = digestOnce(entry)): Value {
-    const is = WHAT[entry.type];
-    if (is === 'nothing') return this.by.hasFastSteps ? { ...NOTHING, id: `nothing ${digest}` } : NOTHING;
+    const is = ENTRY_TYPE_LABELS[entry.type];
+    if (is === 'nothing') return this.by.hasFastSteps ? { ...NOOP_VALUE, id: `nothing ${digest}` } : NOOP_VALUE;
     const first = entry.firstBallot === undefined ? undefined : ballotNamed(entry.firstBallot);
     return { id: `${is} ${digest}`, is, first, ...(is === 'settled' && { floor: settledIn(entry).floor }) };
   }
@@ -359,7 +359,7 @@ class AsSpecified implements Observer {
   }
 }
 
-const WHAT = {
+const ENTRY_TYPE_LABELS = {
   [EntryType.Noop]: 'nothing',
   [EntryType.Tick]: 'command',
   [EntryType.Open]: 'command',

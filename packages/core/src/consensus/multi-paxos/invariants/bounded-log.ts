@@ -2,11 +2,11 @@ import type { TraceEvent } from '../../../actor/effect.js';
 import { EntryType, sizeOfEntry } from '../../../replication/entry.js';
 import type { Invariant, Observer, Report, Sample } from '../../invariants/observer.js';
 import type { ConsensusEvent, ProposeEvent } from '../../trace-events.js';
-import { MAX_REQUESTS, WAITING } from '../leader/phase-2/backlog.js';
+import { MAX_BACKLOG_WINDOWS, MAX_QUEUED_REQUESTS } from '../leader/phase-2/backlog.js';
 import type { MultiPaxosOptions } from '../options.js';
 
 /** The entries that a leader must propose even when its limits are reached. Only these may exceed the limits. */
-interface Excepted {
+interface ExemptEntries {
   /** Number of exempt slots since the node last became leader. */
   slots: number;
   /** True if one of the entries is a mark that cancels commands. There is only one at a time. */
@@ -23,7 +23,7 @@ interface Excepted {
 }
 
 /** Upper bound on the overhead of an entry and its batch, excluding the commands. */
-const ENTRY_BYTES = 600;
+const MAX_ENTRY_OVERHEAD_BYTES = 600;
 
 /**
  * BoundedLog (every queue is bounded): at a leader, the proposals not yet chosen, the waiting requests, and the log that cannot be
@@ -36,7 +36,7 @@ export const boundedLog = (options: MultiPaxosOptions): Invariant => ({
 
 class BoundedLog implements Observer {
   readonly traces = ['lead', 'propose'];
-  readonly #excepted = new Map<string, Excepted>();
+  readonly #excepted = new Map<string, ExemptEntries>();
   /** Max size of the log that cannot be truncated, excluding exempt entries. */
   readonly #mostBytes: number;
 
@@ -46,7 +46,7 @@ class BoundedLog implements Observer {
   ) {
     const { logBytes, window, commandBytes, batchBytes } = options;
     // The limit is checked when a request arrives. Requests already waiting are still proposed, and so is the one that reaches the limit.
-    this.#mostBytes = logBytes + WAITING * window.bytes + commandBytes + batchBytes + ENTRY_BYTES;
+    this.#mostBytes = logBytes + MAX_BACKLOG_WINDOWS * window.bytes + commandBytes + batchBytes + MAX_ENTRY_OVERHEAD_BYTES;
   }
 
   booted(node: string): void {
@@ -87,7 +87,7 @@ class BoundedLog implements Observer {
     const { slots = 0, bytes = 0 } = this.#excepted.get(node) ?? {};
     for (const { open, waiting, unforgettableBytes } of Object.values(groups)) {
       this.#check(node, 'slots are proposed and not yet chosen', open, this.options.window.slots + slots);
-      this.#check(node, 'requests wait', waiting, MAX_REQUESTS);
+      this.#check(node, 'requests wait', waiting, MAX_QUEUED_REQUESTS);
       this.#check(node, 'bytes of the log cannot be truncated', unforgettableBytes, this.#mostBytes + bytes);
     }
   }

@@ -8,7 +8,12 @@ import type { Invariant, Observer, ReadClocks, Report } from '../../invariants/o
 import type { ChooseEvent, ConsensusEvent, LeadEvent, NeverEvent, ProposeEvent, SendEvent } from '../../trace-events.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
-import { lateCommandsSpecification, type State, type Steps, type Told } from '../specification/late-commands-specification.js';
+import {
+  lateCommandsSpecification,
+  type ReceivedLeaderClock,
+  type State,
+  type Steps,
+} from '../specification/late-commands-specification.js';
 
 /**
  * LateCommandsAsSpecified: proposers and leaders handle a batch that may arrive late as the specification allows
@@ -37,7 +42,7 @@ const specification = lateCommandsSpecification({ deadline: 0, election: 0 });
 const PROPOSER = 'proposer';
 
 /** A leader's time in office, with its start on the node's clock (`since`) and on the machine's (`steady`). */
-interface Reign {
+interface LeaderTenure {
   readonly node: string;
   readonly since: number;
   readonly steady: number;
@@ -49,9 +54,9 @@ class LateCommands implements Observer {
   readonly traces = ['lead', 'send batch', 'ask outcome', 'propose', 'choose', 'never happened'];
   readonly hears = ['reignIs', 'lateAt'];
   readonly #ballots = new BallotNumbers();
-  readonly #reigns = new Map<string, Reign>();
+  readonly #reigns = new Map<string, LeaderTenure>();
   /** By proposer and ballot, the report that implies the longest time in office for that ballot's leader. */
-  readonly #told = new Map<string, Map<string, Told>>();
+  readonly #told = new Map<string, Map<string, ReceivedLeaderClock>>();
   /** The specification's state for each batch, by session and number. Undefined if the batch is not checked. */
   readonly #batches = new Map<string, Follower<State, Steps> | undefined>();
   #barrier = 0;
@@ -132,7 +137,7 @@ class LateCommands implements Observer {
   }
 
   /** Returns the time that `until` would be without clock drift. A proposer names an earlier time as a margin. */
-  #withDrift(until: number, told: Told | undefined): number {
+  #withDrift(until: number, told: ReceivedLeaderClock | undefined): number {
     if (told === undefined) return until;
     const most = until - 2 * this.clockDrift * told.at + 2;
     return near(told.age - told.at, until, most);
@@ -183,10 +188,11 @@ const requestIn = ({ sent, asked }: State, is: 'command' | 'question', ballot: n
 const reignOf = (ballot: number, age: number): State['reign'] => ({ ballot, is: 'up', began: 0, age, wasSuspended: false });
 
 /** Floating-point tolerance in ms. Times are fractional, so their difference may miss a whole number by this much either way. */
-const ROUNDING = 1e-6;
+const FLOAT_TOLERANCE_MS = 1e-6;
 
 /** Returns the upper (`most`) or lower (`least`) bound of an age as leaders count it. */
-const ageOf = (ms: number, is: 'most' | 'least'): number => Math.floor(is === 'most' ? ms + ROUNDING : ms - ROUNDING) + 1;
+const ageOf = (ms: number, is: 'most' | 'least'): number =>
+  Math.floor(is === 'most' ? ms + FLOAT_TOLERANCE_MS : ms - FLOAT_TOLERANCE_MS) + 1;
 
 /** Clamps `wanted` to the range from `least` to `most`. */
 const near = (wanted: number, least: number, most: number): number => Math.max(least, Math.min(most, wanted));

@@ -34,23 +34,23 @@ export const logTimeAsSpecified = (evidence: AcceptorEvidence): Invariant => ({
 });
 
 /** Length of a tick in the specification. Every elapsed interval is scaled to one tick, so that a single specification serves all steps. */
-const TICK = 8;
-const specification = logTimeSpecification({ clocks: {}, quorum: 0, tick: TICK, most: 1 });
+const SPEC_TICK_LENGTH = 8;
+const specification = logTimeSpecification({ clocks: {}, quorum: 0, tick: SPEC_TICK_LENGTH, most: 1 });
 
 /** Max change in ms of the offset between log time and a wall clock that needs no record. */
-const NOTABLE = 250;
+const MAX_UNRECORDED_OFFSET_MS = 250;
 /** Max combined rounding error in ms of two log times, which are whole ms. */
-const ROUNDED = 2;
+const MAX_ROUNDING_ERROR_MS = 2;
 /**
  * Interval in ms after which a newer entry becomes the reference for checking a leader's clock. It is long enough that rounding hardly
  * matters.
  */
-const SPAN = 1000;
+const REFERENCE_INTERVAL_MS = 1000;
 /** Number of recent votes retained per acceptor, to match against its recovered data. */
-const MOST_VOTES = 2000;
+const MAX_RETAINED_VOTES = 2000;
 
 /** A log time, and when it was observed on the machine's monotonic clock. */
-interface Reading {
+interface LogTimeSample {
   readonly time: number;
   readonly steady: number;
 }
@@ -72,9 +72,9 @@ interface Position {
 
 const isBefore = (a: Position, b: Position): boolean => (compareBallots(a.ballot, b.ballot) || a.slot - b.slot) < 0;
 
-class Known {
+class ObservedAcceptor {
   /** The newest entry that this incarnation voted for and that indicates the log time. */
-  voted: Reading | undefined;
+  voted: LogTimeSample | undefined;
   /** The offset of log time that was on disk when this incarnation started. */
   ahead = 0;
   votes: Vote[] = [];
@@ -87,13 +87,13 @@ class Known {
 }
 
 /** A promise: the acceptor's estimate of log time, and when it was made on the acceptor's and the leader's clocks. */
-interface Promised {
+interface ObservedPromise {
   readonly log: number;
   readonly acceptor: number;
   readonly leader: number;
 }
 
-interface Reign {
+interface LeaderTenure {
   readonly by: readonly string[];
   readonly current: readonly string[];
   /** The latest time of a chosen entry when the leader took office (`last`), and that moment on its clock (`steady`). */
@@ -102,16 +102,16 @@ interface Reign {
   /** The slot after the last one that the leader has proposed. */
   next: number;
   /** The leader's own entry that its later entries are compared with. */
-  base: Reading | undefined;
+  base: LogTimeSample | undefined;
 }
 
 class LogTimes implements Observer {
   readonly traces = ['promise', 'lead', 'propose', 'vote', 'choose'];
   readonly hears = ['believeClocks'];
-  readonly #acceptors = new Map<string, Known>();
+  readonly #acceptors = new Map<string, ObservedAcceptor>();
   /** Promises by ballot, and then by acceptor. */
-  readonly #promises = new Map<string, Map<string, Promised>>();
-  readonly #reigns = new Map<string, Reign>();
+  readonly #promises = new Map<string, Map<string, ObservedPromise>>();
+  readonly #reigns = new Map<string, LeaderTenure>();
   /** By ballot, the lowest slot with a vote for a new entry of that ballot. */
   readonly #firstSlots = new Map<string, number>();
   /** The latest time of a chosen entry. */
@@ -157,7 +157,7 @@ class LogTimes implements Observer {
       isUp: true,
       day: -recorded.ahead,
       log: 0,
-      ahead: near(recorded.ahead, ahead - NOTABLE, ahead + NOTABLE),
+      ahead: near(recorded.ahead, ahead - MAX_UNRECORDED_OFFSET_MS, ahead + MAX_UNRECORDED_OFFSET_MS),
       isCurrent: true,
     };
     this.#judge(node, 'vote', { by: [node], time: 0, learns: true, saves: false }, stateOf({ [node]: acceptor }, 0, 0));
@@ -201,9 +201,9 @@ class LogTimes implements Observer {
     return current.length > 0 ? current : acceptors;
   }
 
-  #knownOf(node: string): Known {
+  #knownOf(node: string): ObservedAcceptor {
     let known = this.#acceptors.get(node);
-    if (known === undefined) this.#acceptors.set(node, (known = new Known()));
+    if (known === undefined) this.#acceptors.set(node, (known = new ObservedAcceptor()));
     return known;
   }
 
@@ -223,7 +223,7 @@ class LogTimes implements Observer {
     known.source = { ballot, slot: first + entries.lastIndexOf(entry) };
     const isKept = known.votes.at(-1)?.isKept === true || entries.some(isOfKeptFormat);
     known.votes.push({ ballot, slot: first, ahead: entry.time - day, isKept });
-    if (known.votes.length > 2 * MOST_VOTES) known.votes = known.votes.slice(-MOST_VOTES);
+    if (known.votes.length > 2 * MAX_RETAINED_VOTES) known.votes = known.votes.slice(-MAX_RETAINED_VOTES);
   }
 
   #promise(node: string, ballot: Ballot): void {
@@ -231,7 +231,7 @@ class LogTimes implements Observer {
     const { steady, day } = this.clocksOf(node);
     const log = voted === undefined ? day + ahead : voted.time + steady - voted.steady;
     const name = ballotName(ballot);
-    const promises = this.#promises.get(name) ?? new Map<string, Promised>();
+    const promises = this.#promises.get(name) ?? new Map<string, ObservedPromise>();
     this.#promises.set(name, promises);
     if (!promises.has(node)) promises.set(node, { log, acceptor: steady, leader: this.clocksOf(ballot.node).steady });
   }
@@ -254,24 +254,24 @@ class LogTimes implements Observer {
     const entry = entries.findLast(({ firstBallot }, i) => firstBallot === name && first + i >= reign.next);
     reign.next = Math.max(reign.next, first + entries.length);
     if (entry === undefined) return;
-    const now: Reading = { time: entry.time, steady: this.clocksOf(node).steady };
+    const now: LogTimeSample = { time: entry.time, steady: this.clocksOf(node).steady };
     if (reign.base === undefined) this.#begin(node, ballot, reign, now);
     else if (!this.#isBelieved) this.#goOn(node, reign.base, now);
-    if (reign.base === undefined || now.steady - reign.base.steady >= SPAN) reign.base = now;
+    if (reign.base === undefined || now.steady - reign.base.steady >= REFERENCE_INTERVAL_MS) reign.base = now;
   }
 
   /** Checks a leader's starting log time, allowing for the time that has passed since it took office. */
-  #begin(node: string, ballot: Ballot, { by, current, last: least, steady }: Reign, now: Reading): void {
+  #begin(node: string, ballot: Ballot, { by, current, last: least, steady }: LeaderTenure, now: LogTimeSample): void {
     const promises = this.#promises.get(ballotName(ballot));
     const since = now.steady - steady;
-    const most = since * (1 + 1 / TICK) + ROUNDED;
+    const most = since * (1 + 1 / SPEC_TICK_LENGTH) + MAX_ROUNDING_ERROR_MS;
     const acceptors: Record<string, Acceptor> = {};
     for (const at of by) {
       const promised = promises?.get(at);
       if (promised === undefined) return;
       // The estimate may have been sent after the promise was traced, and then spent time in transit.
       const passed = this.clocksOf(at).steady - promised.acceptor + steady - promised.leader;
-      const log = near(now.time, promised.log + since * (1 - 1 / TICK) - ROUNDED, promised.log + passed + most);
+      const log = near(now.time, promised.log + since * (1 - 1 / SPEC_TICK_LENGTH) - MAX_ROUNDING_ERROR_MS, promised.log + passed + most);
       acceptors[at] = { isUp: true, day: 0, log, ahead: 0, isCurrent: current.includes(at) };
     }
     const found = Math.max(least, ...by.map((at) => this.#knownOf(at).latest));
@@ -286,10 +286,11 @@ class LogTimes implements Observer {
     );
   }
 
-  #goOn(node: string, base: Reading, now: Reading): void {
+  #goOn(node: string, base: LogTimeSample, now: LogTimeSample): void {
     const passed = now.steady - base.steady;
     const gained = now.time - base.time - passed;
-    const time = near(0, gained - ROUNDED, gained + ROUNDED) * (TICK / Math.max(passed, 1 / TICK));
+    const time =
+      near(0, gained - MAX_ROUNDING_ERROR_MS, gained + MAX_ROUNDING_ERROR_MS) * (SPEC_TICK_LENGTH / Math.max(passed, 1 / SPEC_TICK_LENGTH));
     const acceptor = { isUp: true, day: time, log: 0, ahead: 0, isCurrent: true };
     this.#judge(node, 'pass', { time }, { ...stateOf({ [node]: acceptor }, 0, 0), leader: { at: node, time: 0 } });
   }

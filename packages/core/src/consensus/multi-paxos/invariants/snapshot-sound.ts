@@ -7,8 +7,8 @@ import type { RememberedSession } from '../../../replication/sessions.js';
 import { ballotName, ballotNamed } from '../../ballot.js';
 import type { Applied, Invariant, Observer, Report, Restored } from '../../invariants/observer.js';
 import type { ApplyEvent, ConsensusEvent } from '../../trace-events.js';
-import { after, BEGINNING, type Reached } from '../specification/snapshot-specification.js';
-import { NOTHING, type Value } from '../specification/specification.js';
+import { type AppliedState, after, INITIAL_STATE } from '../specification/snapshot-specification.js';
+import { NOOP_VALUE, type Value } from '../specification/specification.js';
 
 /**
  * SnapshotSound: a snapshot that a learner installs from another node, or restores at a start, matches the chosen log
@@ -31,7 +31,7 @@ interface Batch {
 class SnapshotSound implements Observer {
   readonly traces = ['apply', 'install', 'snapshotted'];
   /** The expected state at each log position, apart from the commands. */
-  readonly #led: Reached[] = [BEGINNING];
+  readonly #led: AppliedState[] = [INITIAL_STATE];
   readonly #batches = new Map<number, Batch[]>();
   /** The number of commands that have taken effect: at each log position (`#commands`), and in each node's state machine (`#present`). */
   readonly #commands = [0];
@@ -67,7 +67,7 @@ class SnapshotSound implements Observer {
 
   #execute(node: string, { slot, entry, late = false, refused = false, repeated }: ApplyEvent): void {
     if (slot !== this.#led.length - 1) return;
-    this.#led.push(after(this.#led[slot] as Reached, late ? NOTHING : this.#valueOf(entry)));
+    this.#led.push(after(this.#led[slot] as AppliedState, late ? NOOP_VALUE : this.#valueOf(entry)));
     this.#commands.push(this.#present.get(node) ?? 0);
     if (entry.type !== EntryType.Batch) return;
     const { session, seq, floor } = entry;
@@ -81,7 +81,7 @@ class SnapshotSound implements Observer {
     if (entry.type === EntryType.Barrier && this.#format >= GIVEN_UP_FORMAT)
       return { id: '', is: 'barrier', first: ballotNamed(entry.firstBallot ?? '') };
     const membership = changedBy(entry, this.#membership);
-    if (membership === undefined) return NOTHING;
+    if (membership === undefined) return NOOP_VALUE;
     this.#membership = membership;
     return { id: '', is: 'members' };
   }

@@ -1,9 +1,9 @@
 import type { CanExecute, Newcomer, Progress, TellNode } from '../messages.js';
 
 /** A received report, with its arrival time in ms. */
-type Told<Message, More = unknown> = Omit<Message, 'kind'> & { readonly at: number } & More;
+type TimestampedReport<Message, More = unknown> = Omit<Message, 'kind'> & { readonly at: number } & More;
 /** The incarnation that sent a report, if known. After a restart the node may run another program. */
-interface InLife {
+interface FromIncarnation {
   readonly life: number | undefined;
 }
 
@@ -16,16 +16,18 @@ export interface Peer {
    * The learner's progress. `behind` is its lag in slots at the time. `isBelowTail` is true if acceptors may have truncated some of these
    * slots.
    */
-  learner?: Told<Pick<Progress, 'applied' | 'snapshot' | 'by'>, { readonly behind: number; readonly isBelowTail: boolean }> | undefined;
+  learner?:
+    | TimestampedReport<Pick<Progress, 'applied' | 'snapshot' | 'by'>, { readonly behind: number; readonly isBelowTail: boolean }>
+    | undefined;
   /** The state machine version that the node's program supports, if that version is not active yet. */
-  program?: Told<CanExecute, InLife>;
+  program?: TimestampedReport<CanExecute, FromIncarnation>;
   /** The generation with which the node would vote, while it is not a member with that generation. */
-  newcomer?: Told<Newcomer> | undefined;
+  newcomer?: TimestampedReport<Newcomer> | undefined;
   /**
    * The formats that the node supports, and its clock's offset from this node's. `isPrompt` is true if the reply was fast enough to assess
    * that clock.
    */
-  facts?: Told<TellNode, InLife & { readonly isPrompt: boolean }>;
+  facts?: TimestampedReport<TellNode, FromIncarnation & { readonly isPrompt: boolean }>;
   /** When the node was last polled for `facts` (`askedAt`), and when the oldest unanswered poll was sent (`openSince`). */
   askedAt?: number;
   openSince?: number | undefined;

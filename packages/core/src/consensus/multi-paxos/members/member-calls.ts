@@ -12,7 +12,7 @@ import type { ChangeTold, MembersWish } from '../messages.js';
 export const CHANGE_TIMEOUT_MS = 600_000;
 
 /** The node functions that the client needs. */
-interface Door {
+interface MemberCallsPort {
   now(): number;
   send(message: MembersWish): void;
 }
@@ -21,14 +21,14 @@ interface Door {
 export class MemberCalls {
   #caller: Subscriber<string> | undefined;
 
-  constructor(private readonly door: Door) {}
+  constructor(private readonly memberCallsPort: MemberCallsPort) {}
 
   /** Requests a membership change. Errors with `RefusedError` (`BAD_CHANGE`) if the request is empty or invalid. */
   change$(changes: MemberChanges, { deadline = CHANGE_TIMEOUT_MS }: SubmitOptions = {}): Observable<string> {
     return new Observable((subscriber) => {
       const checked = checkChanges(changes);
       if (this.#caller !== undefined) throw new RefusedError('BUSY', 'this node is at another change of members; wait until that is done');
-      this.door.send({ kind: 'membersWish', ...checked, deadline: endOfCall(this.door.now(), deadline) });
+      this.memberCallsPort.send({ kind: 'membersWish', ...checked, deadline: endOfCall(this.memberCallsPort.now(), deadline) });
       this.#caller = subscriber;
       return () => {
         if (this.#caller === subscriber) this.#caller = undefined;

@@ -7,25 +7,25 @@ import { type Configuration, FORMED, type Membership } from '../../../replicatio
 import { ballotName } from '../../ballot.js';
 import { playing, plays } from '../../membership/configuration.js';
 import { voterKey } from '../../membership/electorate.js';
-import type { Leading } from '../leader/leading.js';
-import type { KnownLearners } from '../leader/learners.js';
-import type { NodeFacts } from '../leader/node-facts.js';
+import type { ActiveLeader } from '../leader/active-leader.js';
+import type { LearnerTracker } from '../leader/learner-tracker.js';
+import type { NodeInfoPoller } from '../leader/node-info-poller.js';
 import type { Peers } from '../leader/peers.js';
 import type { ChangeMembers, MultiPaxosMessage, Newcomer, PreVoteAnswer, Progress } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { LASTS, type MemberQuestion, MemberQuestions, Newcomers } from './newcomers.js';
-import { NextEra } from './next-era.js';
+import { ANNOUNCEMENT_TTL_MS, JoiningNodes, type ReplacementProbe, ReplacementProbes } from './joining-nodes.js';
+import { invalidRolesReason, type MemberChangeResponse, MemberChangeValidator, refused, waiting } from './member-change-validator.js';
+import { ReconfigurationReadiness } from './reconfiguration-readiness.js';
 import type { Roster } from './roster.js';
-import { type Answer, refused, unplayable, WishedMembers, waiting } from './wished-members.js';
 
 /**
  * Leader-side reconfiguration (membership changes). Writes a change to the log if it is feasible, starts a ballot under the new
  * configuration once its acceptors are ready, and records in the log when the old acceptors may be shut down. (`RULES.md` §4.5)
  */
 export class MemberChanges {
-  readonly #newcomers: Newcomers;
-  #next: NextEra | undefined;
+  readonly #joiningNodes: JoiningNodes;
+  #next: ReconfigurationReadiness | undefined;
   /**
    * The last settled era according to the log that learners have executed. Acceptors report an era as settled earlier, as soon as they have
    * voted for that entry.
@@ -34,14 +34,14 @@ export class MemberChanges {
   /**
    * The last change written to the log, with its slot and leader. Avoids a duplicate when a proposer retries before the entry is chosen.
    */
-  #written: { readonly by: Leading; readonly slot: number; readonly wish: ChangeMembers; readonly next: Configuration } | undefined;
+  #written: { readonly by: ActiveLeader; readonly slot: number; readonly wish: ChangeMembers; readonly next: Configuration } | undefined;
   /**
    * The id of each proposer's last change that took effect. Another operator may undo that change before the proposer asks again. If a
    * change counted as done only while in effect, the two could undo each other forever.
    */
   readonly #made = new Map<string, number>();
-  readonly #questions: MemberQuestions;
-  readonly #wished: WishedMembers;
+  readonly #questions: ReplacementProbes;
+  readonly #wished: MemberChangeValidator;
   /** The time and reason of the last response. Cleared when the membership changes. */
   #answered: { readonly at: number; readonly reason: string | undefined } | undefined;
 
@@ -49,19 +49,19 @@ export class MemberChanges {
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
     private readonly roster: Roster,
-    private readonly learners: KnownLearners,
-    private readonly facts: NodeFacts,
+    private readonly learners: LearnerTracker,
+    private readonly facts: NodeInfoPoller,
     private readonly options: Pick<MultiPaxosOptions, 'tail' | 'format'>,
     peers: Peers,
   ) {
-    this.#newcomers = new Newcomers(context, peers);
-    this.#questions = new MemberQuestions(context, effects, roster);
-    this.#wished = new WishedMembers(context, roster, learners, facts, this.#newcomers, options);
+    this.#joiningNodes = new JoiningNodes(context, peers);
+    this.#questions = new ReplacementProbes(context, effects, roster);
+    this.#wished = new MemberChangeValidator(context, roster, learners, facts, this.#joiningNodes, options);
   }
 
   /** Handles the announcement of an acceptor whose generation is not that of a member. */
   newcomer({ generation }: Newcomer, { node }: Address): void {
-    if (this.#newcomers.told(node, generation)) this.learners.isAnother(node);
+    if (this.#joiningNodes.told(node, generation)) this.learners.isAnother(node);
   }
 
   /**
@@ -91,7 +91,7 @@ export class MemberChanges {
    * decisions so that they keep up. Nodes that have been removed since receive nothing.
    */
   withAllLearners(placement: Placement): Placement {
-    const remote = (): readonly string[] => this.#newcomers.with(placement.remoteLearners, this.roster.membership.newest.members);
+    const remote = (): readonly string[] => this.#joiningNodes.with(placement.remoteLearners, this.roster.membership.newest.members);
     const { node } = this.context.self;
     const { learners } = placement;
     const { roster } = this;
@@ -139,19 +139,19 @@ export class MemberChanges {
    * Advances a pending reconfiguration. Called on each heartbeat of an active leader. Returns true if the leader must start a new ballot
    * immediately.
    */
-  look(leading: Leading): boolean {
+  look(activeLeader: ActiveLeader): boolean {
     const { newest } = this.roster.membership;
-    if (!leading.barrier.isChosen || newest.version === 0) return false;
-    if (this.#settled < leading.era) {
+    if (!activeLeader.barrier.isChosen || newest.version === 0) return false;
+    if (this.#settled < activeLeader.era) {
       // Dependent groups without their own log still need the old acceptors.
       if (this.roster.followers?.haveTakenStates(this.roster.membership) === false) return false;
-      this.#settle(leading);
+      this.#settle(activeLeader);
       return false;
     }
-    if (newest.version === leading.version) return false;
-    if (newest.era === leading.era) return true;
+    if (newest.version === activeLeader.version) return false;
+    if (newest.era === activeLeader.era) return true;
     if (this.#next?.membership.newest.version !== newest.version)
-      this.#next = new NextEra(
+      this.#next = new ReconfigurationReadiness(
         this.context,
         this.effects,
         this.roster.membership,
@@ -163,10 +163,10 @@ export class MemberChanges {
   }
 
   /** Settles the leader's era once enough learners have snapshots of all slots chosen in the previous era. */
-  #settle(leading: Leading): void {
+  #settle(activeLeader: ActiveLeader): void {
     // propose: the end of an era once all that was chosen before it is known, and below its floor
-    const settled = leading.settling.look(leading.era, leading.barrier.slot, (node) => this.learners.heldBelow(node));
-    if (settled !== undefined) leading.write((time) => settledEntry(time, ballotName(leading.ballot), settled));
+    const settled = activeLeader.settling.look(activeLeader.era, activeLeader.barrier.slot, (node) => this.learners.heldBelow(node));
+    if (settled !== undefined) activeLeader.write((time) => settledEntry(time, ballotName(activeLeader.ballot), settled));
   }
 
   /** Handles an acceptor's probe response. Returns true once the acceptors are ready for a ballot in the next era. */
@@ -188,14 +188,14 @@ export class MemberChanges {
   }
 
   /** Handles a change request. The proposer repeats the request until the change is reported as done. */
-  wish(wish: ChangeMembers, leading: Leading): void {
+  wish(wish: ChangeMembers, activeLeader: ActiveLeader): void {
     const { newest } = this.roster.membership;
     // On receiving the membership, a non-member immediately announces itself and reports its progress.
     const { membership } = this.roster;
     for (const node of named(wish))
       for (const role of ['acceptor', 'learner'] as const)
         if (this.roster.runs(node, role)) this.effects.send(this.context.address(role, node), { kind: 'members', membership });
-    const answer = this.#answer(wish, leading, this.#questions.ask(wish));
+    const answer = this.#answer(wish, activeLeader, this.#questions.ask(wish));
     this.#answered = { at: this.context.now(), reason: answer.status === 'waiting' ? answer.reason : undefined };
     this.effects.send(this.context.address('proposer', wish.origin), {
       kind: 'membersAre',
@@ -205,7 +205,7 @@ export class MemberChanges {
     });
   }
 
-  #answer(wish: ChangeMembers, leading: Leading, question: MemberQuestion): Answer {
+  #answer(wish: ChangeMembers, activeLeader: ActiveLeader, question: ReplacementProbe): MemberChangeResponse {
     if (!this.roster.canChange) return refused('the members of this group cannot change: its protocol has no way for it');
     const format = formatOfMembers(wish);
     if (this.options.format < format)
@@ -214,56 +214,58 @@ export class MemberChanges {
       );
     const { membership } = this.roster;
     const { newest, settled } = membership;
-    if (this.#settled < newest.era || newest.version > leading.version) return waiting(this.#waitsFor(leading));
+    if (this.#settled < newest.era || newest.version > activeLeader.version) return waiting(this.#waitsFor(activeLeader));
     // If this leader were shut down immediately, the group would be unavailable until another node campaigned.
     if (!this.mayLead) return waiting('another node takes the lead');
     const wasMade = this.#made.get(wish.origin) === wish.id;
-    const obstacleOfRoles = unplayable(newest, wish, this.roster);
+    const obstacleOfRoles = invalidRolesReason(newest, wish, this.roster);
     if (obstacleOfRoles !== undefined) return wasMade ? DONE : refused(obstacleOfRoles);
     const next = this.#wished.configuration(newest, wish, question);
     if (typeof next === 'string') return waiting(next);
     if (next === newest) {
-      const silent = named(wish).filter((node) => this.roster.acceptors.includes(node) && !leading.hasHeard(node, leading.since + 1));
+      const silent = named(wish).filter(
+        (node) => this.roster.acceptors.includes(node) && !activeLeader.hasHeard(node, activeLeader.since + 1),
+      );
       return silent.length > 0 ? waiting(`${silent.join(', ')} must answer`) : DONE;
     }
     // The change took effect, but a later change has overridden it.
     if (wasMade) return DONE;
     const obstacle = this.#wished.obstacle(newest, next, wish);
     if (obstacle !== undefined) return obstacle;
-    const missing = leading.missingFor(format, [...wish.remove, ...wish.replace]);
+    const missing = activeLeader.missingFor(format, [...wish.remove, ...wish.replace]);
     if (missing.length > 0)
       return waiting(
         `${missing.join(', ')} did not say that they know other ${wish.quorums ? 'quorums' : 'members'} than those in their options: they run an older version`,
       );
-    if (this.#written?.by !== leading || this.#written.slot < leading.commit) {
+    if (this.#written?.by !== activeLeader || this.#written.slot < activeLeader.commit) {
       const before = next.era === newest.era ? membership.before : newest;
-      const slot = leading.write((time) => membersEntry(time, ballotName(leading.ballot), { newest: next, before, settled }));
-      if (slot !== undefined) this.#written = { by: leading, slot, wish, next };
+      const slot = activeLeader.write((time) => membersEntry(time, ballotName(activeLeader.ballot), { newest: next, before, settled }));
+      if (slot !== undefined) this.#written = { by: activeLeader, slot, wish, next };
     }
     return waiting('the change is being written to the log');
   }
 
   /** Returns a human-readable reason why a running or requested change is pending; undefined if there is no such change. */
-  waitsFor(leading: Leading): string | undefined {
+  waitsFor(activeLeader: ActiveLeader): string | undefined {
     const { newest } = this.roster.membership;
-    if (this.#settled < newest.era || newest.version > leading.version) return this.#waitsFor(leading);
+    if (this.#settled < newest.era || newest.version > activeLeader.version) return this.#waitsFor(activeLeader);
     const { at, reason } = this.#answered ?? { at: 0 };
-    return this.context.now() - at < LASTS ? reason : undefined;
+    return this.context.now() - at < ANNOUNCEMENT_TTL_MS ? reason : undefined;
   }
 
   /** Returns a human-readable reason why the running change has not completed. */
-  #waitsFor(leading: Leading): string {
+  #waitsFor(activeLeader: ActiveLeader): string {
     const { newest } = this.roster.membership;
-    if (newest.era > leading.era)
+    if (newest.era > activeLeader.era)
       return `voting nodes must answer: waiting for ${this.#next?.silent((node) => this.facts.answers(node)).join(', ') || 'them'}`;
     const follower = this.roster.followers?.waitsFor(this.roster.membership);
     if (follower !== undefined) return follower;
-    const learners = leading.settling.missing;
+    const learners = activeLeader.settling.missing;
     return learners.length > 0 ? `waiting until ${learners.join(', ')} hold the state on disk` : 'a change is under way';
   }
 }
 
-const DONE: Answer = { status: 'done', reason: '' };
+const DONE: MemberChangeResponse = { status: 'done', reason: '' };
 
 /** True if the configurations are equal. The version is not enough: a different change with the same version may have been chosen. */
 const isSame = (one: Configuration, other: Configuration): boolean =>

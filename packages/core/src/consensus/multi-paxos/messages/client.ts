@@ -1,7 +1,7 @@
 import type { Outcome } from '../../../replication/batch.js';
 import type { CommandCall, QueryCall } from '../client/calls.js';
-import type { ChangeReading } from '../features/reading/change-calls.js';
-import type { StateReading } from '../features/reading/state-calls.js';
+import type { ChangeFeedCursor } from '../features/change-feed/change-feed-client.js';
+import type { StateCursor } from '../features/change-feed/state-stream-client.js';
 import type { SnapshotFragment } from './any-role.js';
 import type { ChangePage, FormatIs, MembersAre, StateRefused } from './proposer.js';
 
@@ -58,14 +58,14 @@ export interface ChangeTold {
 /** The state fragment that the client requested, or the reason why `node` did not provide it. */
 export interface ReadSoFar {
   readonly kind: 'readSoFar';
-  readonly reading: StateReading;
+  readonly reading: StateCursor;
   readonly found: SnapshotFragment | { readonly node: string; readonly why: StateRefused['why'] | 'silent' };
 }
 
 /** The page of changes that the client requested, or the reason why it is unavailable. */
 export interface ChangesRead {
   readonly kind: 'changesRead';
-  readonly reading: ChangeReading;
+  readonly reading: ChangeFeedCursor;
   readonly found: ChangePage | 'forgotten' | 'silent';
 }
 

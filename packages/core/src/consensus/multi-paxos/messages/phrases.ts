@@ -6,7 +6,7 @@ import { type Epoch, type Epochs, lastOf } from '../../enrolment/epochs.js';
 import type { Changes, MembersAre, Promise1b, Vote } from '../messages.js';
 
 /** Max number of entries or votes to list individually. */
-const MAX_ENTRIES = 3;
+const MAX_LISTED_ENTRIES = 3;
 
 const tellEntry = (entry: Entry): string => {
   const { type, session, seq } = entry;
@@ -21,13 +21,13 @@ const tellEntry = (entry: Entry): string => {
 const tellSlots = (fields: Fields): string => {
   const { entries } = fields as { readonly entries?: readonly Entry[] };
   if (entries?.length === 0) return 'nothing';
-  if (entries === undefined || entries.length > MAX_ENTRIES) return slots(fields);
+  if (entries === undefined || entries.length > MAX_LISTED_ENTRIES) return slots(fields);
   return `${slots(fields)} = ${entries.map(tellEntry).join(', ')}`;
 };
 
 const tellVotes = (votes: readonly Vote[]): string => {
   if (votes.length === 0) return 'no vote';
-  if (votes.length > MAX_ENTRIES) return `${votes.length} votes`;
+  if (votes.length > MAX_LISTED_ENTRIES) return `${votes.length} votes`;
   return `voted ${votes.map(({ slot, ballot, entry }) => `at ${say(ballot)} for slot ${slot} = ${tellEntry(entry)}`).join(', ')}`;
 };
 

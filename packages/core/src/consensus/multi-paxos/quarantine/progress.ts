@@ -22,17 +22,17 @@ export const IDLE: Progress = { stage: 'idle', slot: 0, attempts: 0 };
 export const REPLAYING: Progress = { ...IDLE, stage: 'replaying' };
 
 /** The type tag of progress records among the records that a learner sets aside. */
-const PROGRESS = 3;
+const PROGRESS_RECORD_TAG = 3;
 const field = structure<Progress>({ stage: oneOf('idle', 'replaying', 'attempting', 'promised', 'threw'), slot: index, attempts: u32 });
 
-export const progressRecord = (progress: Progress): Uint8Array => recordOf(PROGRESS, field, progress);
+export const progressRecord = (progress: Progress): Uint8Array => recordOf(PROGRESS_RECORD_TAG, field, progress);
 
 /** Returns the last progress record among `records`, which are all the records that the learner has set aside. Throws `MalformedError`. */
 export const progressIn = (records: Iterable<Uint8Array> = []): Progress => {
   let progress = IDLE;
   for (const record of records) {
     const reader = new ByteReader(record);
-    if (reader.u8() === PROGRESS) progress = field.read(reader);
+    if (reader.u8() === PROGRESS_RECORD_TAG) progress = field.read(reader);
   }
   return progress;
 };

@@ -1,10 +1,10 @@
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { Decisions } from '../leader/phase-2/decisions.js';
 import type { Phase2, Phase2Context } from '../leader/phase-2/phase-2.js';
-import type { Confirmation } from '../leader/ways.js';
+import type { Confirmation } from '../leader/strategies.js';
 import type { Read } from '../messages.js';
 import { Lease } from './lease.js';
-import { type Confirmed, ReadIndexRounds } from './read-index.js';
+import { type ConfirmedReads, ReadIndexRounds } from './read-index.js';
 
 /**
  * Linearizable reads at an active leader: determines the log index from which they may be served. With a lease, the index is known
@@ -60,7 +60,7 @@ export class LinearizableReads {
     return confirmed !== undefined;
   }
 
-  #confirmed({ reads, round, commit, by, end }: Confirmed): void {
+  #confirmed({ reads, round, commit, by, end }: ConfirmedReads): void {
     const { context, effects, ballot } = this.leader;
     const index = this.phase2.readIndex(commit, end);
     if (context.tracing) effects.trace({ event: 'read', ballot, round, by: [...by], index } satisfies ConsensusEvent);

@@ -9,11 +9,11 @@ import type { ConsensusEvent } from '../../trace-events.js';
 import type { MultiPaxosMessage, Query, ToldByQuorum } from '../messages.js';
 
 /**
- * Max number of query messages that may wait for the log; `MAX_BYTES` bounds their size. Excess queries are dropped, and proposers resend
+ * Max number of query messages that may wait for the log; `MAX_WAITING_BYTES` bounds their size. Excess queries are dropped, and proposers resend
  * them.
  */
-const MAX_WAITING = 16_384;
-const MAX_BYTES = 64 * 1024 * 1024;
+const MAX_WAITING_QUERIES = 16_384;
+const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 const ANSWER_TOO_LARGE: Outcome = { ok: false, bytes: new TextEncoder().encode('the answer is larger than resultBytes') };
 
 /** Answers queries from the local replica, each once all slots below its index are executed. (`RULES.md` §4.3 b) */
@@ -61,7 +61,7 @@ export class Queries {
   /** Queues a query that cannot be answered yet, or drops it if the queue is full. */
   #hold(query: Query): void {
     const bytes = query.queries.reduce((sum, { length }) => sum + length, 0);
-    if (this.#waiting.length >= MAX_WAITING || this.#bytes + bytes > MAX_BYTES) return;
+    if (this.#waiting.length >= MAX_WAITING_QUERIES || this.#bytes + bytes > MAX_WAITING_BYTES) return;
     this.#waiting.push(query);
     this.#bytes += bytes;
   }

@@ -8,12 +8,12 @@ interface Round {
 }
 
 /** Reads that the acceptors in `by` have confirmed. `end` is the slot after their last vote. */
-export interface Confirmed extends Round {
+export interface ConfirmedReads extends Round {
   readonly by: ReadonlySet<string>;
   readonly end: number;
 }
 
-interface Answer {
+interface RoundAck {
   readonly round: number;
   readonly end: number;
 }
@@ -24,7 +24,7 @@ interface Answer {
  * (`RULES.md` §4.3 b; Ongaro, Consensus §6.4)
  */
 export class ReadIndexRounds {
-  readonly #answered = new Map<string, Answer>();
+  readonly #answered = new Map<string, RoundAck>();
   #waiting: Round[] = [];
   /** The sequence number of the newest heartbeat. */
   #round = 0;
@@ -39,10 +39,10 @@ export class ReadIndexRounds {
   }
 
   /** Records a response to heartbeat `round`. Returns the reads that it confirms, or undefined if it is stale or a duplicate. */
-  heard(node: string, round: number, end: number): readonly Confirmed[] | undefined {
+  heard(node: string, round: number, end: number): readonly ConfirmedReads[] | undefined {
     if (round > this.#round || round <= (this.#answered.get(node)?.round ?? 0)) return undefined;
     this.#answered.set(node, { round, end });
-    const confirmed: Confirmed[] = [];
+    const confirmedReads: ConfirmedReads[] = [];
     while (this.#waiting.length > 0) {
       const oldest = this.#waiting[0] as Round;
       const nodes = new Set<string>();
@@ -54,9 +54,9 @@ export class ReadIndexRounds {
         }
       // read: a phase-2 quorum has promised no higher ballot
       if (!this.isReadQuorum(nodes)) break;
-      confirmed.push({ ...oldest, by: nodes, end });
+      confirmedReads.push({ ...oldest, by: nodes, end });
       this.#waiting.shift();
     }
-    return confirmed;
+    return confirmedReads;
   }
 }

@@ -4,7 +4,7 @@ import type { Entry } from '../../../replication/entry.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';
-import { describeMismatch, replayDiffers } from './replay-errors.js';
+import { describeMismatch, replayDivergedError } from './replay-errors.js';
 import { digestRecord, type SlotDigest, SlotDigests } from './slot-digests.js';
 
 /** Max digests per record, which keeps a record near 64 KiB. */
@@ -125,7 +125,7 @@ export class ReplayCheck {
   #mismatch(mismatch: string): void {
     if (this.changedReplay !== 'accept') {
       this.replica.discardUncommitted();
-      throw replayDiffers(mismatch);
+      throw replayDivergedError(mismatch);
     }
     const reason = `${mismatch}. The option changedReplay is 'accept', so the new outcome stands, here and in later slots`;
     this.effects.notify({ event: 'replay differs', reason });

@@ -16,14 +16,14 @@ const ACCEPT = "to accept the difference, set the protocol option changedReplay:
 const DOCS = '(docs/upgrade-your-application.md)';
 
 /** Creates the error that stops a node whose replay of its own log diverges. */
-export const replayDiffers = (mismatch: string): ApplyError =>
+export const replayDivergedError = (mismatch: string): ApplyError =>
   new ApplyError(
     'REPLAY_DIFFERS',
     `${mismatch}. ${CAUSES}. This node stops, and its log is unchanged. To keep what callers were told, run the previous program once and stop it with node.stop(), which writes a snapshot; ${ACCEPT} for one start ${DOCS}`,
   );
 
 /** Creates the error with which `readData` and `restoreNode` reject when the replay diverges. */
-export const copyReplayDiffers = (mismatch: string): ApplyError =>
+export const copyReplayDivergedError = (mismatch: string): ApplyError =>
   new ApplyError(
     'REPLAY_DIFFERS',
     `${mismatch}. ${CAUSES}. Nothing was written. To keep what callers were told, read or restore these data with the previous program; ${ACCEPT} ${DOCS}`,

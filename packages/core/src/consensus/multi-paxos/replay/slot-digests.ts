@@ -50,7 +50,7 @@ interface DigestRecord {
 }
 
 /** The type tag of digest records among the records that a learner sets aside. Tag 1 is a snapshot fragment. */
-const DIGESTS = 2;
+const DIGEST_RECORD_TAG = 2;
 const MIN_DIGEST_BYTES = 22;
 
 const recordField = structure<DigestRecord>({
@@ -61,7 +61,8 @@ const recordField = structure<DigestRecord>({
   ),
 });
 
-export const digestRecord = (from: number, digests: readonly SlotDigest[]): Uint8Array => recordOf(DIGESTS, recordField, { from, digests });
+export const digestRecord = (from: number, digests: readonly SlotDigest[]): Uint8Array =>
+  recordOf(DIGEST_RECORD_TAG, recordField, { from, digests });
 
 /** The digests of the slots that one node has executed, in slot order. */
 export class SlotDigests {
@@ -71,7 +72,7 @@ export class SlotDigests {
   constructor(records: Iterable<Uint8Array> = []) {
     for (const record of records) {
       const reader = new ByteReader(record);
-      if (reader.u8() !== DIGESTS) continue;
+      if (reader.u8() !== DIGEST_RECORD_TAG) continue;
       const { from, digests } = recordField.read(reader);
       this.dropFrom(from);
       for (const digest of digests) this.add(digest);

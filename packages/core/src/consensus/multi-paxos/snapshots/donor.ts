@@ -4,13 +4,13 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { Roster } from '../members/roster.js';
 import type { CatchUp, MultiPaxosMessage, SnapshotAhead, SnapshotRequest } from '../messages.js';
-import { PIECE_BYTES } from '../sizes.js';
+import { MESSAGE_CHUNK_BYTES } from '../sizes.js';
 import type { LogTail } from './log-tail.js';
 import { SnapshotSender } from './snapshot-transfer.js';
 import type { SnapshotWriter } from './snapshot-writer.js';
 
 /** Min interval in ms between the rate limits that a donor sends to the leaders. */
-const SLOWER_EVERY = 250;
+const RATE_LIMIT_INTERVAL_MS = 250;
 
 /**
  * The serving side of catch-up. Sends a lagging learner the entries that this learner still retains, or else a snapshot followed by the
@@ -34,7 +34,7 @@ export class Donor {
 
   /** Answers a learner that has all slots below `next`, with entries or a snapshot offer. */
   catchUp({ next }: CatchUp, asker: Address): void {
-    const entries = next < this.tail.first ? [] : this.tail.from(next, PIECE_BYTES);
+    const entries = next < this.tail.first ? [] : this.tail.from(next, MESSAGE_CHUNK_BYTES);
     this.tail.askedBy(asker.node, next, entries.length, this.context.now());
     if (next >= this.replica.next) return;
     if (entries.length === 0 && this.replica.isInDoubt) return;
@@ -101,7 +101,7 @@ export class Donor {
   slowDown({ mayLead }: Pick<Roster, 'mayLead'>): void {
     const now = this.context.now();
     const bytes = this.tail.pace(now);
-    if (bytes === undefined || now < this.#slowedAt + SLOWER_EVERY) return;
+    if (bytes === undefined || now < this.#slowedAt + RATE_LIMIT_INTERVAL_MS) return;
     this.#slowedAt = now;
     for (const node of mayLead) this.effects.send(this.context.address('leader', node), { kind: 'slower', bytes });
   }

@@ -8,20 +8,20 @@ interface Bounds {
 }
 
 /** Approximate memory overhead of an entry in bytes, excluding its payload. */
-const ENTRY_OVERHEAD = 250;
+const ENTRY_OVERHEAD_BYTES = 250;
 /**
  * Time in ms after which a snapshot receiver that has not requested entries counts as gone. It is long because a large state takes long to
  * install.
  */
-const RECEIVER_IDLE = 120_000;
+const RECEIVER_IDLE_TIMEOUT_MS = 120_000;
 
 /** Time in ms without a request after which a receiver no longer causes throttling. */
-const RECEIVER_SILENT = 5000;
+const RECEIVER_THROTTLE_TTL_MS = 5000;
 /**
  * Throttling starts once the fraction `from` of `bytesForReceivers` is used. The rate is set so that the remainder lasts for `lasts` ms,
  * but never below `least` bytes per second.
  */
-const BRAKE = { from: 1 / 2, lasts: 30_000, least: 1024 * 1024 };
+const THROTTLE_POLICY = { from: 1 / 2, lasts: 30_000, least: 1024 * 1024 };
 
 /**
  * An in-memory buffer of the most recently executed entries, for slightly lagging learners. A learner that lags further needs a snapshot,
@@ -80,7 +80,7 @@ export class LogTail {
 
   /** Stops retaining entries for idle receivers. */
   letGo(now: number): void {
-    for (const [node, { askedAt }] of this.#receivers) if (now - askedAt > RECEIVER_IDLE) this.#receivers.delete(node);
+    for (const [node, { askedAt }] of this.#receivers) if (now - askedAt > RECEIVER_IDLE_TIMEOUT_MS) this.#receivers.delete(node);
     this.#countReceivers();
   }
 
@@ -90,9 +90,9 @@ export class LogTail {
    */
   pace(now: number): number | undefined {
     const { bytesForReceivers } = this.bounds;
-    if (this.#first < this.#kept || this.#bytes < bytesForReceivers * BRAKE.from) return undefined;
-    if (![...this.#receivers.values()].some(({ askedAt }) => now - askedAt < RECEIVER_SILENT)) return undefined;
-    return Math.max(BRAKE.least, Math.floor(((bytesForReceivers - this.#bytes) * 1000) / BRAKE.lasts));
+    if (this.#first < this.#kept || this.#bytes < bytesForReceivers * THROTTLE_POLICY.from) return undefined;
+    if (![...this.#receivers.values()].some(({ askedAt }) => now - askedAt < RECEIVER_THROTTLE_TTL_MS)) return undefined;
+    return Math.max(THROTTLE_POLICY.least, Math.floor(((bytesForReceivers - this.#bytes) * 1000) / THROTTLE_POLICY.lasts));
   }
 
   /** Empties the tail after a snapshot of all slots below `next` was installed. */
@@ -127,4 +127,4 @@ export class LogTail {
   }
 }
 
-const weightOf = (entry: Entry): number => sizeOfEntry(entry) + ENTRY_OVERHEAD;
+const weightOf = (entry: Entry): number => sizeOfEntry(entry) + ENTRY_OVERHEAD_BYTES;

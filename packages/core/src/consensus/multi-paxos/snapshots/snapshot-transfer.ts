@@ -2,27 +2,27 @@ import type { Random } from '../../../actor/random.js';
 import type { Restoring } from '../../../replication/state-machine.js';
 import { type Fragment, fragmentsOf, Pieces } from '../../state-transfer/fragments.js';
 import type { SnapshotAhead, SnapshotFragment } from '../messages.js';
-import { PIECE_BYTES } from '../sizes.js';
+import { MESSAGE_CHUNK_BYTES } from '../sizes.js';
 
 /** Max number of concurrent outgoing transfers. */
 const MAX_TRANSFERS = 2;
 /** Default time in ms without a request after which a view is dropped. */
-const IDLE = 120_000;
+const VIEW_IDLE_TIMEOUT_MS = 120_000;
 /** Idle time in ms after which a receiver is evicted in favour of a waiting one: `done` if it was sent all fragments, otherwise `gone`. */
-const SEEMS = { gone: 30_000, done: 1000 };
+const EVICT_AFTER_IDLE_MS = { gone: 30_000, done: 1000 };
 
 /** A receiver's window: it needs no fragment below `from`, and accepts all below `end` without requesting them. */
-type Ahead = Omit<SnapshotAhead, 'kind'>;
+type ReceiveWindow = Omit<SnapshotAhead, 'kind'>;
 
 /** A point-in-time view of the state, taken when it was requested, as a sequence of chunks. */
-export interface Cut {
+export interface SnapshotView {
   /** The view covers all slots below this one. */
   readonly next: number;
   readonly pieces: Iterable<Uint8Array>;
 }
 
 /** A cursor that reads a view fragment by fragment. */
-class Reading {
+class FragmentCursor {
   readonly #fragments: Iterator<Fragment, undefined>;
   #read: Fragment | undefined;
   /** The fragments that may be requested again, starting with number `#first`. */
@@ -39,7 +39,7 @@ class Reading {
     readonly next: number,
     pieces: Iterable<Uint8Array>,
   ) {
-    this.#fragments = fragmentsOf(pieces, PIECE_BYTES);
+    this.#fragments = fragmentsOf(pieces, MESSAGE_CHUNK_BYTES);
     this.#read = this.#fragments.next().value;
   }
 
@@ -64,7 +64,7 @@ class Reading {
     return found;
   }
 
-  allow({ from, end }: Ahead): void {
+  allow({ from, end }: ReceiveWindow): void {
     this.#letGo(from);
     this.#end = end;
   }
@@ -100,13 +100,13 @@ class Reading {
 
 /** The donor's side of snapshot transfers. Keeps one view of the state per receiver, and reads it as the receiver accepts fragments. */
 export class SnapshotSender {
-  readonly #readings = new Map<string, Reading>();
+  readonly #readings = new Map<string, FragmentCursor>();
   /** Windows that arrived before the request for the transfer's first fragment. */
-  readonly #allowed = new Map<string, Ahead>();
+  readonly #allowed = new Map<string, ReceiveWindow>();
 
   constructor(
     private readonly random: Random,
-    private readonly idle = IDLE,
+    private readonly idle = VIEW_IDLE_TIMEOUT_MS,
   ) {}
 
   /** Number of open views. */
@@ -132,14 +132,14 @@ export class SnapshotSender {
    * Returns the requested fragment; undefined if the request is stale or there are too many transfers. `cut` is called only for the first
    * fragment of a new transfer.
    */
-  fragment(node: string, transfer: number, index: number, now: number, cut: () => Cut): SnapshotFragment | undefined {
+  fragment(node: string, transfer: number, index: number, now: number, cut: () => SnapshotView): SnapshotFragment | undefined {
     let reading = this.#readings.get(node);
     if (reading?.transfer !== transfer) {
       if (index !== 0) return undefined;
       if (!this.#readings.has(node) && !this.#hasRoom(now)) return undefined;
       this.end(node);
       const { next, pieces } = cut();
-      reading = new Reading(transfer, this.random.uint32(), next, pieces);
+      reading = new FragmentCursor(transfer, this.random.uint32(), next, pieces);
       this.#readings.set(node, reading);
       const allowed = this.#allowed.get(node);
       this.#allowed.delete(node);
@@ -150,15 +150,15 @@ export class SnapshotSender {
   }
 
   /** Updates a receiver's window. Returns false if the view for that transfer is gone. */
-  allow(node: string, ahead: Ahead, now: number): boolean {
+  allow(node: string, receiveWindow: ReceiveWindow, now: number): boolean {
     const reading = this.#readings.get(node);
-    if (reading?.transfer !== ahead.transfer) {
-      if (ahead.from !== 0) return false;
-      this.#allowed.set(node, ahead);
+    if (reading?.transfer !== receiveWindow.transfer) {
+      if (receiveWindow.from !== 0) return false;
+      this.#allowed.set(node, receiveWindow);
       return true;
     }
     reading.askedAt = now;
-    reading.allow(ahead);
+    reading.allow(receiveWindow);
     return true;
   }
 
@@ -197,7 +197,7 @@ export class SnapshotSender {
     this.letGo(now);
     for (const [node, { askedAt, isSent }] of this.#readings) {
       if (this.#readings.size < MAX_TRANSFERS) break;
-      if (now - askedAt > (isSent ? SEEMS.done : SEEMS.gone)) this.end(node);
+      if (now - askedAt > (isSent ? EVICT_AFTER_IDLE_MS.done : EVICT_AFTER_IDLE_MS.gone)) this.end(node);
     }
     return this.#readings.size < MAX_TRANSFERS;
   }

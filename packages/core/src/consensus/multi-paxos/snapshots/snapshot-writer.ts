@@ -3,28 +3,28 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Replica } from '../../../replication/replica.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { MultiPaxosMessage } from '../messages.js';
-import { FreeRoom } from './free-room.js';
+import { DiskHeadroom } from './disk-headroom.js';
 import { StateSize } from './state-size.js';
 
 /**
  * Min pause after a snapshot before another is written only to close a log gap: `least` in ms, and `times` as a multiple of the last
  * snapshot's duration.
  */
-const GAP_PAUSE = { least: 60_000, times: 20 };
+const GAP_SNAPSHOT_COOLDOWN = { least: 60_000, times: 20 };
 /**
  * Jitter: each snapshot is due earlier by a random fraction up to this value. Otherwise nodes that execute the same log would all snapshot
  * at once, and a large snapshot slows a node down.
  */
-const MOST_EARLY = 0.25;
+const MAX_JITTER_FRACTION = 0.25;
 /** Snapshot size in bytes from which snapshots are written less often, to limit write amplification. */
-const LARGE = 16 * 1024 * 1024;
+const LARGE_SNAPSHOT_BYTES = 16 * 1024 * 1024;
 /** Max fraction of `logBytes` that may accumulate before a large snapshot is due. The log is kept in memory and read at every start. */
-const MOST_LOGGED = 0.25;
+const MAX_LOG_FRACTION = 0.25;
 /** Fraction of the snapshot interval that applies to an on-disk state, whose checkpoint is cheap because it does not copy the state. */
-const ON_DISK = 0.25;
+const ON_DISK_INTERVAL_FRACTION = 0.25;
 
 /** Passes the chunks through, and calls `tell` with their total size in bytes after the last one. */
-export function* counted(pieces: Iterable<Uint8Array>, tell: (bytes: number) => void): Generator<Uint8Array> {
+export function* withByteCount(pieces: Iterable<Uint8Array>, tell: (bytes: number) => void): Generator<Uint8Array> {
   let size = 0;
   for (const piece of pieces) {
     size += piece.length;
@@ -43,7 +43,7 @@ export class SnapshotWriter {
   /** Slots (and, in `#bytes`, bytes) executed since the last snapshot was started. */
   #slots = 0;
   #bytes = 0;
-  readonly #room: FreeRoom;
+  readonly #room: DiskHeadroom;
   readonly #state: StateSize;
   #next: number;
   /** The first slot not covered by the snapshot being written; undefined if none is. */
@@ -72,7 +72,7 @@ export class SnapshotWriter {
   ) {
     this.#state = new StateSize(lastSize);
     this.#next = replica.next;
-    this.#room = new FreeRoom(context, every);
+    this.#room = new DiskHeadroom(context, every);
     this.#share = this.#drawShare();
   }
 
@@ -144,7 +144,7 @@ export class SnapshotWriter {
   }
 
   #drawShare(): number {
-    return 1 - (this.context.random.uint32() / 2 ** 32) * MOST_EARLY;
+    return 1 - (this.context.random.uint32() / 2 ** 32) * MAX_JITTER_FRACTION;
   }
 
   /**
@@ -152,7 +152,7 @@ export class SnapshotWriter {
    * more than once.
    */
   #pieces(): Generator<Uint8Array> {
-    return this.#metered(counted(this.replica.checkpoint(), (bytes) => this.#state.measure(bytes)));
+    return this.#metered(withByteCount(this.replica.checkpoint(), (bytes) => this.#state.measure(bytes)));
   }
 
   *#metered(pieces: Iterable<Uint8Array>): Generator<Uint8Array> {
@@ -165,8 +165,8 @@ export class SnapshotWriter {
   /** Factor applied to the snapshot interval, relative to that of a small in-memory state. */
   get #stretch(): number {
     const { bytes } = this.every;
-    if (this.replica.bytesOnDisk !== undefined) return ON_DISK;
-    return this.size < LARGE ? 1 : Math.max(1, Math.min(this.size, this.logBytes * MOST_LOGGED) / bytes);
+    if (this.replica.bytesOnDisk !== undefined) return ON_DISK_INTERVAL_FRACTION;
+    return this.size < LARGE_SNAPSHOT_BYTES ? 1 : Math.max(1, Math.min(this.size, this.logBytes * MAX_LOG_FRACTION) / bytes);
   }
 
   #isDue(behind: boolean): boolean {
@@ -187,7 +187,7 @@ export class SnapshotWriter {
     this.#writing = undefined;
     const now = this.context.now();
     this.context.meter?.duration('snapshot', now - this.#begunAt);
-    this.#restsUntil = now + Math.max(GAP_PAUSE.least, GAP_PAUSE.times * (now - this.#begunAt));
+    this.#restsUntil = now + Math.max(GAP_SNAPSHOT_COOLDOWN.least, GAP_SNAPSHOT_COOLDOWN.times * (now - this.#begunAt));
     if (this.context.tracing) this.effects.trace({ event: 'snapshotted', next: this.#next } satisfies ConsensusEvent);
   }
 }

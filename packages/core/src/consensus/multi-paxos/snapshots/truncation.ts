@@ -1,9 +1,9 @@
 import type { Placement } from '../placement.js';
 
 /** Number of marks per max log size. The log's size is known only at the marks. */
-const STEPS = 1024;
+const MARKS_PER_LOG = 1024;
 /** The retained tail is limited to the max log size divided by this number. The limit matters when commands are large. */
-const TAIL_PART = 32;
+const TAIL_SIZE_DIVISOR = 32;
 
 /**
  * Log truncation (compaction) policy at the leader. Slots may be truncated once enough learners have them in durable snapshots, except for
@@ -80,7 +80,8 @@ export class Truncation {
     this.#next = slot + 1;
     if (slot < this.#below) return;
     this.#proposed += bytes;
-    if (this.#proposed - (this.#marks.at(-1)?.bytes ?? 0) >= this.mostBytes / STEPS) this.#marks.push({ slot, bytes: this.#proposed });
+    if (this.#proposed - (this.#marks.at(-1)?.bytes ?? 0) >= this.mostBytes / MARKS_PER_LOG)
+      this.#marks.push({ slot, bytes: this.#proposed });
   }
 
   /** Drops the marks from `slot` on when a re-elected leader proposes these slots again, so that no slot is counted twice. */
@@ -120,7 +121,7 @@ export class Truncation {
   #lightTail(end: number): number {
     const marks = this.#marks.filter(({ slot }) => slot < end);
     const upTo = marks.at(-1)?.bytes ?? this.#forgotten;
-    const most = this.mostBytes / TAIL_PART;
+    const most = this.mostBytes / TAIL_SIZE_DIVISOR;
     if (upTo - this.#forgotten <= most) return 0;
     return (marks.find(({ bytes }) => upTo - bytes <= most)?.slot ?? end - 1) + 1;
   }

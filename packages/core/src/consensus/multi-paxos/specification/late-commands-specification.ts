@@ -18,7 +18,7 @@ export interface OpenSlot {
 }
 
 /** The leader with the highest ballot. Leaders of lower ballots are not modelled, since they can no longer choose anything. */
-export interface Reign {
+export interface LeaderTenure {
   readonly ballot: number;
   readonly is: 'up' | 'suspended' | 'down';
   readonly began: number;
@@ -29,7 +29,7 @@ export interface Reign {
 }
 
 /** A leader's ballot and time in office, as received by the proposer at time `at`. */
-export interface Told {
+export interface ReceivedLeaderClock {
   readonly ballot: number;
   readonly age: number;
   readonly at: number;
@@ -37,8 +37,8 @@ export interface Told {
   readonly isNew: boolean;
 }
 
-/** The deadline that a request named. `byNew` is true if it was computed from an undelayed `Told`. */
-export interface Sent {
+/** The deadline that a request named. `byNew` is true if it was computed from an undelayed `ReceivedLeaderClock`. */
+export interface RequestDeadline {
   readonly until: number;
   readonly byNew: boolean;
 }
@@ -46,7 +46,7 @@ export interface Sent {
 /** The state of the late-commands model. All objects in it are frozen. Times are in ticks, and ballots are plain numbers. */
 export interface State {
   now: number;
-  reign: Reign;
+  reign: LeaderTenure;
   /** Ticks since the leader was last up. */
   silent: number;
   /** The open slots, starting at the first unchosen one. */
@@ -55,9 +55,9 @@ export interface State {
   barrier: number;
 
   /** The proposer's latest information about a leader. */
-  told: Told | undefined;
+  told: ReceivedLeaderClock | undefined;
   /** By ballot, the latest deadline named in a request that carries the command. Requests may arrive at any time, repeatedly, or never. */
-  sent: Readonly<Record<number, Sent>>;
+  sent: Readonly<Record<number, RequestDeadline>>;
   /** By ballot, the earliest deadline named in an outcome query. */
   asked: Readonly<Record<number, number>>;
   /** The highest ballot reported with a "late" reply; 0 if there was none. */
@@ -69,15 +69,15 @@ export interface State {
   never: boolean;
 }
 
-type Nothing = Readonly<Record<string, never>>;
+type NoParameters = Readonly<Record<string, never>>;
 /** A request names the ballot of the leader that may propose it, and a deadline on that leader's clock. */
 type Request = { readonly ballot: number; readonly until: number };
 
 /** The steps of the late-commands specification, with their parameters. */
 export interface Steps {
-  readonly pass: Nothing;
+  readonly pass: NoParameters;
   readonly fail: { readonly how: 'suspended' | 'down' };
-  readonly goOn: Nothing;
+  readonly goOn: NoParameters;
   /** Another node becomes leader. `finds` holds, for each open slot, the vote that its phase 1 finds. */
   readonly lead: { readonly finds: readonly (Entry | undefined)[] };
   /** The proposer learns a leader's time in office, directly or through another node. */
@@ -88,7 +88,7 @@ export interface Steps {
   /** The next slot is chosen and executed. `tells` is the ballot reported with the "late" reply, if any. */
   readonly choose: { readonly tells?: number | undefined };
   /** The proposer reports to its caller that the command never took effect. */
-  readonly conclude: Nothing;
+  readonly conclude: NoParameters;
 }
 
 /** Timing parameters of the model, in ticks. */

@@ -88,14 +88,15 @@ const { freeze } = Object;
 export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] as Acceptor;
 
 /** Returns the lower median of the log time estimates that the acceptors `by` send with their promises. */
-export const toldBy = (state: State, by: readonly string[]): number => lowerMedian(by.map((at) => acceptorOf(state, at).log)) as number;
+export const medianEstimateOf = (state: State, by: readonly string[]): number =>
+  lowerMedian(by.map((at) => acceptorOf(state, at).log)) as number;
 
 /** The latest time of the entries that a new leader counts. */
 const foundTime = ({ last, unchosen }: State, { countsUnchosen }: Steps['lead']): number =>
   countsUnchosen && unchosen !== undefined ? Math.max(last, unchosen.time) : last;
 
 /** The time of day, as far as the leader knows it. */
-export const dayOf = ({ acceptors }: State): number =>
+export const timeOfDayOf = ({ acceptors }: State): number =>
   lowerMedian(Object.values(acceptors).flatMap(({ isUp, day }) => (isUp ? [day] : []))) as number;
 
 /**
@@ -135,7 +136,7 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
             const { time } = step;
             if (leader === undefined || time === undefined) return true;
             const [lowest, highest] = gains(state, step);
-            const median = dayOf(state);
+            const median = timeOfDayOf(state);
             const nearest = Math.max(leader.time + lowest, Math.min(leader.time + highest, median));
             return Math.abs(time - median) <= Math.abs(nearest - median);
           },
@@ -184,7 +185,7 @@ export const logTimeSpecification = ({ clocks, quorum, tick, most }: LogTimes): 
           'from the last entry on': ({ last }, { time }) => time >= last,
           'superseded entries carry no log time': ({ unchosen }, { countsUnchosen }) => !countsUnchosen || unchosen?.isSuperseded === false,
           'no later than the lower median of what they tell': (state, step) =>
-            step.time <= Math.max(foundTime(state, step), toldBy(state, step.by)),
+            step.time <= Math.max(foundTime(state, step), medianEstimateOf(state, step.by)),
           // Every quorum has one, but it may be a minority there. The others do not know whether log time has fallen back since they voted.
           'no later than the estimate of a voter of the last entry': (state, step) =>
             step.time <= foundTime(state, step) ||

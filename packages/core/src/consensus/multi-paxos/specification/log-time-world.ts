@@ -1,6 +1,14 @@
 import type { World } from '../../../specification/explore.js';
 import { subsetsOf } from '../../../specification/subsets.js';
-import { type Acceptor, acceptorOf, dayOf, type LogTimes, type State, type Steps, toldBy } from './log-time-specification.js';
+import {
+  type Acceptor,
+  acceptorOf,
+  type LogTimes,
+  medianEstimateOf,
+  type State,
+  type Steps,
+  timeOfDayOf,
+} from './log-time-specification.js';
 
 /** Parameters of the bounded model of clocks. */
 export interface LogTimeWorld extends LogTimes {
@@ -77,7 +85,7 @@ export const logTimeWorld = ({
         return [undefined, ...(canStop ? [fault.at] : [])].flatMap((stops) => {
           if (leader === undefined) return [{ stops }];
           const { time, at } = leader;
-          const times = stops === at ? [time - tick] : [time - most, time, time + most, dayOf(state)];
+          const times = stops === at ? [time - tick] : [time - most, time, time + most, timeOfDayOf(state)];
           return [...new Set(times)].map((each) => ({ time: each, stops }));
         });
       },
@@ -96,8 +104,11 @@ export const logTimeWorld = ({
       lead: (state) =>
         here(state, quorum - 1, quorum).flatMap((by) => {
           const told = by.map((one) => acceptorOf(state, one).log);
-          const times = new Set([Math.max(state.last, toldBy(state, by)), toldBy(state, by), state.last, ...told]);
-          const found = state.unchosen && { time: Math.max(state.last, state.unchosen.time, toldBy(state, by)), countsUnchosen: true };
+          const times = new Set([Math.max(state.last, medianEstimateOf(state, by)), medianEstimateOf(state, by), state.last, ...told]);
+          const found = state.unchosen && {
+            time: Math.max(state.last, state.unchosen.time, medianEstimateOf(state, by)),
+            countsUnchosen: true,
+          };
           const starts = [...[...times].map((time) => ({ time })), ...(found ? [found] : [])];
           return candidates(state).flatMap((at) => starts.map((start) => ({ at, by, ...start })));
         }),

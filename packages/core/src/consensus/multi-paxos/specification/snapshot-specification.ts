@@ -4,7 +4,7 @@ import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
 import { hasEffect, type Value } from './specification.js';
 
 /** The state that results from executing the log up to a slot. A snapshot contains all of it. */
-export interface Reached {
+export interface AppliedState {
   /** The next slot to execute. */
   readonly next: number;
   /** The highest ballot whose barrier is executed. From that barrier on, proposals of earlier leaders have no effect. */
@@ -18,9 +18,9 @@ export interface Reached {
 }
 
 export interface Replica {
-  readonly state: Reached;
+  readonly state: AppliedState;
   /** The replica's last durable snapshot. */
-  readonly saved: Reached;
+  readonly saved: AppliedState;
   /** The replica has reported to the leaders that all slots below this one are in a durable snapshot. */
   readonly told: number;
   /** The highest log position that the replica's callers have observed since it started. */
@@ -32,7 +32,7 @@ export interface State {
   /** The chosen value of each slot, under the rules of `./specification.ts`. */
   log: readonly Value[];
   /** The resulting state at each log position, starting with the initial state. */
-  led: readonly Reached[];
+  led: readonly AppliedState[];
   readonly replicas: Record<string, Replica>;
   /** Acceptors have truncated all votes below this slot. */
   forgotten: number;
@@ -64,10 +64,10 @@ export interface Steps {
 const { freeze } = Object;
 
 /** The initial state, before any slot is executed. */
-export const BEGINNING: Reached = freeze({ next: 0, leader: NO_BALLOT, members: 0, answered: freeze([]), effects: freeze([]) });
+export const INITIAL_STATE: AppliedState = freeze({ next: 0, leader: NO_BALLOT, members: 0, answered: freeze([]), effects: freeze([]) });
 
 /** Returns the state after executing `value`, which may change the membership or apply a command at most once. */
-export const after = ({ next, leader, members, answered, effects }: Reached, value: Value): Reached => {
+export const after = ({ next, leader, members, answered, effects }: AppliedState, value: Value): AppliedState => {
   const { is, first = NO_BALLOT, command = value.id } = value;
   const isCommand = is === 'command' && hasEffect(value, leader) && !answered.includes(command);
   return freeze({
@@ -88,16 +88,16 @@ export const after = ({ next, leader, members, answered, effects }: Reached, val
  */
 export const snapshotSpecification = (members: readonly string[], needed: number): Specification<State, Steps> => {
   const replicaOf = ({ replicas }: State, at: string): Replica => replicas[at] as Replica;
-  const goOn = (state: State, at: string, reached: Reached): void => {
+  const goOn = (state: State, at: string, appliedState: AppliedState): void => {
     const replica = replicaOf(state, at);
-    state.replicas[at] = freeze({ ...replica, state: reached, seen: Math.max(replica.seen, reached.next) });
+    state.replicas[at] = freeze({ ...replica, state: appliedState, seen: Math.max(replica.seen, appliedState.next) });
   };
 
   return {
     name: 'snapshots',
     begin: () => ({
-      ...{ log: freeze([]), led: freeze([BEGINNING]), forgotten: 0, lost: freeze([]) },
-      replicas: Object.fromEntries(members.map((at) => [at, freeze({ state: BEGINNING, saved: BEGINNING, told: 0, seen: 0 })])),
+      ...{ log: freeze([]), led: freeze([INITIAL_STATE]), forgotten: 0, lost: freeze([]) },
+      replicas: Object.fromEntries(members.map((at) => [at, freeze({ state: INITIAL_STATE, saved: INITIAL_STATE, told: 0, seen: 0 })])),
     }),
 
     actions: {
@@ -105,7 +105,7 @@ export const snapshotSpecification = (members: readonly string[], needed: number
         when: {},
         does: (state, { value }) => {
           state.log = freeze([...state.log, value]);
-          state.led = freeze([...state.led, after(state.led.at(-1) as Reached, value)]);
+          state.led = freeze([...state.led, after(state.led.at(-1) as AppliedState, value)]);
         },
       },
 
@@ -136,8 +136,8 @@ export const snapshotSpecification = (members: readonly string[], needed: number
           'it is ahead of what was executed': (state, { at, of: [next] }) => next > replicaOf(state, at).state.next,
         },
         does: (state, { at, of: [head, machine] }) => {
-          const { effects } = state.led[machine] as Reached;
-          goOn(state, at, freeze({ ...(state.led[head] as Reached), effects }));
+          const { effects } = state.led[machine] as AppliedState;
+          goOn(state, at, freeze({ ...(state.led[head] as AppliedState), effects }));
         },
       },
 
@@ -148,7 +148,7 @@ export const snapshotSpecification = (members: readonly string[], needed: number
         },
         does: (state, { at, from }) => {
           const { saved: newest, told } = replicaOf(state, at);
-          const saved = from === newest.next ? newest : (state.led[from] as Reached);
+          const saved = from === newest.next ? newest : (state.led[from] as AppliedState);
           state.replicas[at] = freeze({ state: saved, saved, told, seen: from });
           if (saved !== newest) state.lost = freeze([...new Set([...state.lost, at])].sort());
         },

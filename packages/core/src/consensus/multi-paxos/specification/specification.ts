@@ -142,10 +142,10 @@ export interface Electorate {
 const { freeze } = Object;
 
 /** The no-op that fills a slot for which phase 1 found no vote. */
-export const NOTHING: Value = freeze({ id: 'nothing', is: 'nothing' });
-const NEWCOMER: Acceptor = freeze({ promised: NO_BALLOT, forgotten: 0 });
+export const NOOP_VALUE: Value = freeze({ id: 'nothing', is: 'nothing' });
+const NEW_ACCEPTOR: Acceptor = freeze({ promised: NO_BALLOT, forgotten: 0 });
 
-export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? NEWCOMER;
+export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? NEW_ACCEPTOR;
 /** Returns the leader of `ballot`, if it has completed phase 1. */
 export const leaderOf = ({ leaders }: State, ballot: Ballot): Leader | undefined => leaders[ballotName(ballot)];
 /** Returns the proposals for a slot at a step. */
@@ -298,7 +298,7 @@ export const multiPaxosSpecification = (electorate: (era: number) => Electorate)
           state.leaders[ballotName(ballot)] = freeze({ ballot, from });
           const voted = Object.keys(state.slots).filter((slot) => found(state, step, Number(slot)) !== undefined);
           for (let slot = from; slot <= Number(voted.at(-1) ?? -1); slot++)
-            put(state, { ballot, slot, value: found(state, step, slot) ?? NOTHING });
+            put(state, { ballot, slot, value: found(state, step, slot) ?? NOOP_VALUE });
         },
       },
 

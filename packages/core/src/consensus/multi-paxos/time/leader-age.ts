@@ -4,13 +4,13 @@ import type { Phase2Context } from '../leader/phase-2/phase-2.js';
 import type { ReignIs, Request } from '../messages.js';
 
 /** Interval in ms after which a proposer that sends a request is sent the leader's time in office again. */
-const TELL_AGAIN = 1000;
+const AGE_RESEND_INTERVAL_MS = 1000;
 /** Max number of proposers to track. Proposers outside the topology may keep appearing under new names. */
-const MOST_REMEMBERED = 1024;
+const MAX_TRACKED_PROPOSERS = 1024;
 
 /**
  * An active leader's time in office, on its own clock. Reports it to proposers, which express request deadlines in that time, and enforces
- * these deadlines. (`RULES.md` §4.6) The proposer's side is `LastMoments`.
+ * these deadlines. (`RULES.md` §4.6) The proposer's side is `ProposalDeadlines`.
  */
 export class LeaderAge {
   readonly #since: number;
@@ -42,7 +42,7 @@ export class LeaderAge {
     // propose: it leads at the ballot that the request names
     const isMeant = ballot === undefined || ballot === ballotName(this.leader.ballot);
     // Refresh the proposer's estimate periodically, because clocks drift.
-    if (seq === 0 || !isMeant || this.leader.context.now() >= (this.#toldAt.get(origin) ?? 0) + TELL_AGAIN) this.tell(origin);
+    if (seq === 0 || !isMeant || this.leader.context.now() >= (this.#toldAt.get(origin) ?? 0) + AGE_RESEND_INTERVAL_MS) this.tell(origin);
     return isMeant;
   }
 
@@ -63,7 +63,7 @@ export class LeaderAge {
 
   tell(proposer: string): void {
     const { context, effects } = this.leader;
-    if (this.#toldAt.size >= MOST_REMEMBERED) this.#toldAt.clear();
+    if (this.#toldAt.size >= MAX_TRACKED_PROPOSERS) this.#toldAt.clear();
     this.#toldAt.set(proposer, context.now());
     effects.send(context.address('proposer', proposer), this.#message);
   }
@@ -71,7 +71,7 @@ export class LeaderAge {
   /** Returns the message for the other nodes that may lead; undefined if it was sent recently. */
   forLeaders(): ReignIs | undefined {
     const now = this.leader.context.now();
-    if (now < this.#leadersToldAt + TELL_AGAIN) return undefined;
+    if (now < this.#leadersToldAt + AGE_RESEND_INTERVAL_MS) return undefined;
     this.#leadersToldAt = now;
     return this.#message;
   }

@@ -2,10 +2,10 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { LogClock } from '../../log-clock.js';
 import type { MultiPaxosMessage } from '../messages.js';
-import type { Clocks } from './clocks.js';
+import type { ClusterClock } from './cluster-clock.js';
 
 /** Distance in ms from the wall clocks beyond which log time counts as wrong. */
-const FAR = 2000;
+const MAX_LOG_TIME_SKEW_MS = 2000;
 
 /** An active leader's log time, which it uses to timestamp its proposals. */
 export class LeaderTime {
@@ -16,7 +16,7 @@ export class LeaderTime {
   constructor(
     private readonly context: ActorContext,
     private readonly effects: Effects<MultiPaxosMessage>,
-    private readonly clocks: Clocks,
+    private readonly clusterClock: ClusterClock,
     last: number,
     time: number,
   ) {
@@ -25,7 +25,7 @@ export class LeaderTime {
 
   /** Returns the current log time. */
   stamp(): number {
-    return this.#clock.stamp(this.clocks.time, this.context.now());
+    return this.#clock.stamp(this.clusterClock.time, this.context.now());
   }
 
   /** The offset in ms of log time from this node's wall clock; positive if log time is ahead. */
@@ -40,7 +40,7 @@ export class LeaderTime {
 
   /** Checks log time against the wall clocks. Called on each heartbeat. */
   look(): void {
-    this.#compare(this.stamp() - this.clocks.time);
+    this.#compare(this.stamp() - this.clusterClock.time);
   }
 
   /**
@@ -49,7 +49,7 @@ export class LeaderTime {
    * suspended; it must not jump to them, since everything would expire if they were wrong.
    */
   #compare(ahead: number): void {
-    const wrong = ahead > FAR ? 'ahead' : ahead < -FAR ? 'behind' : undefined;
+    const wrong = ahead > MAX_LOG_TIME_SKEW_MS ? 'ahead' : ahead < -MAX_LOG_TIME_SKEW_MS ? 'behind' : undefined;
     if (wrong === this.#wrong) return;
     this.#wrong = wrong;
     if (wrong === undefined) return this.effects.notify({ event: 'log time right again' });

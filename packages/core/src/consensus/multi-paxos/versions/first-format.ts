@@ -1,5 +1,5 @@
 import type { ActorContext } from '../../../actor/actor.js';
-import type { NodeFacts } from '../leader/node-facts.js';
+import type { NodeInfoPoller } from '../leader/node-info-poller.js';
 import type { MultiPaxosOptions } from '../options.js';
 
 /** Time, in multiples of the `retry` option, that a responsive node may take to report its format. */
@@ -20,7 +20,7 @@ export class FirstFormat {
 
   constructor(
     private readonly context: Pick<ActorContext, 'now' | 'logger' | 'self'>,
-    private readonly facts: Pick<NodeFacts, 'missing' | 'commonFormat' | 'answers' | 'hasReportedProgress'>,
+    private readonly facts: Pick<NodeInfoPoller, 'missing' | 'commonFormat' | 'answers' | 'hasReportedProgress'>,
     private readonly options: Pick<MultiPaxosOptions, 'format' | 'retry'>,
   ) {
     this.#startedAt = context.now();

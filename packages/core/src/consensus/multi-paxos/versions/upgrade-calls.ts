@@ -5,7 +5,7 @@ import type { Settle } from '../../calls/settle.js';
 import type { Upgrade, Upgraded } from '../messages.js';
 
 /** The node functions that the client needs. */
-interface Door {
+interface UpgradeCallsPort {
   now(): number;
   send(message: Upgrade): void;
 }
@@ -14,11 +14,11 @@ interface Door {
 export class UpgradeCalls {
   readonly #waiting: Settle[] = [];
 
-  constructor(private readonly door: Door) {}
+  constructor(private readonly upgradeCallsPort: UpgradeCallsPort) {}
 
   begin({ deadline }: SubmitOptions = {}): Promise<number> {
     return new Promise((resolve, reject) => {
-      this.door.send({ kind: 'upgrade', deadline: endOfCall(this.door.now(), deadline) });
+      this.upgradeCallsPort.send({ kind: 'upgrade', deadline: endOfCall(this.upgradeCallsPort.now(), deadline) });
       this.#waiting.push({ resolve: resolve as Settle['resolve'], reject });
     });
   }

@@ -2,10 +2,10 @@ import { Contact } from '../../../election/contact.js';
 import type { Placement } from '../../placement.js';
 
 /** Timeout for this node's own acceptor, as a multiple of the quorum's timeout, because its disk may only be busy. */
-const OWN_DISK_PATIENCE = 4;
+const LOCAL_DISK_TIMEOUT_FACTOR = 4;
 
 /** The dependency of a leader that has stopped responding. */
-export type Silent = 'quorum' | 'disk';
+export type UnresponsiveDependency = 'quorum' | 'disk';
 
 /** Check-quorum: a leader steps down if no phase-2 quorum responds any more, or if its own node's disk does not. (`RULES.md` §9) */
 export class CheckQuorum {
@@ -31,10 +31,10 @@ export class CheckQuorum {
   }
 
   /** Returns the dependency that has timed out, if any. `patience` is the quorum's timeout in ms. */
-  silent(now: number, patience: number): Silent | undefined {
+  silent(now: number, patience: number): UnresponsiveDependency | undefined {
     const { quorum, acceptors } = this.placement;
     if (!quorum.isPhase2(this.since(now - patience))) return 'quorum';
-    const heard = !acceptors.includes(this.own) || this.since(now - OWN_DISK_PATIENCE * patience).has(this.own);
+    const heard = !acceptors.includes(this.own) || this.since(now - LOCAL_DISK_TIMEOUT_FACTOR * patience).has(this.own);
     return heard ? undefined : 'disk';
   }
 }

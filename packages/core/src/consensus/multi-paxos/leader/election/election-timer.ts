@@ -5,16 +5,16 @@ import type { Patience } from '../../../election/election-timeout.js';
 import { patienceWhileLate } from '../../../late.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
-import { hasPulse } from './idle-groups.js';
+import { isNodeAlive } from './quiescence.js';
 
 /** Each node in the order of preferred leaders waits longer than the previous one, by `election.least` divided by this. */
-const HEAD_START = 4;
+const STAGGER_DIVISOR = 4;
 /** Max number of times, and of election timeouts, that a node which has seen no leader postpones its campaign. */
-const WAITS = 10;
+const MAX_POSTPONEMENTS = 10;
 /** Max number of these postponements in favour of a more preferred node. */
-const TURNS = 3;
+const MAX_PREFERENCE_POSTPONEMENTS = 3;
 /** Lag in ms above which a node is too busy with its running groups to campaign for another. */
-const LATE = 50;
+const MAX_CAMPAIGN_LAG_MS = 50;
 
 /**
  * The election timer, on which a node that does not lead campaigns. (Paxos Made Moderately Complex §3; `RULES.md` §4.4) Safety depends only
@@ -66,7 +66,7 @@ export class ElectionTimer {
   }
 
   endIn(ms: number): void {
-    const delay = ms + (this.options.election.least / HEAD_START + patienceWhileLate(this.context)) * this.#turn;
+    const delay = ms + (this.options.election.least / STAGGER_DIVISOR + patienceWhileLate(this.context)) * this.#turn;
     this.effects.startTimer('election', delay, { kind: 'electionTimer' });
   }
 
@@ -103,12 +103,13 @@ export class ElectionTimer {
     const { context } = this;
     const { node } = context.self;
     const preferred = this.preferred();
-    if (this.#gone !== undefined || preferred.length === 0 || this.#waited >= WAITS) return false;
+    if (this.#gone !== undefined || preferred.length === 0 || this.#waited >= MAX_POSTPONEMENTS) return false;
     if (this.#waited === 0) this.#waitsSince = context.now();
-    const isLate = this.#lag > LATE && context.now() - this.#waitsSince < WAITS * this.options.election.least;
+    const isLate = this.#lag > MAX_CAMPAIGN_LAG_MS && context.now() - this.#waitsSince < MAX_POSTPONEMENTS * this.options.election.least;
     // Defer only a limited number of times, because a live node may be unable to lead.
     const isLeft =
-      this.#waited < TURNS && preferred.slice(0, Math.max(0, preferred.indexOf(node))).some((other) => hasPulse(context, other));
+      this.#waited < MAX_PREFERENCE_POSTPONEMENTS &&
+      preferred.slice(0, Math.max(0, preferred.indexOf(node))).some((other) => isNodeAlive(context, other));
     if (!isLate && !isLeft) return false;
     this.#waited++;
     if (isLeft) this.restart();

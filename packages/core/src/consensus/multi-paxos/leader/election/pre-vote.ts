@@ -9,7 +9,7 @@ import type { Ballots } from './ballots.js';
  * Pre-vote: before phase 1, a candidate asks the acceptors whether they would support it, which changes no state. It starts phase 1 only if
  * a phase-1 quorum would, so a partitioned node cannot disrupt the others. (`RULES.md` §9)
  */
-export class PreVoting {
+export class PreVoteRound {
   readonly #nonce: number;
   /** When each acceptor last reported that it would support this node. */
   readonly #support = new Map<string, number>();

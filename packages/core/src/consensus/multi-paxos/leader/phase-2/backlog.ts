@@ -3,15 +3,15 @@ import type { Effects } from '../../../../actor/effect.js';
 import { sizeOfEntry } from '../../../../replication/entry.js';
 import type { MultiPaxosMessage, Read, Request } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
-import { Brake } from '../../snapshots/brake.js';
+import { ProposalThrottle } from '../../snapshots/proposal-throttle.js';
 import type { Phase2 } from './phase-2.js';
 
 /** Max total size and max number of waiting requests. */
-const MAX_BYTES = 64 * 1024 * 1024;
-export const MAX_REQUESTS = 16_384;
+const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
+export const MAX_QUEUED_REQUESTS = 16_384;
 
 /** Bounded FIFO queue of requests. A repeated request replaces the earlier one, and keeps its position. */
-export class WaitingRequests {
+export class RequestQueue {
   readonly #requests = new Map<string, Request>();
   #bytes = 0;
 
@@ -34,7 +34,7 @@ export class WaitingRequests {
     const key = keyOf(request);
     const repeated = this.#requests.get(key);
     const bytes = this.#bytes + sizeOfEntry(request) - (repeated === undefined ? 0 : sizeOfEntry(repeated));
-    if (bytes > MAX_BYTES || (repeated === undefined && this.#requests.size >= MAX_REQUESTS)) return false;
+    if (bytes > MAX_QUEUED_BYTES || (repeated === undefined && this.#requests.size >= MAX_QUEUED_REQUESTS)) return false;
     this.#requests.set(key, request);
     this.#bytes = bytes;
     return true;
@@ -59,7 +59,7 @@ export class WaitingRequests {
 const keyOf = ({ origin, session, seq }: Request): string => (seq === 0 ? origin : `${session}:${seq}`);
 
 /** Bounded FIFO queue of reads, without duplicates. Reads that do not fit are dropped, because their proposers retry. */
-export class WaitingReads {
+export class ReadQueue {
   readonly #reads = new Map<string, Read>();
 
   /** `most` is the max number of waiting messages. */
@@ -82,18 +82,18 @@ export class WaitingReads {
 }
 
 /** Max size of the requests waiting for the window, in windows. Each proposer has at most one window in flight. */
-export const WAITING = 4;
+export const MAX_BACKLOG_WINDOWS = 4;
 /** Max number of read messages that wait for the barrier. */
-const MAX_READS = 16_384;
+const MAX_QUEUED_READS = 16_384;
 
 /**
  * The active leader's queue of requests and reads that it has not started yet. It batches them by scheduling a flush at the end of the
  * turn, so all requests of a turn, from any proposer, share one Accept, and all reads share one heartbeat.
  */
 export class Backlog {
-  readonly #requests = new WaitingRequests();
-  readonly #reads = new WaitingReads(MAX_READS);
-  readonly brake = new Brake();
+  readonly #requests = new RequestQueue();
+  readonly #reads = new ReadQueue(MAX_QUEUED_READS);
+  readonly brake = new ProposalThrottle();
   #flushing = false;
 
   constructor(
@@ -108,7 +108,7 @@ export class Backlog {
 
   /** True if the backlog is too large to accept more requests. */
   get isFull(): boolean {
-    return this.#requests.bytes > WAITING * this.window.bytes;
+    return this.#requests.bytes > MAX_BACKLOG_WINDOWS * this.window.bytes;
   }
 
   /** Queues a request. Returns false if the queue is full. */

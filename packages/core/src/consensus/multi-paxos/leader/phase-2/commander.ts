@@ -1,6 +1,6 @@
 import { type Entry, sizeOfEntry } from '../../../../replication/entry.js';
 import type { QuorumSystem } from '../../../quorum.js';
-import { BURST_BYTES, PIECE_BYTES } from '../../sizes.js';
+import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../sizes.js';
 
 interface Proposal {
   readonly entry: Entry;
@@ -111,7 +111,7 @@ export class Commander {
       const size = sizeOfEntry(entry);
       bytes += size;
       const last = ranges.at(-1);
-      if (last !== undefined && last.first + last.entries.length === slot && last.bytes < PIECE_BYTES) {
+      if (last !== undefined && last.first + last.entries.length === slot && last.bytes < MESSAGE_CHUNK_BYTES) {
         last.entries.push(entry);
         last.bytes += size;
       } else ranges.push({ first: slot, entries: [entry], bytes: size });

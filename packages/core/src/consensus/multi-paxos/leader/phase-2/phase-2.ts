@@ -6,7 +6,7 @@ import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
 import type { Accept, MultiPaxosMessage, Request } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import type { Placement } from '../../placement.js';
-import { BURST_BYTES, PIECE_BYTES } from '../../sizes.js';
+import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../sizes.js';
 import type { Truncation } from '../../snapshots/truncation.js';
 import { Commander, type Range } from './commander.js';
 import { SpareAcceptors } from './spare-acceptors.js';
@@ -119,7 +119,7 @@ export class Proposals implements Phase2 {
       const first = this.commander.next;
       const isFirst = this.commander.openSlots === 0;
       const part: Entry[] = [];
-      for (let bytes = 0; at < entries.length && bytes < PIECE_BYTES; at++) {
+      for (let bytes = 0; at < entries.length && bytes < MESSAGE_CHUNK_BYTES; at++) {
         const entry = entries[at] as Entry;
         this.commander.propose(entry, now);
         const size = sizeOfEntry(entry);

@@ -1,16 +1,16 @@
 import { type Entry, sizeOfEntry } from '../../../../replication/entry.js';
-import { PIECE_BYTES } from '../../sizes.js';
+import { MESSAGE_CHUNK_BYTES } from '../../sizes.js';
 import type { Phase2Context } from './phase-2.js';
 
 /** Linger time in ms for which proposals are batched for the spare acceptors. */
-const GATHERS = 5;
+const SPARE_LINGER_MS = 5;
 /**
  * A lone proposal below this size in bytes goes to all acceptors at once. A larger one batches many callers, so the spares may get it
  * later.
  */
-const MANY = 1024;
+const MIN_DEFERRED_PROPOSAL_BYTES = 1024;
 /** Interval in ms after which acceptors that were too slow are tried again. */
-const TRIES_AGAIN = 1000;
+const SLOW_ACCEPTOR_RETRY_MS = 1000;
 
 /** Sends an Accept for consecutive slots. */
 type Send = (nodes: readonly string[], first: number, entries: readonly Entry[]) => void;
@@ -52,21 +52,21 @@ export class SpareAcceptors {
    * flight.
    */
   hold(first: number, entries: readonly Entry[], now: number, isFirst: boolean): readonly string[] {
-    const isLone = isFirst && entries.length === 1 && sizeOfEntry(entries[0] as Entry) < MANY;
+    const isLone = isFirst && entries.length === 1 && sizeOfEntry(entries[0] as Entry) < MIN_DEFERRED_PROPOSAL_BYTES;
     if (isLone) this.share();
-    if (this.#held.length === 0 && (isLone || this.#spare.length === 0 || now - this.#sharedAt >= GATHERS)) {
+    if (this.#held.length === 0 && (isLone || this.#spare.length === 0 || now - this.#sharedAt >= SPARE_LINGER_MS)) {
       this.#sharedAt = now;
       return this.leader.placement.acceptors;
     }
     if (this.#held.length === 0) {
       this.#first = first;
-      this.leader.effects.startTimer('spare', GATHERS, { kind: 'spareTimer' });
+      this.leader.effects.startTimer('spare', SPARE_LINGER_MS, { kind: 'spareTimer' });
     }
     for (const entry of entries) {
       this.#held.push(entry);
       this.#heldBytes += sizeOfEntry(entry);
     }
-    if (this.#heldBytes >= PIECE_BYTES) this.share();
+    if (this.#heldBytes >= MESSAGE_CHUNK_BYTES) this.share();
     return this.#quorum;
   }
 
@@ -97,7 +97,7 @@ export class SpareAcceptors {
 
   /** Periodically selects the quorum again. Called with each heartbeat. `alive` lists the acceptors that replied recently. */
   look(now: number, alive: ReadonlySet<string>): void {
-    if (now - this.#chosenAt >= TRIES_AGAIN) this.#choose(alive);
+    if (now - this.#chosenAt >= SLOW_ACCEPTOR_RETRY_MS) this.#choose(alive);
   }
 
   end(): void {

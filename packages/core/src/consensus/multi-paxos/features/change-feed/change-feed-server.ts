@@ -1,0 +1,89 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { Role } from '../../../../actor/react.js';
+import { encodedBatches } from '../../../../replication/executed-batches.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { ExecutedRequest, MoreExecuted, MultiPaxosMessage, NothingTimer } from '../../messages.js';
+import { MESSAGE_CHUNK_BYTES } from '../../sizes.js';
+
+/** Max time in ms that a long poll is held. The reader then gets an empty page, which shows that this learner is alive. */
+export const LONG_POLL_TIMEOUT_MS = 1000;
+/** Max number of waiting readers. Further readers get an empty page immediately, and ask again. */
+const MAX_WAITING_READERS = 10_000;
+
+interface PendingPoll {
+  readonly asker: Address;
+  readonly request: ExecutedRequest;
+  readonly since: number;
+}
+
+/**
+ * Change-feed server: sends readers the batches that a learner has executed, one page per request, with long polling. It keeps no state
+ * about readers except their pending requests.
+ */
+export class ChangeFeedServer implements Role<ExecutedRequest | MoreExecuted | NothingTimer> {
+  /** The pending requests of readers that are up to date, by node and reader id. */
+  readonly #waiting = new Map<string, PendingPoll>();
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly replica: Pick<Replica, 'next' | 'changes' | 'isInDoubt'>,
+  ) {}
+
+  executedRequest(request: ExecutedRequest, asker: Address): void {
+    // Ignore the request while this replica may have diverged. The reader retries, here or elsewhere.
+    if (this.replica.isInDoubt) return;
+    const key = `${asker.node} ${request.reader}`;
+    this.#waiting.delete(key);
+    if (!this.#mustWait(request) || this.#waiting.size >= MAX_WAITING_READERS) return this.#tell(request, asker);
+    this.#waiting.set(key, { asker, request, since: this.context.now() });
+    if (this.#waiting.size > 1) return;
+    this.#watch();
+    this.effects.startTimer('nothing', LONG_POLL_TIMEOUT_MS, { kind: 'nothingTimer' });
+  }
+
+  moreExecuted(): void {
+    this.#answer(({ request }) => !this.#mustWait(request));
+    // Keep watching for the readers that are ahead of this learner.
+    if (this.#waiting.size > 0) this.#watch();
+  }
+
+  nothingTimer(): void {
+    const latest = this.context.now() - LONG_POLL_TIMEOUT_MS / 2;
+    this.#answer(({ since }) => since <= latest);
+    if (this.#waiting.size > 0) this.effects.startTimer('nothing', LONG_POLL_TIMEOUT_MS / 2, { kind: 'nothingTimer' });
+  }
+
+  #mustWait({ slot }: ExecutedRequest): boolean {
+    const { first, last = -1 } = this.replica.changes;
+    return slot >= first && slot > last;
+  }
+
+  #watch(): void {
+    this.replica.changes.whenMore(() => this.effects.send(this.context.self, { kind: 'moreExecuted' }));
+  }
+
+  #answer(isDue: (pendingPoll: PendingPoll) => boolean): void {
+    if (this.replica.isInDoubt) return;
+    for (const [key, pendingPoll] of this.#waiting) {
+      if (!isDue(pendingPoll)) continue;
+      this.#waiting.delete(key);
+      this.#tell(pendingPoll.request, pendingPoll.asker);
+    }
+  }
+
+  #tell({ reader, slot, at }: ExecutedRequest, asker: Address): void {
+    const { changes, next: end } = this.replica;
+    const { first } = changes;
+    const batches = slot < first ? [] : changes.from(slot, MESSAGE_CHUNK_BYTES);
+    const last = batches.at(-1)?.slot;
+    // A reader that has the last batch is up to date, even if later slots executed nothing.
+    const hasMore = last !== undefined && last !== changes.last;
+    const next = hasMore ? last + 1 : Math.max(slot, end);
+    const page = encodedBatches(batches);
+    const bytes = page.subarray(at, at + MESSAGE_CHUNK_BYTES);
+    this.effects.send(asker, { kind: 'executed', reader, slot, at, size: page.length, first, next, end, bytes });
+  }
+}

@@ -1,0 +1,82 @@
+import { OverloadedError, RefusedError, StoppedError } from '../../../../errors.js';
+import { placeOf } from '../../../../replication/snapshot-head.js';
+import type { StateFragment } from '../../../../wiring/gives-state.js';
+import type { Settle } from '../../../calls/settle.js';
+import type { ReadOn, ReadSoFar, SnapshotFragment } from '../../messages.js';
+import { ReadCursor, type ReadCursorPort, ReadCursors } from './read-cursors.js';
+
+/** Max number of fragments read per event-loop iteration. */
+const MAX_FRAGMENTS_PER_ITERATION = 4;
+
+/**
+ * Resolves once the linearizable query that `ask` makes is answered. Any answer will do, even an error that the query is not understood:
+ * the client's position is then as high as a read must see.
+ */
+export const awaitReadBarrier = (ask: (settle: Settle) => void): Promise<void> =>
+  new Promise((resolve, reject) => {
+    const failed = (error: Error): void => (error instanceof RefusedError || error instanceof StoppedError ? reject(error) : resolve());
+    ask({ resolve: () => resolve(), reject: failed });
+  });
+
+/** One reader of the whole state. */
+export class StateCursor extends ReadCursor<ReadSoFar['found']> {
+  /** The state must include all slots below `atLeast`. */
+  constructor(readonly atLeast: number) {
+    super();
+  }
+}
+
+/** Client side of reading a group's whole state. Each reader pulls one fragment at a time. */
+export class StateStreamClient {
+  readonly #readCursors: ReadCursors<ReadOn, ReadSoFar['found']>;
+
+  constructor(door: ReadCursorPort<ReadOn>) {
+    this.#readCursors = new ReadCursors(door);
+  }
+
+  async *read(atLeast: number): AsyncGenerator<StateFragment, void, undefined> {
+    const reading = new StateCursor(atLeast);
+    try {
+      let logTime = 0;
+      for (let fragment = 0, isLast = false; !isLast; fragment++) {
+        const found = await this.#readCursors.ask(
+          reading,
+          { kind: 'readOn', reading, fragment },
+          fragment % MAX_FRAGMENTS_PER_ITERATION === 0 ? 'soon' : 'now',
+        );
+        if (found === undefined) return;
+        if ('why' in found) throw errorOf(found);
+        const { next, bytes, ends, last } = found;
+        if (fragment === 0) logTime = placeOf(bytes).time;
+        yield { next, logTime, bytes, ends };
+        isLast = last;
+      }
+    } finally {
+      this.#readCursors.leave(reading, { kind: 'readOn', reading, fragment: undefined });
+    }
+  }
+
+  /** Passes the proposer's reply to its reader. */
+  told({ reading, found }: ReadSoFar): void {
+    reading.settle?.resolve(found);
+  }
+
+  /** Fails all readers because the node is stopping. */
+  stop(error: Error): void {
+    this.#readCursors.stop(error);
+  }
+}
+
+const errorOf = ({ node, why }: Exclude<ReadSoFar['found'], SnapshotFragment>): RefusedError => {
+  switch (why) {
+    case 'busy':
+      return new OverloadedError(`node ${node} is giving its state to as many readers as it may`);
+    case 'gone':
+      return new RefusedError(
+        'STATE_GONE',
+        `node ${node} no longer has the state that was being read: it drops it when nobody has asked for more for a minute, or when it restarts. Begin again, and read on without long pauses`,
+      );
+    case 'silent':
+      return new RefusedError('UNAVAILABLE', `node ${node} does not go on with its state; begin again`);
+  }
+};

@@ -1,0 +1,50 @@
+import type { ActorContext } from '../../../../actor/actor.js';
+import type { Address } from '../../../../actor/address.js';
+import type { Effects } from '../../../../actor/effect.js';
+import type { Role } from '../../../../actor/react.js';
+import type { Replica } from '../../../../replication/replica.js';
+import type { LetGoTimer, MultiPaxosMessage, StateRequest } from '../../messages.js';
+import { SnapshotSender } from '../../snapshots/snapshot-transfer.js';
+
+/**
+ * Time in ms without a request after which an open snapshot is dropped, because it retains in memory the values changed since it was taken.
+ */
+const SNAPSHOT_IDLE_TIMEOUT_MS = 60_000;
+
+/** Serves a learner's whole state to clients. Each gets a point-in-time snapshot, one fragment per request. */
+export class StateStreamServer implements Role<StateRequest | LetGoTimer> {
+  readonly #sender: SnapshotSender;
+  #watching = false;
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly replica: Pick<Replica, 'next' | 'snapshot' | 'isInDoubt'>,
+  ) {
+    this.#sender = new SnapshotSender(context.random, SNAPSHOT_IDLE_TIMEOUT_MS);
+  }
+
+  stateRequest({ transfer, fragment, atLeast }: StateRequest, asker: Address): void {
+    const reader = `${asker.node} ${transfer}`;
+    if (fragment === undefined) return this.#sender.end(reader);
+    // Ignore the request for now. The reader retries.
+    if (this.replica.isInDoubt || (fragment === 0 && this.replica.next < atLeast)) return;
+    const cut = () => ({ next: this.replica.next, pieces: this.replica.snapshot() });
+    const found = this.#sender.fragment(reader, transfer, fragment, this.context.now(), cut);
+    if (found !== undefined) this.effects.send(asker, found);
+    else if (!this.#sender.has(reader)) this.effects.send(asker, { kind: 'stateRefused', transfer, why: fragment === 0 ? 'busy' : 'gone' });
+    this.#watch();
+  }
+
+  letGoTimer(): void {
+    this.#watching = false;
+    this.#sender.letGo(this.context.now());
+    this.#watch();
+  }
+
+  #watch(): void {
+    if (this.#watching || this.#sender.size === 0) return;
+    this.#watching = true;
+    this.effects.startTimer('letGo', SNAPSHOT_IDLE_TIMEOUT_MS / 4, { kind: 'letGoTimer' });
+  }
+}

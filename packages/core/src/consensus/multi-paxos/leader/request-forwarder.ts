@@ -1,0 +1,95 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Effects } from '../../../actor/effect.js';
+import { randomBelow } from '../../../actor/random.js';
+import type { Roster } from '../members/roster.js';
+import type { ChangeMembers, MultiPaxosMessage, Read, ReignIs, Request, SwitchFormat } from '../messages.js';
+import { ReadQueue, RequestQueue } from './phase-2/backlog.js';
+
+/** Max number of times that a message is forwarded, so that two nodes which each consider the other the leader cannot bounce it forever. */
+const MAX_HOPS = 2;
+/** Max number of reads that wait for the next leader. */
+const MAX_HELD_READS = 4096;
+
+/** A handler of proposers' requests. */
+export interface RequestHandler {
+  request(request: Request): void;
+  read(read: Read): void;
+}
+
+/**
+ * Forwards the requests that reach a non-leader to the leader, and redirects the proposer to it. While no leader is known, the requests are
+ * queued here.
+ */
+export class RequestForwarder implements RequestHandler {
+  readonly #requests = new RequestQueue();
+  readonly #reads = new ReadQueue(MAX_HELD_READS);
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    /** Provides the leader's node, if it has made contact recently. */
+    private readonly state: { readonly freshLeader: string | undefined; readonly reign: Omit<ReignIs, 'kind'> | undefined },
+    private readonly roster: Roster,
+  ) {}
+
+  /** Number of requests waiting for a leader. */
+  get waiting(): number {
+    return this.#requests.size;
+  }
+
+  request(request: Request): void {
+    if (!this.#forwarded(request)) this.#requests.add(request);
+  }
+
+  read(read: Read): void {
+    if (!this.#forwarded(read)) this.#reads.add(read);
+  }
+
+  switchFormat(wish: SwitchFormat): void {
+    this.#forwarded(wish);
+  }
+
+  changeMembers(wish: ChangeMembers): void {
+    this.#forwarded(wish);
+  }
+
+  /** Drains the queues once there is a leader. Passes the requests to `requestHandler`, this node's active leader, or else forwards them. */
+  release(requestHandler: RequestHandler = this): void {
+    for (const request of this.#requests.takeAll()) requestHandler.request(request);
+    for (const read of this.#reads.takeAll()) requestHandler.read(read);
+  }
+
+  /** If this node may no longer lead, returns a random node that may, and sends the membership to the requesting proposer. */
+  #elsewhere(origin: string): string | undefined {
+    const { mayLead: leaders, membership } = this.roster;
+    if (leaders.includes(this.context.self.node) || membership.newest.version === 0) return undefined;
+    this.effects.send(this.context.address('proposer', origin), { kind: 'members', membership });
+    return leaders[randomBelow(this.context.random, leaders.length)];
+  }
+
+  /** Forwards the message. Returns false if no leader is known. */
+  #forwarded(message: Request | Read | SwitchFormat | ChangeMembers): boolean {
+    const known = this.state.freshLeader;
+    const leader = known ?? this.#elsewhere(message.origin);
+    if (leader === undefined) return false;
+    this.context.watchNodes?.();
+    if (message.hops < MAX_HOPS) {
+      this.effects.send(this.context.address('leader', leader), { ...message, hops: message.hops + 1 });
+      if (known !== undefined && message.kind === 'request') this.#tellReign(message);
+      // Redirect only to a known leader. A merely eligible node might redirect back, and the proposer would alternate between the two
+      // without a pause.
+      if (known !== undefined) this.effects.send(this.context.address('proposer', message.origin), { kind: 'leaderIs', node: known });
+    }
+    return true;
+  }
+
+  /**
+   * Sends the leader's ballot and clock to the proposer of a request that names another ballot or has expired. The leader refuses such a
+   * request, and may be unable to reach the proposer.
+   */
+  #tellReign({ origin, ballot, until = 0 }: Request): void {
+    const { reign } = this.state;
+    if (reign === undefined || (ballot === reign.ballot && until >= reign.time)) return;
+    this.effects.send(this.context.address('proposer', origin), { kind: 'reignIs', ...reign });
+  }
+}

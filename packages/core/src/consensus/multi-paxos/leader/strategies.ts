@@ -1,0 +1,142 @@
+import { ContainerModule, type ServiceIdentifier } from 'inversify';
+import type { Random } from '../../../actor/random.js';
+import { ConfigurationError } from '../../../errors.js';
+import { ElectionTimeout, type Patience } from '../../election/election-timeout.js';
+import type { Electorate } from '../../membership/electorate.js';
+import type { Roster } from '../members/roster.js';
+import type { Request } from '../messages.js';
+import type { MultiPaxosOptions } from '../options.js';
+import { HighestVotes, type Picks } from './phase-1/pick.js';
+import { type Phase2, type Phase2Context, Proposals } from './phase-2/phase-2.js';
+
+/** The input of an `Election`: a potential leader's view of the group's nodes. */
+export interface Candidates {
+  /** The name of the group. */
+  readonly group: string;
+  /** The nodes that may lead the group, in the order of the topology. */
+  readonly nodes: readonly string[];
+  /** Returns the slot up to which a node has executed the log, as reported at most a few seconds ago, or 0 if it has never reported. */
+  executed(node: string): number;
+}
+
+/**
+ * Leader placement strategy: returns the nodes that should lead a group, best first. When there is no leader, the first node campaigns, and
+ * each further node a quarter of `election.least` after the previous one. A node that is not listed never campaigns. With an empty list,
+ * any node may lead, and the choice is random.
+ *
+ * Safety does not depend on this: ballots ensure it, whichever node campaigns. Nodes therefore need not agree on the order, and it may
+ * change. But the group has no leader while all listed nodes are down. The function is called often, and must neither block nor throw.
+ */
+export type Election = (candidates: Candidates) => readonly string[];
+
+/** Creates a node's election timeout policy, within the given bounds in ms. */
+export type BackOffRule = (bounds: MultiPaxosOptions['election'], random: Random) => Patience;
+
+/**
+ * Selects how the leader confirms its leadership for the reads of a turn: by its `lease` if it holds one, or by `index`, asking a quorum.
+ * Both are safe, because a leader without a lease asks anyway. Leases are held only with `multiPaxos({ reads: 'lease' })`.
+ */
+export type Confirmation = () => 'lease' | 'index';
+
+/** Admission control: decides which requests a leader accepts. It must neither block nor throw. */
+export interface Guard {
+  /** Returns false to refuse the request for now. Its proposer resends it shortly. */
+  takes(request: Request): boolean;
+  /** Called with each heartbeat. `alive` lists the acceptors that replied recently. */
+  beat?(alive: ReadonlySet<string>): void;
+}
+
+/** The leader's strategies, which another protocol or a group can replace. */
+export interface LeaderWays {
+  /** Selects the preferred leaders. By default the choice is random, or leaders are spread over the nodes if there are many groups. */
+  readonly election?: Election;
+  /** Sets the election timeout, and the backoff of competing candidates. Default: `ElectionTimeout`. */
+  readonly backOff?: BackOffRule;
+  /** Decides from the acceptors' votes which values to propose after phase 1. Default: `HighestVotes`. */
+  readonly picks?: (electorate: Electorate) => Picks;
+  /** The active leader's phase 2. Default: `Proposals`. A group with a custom one never quiesces: it sends heartbeats even while idle. */
+  readonly phase2?: (leader: Phase2Context) => Phase2;
+  /** Selects how reads are confirmed. Default: by a lease, if the leader holds one. */
+  readonly confirmation?: Confirmation;
+  /**
+   * Decides which requests are accepted, among the ones that the leader's features allow. Default: all. A new guard is created for each
+   * ballot.
+   */
+  readonly guard?: (leader: Phase2Context) => Guard;
+}
+
+/** Returns the default strategies, used where neither the group nor its protocol provides one. */
+export const defaultStrategies = (roster: Roster): Required<LeaderWays> => ({
+  election: ({ group }) => roster.preferredLeaders(group),
+  backOff: ({ least, most }, random) => new ElectionTimeout(least, most, random),
+  picks: () => new HighestVotes(),
+  phase2: (leader) => new Proposals(leader, 'sparing'),
+  confirmation: () => 'lease',
+  guard: () => ({ takes: () => true }),
+});
+
+const tokenOf = (name: string) => Symbol.for(`@synod/core/log/${name}`) as ServiceIdentifier<unknown>;
+
+const STRATEGY_NAMES = new Set<string>();
+
+/**
+ * Defines a strategy that groups can replace. Call the returned function with the replacement, and give the resulting part to the group. A
+ * protocol that lists `name` in `takes` receives the replacement in its `ways`, under that name.
+ */
+export const way = <Way>(name: string): ((value: Way) => ContainerModule) => {
+  STRATEGY_NAMES.add(name);
+  return (value) => new ContainerModule(({ bind }) => void bind(tokenOf(name)).toConstantValue(value));
+};
+
+/**
+ * Creates the part that selects a group's preferred leaders: `group('counters', multiPaxos(), counter, election(() => ['a', 'b', 'c']))`.
+ */
+export const election = way<Election>('election');
+
+/** Creates the part that sets how a group's candidates back off. Safety does not depend on it. */
+export const backOff = way<BackOffRule>('backOff');
+
+/**
+ * Creates the part that decides which values a group's leaders propose after phase 1. For safety it must obey the contract of `Picks`: any
+ * value that may have been chosen is proposed again.
+ */
+export const picks = way<NonNullable<LeaderWays['picks']>>('picks');
+
+/**
+ * Creates the part that replaces phase 2 of a group's leaders. For safety it must propose only one value per slot, and report as chosen, in
+ * slot order, only values that a phase-2 quorum has voted for at its ballot.
+ */
+export const phase2 = way<NonNullable<LeaderWays['phase2']>>('phase2');
+
+/** Creates the part that selects how a group's reads are confirmed. */
+export const confirmation = way<Confirmation>('confirmation');
+
+/**
+ * Creates the part that decides which requests a group's leaders accept. A caller whose request is refused waits, at most until its
+ * deadline.
+ */
+export const guard = way<NonNullable<LeaderWays['guard']>>('guard');
+
+/**
+ * Collects the strategies that a group was given. `takes` lists the ones that its protocol allows to be replaced. Throws
+ * `ConfigurationError` (`OVERLAPPING_PARTS`).
+ */
+export const strategiesOf = (
+  { name, takes = [] }: { readonly name: string; readonly takes?: readonly string[] | undefined },
+  given: <T>(token: ServiceIdentifier<T>) => readonly T[],
+): LeaderWays => {
+  const ways: Record<string, unknown> = {};
+  for (const part of new Set([...STRATEGY_NAMES, ...takes])) {
+    const [way, another] = given(tokenOf(part));
+    if (way === undefined) continue;
+    if (another !== undefined)
+      throw new ConfigurationError('OVERLAPPING_PARTS', `a group was given more than one ${part}(…); leave all but one out`);
+    if (!takes.includes(part))
+      throw new ConfigurationError(
+        'OVERLAPPING_PARTS',
+        `a group of ${name} takes no ${part}(…): its protocol has no such part, or has it in a way of its own; leave it out`,
+      );
+    ways[part] = way;
+  }
+  return ways;
+};

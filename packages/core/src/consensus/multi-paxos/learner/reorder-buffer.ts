@@ -1,0 +1,50 @@
+import { type Entry, sizeOfEntry } from '../../../replication/entry.js';
+
+/**
+ * Reorder buffer for decided entries that arrived before lower slots. Bounded in slots and bytes; entries that do not fit must be requested
+ * again.
+ */
+export class ReorderBuffer {
+  readonly #entries = new Map<number, Entry>();
+  #bytes = 0;
+  /** All entries below this slot have been evicted, and no more will arrive. */
+  #first = 0;
+
+  constructor(
+    private readonly mostSlots: number,
+    private readonly mostBytes: number,
+    /** Returns true while the limits are lifted, because the learner is looking for a mark, which may be anywhere in the log. */
+    private readonly isUnbounded: () => boolean = () => false,
+  ) {}
+
+  /** Buffers an entry. Returns false if the buffer is full. */
+  add(slot: number, entry: Entry): boolean {
+    if (this.#entries.has(slot)) return true;
+    const bytes = sizeOfEntry(entry);
+    const isFull = this.#entries.size >= this.mostSlots || this.#bytes + bytes > this.mostBytes;
+    if (isFull && !this.isUnbounded()) return false;
+    this.#entries.set(slot, entry);
+    this.#bytes += bytes;
+    return true;
+  }
+
+  get(slot: number): Entry | undefined {
+    return this.#entries.get(slot);
+  }
+
+  /** Removes and returns the entry of the slot, if it is buffered. */
+  take(slot: number): Entry | undefined {
+    if (this.#entries.size === 0) return undefined;
+    const entry = this.#entries.get(slot);
+    if (entry === undefined) return undefined;
+    this.#entries.delete(slot);
+    this.#bytes -= sizeOfEntry(entry);
+    return entry;
+  }
+
+  forgetBelow(slot: number): void {
+    if (slot <= this.#first) return;
+    this.#first = slot;
+    for (const old of this.#entries.keys()) if (old < slot) this.take(old);
+  }
+}

@@ -1,0 +1,72 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Membership } from '../../../replication/membership.js';
+import type { Admission } from '../../enrolment/admission.js';
+import { EraRights } from '../../membership/rights.js';
+import type { MultiPaxosMessage } from '../messages.js';
+import type { Roster } from './roster.js';
+
+export type { Right } from '../../membership/rights.js';
+
+/** Interval in ms between announcements of an acceptor that is not a member. */
+const ANNOUNCE_INTERVAL_MS = 1000;
+
+/** Voting eligibility of a log's acceptor during reconfiguration. An acceptor that is not a member announces itself to the leaders. */
+export class LogVotingEligibility extends EraRights {
+  #isRefused = false;
+
+  constructor(
+    context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly roster: Roster,
+    admission: () => Admission,
+    isFormed: () => boolean,
+  ) {
+    super(context, roster, admission, isFormed);
+  }
+
+  start(): void {
+    // The learner's snapshot may predate the change, in which case it would not know which nodes to catch up from.
+    if (this.changes > 0) this.roster.spread(this.context, this.effects);
+    this.announce();
+  }
+
+  override refused(): void {
+    if (this.#isRefused) return;
+    this.#isRefused = true;
+    this.announce();
+  }
+
+  admitted(): void {
+    if (this.roster.runs(this.context.self.node, 'learner')) this.effects.send(this.context.address('learner'), { kind: 'admitted' });
+  }
+
+  /** Announces this acceptor to the leaders, unless it is a voting member. */
+  announce(): void {
+    if (!this.roster.canChange || this.#isMember) return;
+    const { context, effects } = this;
+    for (const node of this.roster.mayLead)
+      effects.send(context.address('leader', node), { kind: 'newcomer', generation: context.generation });
+    // A member with other roles does not repeat the announcement: the leader prompts it when it is to become a voter.
+    if (!this.isAmong(this.membership.newest.members)) effects.startTimer('newcomer', ANNOUNCE_INTERVAL_MS, { kind: 'newcomerTimer' });
+  }
+
+  override learn(membership: Membership): boolean {
+    const isNew = super.learn(membership);
+    const { obstacle } = this.roster;
+    if (isNew && obstacle !== undefined)
+      this.context.logger.warn(`node ${this.context.self.node} neither votes nor leads any more: ${obstacle}; run a version that does`);
+    this.announce();
+    return isNew;
+  }
+
+  /** Sends the known membership to `to`, if the membership has ever changed. */
+  tell(to: Address): void {
+    if (this.changes > 0) this.effects.send(to, { kind: 'members', membership: this.membership });
+  }
+
+  get #isMember(): boolean {
+    return this.isIn(this.membership.newest) && !(this.changes === 0 && this.#isRefused);
+  }
+}

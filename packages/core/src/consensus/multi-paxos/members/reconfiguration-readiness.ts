@@ -1,0 +1,67 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Effects } from '../../../actor/effect.js';
+import type { Membership } from '../../../replication/membership.js';
+import type { Voters } from '../../membership/electorate.js';
+import type { MultiPaxosMessage } from '../messages.js';
+
+/**
+ * Checks that the acceptors are ready for the leader to move to the next era. Before the leader stops serving in its current era, a phase-1
+ * and a phase-2 quorum of the new acceptors and a phase-1 quorum of the old ones must know the new era and respond. (`RULES.md` §4.5, C3)
+ */
+export class ReconfigurationReadiness {
+  readonly #nonce: number;
+  readonly #ready = new Set<string>();
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MultiPaxosMessage>,
+    readonly membership: Membership,
+    private readonly voters: Voters,
+    private readonly before: Voters,
+  ) {
+    this.#nonce = context.random.uint32();
+  }
+
+  /** The acceptors that have not responded, from each configuration that still lacks a quorum. */
+  get missing(): readonly string[] {
+    const waitedFor = [...(this.#isNextReady ? [] : [this.voters]), ...(this.#isLastReady ? [] : [this.before])];
+    return [...new Set(waitedFor.flatMap((voters) => voters.nodes.filter((node) => !voters.hasAnswered(node, this.#ready))))];
+  }
+
+  /**
+   * Returns the missing acceptors that an operator should check, preferring the unreachable ones. Reachable ones may merely be unable to
+   * vote until the unreachable ones have enrolled them.
+   */
+  silent(answers: (node: string) => boolean): readonly string[] {
+    const { missing } = this;
+    const silent = missing.filter((node) => node !== this.context.self.node && !answers(node));
+    return silent.length > 0 ? silent : missing;
+  }
+
+  ask(): void {
+    const { membership } = this;
+    for (const node of this.missing) {
+      const acceptor = this.context.address('acceptor', node);
+      this.effects.send(acceptor, { kind: 'members', membership });
+      this.effects.send(acceptor, { kind: 'probe', nonce: this.#nonce, silence: 0, era: membership.newest.era });
+    }
+  }
+
+  asks(nonce: number): boolean {
+    return nonce === this.#nonce;
+  }
+
+  /** Records a response. Returns true once enough acceptors are ready. */
+  answered(voter: string): boolean {
+    this.#ready.add(voter);
+    return this.#isNextReady && this.#isLastReady;
+  }
+
+  get #isNextReady(): boolean {
+    return this.voters.isPhase1(this.#ready) && this.voters.isPhase2(this.#ready);
+  }
+
+  get #isLastReady(): boolean {
+    return this.before.isPhase1(this.#ready);
+  }
+}

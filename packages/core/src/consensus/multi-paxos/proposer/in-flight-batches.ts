@@ -1,0 +1,184 @@
+import type { CommandCall } from '../client/calls.js';
+import type { ProposalDeadline } from '../time/proposal-deadlines.js';
+
+/** A numbered batch of commands. It is retried as a unit and executed once as a unit. */
+export interface Batch {
+  readonly seq: number;
+  readonly payload: Uint8Array;
+  /** The call of each command; undefined if its outcome was already reported as unknown. */
+  readonly callers: (CommandCall | undefined)[];
+  /** Number of callers that are still waiting. */
+  waiting: number;
+  /** The earliest time at which the batch may be resent. */
+  again: number;
+  /** The leader to which the batch was last sent. */
+  sentTo: string;
+  /** Number of times the batch was sent. */
+  sent: number;
+  /** The time at which the batch was last sent. */
+  sentAt: number;
+  /** True if the last send went to the leader. */
+  isWithLeader: boolean;
+  /** The earliest deadline among the batch's callers. */
+  readonly deadline: number;
+  /** The ballot and deadline named in the last request; undefined if that request's deadline is checked against log time. */
+  named: ProposalDeadline | undefined;
+  /** The ballot and deadline of the batch's newest copies; undefined if no copy was restricted to one ballot. */
+  last: ProposalDeadline | undefined;
+  /** The ballot under which a copy was too late, as last reported by a learner. */
+  lateAt: string | undefined;
+  /** The deadline, possibly infinite, of the copies that are checked against log time; undefined if there were none. */
+  until: number | undefined;
+  readonly end: BatchOutcome;
+}
+
+/** A batch's final outcome, kept for callers that received "unknown": its results, or that it had no effect and never will. */
+interface BatchOutcome {
+  known: Uint8Array | 'never happened' | undefined;
+}
+
+/** Batch results that arrived after the caller received "unknown", and the index of that caller's result. */
+export interface LateResult {
+  readonly results: Uint8Array;
+  readonly index: number;
+}
+
+/**
+ * The result of retrying a call with an unknown outcome: the batch to wait for, the late result, 'never happened' (final), or undefined if
+ * the outcome cannot be determined.
+ */
+export type RetryResult = Batch | LateResult | 'never happened' | undefined;
+
+/**
+ * A session's in-flight batches, and its floor: the sequence number below which all batches have an outcome. A caller that timed out may
+ * retry while its batch is retained. The oldest batches without waiting callers are dropped when others need the capacity, or when they
+ * hold back the floor.
+ */
+export class InFlightBatches {
+  readonly #batches = new Map<number, Batch>();
+  /**
+   * The batch and position of each call whose outcome was reported as unknown. Weak, because a caller that drops its call cannot retry it.
+   */
+  readonly #unknown = new WeakMap<CommandCall, { readonly seq: number; readonly index: number; readonly end: BatchOutcome }>();
+  #nextSeq = 1;
+  #bytes = 0;
+  #commands = 0;
+
+  /** `span` is the max distance of a sequence number from the floor. `join` encodes commands into a payload. */
+  constructor(
+    private readonly span: number,
+    private readonly join: (commands: readonly Uint8Array[]) => Uint8Array,
+  ) {}
+
+  get size(): number {
+    return this.#batches.size;
+  }
+
+  /** Total number of commands in all outstanding batches. */
+  get commands(): number {
+    return this.#commands;
+  }
+
+  /** The lowest outstanding sequence number. The client knows the outcome of every batch below it, or will never ask. */
+  get floor(): number {
+    for (const seq of this.#batches.keys()) return seq;
+    return this.#nextSeq;
+  }
+
+  get batches(): Iterable<Batch> {
+    return this.#batches.values();
+  }
+
+  /**
+   * True if another batch may be added: its sequence number is within `span` of the floor, and fewer than `mostBytes` are outstanding.
+   * Drops abandoned batches if necessary.
+   */
+  hasRoom(mostBytes: number): boolean {
+    while (this.#nextSeq - this.floor >= this.span) {
+      const oldest = this.#batches.get(this.floor) as Batch;
+      if (hasWaitingCaller(oldest)) return false;
+      this.remove(oldest);
+    }
+    if (this.#bytes < mostBytes) return true;
+    // Batches without waiting callers must not block new ones.
+    for (const batch of this.#batches.values()) {
+      if (!hasWaitingCaller(batch)) this.remove(batch);
+      if (this.#bytes < mostBytes) return true;
+    }
+    return false;
+  }
+
+  /** Creates the next batch. Takes ownership of the `callers` array. */
+  add(callers: CommandCall[]): Batch {
+    const batch: Batch = {
+      seq: this.#nextSeq++,
+      payload: this.join(callers.map(({ bytes }) => bytes)),
+      callers,
+      waiting: callers.length,
+      again: 0,
+      sentTo: '',
+      sent: 0,
+      sentAt: 0,
+      isWithLeader: true,
+      deadline: callers.reduce((first, { deadline }) => Math.min(first, deadline), Number.POSITIVE_INFINITY),
+      named: undefined,
+      last: undefined,
+      lateAt: undefined,
+      until: undefined,
+      end: { known: undefined },
+    };
+    this.#batches.set(batch.seq, batch);
+    this.#bytes += batch.payload.length;
+    this.#commands += callers.length;
+    return batch;
+  }
+
+  get(seq: number): Batch | undefined {
+    return this.#batches.get(seq);
+  }
+
+  remove({ seq, payload, callers }: Batch): void {
+    this.#batches.delete(seq);
+    this.#bytes -= payload.length;
+    this.#commands -= callers.length;
+  }
+
+  /** Removes a batch and records its results. */
+  settle(batch: Batch, results: Uint8Array): void {
+    this.remove(batch);
+    batch.end.known = results;
+  }
+
+  /** Removes a batch that had no effect and never will. Returns the callers that are still waiting. */
+  drop(batch: Batch): readonly CommandCall[] {
+    this.remove(batch);
+    batch.end.known = 'never happened';
+    return batch.callers.filter((call) => call !== undefined);
+  }
+
+  /** Detaches the caller at `index`, whose outcome was reported as unknown. The caller may retry later. */
+  abandon(batch: Batch, index: number): void {
+    const { seq, callers, end } = batch;
+    const call = callers[index] as CommandCall;
+    callers[index] = undefined;
+    batch.waiting--;
+    this.#unknown.set(call, { seq, index, end });
+  }
+
+  /** Looks up the outcome of the earlier call `unknown`. If its batch is still outstanding, `call` takes its place. */
+  resume(unknown: CommandCall, call: CommandCall): RetryResult {
+    const asked = this.#unknown.get(unknown);
+    if (asked === undefined) return undefined;
+    this.#unknown.delete(unknown);
+    const { seq, index, end } = asked;
+    if (end.known !== undefined) return end.known === 'never happened' ? end.known : { results: end.known, index };
+    const batch = this.#batches.get(seq);
+    if (batch === undefined) return undefined;
+    batch.callers[index] = call;
+    batch.waiting++;
+    return batch;
+  }
+}
+
+/** True if any caller is still waiting for the batch's outcome. */
+export const hasWaitingCaller = ({ waiting }: Batch): boolean => waiting > 0;

@@ -1,0 +1,63 @@
+import type { Address } from '../../../actor/address.js';
+import type { Effects } from '../../../actor/effect.js';
+import { encodeOutcomes } from '../../../replication/batch.js';
+import { QueryCall } from '../client/calls.js';
+import type { MultiPaxosMessage, ReadFor, Settlement, Tell } from '../messages.js';
+
+/** Timeout in ms for a read on behalf of another node. It is short because that node retries soon. */
+const PROXIED_READ_TIMEOUT_MS = 1000;
+/** No-op callbacks for a call that has no local caller. */
+const NOOP_CALLBACKS = { resolve: (): void => {}, reject: (): void => {} };
+
+/** A query made on behalf of another node. */
+class ProxiedCall extends QueryCall {
+  constructor(
+    bytes: Uint8Array,
+    deadline: number,
+    readonly asker: Address,
+    readonly id: number,
+    readonly index: number,
+  ) {
+    super(bytes, deadline, NOOP_CALLBACKS, 'linearizable');
+  }
+}
+
+/**
+ * Proxies reads for proposers on other nodes that get no response from the leader. Their queries are handled like those of local clients,
+ * and the results are sent back.
+ */
+export class ReadProxy {
+  constructor(
+    private readonly effects: Effects<MultiPaxosMessage>,
+    private readonly now: () => number,
+    private readonly own: Tell,
+    /** Returns the index that the results are based on: local callers have observed all slots below it. */
+    private readonly shown: () => number,
+  ) {}
+
+  callsOf({ id, queries }: ReadFor, asker: Address): readonly QueryCall[] {
+    const deadline = this.now() + PROXIED_READ_TIMEOUT_MS;
+    return queries.map((query, index) => new ProxiedCall(query, deadline, asker, id, index));
+  }
+
+  /** Delivers each outcome to its caller, whether local or remote. */
+  readonly tell: Tell = (calls, settlement) => {
+    if (!calls.some((call) => call instanceof ProxiedCall)) return this.own(calls, settlement);
+    this.own(
+      calls.map((call) => (call instanceof ProxiedCall ? undefined : call)),
+      settlement,
+    );
+    // Send the last results first, as learners do.
+    for (let i = calls.length - 1; i >= 0; i--) {
+      const call = calls[i];
+      if (call instanceof ProxiedCall) this.#answer(call, settlement, i);
+    }
+  };
+
+  /** Sends a query's result to the remote proposer. Failures are not sent; that node retries or times out. */
+  #answer({ asker, id, index: first }: ProxiedCall, settlement: Settlement, i: number): void {
+    const outcome = 'outcomes' in settlement ? settlement.outcomes[i] : undefined;
+    if (outcome === undefined) return;
+    this.effects.send(asker, { kind: 'answers', id, index: this.shown(), first, outcomes: encodeOutcomes([outcome]) });
+  }
+}
