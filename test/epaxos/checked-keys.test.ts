@@ -3,7 +3,7 @@ import { contentsOf } from '@synod/core/simulation';
 import { EVERY_KEY, epaxos, type Keys } from '@synod/epaxos';
 import { checkedKeys } from '@synod/epaxos/simulation';
 import { expect, onTestFinished, test } from 'vitest';
-import { valueMachine } from '../../packages/core/src/replication/value-machine.js';
+import { valueMachine } from '../../packages/core/src/replication/values/value-machine.js';
 
 interface Transfer {
   readonly from: string;

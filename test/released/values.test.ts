@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { entries, state } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import { NEWEST_FORMAT } from '../../packages/core/src/replication/entry.js';
+import { NEWEST_FORMAT } from '../../packages/core/src/replication/log/entry.js';
 import { CURRENT } from '../support/current-release.js';
 import { type Build, base64, driverOf, logOf, observe, type Recording, restored } from './value-histories.js';
 

@@ -3,8 +3,8 @@ import { multiPaxosInvariants } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import { beginOf } from '../../packages/core/src/consensus/ballot.js';
 import { genesis } from '../../packages/core/src/consensus/membership/configuration.js';
-import { EntryType, emptyEntry } from '../../packages/core/src/replication/entry.js';
-import { membersEntry, settledEntry } from '../../packages/core/src/replication/member-entries.js';
+import { EntryType, emptyEntry } from '../../packages/core/src/replication/log/entry.js';
+import { membersEntry, settledEntry } from '../../packages/core/src/replication/log/member-entries.js';
 import { topology } from '../../packages/core/src/wiring/topology.js';
 import { watching } from './watching.js';
 

@@ -2,7 +2,7 @@ import type { Operation } from '@synod/core/simulation';
 import { multiPaxosCoverage } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
 import type { ConsensusEvent } from '../../packages/core/src/consensus/trace-events.js';
-import { barrierEntry, EntryType, emptyEntry, sizeOfEntry } from '../../packages/core/src/replication/entry.js';
+import { barrierEntry, EntryType, emptyEntry, sizeOfEntry } from '../../packages/core/src/replication/log/entry.js';
 import { ballot, batch, promiseOf, voteOf, watching } from './watching.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -6,7 +6,7 @@ import { acceptorCheckpoint, promiseRecord, votesRecord } from '../../packages/c
 import { VotedLog } from '../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
 import type { MultiPaxosSettings } from '../../packages/core/src/consensus/multi-paxos/options.js';
 import type { ConsensusEvent } from '../../packages/core/src/consensus/trace-events.js';
-import { type Entry, EntryType, emptyEntry } from '../../packages/core/src/replication/entry.js';
+import { type Entry, EntryType, emptyEntry } from '../../packages/core/src/replication/log/entry.js';
 import { topology } from '../../packages/core/src/wiring/topology.js';
 
 const book = new AddressBook(['a', 'b', 'c']);

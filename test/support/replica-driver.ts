@@ -1,6 +1,6 @@
 import type { Codec, StateMachine } from '@synod/core';
 import { Container, type ContainerModule } from 'inversify';
-import type { Entry } from '../../packages/core/src/replication/entry.js';
+import type { Entry } from '../../packages/core/src/replication/log/entry.js';
 import type { Replica } from '../../packages/core/src/replication/replica.js';
 
 /* Drives a replica of this or of an earlier release, so it imports only types of Synod. */

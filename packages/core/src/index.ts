@@ -10,20 +10,20 @@ export { consoleLogger, type Logger, silentLogger } from './actor/logger.js';
 export type { Meter } from './actor/meter.js';
 export { type Random, randomBelow, randomHex, systemRandom } from './actor/random.js';
 export type { Tracing } from './actor/tracer.js';
+export { type ChangeProgress, GroupRefusedError, type Member, type Members } from './node/admin/members.js';
+export type { BelieveClocksOptions } from './node/admin/resync-log-time.js';
+export type { SkipOptions } from './node/admin/skip.js';
+export type { HandOverOptions } from './node/admin/transfer-leadership.js';
 export { backupCopy } from './node/backup/backup-copy.js';
-export type { BelieveClocksOptions } from './node/believe-clocks.js';
-export type { Count, Measure, Measures, NodeDurations } from './node/counters.js';
+export { type QueryOf, type ReadData, readData } from './node/backup/read-data.js';
+export { type Restored, type RestoreOptions, restoreNode } from './node/backup/restore-node.js';
 export { createNode, type JoinOptions, type NodeOptions } from './node/create-node.js';
-export { DURATION_BOUNDS, type Durations } from './node/durations.js';
-export type { HandOverOptions } from './node/hand-over.js';
-export { type ChangeProgress, GroupRefusedError, type Member, type Members } from './node/members.js';
 export { memoryStorage, memoryTransport } from './node/memory-parts.js';
+export { DURATION_BOUNDS, type Durations } from './node/monitoring/durations.js';
+export type { Count, Measure, Measures, NodeDurations } from './node/monitoring/metrics-registry.js';
 export { schedulerOn } from './node/monotonic-scheduler.js';
 export type { NamedGroups, Node, NodeEvent, NodeStatus, OffersClient, RunningNode } from './node/node.js';
-export { type QueryOf, type ReadData, readData } from './node/read-data.js';
-export { type Restored, type RestoreOptions, restoreNode } from './node/restore-node.js';
 export { type Service, service } from './node/service.js';
-export type { SkipOptions } from './node/skip.js';
 export { startNode } from './node/start-node.js';
 export { THREADS, type ThreadPort, type Threads } from './node/threads/port.js';
 export { groupsAmong, runGroups } from './node/threads/run-groups.js';
@@ -79,10 +79,10 @@ export {
 export { logOf, type ReplicatedLog, type ValueClient, type ValueLog } from './node/replicated-log.js';
 export { type Codec, msgpack } from './replication/codec.js';
 export type { CommandContext } from './replication/command-context.js';
-export { Entries, entries } from './replication/entries.js';
-export type { DeepReadonly, OwnCopy, ReadonlyEntries } from './replication/read-only.js';
 export type { At, MachineVersions, Restoring, StateMachine, StateMachineCodecs, StateOnDisk } from './replication/state-machine.js';
-export type { ValueMachine } from './replication/value-machine.js';
+export { Entries, entries } from './replication/values/entries.js';
+export type { DeepReadonly, OwnCopy, ReadonlyEntries } from './replication/values/read-only.js';
+export type { ValueMachine } from './replication/values/value-machine.js';
 export {
   GROUP,
   Group,

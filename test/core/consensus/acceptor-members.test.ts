@@ -9,7 +9,7 @@ import { Roster } from '../../../packages/core/src/consensus/multi-paxos/members
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
 import { majority } from '../../../packages/core/src/consensus/quorums/majority.js';
 import type { GroupQuorums } from '../../../packages/core/src/consensus/quorums/named.js';
-import { FORMED, type Membership, type QuorumRule } from '../../../packages/core/src/replication/membership.js';
+import { FOUNDER_GENERATION, type Membership, type QuorumRule } from '../../../packages/core/src/replication/log/membership.js';
 import { AcceptorBench, addressOf } from './synod.js';
 
 /** The members after so many changes, each of which is settled. */
@@ -36,7 +36,7 @@ describe('an acceptor that has heard of a change of members', () => {
   const probe = (era: number) => ({ kind: 'probe', nonce: 1, silence: 500, era }) as const;
 
   test('tells that to leaders of an era that is past, and to nobody else', () => {
-    const acceptor = told(after(1, { a1: FORMED, a2: FORMED }));
+    const acceptor = told(after(1, { a1: FOUNDER_GENERATION, a2: FOUNDER_GENERATION }));
     expect(kinds(acceptor.tell(heartbeat(0)))).toEqual(['members', 'nack']);
     expect(kinds(acceptor.tell(heartbeat(1)))).toEqual(['heard']);
     expect(kinds(acceptor.tell(probe(1)))).toEqual(['probed']);
@@ -45,19 +45,19 @@ describe('an acceptor that has heard of a change of members', () => {
   });
 
   test('tells a new leader that all is forgotten below which the members were settled', () => {
-    const acceptor = told(after(1, { a1: FORMED, a2: FORMED }, 7));
+    const acceptor = told(after(1, { a1: FOUNDER_GENERATION, a2: FOUNDER_GENERATION }, 7));
     expect(acceptor.tell({ kind: 'prepare', ballot: at(1), nonce: 1, from: 0 })).toMatchObject([{ kind: 'promise', truncated: 7 }]);
   });
 
   test.each([
-    ['one that the cluster began with', FORMED],
+    ['one that the cluster began with', FOUNDER_GENERATION],
     ['a newcomer', 'first'],
   ])('keeps its records of others at the next change: %s', (_, data) => {
-    const acceptor = told(after(1, { a1: data, a2: FORMED }));
+    const acceptor = told(after(1, { a1: data, a2: FOUNDER_GENERATION }));
     const enrol = (generation: string) =>
       acceptor.tell({ kind: 'enrol', generation, epochs: { first: 1, nonces: [0] } }, addressOf('a2', 'acceptor'));
     expect(enrol('right')[0]).toMatchObject({ kind: 'enrolled', generation: 'right' });
-    acceptor.tell({ kind: 'members', membership: after(2, { a1: data, a2: FORMED }) });
+    acceptor.tell({ kind: 'members', membership: after(2, { a1: data, a2: FOUNDER_GENERATION }) });
     expect(enrol('other')[0]).toMatchObject({ kind: 'enrolled', generation: 'right' });
   });
 });

@@ -3,7 +3,7 @@ import { timeOffsetRecord } from '../../../packages/core/src/consensus/multi-pax
 import { readLeftLog } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log-dump.js';
 import { VotedLog } from '../../../packages/core/src/consensus/multi-paxos/acceptor/voted-log.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/options.js';
-import { passedOverEntry } from '../../../packages/core/src/replication/passed-over.js';
+import { skippedCommandsEntry } from '../../../packages/core/src/replication/log/skipped-commands.js';
 import { AcceptorBench, addressOf, ballotOf, entryOf } from './synod.js';
 
 const kinds = (messages: readonly { readonly kind: string }[]): string[] => messages.map(({ kind }) => kind);
@@ -139,7 +139,7 @@ describe('the learner of its node', () => {
   test('is told the last word on commands without effect, in whatever order the log was written', () => {
     const acceptor = new AcceptorBench('a1', ['a1'], 'with a learner');
     for (const slot of [9, 7]) {
-      const entries = [passedOverEntry(0, undefined, { slot: 5, commands: [0] })];
+      const entries = [skippedCommandsEntry(0, undefined, { slot: 5, commands: [0] })];
       acceptor.tell({ kind: 'accept', ballot: ballotOf('1.A'), first: slot, entries, commit: 0, truncate: 0 });
     }
     acceptor.restart();

@@ -1,8 +1,8 @@
 import type { TraceEvent } from '@synod/core/consensus';
 import { type Ballot, compareBallots, formatBallot, NO_BALLOT } from '../../../packages/core/src/consensus/ballot.js';
 import type { ConsensusEvent, ProposeEvent, VoteEvent } from '../../../packages/core/src/consensus/trace-events.js';
-import type { Entry } from '../../../packages/core/src/replication/entry.js';
-import { sameEntry } from '../../../packages/core/src/replication/entry.js';
+import type { Entry } from '../../../packages/core/src/replication/log/entry.js';
+import { sameEntry } from '../../../packages/core/src/replication/log/entry.js';
 
 /**
  * Watches everything that the nodes of a transcript do, across their lives, and throws at the first step that breaks an invariant

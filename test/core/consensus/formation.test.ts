@@ -1,6 +1,6 @@
 import { colocated, topology } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import { FORMED } from '../../../packages/core/src/replication/membership.js';
+import { FOUNDER_GENERATION } from '../../../packages/core/src/replication/log/membership.js';
 import { Transcript } from './transcript.js';
 
 const formed = (t: Transcript, nodes = ['A', 'B', 'C']): string[] => nodes.filter((node) => t.gauges(node, 'acceptor').formed);
@@ -65,7 +65,11 @@ describe('formation', () => {
     const formedBy = (isFormed: boolean, listed: string | undefined): unknown => {
       const t = new Transcript({ newcomers: ['D'] });
       const roles = ['proposer', 'leader', 'acceptor', 'learner'];
-      const members = ['A', 'B', 'C'].map((node) => ({ node, data: node === 'C' && listed !== undefined ? listed : FORMED, roles }));
+      const members = ['A', 'B', 'C'].map((node) => ({
+        node,
+        data: node === 'C' && listed !== undefined ? listed : FOUNDER_GENERATION,
+        roles,
+      }));
       const newest = { version: 1, era: 1, members: [...members, { node: 'D', data: 'D#1', roles }] };
       if (listed !== undefined)
         t.send('A→C', 'leader', 'acceptor', { kind: 'members', membership: { newest, settled: { era: 0, floor: 0 } } } as never);
@@ -82,7 +86,7 @@ describe('formation', () => {
     };
 
     test('is a matter of those that were there, and of nobody else', () => {
-      expect([formedBy(false, FORMED), formedBy(true, FORMED)]).toEqual([false, true]);
+      expect([formedBy(false, FOUNDER_GENERATION), formedBy(true, FOUNDER_GENERATION)]).toEqual([false, true]);
     });
 
     test('is not for a node that may have been replaced: others have its new data on record as well', () => {

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { NodeInfoPoller } from '../../../packages/core/src/consensus/multi-paxos/leader/node-info-poller.js';
 import type { MultiPaxosMessage } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { PendingUpgrade } from '../../../packages/core/src/consensus/multi-paxos/versions/pending-upgrade.js';
-import { type Entry, formatOf, NEWEST_FORMAT } from '../../../packages/core/src/replication/entry.js';
+import { type Entry, formatOf, NEWEST_FORMAT } from '../../../packages/core/src/replication/log/entry.js';
 import { Transcript } from './transcript.js';
 
 const formatAt = (t: Transcript, node: string): unknown => t.gauges(node, 'learner').format;

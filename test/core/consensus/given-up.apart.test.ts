@@ -10,7 +10,7 @@ import { StateCursor } from '../../../packages/core/src/consensus/multi-paxos/fe
 import { StateStreamFetcher } from '../../../packages/core/src/consensus/multi-paxos/features/change-feed/state-stream-fetcher.js';
 import type { ExecutedRequest, StateRequest } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { InFlightBatches } from '../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
-import { encodeCommands } from '../../../packages/core/src/replication/batch.js';
+import { encodeCommands } from '../../../packages/core/src/replication/log/batch.js';
 import { addressOf } from './synod.js';
 
 setFlagsFromString('--expose-gc');

@@ -15,7 +15,7 @@ import { DEFAULTS, withDefaults } from '../../../packages/core/src/consensus/mul
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
 import { majority } from '../../../packages/core/src/consensus/quorums/majority.js';
 import { ByteReader, ByteWriter } from '../../../packages/core/src/encoding/bytes.js';
-import { type Entry, EntryType } from '../../../packages/core/src/replication/entry.js';
+import { type Entry, EntryType } from '../../../packages/core/src/replication/log/entry.js';
 import { ballotOf, entryOf, wordOf } from './synod.js';
 
 const ABC = majority(['a', 'b', 'c']);

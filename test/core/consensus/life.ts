@@ -12,7 +12,7 @@ import type { MultiPaxosOptions } from '../../../packages/core/src/consensus/mul
 import { placed } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
 import { multiPaxosLog } from '../../../packages/core/src/consensus/multi-paxos/protocol.js';
 import { groupQuorums } from '../../../packages/core/src/consensus/quorums/named.js';
-import { encodeCommands } from '../../../packages/core/src/replication/batch.js';
+import { encodeCommands } from '../../../packages/core/src/replication/log/batch.js';
 import { Replica } from '../../../packages/core/src/replication/replica.js';
 import type { Observers } from '../../../packages/core/src/simulation/observers.js';
 import type { Disk } from './disk.js';

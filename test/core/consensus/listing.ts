@@ -1,6 +1,6 @@
 import { msgpack, type StateMachine } from '@synod/core';
-import { decodeCommands } from '../../../packages/core/src/replication/batch.js';
-import { type Entry, EntryType } from '../../../packages/core/src/replication/entry.js';
+import { decodeCommands } from '../../../packages/core/src/replication/log/batch.js';
+import { type Entry, EntryType } from '../../../packages/core/src/replication/log/entry.js';
 import { VersionedMachine } from '../../../packages/core/src/replication/versions.js';
 
 /** Keeps the commands in the order in which they were applied; a query answers with them all. */

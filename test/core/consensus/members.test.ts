@@ -6,9 +6,9 @@ import { genesis } from '../../../packages/core/src/consensus/membership/configu
 import { recoverAcceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import type { Heartbeat, MembersAre } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import type { MultiPaxosOptions } from '../../../packages/core/src/consensus/multi-paxos/options.js';
-import { type Entry, EntryType } from '../../../packages/core/src/replication/entry.js';
-import { changedBy, membersEntry, settledEntry } from '../../../packages/core/src/replication/member-entries.js';
-import type { Membership } from '../../../packages/core/src/replication/membership.js';
+import { type Entry, EntryType } from '../../../packages/core/src/replication/log/entry.js';
+import { membersEntry, membershipAfter, settledEntry } from '../../../packages/core/src/replication/log/member-entries.js';
+import type { Membership } from '../../../packages/core/src/replication/log/membership.js';
 import { eras, lastEra, leaders, led, serves } from './changing.js';
 import { Transcript } from './transcript.js';
 
@@ -354,10 +354,10 @@ describe('a change of members', () => {
     });
     const one = changeOf(1, first);
     const two = membersEntry(1, '1.A', changeOf(2, one));
-    expect(changedBy(membersEntry(1, '1.A', one), undefined)).toEqual(one);
-    expect(changedBy(two, one)).toBeUndefined();
-    const settled = changedBy(settledEntry(1, '1.A', { era: 1, floor: 5 }), one);
+    expect(membershipAfter(membersEntry(1, '1.A', one), undefined)).toEqual(one);
+    expect(membershipAfter(two, one)).toBeUndefined();
+    const settled = membershipAfter(settledEntry(1, '1.A', { era: 1, floor: 5 }), one);
     expect(settled?.settled).toEqual({ era: 1, floor: 5 });
-    expect(changedBy(two, settled)).toBeDefined();
+    expect(membershipAfter(two, settled)).toBeDefined();
   });
 });

@@ -17,7 +17,7 @@ import type {
 import { leaseTime, withDefaults } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { Lease } from '../../../packages/core/src/consensus/multi-paxos/reads/lease.js';
 import { ReadIndexRounds } from '../../../packages/core/src/consensus/multi-paxos/reads/read-index.js';
-import { encodeOutcomes } from '../../../packages/core/src/replication/batch.js';
+import { encodeOutcomes } from '../../../packages/core/src/replication/log/batch.js';
 import { readsOfB } from './proposer-reads.js';
 import { addressOf, ballotOf } from './synod.js';
 

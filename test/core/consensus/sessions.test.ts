@@ -5,8 +5,8 @@ import { CommandCall } from '../../../packages/core/src/consensus/multi-paxos/cl
 import { MultiPaxosClient } from '../../../packages/core/src/consensus/multi-paxos/client.js';
 import type { Ask, Reply, Request, Retry, Submit } from '../../../packages/core/src/consensus/multi-paxos/messages.js';
 import { InFlightBatches } from '../../../packages/core/src/consensus/multi-paxos/proposer/in-flight-batches.js';
-import { encodeCommands } from '../../../packages/core/src/replication/batch.js';
-import { NEWEST_FORMAT } from '../../../packages/core/src/replication/entry.js';
+import { encodeCommands } from '../../../packages/core/src/replication/log/batch.js';
+import { NEWEST_FORMAT } from '../../../packages/core/src/replication/log/entry.js';
 import { Transcript } from './transcript.js';
 
 const count = (applied: readonly string[], command: string): number => applied.filter((one) => one === command).length;

@@ -7,7 +7,7 @@ import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/optio
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
 import { LeaderHint } from '../../../packages/core/src/consensus/multi-paxos/proposer/leader-hint.js';
 import { ReadProxy } from '../../../packages/core/src/consensus/multi-paxos/reads/read-proxy.js';
-import { encodeOutcomes, type Outcome } from '../../../packages/core/src/replication/batch.js';
+import { encodeOutcomes, type Outcome } from '../../../packages/core/src/replication/log/batch.js';
 import { readsOfB } from './proposer-reads.js';
 import { addressOf } from './synod.js';
 import { Transcript } from './transcript.js';

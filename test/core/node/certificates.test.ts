@@ -1,7 +1,7 @@
 import type { NodeEvent } from '@synod/core';
 import type { Certificate } from '@synod/core/transport';
 import { expect, test } from 'vitest';
-import { CertificateWatch } from '../../../packages/core/src/node/certificates.js';
+import { CertificateMonitor } from '../../../packages/core/src/node/monitoring/certificate-monitor.js';
 
 const DAY = 24 * 3_600_000;
 const START = Date.parse('2026-05-01T00:00Z');
@@ -11,7 +11,7 @@ const node = (first: Pick<Certificate, 'from' | 'until'>) => {
   let [now, certificate] = [START, { name: 'tls.cert', ...first }];
   const told: NodeEvent[] = [];
   const tell = (event: NodeEvent): void => void told.push(event);
-  const watch = new CertificateWatch('a', [() => [certificate]], { now: () => now }, { tell, warn: tell });
+  const watch = new CertificateMonitor('a', [() => [certificate]], { now: () => now }, { tell, warn: tell });
   const at = (time: number, renewed?: Pick<Certificate, 'from' | 'until'>): readonly (string | undefined)[] => {
     now = time;
     if (renewed !== undefined) certificate = { ...certificate, ...renewed };
@@ -42,7 +42,7 @@ test('one that has run out is told at once, and so is one that is not valid yet'
 test('of one that was put in its place and cannot be used the status tells, and that the next start would fail', () => {
   const notReplaced = 'tls.key and tls.cert do not belong together';
   const known = { name: 'tls.cert', from: START, until: START + 90 * DAY, notReplaced };
-  const watch = new CertificateWatch('a', [() => [known]], { now: () => START }, { tell: () => {}, warn: () => {} });
+  const watch = new CertificateMonitor('a', [() => [known]], { now: () => START }, { tell: () => {}, warn: () => {} });
   watch.look(START);
   expect(watch.all[0]?.warning).toMatch(
     /^node a cannot use its new certificates: tls\.key and tls\.cert do not belong together\. .* run out on 2026-07-30 .*would not start again/,

@@ -1,8 +1,8 @@
 import { type Changes, colocated, decorate, group, type MemoryStorage, multiPaxos, StoppedError, state, topology } from '@synod/core';
 import { filter, firstValueFrom } from 'rxjs';
 import { describe, expect, test } from 'vitest';
-import { encoded, foundingField } from '../../../packages/core/src/node/identity/founding.js';
-import { IDENTITY_KEY } from '../../../packages/core/src/node/identity/kept.js';
+import { bootstrapSetField, encodeField } from '../../../packages/core/src/node/identity/bootstrap-set.js';
+import { IDENTITY_KEY } from '../../../packages/core/src/node/identity/stored-identity.js';
 import { Cluster, follow } from './cluster.js';
 
 /** Lets promises go on, which virtual time does not. */
@@ -350,7 +350,7 @@ describe('a position', () => {
       ['a', generation],
       ['z', '0'.repeat(32)],
     ]);
-    follow(storage.append([{ role: IDENTITY_KEY, bytes: encoded(foundingField, founding) }]));
+    follow(storage.append([{ role: IDENTITY_KEY, bytes: encodeField(bootstrapSetField, founding) }]));
     follow(storage.close());
     cluster.add('a', handle);
     await pass(cluster, 2000);

@@ -1,6 +1,6 @@
 import { msgpack, multiPaxos, replicated } from '@synod/core';
 import { expect, test } from 'vitest';
-import { decodeOutcomes, encodeOutcomes } from '../../../packages/core/src/replication/batch.js';
+import { decodeOutcomes, encodeOutcomes } from '../../../packages/core/src/replication/log/batch.js';
 import { Cluster, type Followed, follow, type Part } from './cluster.js';
 
 class Item {

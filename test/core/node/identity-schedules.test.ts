@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { BootstrapSet } from '../../../packages/core/src/node/identity/bootstrap-set.js';
+import { decodeClusterIdHeader } from '../../../packages/core/src/node/identity/cluster-id-header.js';
 import { ClusterIdentity } from '../../../packages/core/src/node/identity/cluster-identity.js';
-import type { Founding } from '../../../packages/core/src/node/identity/founding.js';
-import { readIntroduction } from '../../../packages/core/src/node/identity/introduction.js';
 
 interface Frame {
   readonly from: string;
@@ -25,7 +25,7 @@ class Meeting {
   }
 
   /** `generation`: that of its data; another one if they were lost. */
-  begin(node: string, generation = `${node}-data`, founding?: Founding): void {
+  begin(node: string, generation = `${node}-data`, founding?: BootstrapSet): void {
     const members = { voters: () => this.seenBy.get(node) ?? this.voters, isNew: () => false, areNew: false };
     const identity = new ClusterIdentity({ node, generation, cluster: 'synod' }, members, founding);
     identity.changed = () => {
@@ -55,7 +55,7 @@ class Meeting {
   get talkative(): readonly string[] {
     const pairs = this.voters.flatMap((from) => this.voters.flatMap((to) => (from === to ? [] : [{ from, to }])));
     return pairs
-      .filter(({ from, to }) => readIntroduction(this.#introduction(from, to)).more !== undefined)
+      .filter(({ from, to }) => decodeClusterIdHeader(this.#introduction(from, to)).more !== undefined)
       .map(({ from, to }) => `${from} to ${to}`);
   }
 

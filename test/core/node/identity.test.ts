@@ -4,7 +4,7 @@ import type { Recovered, StorageIdentity } from '@synod/core/storage';
 import { TRANSPORT } from '@synod/core/transport';
 import { map, type Observable } from 'rxjs';
 import { expect, test } from 'vitest';
-import { isPlace, NODES_WIRE, type Tell } from '../../../packages/core/src/node/directory/messages.js';
+import { type Gossip, isPeerAddress, NODES_WIRE } from '../../../packages/core/src/node/directory/messages.js';
 import { ClusterIdentity } from '../../../packages/core/src/node/identity/cluster-identity.js';
 import { FrameCodec } from '../../../packages/core/src/transport/frame.js';
 import { MemoryTransport } from '../../../packages/core/src/transport/memory-transport.js';
@@ -213,8 +213,8 @@ test('an older node takes all that a newer one sends, and learns no address from
     () => {},
   );
   expect(taken.map(({ kind }) => kind)).toEqual(['tell', 'askCluster']);
-  const { places, groups } = taken[0] as Tell;
-  expect([...places.map(isPlace), ...groups]).toEqual([false]);
+  const { places, groups } = taken[0] as Gossip;
+  expect([...places.map(isPeerAddress), ...groups]).toEqual([false]);
 });
 
 test('a member that does not introduce itself is refused as soon as no older version can read the log, and a client is not', () => {

@@ -20,7 +20,7 @@ import {
 import { TRANSPORT, type Transport } from '@synod/core/transport';
 import { EMPTY, NEVER, VirtualTimeScheduler } from 'rxjs';
 import { describe, expect, test } from 'vitest';
-import { askCluster$ } from '../../../packages/core/src/node/directory/joining.js';
+import { fetchTopology$ } from '../../../packages/core/src/node/directory/joining.js';
 import { MemoryTransport } from '../../../packages/core/src/transport/memory-transport.js';
 import { Cluster, type Counters, counterAt, counters, follow, part } from './cluster.js';
 
@@ -415,7 +415,7 @@ test('a node that gets no answer where it asks to join says soon that it waits',
   const logger = { ...silentLogger, warn: (message: string) => void told.push(`${scheduler.now()} ms: ${message}`) };
   const transport = { start: () => EMPTY, whoIs: () => NEVER } as unknown as Transport;
   const identity = { self: 'd', cluster: 'shop', join: ['10.0.0.1:7101'] } as unknown as NodeIdentity;
-  const asking = askCluster$({ identity, transport, scheduler, logger }).subscribe();
+  const asking = fetchTopology$({ identity, transport, scheduler, logger }).subscribe();
   scheduler.maxFrames = 10_000;
   scheduler.flush();
   asking.unsubscribe();

@@ -13,7 +13,7 @@ import { TRANSPORT, type Transport } from '@synod/core/transport';
 import { EMPTY, NEVER, of, Subject, throwError } from 'rxjs';
 import { describe, expect, test, vi } from 'vitest';
 import { votesRecord } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
-import { EntryType, emptyEntry, sizeOfEntry } from '../../../packages/core/src/replication/entry.js';
+import { EntryType, emptyEntry, sizeOfEntry } from '../../../packages/core/src/replication/log/entry.js';
 import { Cluster, colocatedOne, counters, follow, part } from './cluster.js';
 
 /** A storage and a transport that write down what is asked of them, in order. */

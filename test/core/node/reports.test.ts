@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { Reports } from '../../../packages/core/src/node/reports.js';
+import { EventReporter } from '../../../packages/core/src/node/monitoring/event-reporter.js';
 
 test('a leader that answers none of many groups is one line in the log, and another while it lasts', () => {
   const lines: string[] = [];
   const log = (line: string): void => void lines.push(line);
-  const reports = new Reports({ debug: log, info: log, warn: log, error: log });
+  const reports = new EventReporter({ debug: log, info: log, warn: log, error: log });
   const events: string[] = [];
   reports.events$.subscribe(({ group }) => events.push(String(group)));
   const at = (now: number): void => {

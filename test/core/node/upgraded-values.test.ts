@@ -21,7 +21,7 @@ import { speculativePaxos } from '@synod/speculative-paxos';
 import type { ContainerModule } from 'inversify';
 import { firstValueFrom, lastValueFrom, Subject, tap } from 'rxjs';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { valueMachine } from '../../../packages/core/src/replication/value-machine.js';
+import { valueMachine } from '../../../packages/core/src/replication/values/value-machine.js';
 import { part } from './cluster.js';
 
 interface Value {

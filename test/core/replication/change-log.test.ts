@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { ChangeLog, type ExecutedBatch } from '../../../packages/core/src/replication/change-log.js';
-import { decodedBatches, encodedBatches } from '../../../packages/core/src/replication/executed-batches.js';
+import { ChangeLog, type ExecutedBatch } from '../../../packages/core/src/replication/log/change-log.js';
+import { decodeBatches, encodeBatches } from '../../../packages/core/src/replication/log/executed-batches.js';
 
 const batch = (slot: number, size = 10): ExecutedBatch => ({
   slot,
@@ -69,5 +69,5 @@ test('what is kept on purpose outlives the log, as far as the next one has room'
 
 test('batches travel as they are', () => {
   const batches = [batch(3), batch(4, 0)];
-  expect(decodedBatches(encodedBatches(batches))).toEqual(batches);
+  expect(decodeBatches(encodeBatches(batches))).toEqual(batches);
 });

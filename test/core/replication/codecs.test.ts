@@ -2,7 +2,7 @@ import { msgpack } from '@synod/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { MalformedError } from '../../../packages/core/src/encoding/bytes.js';
-import { decodeCommands, decodeOutcomes, encodeCommands, encodeOutcomes } from '../../../packages/core/src/replication/batch.js';
+import { decodeCommands, decodeOutcomes, encodeCommands, encodeOutcomes } from '../../../packages/core/src/replication/log/batch.js';
 
 /** Bytes come back as views of one kind or another. */
 const plain = (values: readonly unknown[] | undefined): unknown[] | undefined =>

@@ -2,10 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { msgpack } from '@synod/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { copied } from '../../../packages/core/src/replication/copied-data.js';
-import { readData, writtenData } from '../../../packages/core/src/replication/data-pieces.js';
+import { decodeData, encodeData } from '../../../packages/core/src/replication/values/data-chunks.js';
+import { deepCopy } from '../../../packages/core/src/replication/values/deep-copy.js';
 
-const kept = <Data>(data: Data): Data => readData(writtenData(data)) as Data;
+const kept = <Data>(data: Data): Data => decodeData(encodeData(data)) as Data;
 
 /** All that JavaScript calls data. An invalid `Date` equals no other. */
 const data = fc
@@ -28,7 +28,7 @@ test('data come back from a snapshot as they were, whatever JavaScript can put i
   fc.assert(
     fc.property(data, (value) => {
       expect(isDeepStrictEqual(kept(value), value)).toBe(true);
-      expect(isDeepStrictEqual(copied(value).copy, value)).toBe(true);
+      expect(isDeepStrictEqual(deepCopy(value).copy, value)).toBe(true);
     }),
     { numRuns: 3000, seed: 7 },
   );
@@ -50,20 +50,20 @@ test('an object in two places is one object afterwards, also if it contains itse
 });
 
 test('versions that keep less read what they always read', () => {
-  const [first, ...more] = writtenData({ all: new Map([['ada', { visits: 1 }]]), none: -0 });
+  const [first, ...more] = encodeData({ all: new Map([['ada', { visits: 1 }]]), none: -0 });
   expect(more).toHaveLength(1);
   expect(msgpack().decode(first)).toEqual({ all: { ada: { visits: 1 } }, none: 0 });
   const plain = { all: { ada: { at: new Date(5), tags: ['a', null, undefined] } } };
-  expect(writtenData(plain)).toEqual([msgpack().encode(plain)]);
+  expect(encodeData(plain)).toEqual([msgpack().encode(plain)]);
 });
 
 test('a value that contains the same thing again and again takes no more room than it has', () => {
   let value: unknown = { end: true };
   for (let i = 0; i < 60; i++) value = [value, value];
-  const [every, exact] = writtenData(value);
+  const [every, exact] = encodeData(value);
   expect(every).toHaveLength(0);
   expect(exact?.length).toBeLessThan(2000);
-  expect(writtenData(kept(value))[1]).toEqual(exact);
+  expect(encodeData(kept(value))[1]).toEqual(exact);
 });
 
 class Order {
@@ -75,7 +75,7 @@ class Order {
 
 test('an instance of a class is kept as its data, or as what its toJSON returns', () => {
   const order = new Order(['x']);
-  const { copy, instance, lost } = copied<{ order: object; at: unknown }>({ order, at: new URL('http://127.0.0.1/') });
+  const { copy, instance, lost } = deepCopy<{ order: object; at: unknown }>({ order, at: new URL('http://127.0.0.1/') });
   expect(lost).toBeUndefined();
   expect(instance).toBe(order);
   expect(Object.getPrototypeOf(copy.order)).toBe(Object.prototype);
@@ -89,7 +89,7 @@ test('a getter is kept as what it gives, and a frozen object can be changed', ()
       return this.items.length;
     },
   });
-  const { copy } = copied({ cart });
+  const { copy } = deepCopy({ cart });
   (copy.cart.items as string[]).push('y');
   expect(copy).toEqual({ cart: { items: ['x', 'y'], count: 1 } });
   expect(kept({ cart })).toEqual({ cart: { items: ['x'], count: 1 } });
@@ -102,5 +102,5 @@ test.each([
   [{ why: new Error('x') }, '.why is an Error'],
   [{ like: /x/ }, '.like is a RegExp'],
 ])('what is no data is named: $1', (value, found) => {
-  expect(copied(value).lost).toMatchObject({ code: 'NOT_PLAIN_DATA', found });
+  expect(deepCopy(value).lost).toMatchObject({ code: 'NOT_PLAIN_DATA', found });
 });

@@ -1,9 +1,9 @@
 import { msgpack, type StateMachine } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import { encodeCommands } from '../../../packages/core/src/replication/batch.js';
-import { barrierEntry, type Entry, EntryType, emptyEntry } from '../../../packages/core/src/replication/entry.js';
-import { membersEntry, settledEntry } from '../../../packages/core/src/replication/member-entries.js';
-import { FORMED, type Membership } from '../../../packages/core/src/replication/membership.js';
+import { encodeCommands } from '../../../packages/core/src/replication/log/batch.js';
+import { barrierEntry, type Entry, EntryType, emptyEntry } from '../../../packages/core/src/replication/log/entry.js';
+import { membersEntry, settledEntry } from '../../../packages/core/src/replication/log/member-entries.js';
+import { FOUNDER_GENERATION, type Membership } from '../../../packages/core/src/replication/log/membership.js';
 import { Replica } from '../../../packages/core/src/replication/replica.js';
 import { Listing } from '../consensus/listing.js';
 
@@ -67,7 +67,7 @@ describe('the barrier of an earlier leader above that of a later one', () => {
 });
 
 describe('what an earlier leader proposed above the barrier of a later one', () => {
-  const members = [{ node: 'A', data: FORMED, roles: ['*'], at: '' }];
+  const members = [{ node: 'A', data: FOUNDER_GENERATION, roles: ['*'], at: '' }];
   const change: Membership = { newest: { version: 1, era: 1, members }, settled: { era: 0, floor: 0 } };
   const open = { ...emptyEntry(EntryType.Noop, 0), type: EntryType.Open, payload: Uint8Array.of(2) };
 

@@ -1,6 +1,6 @@
 import { state } from '@synod/core';
 import { expect, test } from 'vitest';
-import { NEWEST_FORMAT } from '../../../packages/core/src/replication/entry.js';
+import { NEWEST_FORMAT } from '../../../packages/core/src/replication/log/entry.js';
 import { CURRENT } from '../../support/current-release.js';
 import { LogBuilder, ReplicaDriver } from '../../support/replica-driver.js';
 

@@ -11,7 +11,7 @@ import {
   state,
 } from '@synod/core';
 import { expect, test } from 'vitest';
-import { plainData } from '../../../packages/core/src/replication/plain-data.js';
+import { plainData } from '../../../packages/core/src/replication/values/plain-data.js';
 
 const { encode, decode } = plainData('command');
 

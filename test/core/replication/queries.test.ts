@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Queries } from '../../../packages/core/src/replication/legacy/queries.js';
+import { QueryRunner } from '../../../packages/core/src/replication/legacy/query-runner.js';
 
 /** Asks once, and tells how often the whole state was copied for that. */
 const asked = <Answer>(query: (state: { users: Record<string, { name: string }>; seen: Map<string, number> }) => Answer) => {
@@ -9,7 +9,7 @@ const asked = <Answer>(query: (state: { users: Record<string, { name: string }>;
     copies++;
     return structuredClone(state);
   };
-  const run = () => new Queries(() => {}).ask(query, () => 'find', { shown: (view) => view.of(state), copy });
+  const run = () => new QueryRunner(() => {}).ask(query, () => 'find', { shown: (view) => view.of(state), copy });
   return { run, copies: () => copies };
 };
 

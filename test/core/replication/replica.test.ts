@@ -2,11 +2,11 @@ import { msgpack, type StateMachine, StorageError } from '@synod/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { MalformedError } from '../../../packages/core/src/encoding/bytes.js';
-import { decodeCommands, encodeCommands, type Outcome, readResults } from '../../../packages/core/src/replication/batch.js';
-import { barrierEntry, type Entry, EntryType, emptyEntry } from '../../../packages/core/src/replication/entry.js';
-import { Replica, type SlotOutcome, type Thrown } from '../../../packages/core/src/replication/replica.js';
-import type { SessionLimits } from '../../../packages/core/src/replication/sessions.js';
-import { ApplyError } from '../../../packages/core/src/replication/thrown.js';
+import { ApplyError } from '../../../packages/core/src/replication/apply-errors.js';
+import { decodeCommands, encodeCommands, type Outcome, readResults } from '../../../packages/core/src/replication/log/batch.js';
+import { barrierEntry, type Entry, EntryType, emptyEntry } from '../../../packages/core/src/replication/log/entry.js';
+import type { SessionLimits } from '../../../packages/core/src/replication/log/sessions.js';
+import { Replica, type RolledBackBatch, type SlotOutcome } from '../../../packages/core/src/replication/replica.js';
 
 type Command = { add: number } | { fail: string } | { half: number } | { wake: number };
 
@@ -65,7 +65,7 @@ const batch = (seq: number, commands: readonly unknown[], time = 0, session = 0)
   payload: encodeCommands(commands.map((command) => (command instanceof Uint8Array ? command : msgpack().encode(command)))),
 });
 
-const outcomes = (outcome: SlotOutcome | Thrown | undefined): unknown[] => {
+const outcomes = (outcome: SlotOutcome | RolledBackBatch | undefined): unknown[] => {
   if (outcome?.outcome !== 'executed') return [outcome?.outcome];
   const results = readResults(outcome.results);
   if ('together' in results) return decodeCommands(results.together).map((bytes) => msgpack().decode(bytes));
@@ -73,7 +73,7 @@ const outcomes = (outcome: SlotOutcome | Thrown | undefined): unknown[] => {
 };
 
 /** Executes it, without what the state machine throws at. */
-const passing = (replica: Replica, entry: Entry): SlotOutcome | Thrown | undefined => {
+const passing = (replica: Replica, entry: Entry): SlotOutcome | RolledBackBatch | undefined => {
   const outcome = replica.execute(entry);
   if (outcome?.outcome !== 'threw') return outcome;
   expect(replica.execute(entry)).toEqual(outcome);

@@ -2,10 +2,10 @@ import { inspect } from 'node:util';
 import { msgpack, type StateMachine } from '@synod/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { encodeCommands } from '../../../packages/core/src/replication/batch.js';
-import { barrierEntry, type Entry, EntryType, emptyEntry, NEWEST_FORMAT } from '../../../packages/core/src/replication/entry.js';
+import { encodeCommands } from '../../../packages/core/src/replication/log/batch.js';
+import { barrierEntry, type Entry, EntryType, emptyEntry, NEWEST_FORMAT } from '../../../packages/core/src/replication/log/entry.js';
 import { Replica } from '../../../packages/core/src/replication/replica.js';
-import { valueMachine } from '../../../packages/core/src/replication/value-machine.js';
+import { valueMachine } from '../../../packages/core/src/replication/values/value-machine.js';
 
 /** What a command does to the places of a state: what people write, at random. */
 type Act =

@@ -1,12 +1,12 @@
 import { silentLogger } from '@synod/core';
 import { expect, test } from 'vitest';
-import { goBack, tellThrew } from '../../../packages/core/src/replication/thrown.js';
+import { reportCommandFailures, rollBackAfterThrow } from '../../../packages/core/src/replication/apply-errors.js';
 
 test('of a batch that throws again and again for one reason, a single line is written', () => {
   const said: string[] = [];
   const notices: unknown[] = [];
   const threw = [3, 4, 7, 9].map((command) => ({ command, cause: new Error(command === 7 ? 'no money' : 'no such tenant') }));
-  tellThrew(
+  reportCommandFailures(
     { logger: { ...silentLogger, warn: (message) => void said.push(message) } },
     { notify: (notice: unknown) => void notices.push(notice) } as never,
     12,
@@ -27,7 +27,7 @@ test('where a command cannot be repeated, it is said what such a thing comes fro
       throw new Error('no such file');
     },
   };
-  expect(() => goBack(history, 'slot 3 ("x")', new Error('cannot'))).toThrow(
+  expect(() => rollBackAfterThrow(history, 'slot 3 ("x")', new Error('cannot'))).toThrow(
     expect.objectContaining({
       code: 'NOT_REPEATABLE',
       message: expect.stringMatching(/slot 3 \("x"\).*no such file\. .*keep nothing beside the state/),

@@ -1,12 +1,12 @@
 import { entries, msgpack, state } from '@synod/core';
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
-import { decodeCommands, readResults } from '../../../packages/core/src/replication/batch.js';
-import { NEWEST_FORMAT } from '../../../packages/core/src/replication/entry.js';
+import { decodeCommands, readResults } from '../../../packages/core/src/replication/log/batch.js';
+import { NEWEST_FORMAT } from '../../../packages/core/src/replication/log/entry.js';
 import { Adopter } from '../../../packages/core/src/replication/values/adopter.js';
 import { SnapshotReader } from '../../../packages/core/src/replication/values/snapshot.js';
 import { TrackedValue } from '../../../packages/core/src/replication/values/tracked-value.js';
-import { heldBy } from '../../../packages/core/src/replication/versions.js';
+import { unwrapManagedState } from '../../../packages/core/src/replication/versions.js';
 import { CURRENT } from '../../support/current-release.js';
 import { isLong } from '../../support/histories.js';
 import { anyCommand, anyKinds, type Command, dump, execute, initialOf } from '../../support/random-programs.js';
@@ -112,7 +112,10 @@ test.each([
         expect(resultsIn(driver.execute(entry).results)).toEqual(expected);
         expect(driver.query(null)).toBe(model.text);
       }
-      const [one, other] = [steady, restarting].map(({ machine }) => [heldBy(machine)?.takeWriteDigest(), heldBy(machine)?.digest()]);
+      const [one, other] = [steady, restarting].map(({ machine }) => [
+        unwrapManagedState(machine)?.takeWriteDigest(),
+        unwrapManagedState(machine)?.digest(),
+      ]);
       expect(one?.[0]).toBe(other?.[0]);
       if (megabytes === 0) expect(one?.[1]).toBe(other?.[1]);
     }

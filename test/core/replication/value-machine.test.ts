@@ -12,7 +12,7 @@ import {
 } from '@synod/core';
 import { ContainerModule } from 'inversify';
 import { expect, test } from 'vitest';
-import { heldIn, valueMachine } from '../../../packages/core/src/replication/value-machine.js';
+import { managedStateOf, valueMachine } from '../../../packages/core/src/replication/values/value-machine.js';
 import { VersionedMachine } from '../../../packages/core/src/replication/versions.js';
 
 interface Total {
@@ -62,9 +62,9 @@ test('a state has the same digest after it was read from a snapshot, even with h
   const [live, restored] = [begin(), begin()];
   live.apply('ab\u{1f600}', at);
   restored.restore(live.snapshot());
-  expect(heldIn(live)?.digest()).toBe(heldIn(restored)?.digest());
+  expect(managedStateOf(live)?.digest()).toBe(managedStateOf(restored)?.digest());
   live.apply('c', at);
-  expect(heldIn(live)?.digest()).not.toBe(heldIn(restored)?.digest());
+  expect(managedStateOf(live)?.digest()).not.toBe(managedStateOf(restored)?.digest());
 });
 
 test('an "apply" that returns the next state and changes nothing is told of once', () => {
@@ -121,7 +121,7 @@ test('a program with a later version has the digest of the others as long as the
     { version: 1, create },
     { version: 2, create },
   ]);
-  const digest = heldIn(create())?.digest();
+  const digest = managedStateOf(create())?.digest();
   expect(digest).toMatch(/^[0-9a-f]+$/);
   expect(versioned.digestOfValue).toBe(digest);
   versioned.switchTo(2);

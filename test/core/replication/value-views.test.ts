@@ -1,9 +1,9 @@
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { entries } from '@synod/core';
 import { describe, expect, test } from 'vitest';
-import { NEWEST_FORMAT } from '../../../packages/core/src/replication/entry.js';
-import type { HeldState } from '../../../packages/core/src/replication/held-state.js';
-import { heldIn, valueMachine } from '../../../packages/core/src/replication/value-machine.js';
+import { NEWEST_FORMAT } from '../../../packages/core/src/replication/log/entry.js';
+import type { ManagedState } from '../../../packages/core/src/replication/values/managed-state.js';
+import { managedStateOf, valueMachine } from '../../../packages/core/src/replication/values/value-machine.js';
 
 const initial = () => ({
   list: [{ n: 1 }, { n: 2 }],
@@ -21,7 +21,7 @@ const machineOf = <State>(value: State, format: number | null = NEWEST_FORMAT) =
     { initial: value, apply: (state, run: Run) => run(state), query: (state, run: Run) => run(state) },
     () => {},
   );
-  const held = heldIn(machine) as HeldState<unknown>;
+  const held = managedStateOf(machine) as ManagedState<unknown>;
   if (format !== null) held.follow(format);
   return {
     machine,

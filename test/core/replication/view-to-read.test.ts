@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ViewToRead } from '../../../packages/core/src/replication/legacy/view-to-read.js';
+import { ReadonlyProxy } from '../../../packages/core/src/replication/legacy/readonly-proxy.js';
 
 const data = () => ({
   scores: [
@@ -38,7 +38,7 @@ test.each<[string, (value: Data) => unknown, unknown]>([
   ['writes JSON', ({ scores }) => JSON.stringify(scores[0]), '{"who":"ada","points":3}'],
   ['reads null', ({ none }) => none, null],
 ])('who only reads gets what is there: %s', (_, read, expected) => {
-  const view = new ViewToRead();
+  const view = new ReadonlyProxy();
   expect(read(view.of(data()))).toEqual(expected);
   expect(view.wasRefused).toBe(false);
 });
@@ -57,7 +57,7 @@ test.each<[string, (value: Data) => unknown]>([
   ['reaches a part by its descriptor', (value) => (Object.getOwnPropertyDescriptor(value, 'scores') as { value: unknown[] }).value.pop()],
 ])('who changes something is found, and the data stay: %s', (_, change) => {
   const value = data();
-  const view = new ViewToRead();
+  const view = new ReadonlyProxy();
   try {
     change(view.of(value));
   } catch {
@@ -68,6 +68,6 @@ test.each<[string, (value: Data) => unknown]>([
 });
 
 test('frozen data can be read, too', () => {
-  const view = new ViewToRead();
+  const view = new ReadonlyProxy();
   expect(view.of(Object.freeze({ list: Object.freeze([{ x: 1 }]) })).list[0]).toEqual({ x: 1 });
 });

@@ -10,7 +10,7 @@ import type { AcceptorMessage, Propose } from '../../../packages/core/src/consen
 import { DEFAULTS } from '../../../packages/core/src/consensus/synod/options.js';
 import { placementOf } from '../../../packages/core/src/consensus/synod/placement.js';
 import { recordedProposer } from '../../../packages/core/src/consensus/synod/proposer/recorded.js';
-import type { Membership } from '../../../packages/core/src/replication/membership.js';
+import type { Membership } from '../../../packages/core/src/replication/log/membership.js';
 import { ScriptedRoles, utf8 } from './scripted-roles.js';
 
 const seats = (acceptors: readonly string[]) =>

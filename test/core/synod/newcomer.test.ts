@@ -7,7 +7,7 @@ import { Acceptor } from '../../../packages/core/src/consensus/synod/acceptor/ac
 import type { AcceptorMessage } from '../../../packages/core/src/consensus/synod/messages.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/synod/options.js';
 import { placementOf } from '../../../packages/core/src/consensus/synod/placement.js';
-import { FORMED, type Membership } from '../../../packages/core/src/replication/membership.js';
+import { FOUNDER_GENERATION, type Membership } from '../../../packages/core/src/replication/log/membership.js';
 
 const BOOK = new AddressBook(['a', 'b']);
 const of = (node: string, role = 'acceptor'): Address => BOOK.of(node, 'decree', role);
@@ -35,7 +35,7 @@ const life = (before: readonly Uint8Array[]) => {
 };
 
 test('an acceptor that becomes a member forgets what it recorded of others before, also if only the first of its records is left', () => {
-  const members = ['a', 'b'].map((node) => ({ node, data: node === 'a' ? FORMED : 'of b', roles: ['acceptor'], at: '' }));
+  const members = ['a', 'b'].map((node) => ({ node, data: node === 'a' ? FOUNDER_GENERATION : 'of b', roles: ['acceptor'], at: '' }));
   const membership: Membership = { newest: { version: 1, era: 1, members }, settled: { era: 1, floor: 0 } };
   const enrol = (generation: string) => ({ kind: 'enrol', generation, epochs: { first: 1, nonces: [0] } }) as const;
   const first = life([]);

@@ -1,6 +1,6 @@
 import { type Entry, EntryType, type Step } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
-import { emptyEntry } from '../../../packages/core/src/replication/entry.js';
+import { emptyEntry } from '../../../packages/core/src/replication/log/entry.js';
 import { FastPicks } from '../../../packages/fast-paxos/src/log/picks.js';
 
 const batch = (seq: number): Entry => ({ ...emptyEntry(EntryType.Noop, 1), type: EntryType.Batch, seq });

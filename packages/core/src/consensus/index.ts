@@ -55,8 +55,8 @@ export {
   versionOf,
   writeEntries,
   writeEntry,
-} from '../replication/entry.js';
-export { plainData } from '../replication/plain-data.js';
+} from '../replication/log/entry.js';
+export { plainData } from '../replication/values/plain-data.js';
 export { checkKnown } from '../replication/versions.js';
 export { BackOff } from './back-off.js';
 export {

@@ -1,15 +1,15 @@
 import { ByteReader, MalformedError, sameBytes } from '../encoding/bytes.js';
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 import { OverloadedError, SynodError } from '../errors.js';
+import { applyFailedMessage, formatThrown } from '../replication/apply-errors.js';
 import { type Codec, msgpack } from '../replication/codec.js';
-import { isNotPlain } from '../replication/copied-data.js';
-import { shortText } from '../replication/first-difference.js';
-import { plainData } from '../replication/plain-data.js';
+import { describeValue } from '../replication/divergence/first-difference.js';
 import type { At, StateMachine, StateMachineCodecs } from '../replication/state-machine.js';
-import { threwAt, thrownText } from '../replication/thrown.js';
-import { wasRolledBack } from '../replication/value-state.js';
-import { heldBy } from '../replication/versions.js';
-import { hasOwnState } from '../replication/wrapped-values.js';
+import { isNotPlain } from '../replication/values/deep-copy.js';
+import { plainData } from '../replication/values/plain-data.js';
+import { wasRolledBack } from '../replication/values/value-state.js';
+import { hasOwnState } from '../replication/values/wrapped-values.js';
+import { unwrapManagedState } from '../replication/versions.js';
 import type { ClientPort } from '../wiring/protocol.js';
 import { because, type CallOutcome, withinBytes } from './calls/call.js';
 import type { LoggedCalls } from './calls/call-sessions.js';
@@ -46,7 +46,7 @@ export class ExecutionError extends SynodError {
 }
 
 /** Returns true if the machine is a value of `replicated` or `state`. Only such a machine needs `CalledMachine.upgrade`. */
-export const isReplicatedValue = (machine: StateMachine): boolean => heldBy(machine) !== undefined;
+export const isReplicatedValue = (machine: StateMachine): boolean => unwrapManagedState(machine) !== undefined;
 
 /** 32-bit digests of the results and the writes of a batch of commands. */
 export interface BatchDigest {
@@ -80,7 +80,7 @@ export class CalledMachine {
     private readonly prepareUndo?: (command: unknown) => void,
   ) {
     this.#releasedCodecs = releasedCodecs(codecs);
-    heldBy(machine)?.useLegacyRules();
+    unwrapManagedState(machine)?.useLegacyRules();
   }
 
   /** True if the machine is a replicated value in format 8. */
@@ -99,7 +99,7 @@ export class CalledMachine {
    */
   upgrade(): () => void {
     if (this.#isUpgraded) return () => {};
-    const revert = heldBy(this.machine)?.upgrade();
+    const revert = unwrapManagedState(this.machine)?.upgrade();
     this.#isUpgraded = revert !== undefined;
     return () => {
       revert?.();
@@ -120,9 +120,11 @@ export class CalledMachine {
       return this.#outcomeOf('command', codecs.result, this.#execute(command, at));
     } catch (cause) {
       if (!this.#isUpgraded || !wasRolledBack(cause) || hasOwnState(this.machine) || this.#mayThrowAlone(payload, cause))
-        throw new ExecutionError('APPLY_FAILED', threwAt(`${this.unit} ${at.index} (${shortText(command)})`, cause), { cause });
+        throw new ExecutionError('APPLY_FAILED', applyFailedMessage(`${this.unit} ${at.index} (${describeValue(command)})`, cause), {
+          cause,
+        });
       if (isNotPlain(cause)) return because('unkept', cause.message);
-      return because('threw', `the state machine threw at ${this.unit} ${at.index}, so this command has no effect: ${thrownText(cause)}`);
+      return because('threw', `the state machine threw at ${this.unit} ${at.index}, so this command has no effect: ${formatThrown(cause)}`);
     }
   }
 
@@ -133,7 +135,7 @@ export class CalledMachine {
         payloads.map((payload) => this.query(payload)),
         resultBytes,
       );
-    const held = heldBy(this.machine);
+    const held = unwrapManagedState(this.machine);
     // Skip normalization if undo is in use, because it replaces the objects that undo functions refer to.
     const legacy = this.prepareUndo === undefined ? held?.legacy : undefined;
     legacy?.track();
@@ -158,7 +160,7 @@ export class CalledMachine {
         return `${payload.length} bytes`;
       }
     });
-    return `${this.unit} ${index} (${shortText(commands.length === 1 ? commands[0] : commands, MAX_DESCRIBED_CHARACTERS)})`;
+    return `${this.unit} ${index} (${describeValue(commands.length === 1 ? commands[0] : commands, MAX_DESCRIBED_CHARACTERS)})`;
   }
 
   /** Takes a snapshot that later commands do not change. It yields each of `heads`, then the state machine's chunks. */
@@ -202,7 +204,7 @@ export class CalledMachine {
     this.#isUpgraded = false;
     // A versioned machine has a new value after a restore, so set its format again.
     if (isUpgraded) this.upgrade();
-    else heldBy(this.machine)?.useLegacyRules();
+    else unwrapManagedState(this.machine)?.useLegacyRules();
   }
 
   query(payload: Uint8Array): CallOutcome {

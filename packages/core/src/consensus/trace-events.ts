@@ -1,7 +1,7 @@
 import type { ActorContext } from '../actor/actor.js';
 import type { TraceEvent } from '../actor/effect.js';
-import { type Entry, EntryType } from '../replication/entry.js';
-import type { Remembered } from '../replication/replica.js';
+import { type Entry, EntryType } from '../replication/log/entry.js';
+import type { ReplicaMetadata } from '../replication/replica.js';
 import type { Ballot, Step } from './ballot.js';
 
 /**
@@ -208,14 +208,14 @@ export interface SnapshotEvent extends TraceEvent {
 export interface SnapshottedEvent extends TraceEvent {
   readonly event: 'snapshotted';
   readonly next: number;
-  readonly state?: Remembered;
+  readonly state?: ReplicaMetadata;
 }
 
 /** A learner replaces its state with another learner's snapshot of all slots below `next`. (Ongaro, §5.3) */
 export interface InstallEvent extends TraceEvent {
   readonly event: 'install';
   readonly next: number;
-  readonly state?: Remembered;
+  readonly state?: ReplicaMetadata;
 }
 
 // ── proposer events ──────────────────────────────────────────────────────────────────────────────────────────────────

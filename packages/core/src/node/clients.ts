@@ -8,24 +8,24 @@ import type { Group } from '../wiring/group.js';
 import { groupsIn } from '../wiring/group-like.js';
 import { Partitioned, type PartitionedClient, partitionedClient } from '../wiring/partitioned.js';
 import type { Memory, NodeIdentity } from '../wiring/tokens.js';
+import { DeploymentMembers, type MembersContext } from './admin/members.js';
 import { takeBackup } from './backup/take-backup.js';
 import { CatalogChannel } from './catalog/channel.js';
-import type { Founding } from './identity/founding.js';
-import { DeploymentMembers, type KnownOnNode } from './members.js';
+import type { BootstrapSet } from './identity/bootstrap-set.js';
 import type { NamedGroups } from './node.js';
-import { nameOf, type ResolvedGroup } from './parts.js';
+import { nameOf, type ResolvedGroup } from './startup/parts.js';
 
 /**
  * A delay in ms that defers work to the next event-loop iteration. By then, all sockets that became readable together have been read, so
  * their clients' requests share one frame and one sync. With a microtask, each would get its own.
  */
-const NEXT_ROUND = 0.001;
+const NEXT_ITERATION_DELAY_MS = 0.001;
 
 /** The role name in the address of a group's client on this node. */
 const CLIENT = 'client';
 
 /** The view of the node that its group clients need. */
-export interface NodeOfClients extends KnownOnNode {
+export interface ClientHost extends MembersContext {
   /** Returns the actor system. Throws `StoppedError` if the node is not running. */
   running(): ActorSystem;
   failure(): Error | undefined;
@@ -55,7 +55,7 @@ export class Clients {
     private readonly groups: readonly ResolvedGroup[],
     private readonly addresses: AddressBook,
     private readonly scheduler: SchedulerLike,
-    private readonly node: NodeOfClients,
+    private readonly node: ClientHost,
     private readonly memory: Memory,
   ) {
     for (const resolved of groups) this.#clients.set(resolved.group, this.#client(resolved));
@@ -84,7 +84,7 @@ export class Clients {
   }
 
   /** Implements `Node.backup`. `time` is the wall-clock time. */
-  backup(time: number, founding: Founding | undefined, groups: NamedGroups): AsyncIterable<Uint8Array> {
+  backup(time: number, bootstrapSet: BootstrapSet | undefined, groups: NamedGroups): AsyncIterable<Uint8Array> {
     const named = new Set(
       groups.flatMap((each): readonly Group<unknown>[] => {
         if (typeof each === 'string') return [this.#called(each)];
@@ -98,7 +98,7 @@ export class Clients {
     const { cluster, self: node } = this.identity;
     return takeBackup(
       { cluster, node, time: Math.floor(time) },
-      founding,
+      bootstrapSet,
       chosen.map(({ group, protocol }) => ({ name: group.name, protocol, client: this.#clients.get(group) })),
     );
   }
@@ -142,7 +142,7 @@ export class Clients {
       failure: () => this.node.failure(),
       soon: (work) => {
         this.node.running();
-        this.scheduler.schedule(work, NEXT_ROUND);
+        this.scheduler.schedule(work, NEXT_ITERATION_DELAY_MS);
       },
       isShortOfMemory: (now) => this.memory.isShort(now),
       send: (message) => {

@@ -30,51 +30,59 @@ import type { Recovered } from '../storage/storage.js';
 import type { Group } from '../wiring/group.js';
 import type { Partitioned } from '../wiring/partitioned.js';
 import { MEMORY, type Memory, type NodeIdentity, RANDOM, WALL_CLOCK } from '../wiring/tokens.js';
-import { type Assembly, assemble } from './assembly.js';
-import { type BelieveClocksOptions, believeClocks$ } from './believe-clocks.js';
+import type { AdminContext } from './admin/admin-context.js';
+import type { Members } from './admin/members.js';
+import { type BelieveClocksOptions, resyncLogTime$ } from './admin/resync-log-time.js';
+import { type SkipOptions, skip$ } from './admin/skip.js';
+import { type HandOverOptions, prepareStop$, transferLeadership$ } from './admin/transfer-leadership.js';
+import { refuseHalfRestored } from './backup/restore-mark.js';
 import { Clients } from './clients.js';
-import { closeAll$ } from './close-all.js';
-import type { Measures } from './counters.js';
-import { askCluster$ } from './directory/joining.js';
+import type { DirectoryBinding } from './directory/directory-binding.js';
+import { type InitialTopology, resolveInitialTopology } from './directory/initial-topology.js';
+import { fetchTopology$ } from './directory/joining.js';
 import { NODES } from './directory/messages.js';
-import type { Neighbours } from './directory/neighbours.js';
-import { type Origin, originOf } from './directory/origin.js';
-import { refuseEncrypted } from './encrypted-data.js';
-import { finalGroups$ } from './final-groups.js';
-import { briefStatusOf, type Known } from './group-status.js';
-import { type HandOverOptions, handOver$, leave$ } from './hand-over.js';
+import { MISSING_GROUPS } from './directory/missing-groups-messages.js';
+import { missingGroupsOf, reportUnavailableGroups } from './directory/missing-groups-probe.js';
+import { pollNodeMetadata } from './directory/node-metadata.js';
+import { NODE_METADATA } from './directory/node-metadata-messages.js';
+import { formatClusterIds } from './identity/bootstrap-set.js';
 import type { ClusterIdentity } from './identity/cluster-identity.js';
-import { identityTexts } from './identity/founding.js';
-import { heardLacking, tellObstructed } from './lacking/lacking.js';
-import { LACKING } from './lacking/messages.js';
-import type { LeadingNode } from './leading-node.js';
-import { Lookout } from './lookout.js';
-import type { Members } from './members.js';
+import { briefStatusOf, type GroupStatusInputs } from './monitoring/group-status.js';
+import { HealthMonitor } from './monitoring/health-monitor.js';
+import type { Measures } from './monitoring/metrics-registry.js';
+import { nodeStatus } from './monitoring/node-status.js';
 import type { NamedGroups, Node, NodeEvent, NodeStatus, OffersClient } from './node.js';
-import { nodeStatus } from './node-status.js';
-import { OwnParts } from './own-parts.js';
-import { type Deployment, get, nameOf, type ResolvedGroup, takesPart, type WiredGroup, withoutContainers } from './parts.js';
-import { REMARKS } from './remarks/messages.js';
-import { askRemarks } from './remarks/remarks.js';
-import { refuseHalfRestored } from './restore-mark.js';
-import { type SkipOptions, skip$ } from './skip.js';
+import { type Assembly, assemble } from './startup/assembly.js';
+import { closeAll$ } from './startup/close-all.js';
+import { refuseEncrypted } from './startup/encrypted-data.js';
+import { finalGroups$ } from './startup/final-groups.js';
+import { NodeComponents } from './startup/node-components.js';
+import {
+  type Deployment,
+  get,
+  isMemberOrJoining,
+  nameOf,
+  type ResolvedGroup,
+  type WiredGroup,
+  withoutContainers,
+} from './startup/parts.js';
 import { askEverywhere$, withoutThreads } from './threads/ask-everywhere.js';
 import { GroupThreads } from './threads/group-threads.js';
 import { isActorPart } from './user-actors/actor-part.js';
 import { UserActors } from './user-actors/user-actors.js';
 
 /** Interval in ms between updates on `status$`. */
-const STATUS_EVERY = 250;
+const STATUS_INTERVAL_MS = 250;
 /**
  * Max time in ms that callers wait for first contact with another member. If all others are down, this node still serves its local data.
  */
-const PATIENCE = 500;
+const FIRST_CONTACT_TIMEOUT_MS = 500;
 
 /** The implementation of `Node`. Opens the node's parts in order, runs the actors on them, and always closes them. */
 export class ComposedNode implements Node {
   readonly id: string;
-  readonly #own: OwnParts;
-  readonly #lookout: Lookout;
+  readonly #own: NodeComponents;
+  readonly #healthMonitor: HealthMonitor;
   readonly #userActors: UserActors;
   readonly #deadLetters$ = new Subject<Envelope>();
   readonly #failure$ = new ReplaySubject<Error>(1);
@@ -89,7 +97,7 @@ export class ComposedNode implements Node {
   #clients: Clients | undefined;
   #system: ActorSystem | undefined;
   #threads: GroupThreads | undefined;
-  #neighbours: Neighbours | undefined;
+  #directoryBinding: DirectoryBinding | undefined;
   #clusterIdentity: ClusterIdentity | undefined;
   #state: NodeStatus['state'] | 'new' = 'new';
   #stopped$: ReplaySubject<never> | undefined;
@@ -107,7 +115,7 @@ export class ComposedNode implements Node {
     private readonly deployment: Deployment,
     groups?: readonly WiredGroup[],
   ) {
-    const own = new OwnParts(given, deployment);
+    const own = new NodeComponents(given, deployment);
     const { scheduler, reports } = own;
     this.id = nameOf(given);
     this.#identity = given;
@@ -117,16 +125,19 @@ export class ComposedNode implements Node {
     this.#userActors = new UserActors(deployment.container, given.self, own.addresses, () => this.#running());
     this.events$ = reports.events$;
     this.trace$ = own.tracer.events$;
-    this.#lookout = new Lookout(
+    this.#healthMonitor = new HealthMonitor(
       scheduler,
       reports,
       own.counters,
       own.certificates,
       (group) => briefStatusOf(group, this.#known),
-      (obstructed) => tellObstructed(this.#running(), own.addresses.of(given.self, NODES, LACKING), obstructed, this.#modern),
+      (obstructed) =>
+        reportUnavailableGroups(this.#running(), own.addresses.of(given.self, NODES, MISSING_GROUPS), obstructed, this.#modern),
     );
     if (this.#groups !== undefined) this.#clients = this.#clientsOf(this.#groups);
-    this.status$ = concat(timer(0, STATUS_EVERY, scheduler).pipe(takeUntil(this.#ended$)), of(undefined)).pipe(map(() => this.status()));
+    this.status$ = concat(timer(0, STATUS_INTERVAL_MS, scheduler).pipe(takeUntil(this.#ended$)), of(undefined)).pipe(
+      map(() => this.status()),
+    );
   }
 
   start$(): Observable<never> {
@@ -136,7 +147,7 @@ export class ComposedNode implements Node {
       // Check the certificates first: with an expired one, the node may reach no peer and never finish starting.
       this.#own.certificates.look(this.#own.scheduler.now());
       const { threads, scheduler } = this.#own;
-      if (threads !== undefined && takesPart(this.given))
+      if (threads !== undefined && isMemberOrJoining(this.given))
         this.#threads = new GroupThreads(threads, scheduler, (error) => void this.#shutDown('failed', error));
       return concat(
         this.#own.services.start$(this),
@@ -192,14 +203,14 @@ export class ComposedNode implements Node {
     return nodeStatus(this.#own, this.#known, {
       node: this.id,
       state: this.#state === 'new' ? 'starting' : this.#state,
-      lag: this.#lookout.lag,
+      lag: this.#healthMonitor.lag,
       identity: this.#clusterIdentity?.text,
       groups: this.#groups ?? [],
     });
   }
 
   remarks(): ReadonlyMap<string, string> {
-    return askRemarks(this.#running(), this.#own.addresses.of(this.given.self, NODES, REMARKS), this.#modern);
+    return pollNodeMetadata(this.#running(), this.#own.addresses.of(this.given.self, NODES, NODE_METADATA), this.#modern);
   }
 
   /** The members whose version supports the newer node-level requests. Older versions would log a warning on receiving them. */
@@ -212,12 +223,14 @@ export class ComposedNode implements Node {
   }
 
   handOver(options: HandOverOptions = {}): Promise<ReadonlyMap<string, string>> {
-    return firstValueFrom(defer(() => askEverywhere$(this.#leading(this.#running()), this.#threads, 'handOver', handOver$, options)));
+    return firstValueFrom(
+      defer(() => askEverywhere$(this.#leading(this.#running()), this.#threads, 'handOver', transferLeadership$, options)),
+    );
   }
 
   believeClocks(options: BelieveClocksOptions = {}): Promise<ReadonlyMap<string, number>> {
     return firstValueFrom(
-      defer(() => askEverywhere$(this.#leading(this.#running()), this.#threads, 'believeClocks', believeClocks$, options)),
+      defer(() => askEverywhere$(this.#leading(this.#running()), this.#threads, 'believeClocks', resyncLogTime$, options)),
     );
   }
 
@@ -237,7 +250,7 @@ export class ComposedNode implements Node {
     const identity = this.#clusterIdentity;
     if (identity !== undefined) {
       const met$ = new Observable<void>((subscriber) => identity.met(() => subscriber.next()));
-      await firstValueFrom(race(this.#ended$, met$, timer(PATIENCE, this.#own.scheduler)), { defaultValue: undefined });
+      await firstValueFrom(race(this.#ended$, met$, timer(FIRST_CONTACT_TIMEOUT_MS, this.#own.scheduler)), { defaultValue: undefined });
     }
     if (this.#failure === undefined) return;
     // Close everything before the caller gets the error.
@@ -252,7 +265,10 @@ export class ComposedNode implements Node {
         ? concat(
             this.#own.services.leave$(),
             defer(() =>
-              merge(leave$(withoutThreads(this.#leading(this.#running()), this.#threads)), ...(this.#threads?.asks('leave', {}) ?? [])),
+              merge(
+                prepareStop$(withoutThreads(this.#leading(this.#running()), this.#threads)),
+                ...(this.#threads?.asks('leave', {}) ?? []),
+              ),
             ).pipe(ignoreElements()),
           )
         : EMPTY,
@@ -260,7 +276,7 @@ export class ComposedNode implements Node {
     return concat(leaves$.pipe(takeUntil(this.#ended$)), this.stop$());
   }
 
-  #leading(system: ActorSystem): LeadingNode {
+  #leading(system: ActorSystem): AdminContext {
     return {
       identity: this.#identity,
       groups: this.#groups ?? [],
@@ -271,9 +287,10 @@ export class ComposedNode implements Node {
     };
   }
 
-  get #known(): Known {
+  get #known(): GroupStatusInputs {
     const system = this.#system;
-    const lackedBy = system === undefined ? undefined : heardLacking(system, this.#own.addresses.of(this.given.self, NODES, LACKING));
+    const lackedBy =
+      system === undefined ? undefined : missingGroupsOf(system, this.#own.addresses.of(this.given.self, NODES, MISSING_GROUPS));
     return { identity: this.#identity, addresses: this.#own.addresses, system, traffic: this.#own.traffic, lackedBy };
   }
 
@@ -287,28 +304,28 @@ export class ComposedNode implements Node {
     );
   }
 
-  #origin(recovered: Recovered): Observable<Origin> {
+  #origin(recovered: Recovered): Observable<InitialTopology> {
     if (this.#state !== 'starting') return EMPTY;
     refuseEncrypted(this.id, recovered);
     refuseHalfRestored(this.id, recovered);
     this.#subscriptions.add(this.#own.traffic.watch());
     const logger = this.#own.logger;
     const parts = { identity: this.given, transport: this.#own.transport, scheduler: this.#own.scheduler, logger };
-    return originOf(this.given, recovered, () => askCluster$(parts), logger).pipe(takeUntil(this.#ended$));
+    return resolveInitialTopology(this.given, recovered, () => fetchTopology$(parts), logger).pipe(takeUntil(this.#ended$));
   }
 
-  #wire(origin: Origin, recovered: Recovered): Observable<unknown> {
+  #wire(origin: InitialTopology, recovered: Recovered): Observable<unknown> {
     return finalGroups$(this.deployment, origin.identity, this.#wired).pipe(
       takeUntil(this.#ended$),
       tap((groups) => this.#assemble(origin, recovered, groups)),
     );
   }
 
-  #assemble(origin: Origin, recovered: Recovered, groups: readonly WiredGroup[]): void {
+  #assemble(origin: InitialTopology, recovered: Recovered, groups: readonly WiredGroup[]): void {
     const { scope, doubt } = this.deployment;
     const last = origin.before?.places.find(({ node }) => node === this.id);
     if (last !== undefined) this.#own.transport.wasAt?.(last.at);
-    if (doubt !== undefined && !takesPart(origin.identity)) this.#own.logger.warn(doubt);
+    if (doubt !== undefined && !isMemberOrJoining(origin.identity)) this.#own.logger.warn(doubt);
     const { addresses, traffic, tracer, counters } = this.#own;
     const beginnings = {
       scope,
@@ -333,7 +350,7 @@ export class ComposedNode implements Node {
     this.#groups = groups;
     this.#clients ??= this.#clientsOf(groups);
     this.#system = system;
-    this.#neighbours = neighbours;
+    this.#directoryBinding = neighbours;
     this.#clusterIdentity = clusterIdentity;
     this.#subscriptions.add(this.#own.traffic.deliverTo(system, codec));
     if (neighbours !== undefined)
@@ -352,12 +369,12 @@ export class ComposedNode implements Node {
       running: () => this.#running(),
       failure: () => this.#failure,
       doubt: () => this.#clusterIdentity?.doubt,
-      clusterIdentities: () => identityTexts(this.#clusterIdentity?.known ?? new Map()),
+      clusterIdentities: () => formatClusterIds(this.#clusterIdentity?.known ?? new Map()),
       meterOf: (group: string) => this.#own.counters.of(group),
       obstacle: (group: ResolvedGroup) => briefStatusOf(group, this.#known).obstacle,
       status: () => this.status(),
       identity: () => this.#identity,
-      heard: () => this.#neighbours?.heard,
+      heard: () => this.#directoryBinding?.heard,
     };
     const own = get(this.deployment.container, MEMORY);
     const memory: Memory = { isShort: (now) => own.isShort(now) || (this.#threads?.isShort ?? false) };
@@ -366,8 +383,8 @@ export class ComposedNode implements Node {
 
   #run(): void {
     this.#state = 'running';
-    this.#subscriptions.add(this.#lookout.begin(this.#groups ?? []));
-    this.#neighbours?.listening();
+    this.#subscriptions.add(this.#healthMonitor.begin(this.#groups ?? []));
+    this.#directoryBinding?.listening();
     this.#system?.start();
     this.#threads?.run();
     this.#own.reports.tell({ event: 'started' });

@@ -6,7 +6,7 @@ import { type Mode, runSync, type Steps } from '../wiring/steps.js';
 import { type Topology, UNKNOWN } from '../wiring/topology.js';
 import { ComposedNode } from './composed-node.js';
 import type { Node } from './node.js';
-import { deploymentOf, groupsOf, nodeScopeOf } from './parts.js';
+import { deploymentOf, groupsOf, nodeScopeOf } from './startup/parts.js';
 
 /** Options that identify a node and its cluster. */
 export interface NodeOptions {
@@ -56,7 +56,7 @@ export const createNode = (options: NodeOptions | JoinOptions, ...parts: Contain
   }
 };
 
-const MOST_REMARKED = 1_000;
+const MAX_REMARK_CHARACTERS = 1_000;
 
 /** Validates the options and composes a node; implements `createNode` for both sync and async resolution. */
 export function* compose(
@@ -68,8 +68,8 @@ export function* compose(
   const { self, name = 'synod', cluster, joins = false, join, remark = '' }: Partial<NodeOptions & JoinOptions> = options ?? {};
   if (typeof self !== 'string' || !isPlainName(self))
     throw new ConfigurationError('BAD_NODE_ID', `node id ${JSON.stringify(self)}: allowed are ${PLAIN_NAME}`);
-  if (typeof remark !== 'string' || remark.length > MOST_REMARKED)
-    throw new ConfigurationError('BAD_OPTION', `"remark" is no text of up to ${MOST_REMARKED} characters`);
+  if (typeof remark !== 'string' || remark.length > MAX_REMARK_CHARACTERS)
+    throw new ConfigurationError('BAD_OPTION', `"remark" is no text of up to ${MAX_REMARK_CHARACTERS} characters`);
   if (join !== undefined) {
     checkJoin(join, cluster);
     const deployment = yield* deploymentOf(scope, mode, { self, topology: UNKNOWN, cluster: name, joins: true, join, remark }, parts);

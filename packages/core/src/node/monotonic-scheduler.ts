@@ -1,6 +1,6 @@
 import { type SchedulerAction, type SchedulerLike, Subscription } from 'rxjs';
 import type { NodeScheduler } from '../actor/actor-scheduler.js';
-import { afterLong, platformTimer } from './long-delays.js';
+import { coalescedTimer, platformTimer } from './coalesced-timers.js';
 
 type Work<T> = (this: SchedulerAction<T>, state?: T) => void;
 
@@ -42,9 +42,9 @@ class Task<T> extends Subscription implements SchedulerAction<T> {
 const { setImmediate: nextRound } = globalThis as { readonly setImmediate?: (run: () => void) => unknown };
 
 /** Max time in ms that consecutive microtasks may run before yielding to the event loop. */
-const LONGEST_RUN = 5;
+const MAX_MICROTASK_RUN_MS = 5;
 /** Number of consecutive microtasks after which the elapsed time is checked. */
-const SHORT_RUN = 64;
+const MICROTASKS_PER_CLOCK_CHECK = 64;
 let inARow = 0;
 let since = 0;
 /** Work deferred until after the next event-loop iteration, in order. */
@@ -63,13 +63,13 @@ const turned = (): void => {
  * fits into one turn.
  */
 const soon = (run: () => void): void => {
-  if (nextRound !== undefined && ++inARow >= SHORT_RUN) {
+  if (nextRound !== undefined && ++inARow >= MICROTASKS_PER_CLOCK_CHECK) {
     const now = performance.now();
-    if (inARow === SHORT_RUN) {
+    if (inARow === MICROTASKS_PER_CLOCK_CHECK) {
       since = now;
       nextRound(turned);
     }
-    if (held.length > 0 || now - since > LONGEST_RUN) {
+    if (held.length > 0 || now - since > MAX_MICROTASK_RUN_MS) {
       held.push(run);
       return;
     }
@@ -84,7 +84,7 @@ const startExactTimer: StartTimer = (run, delay) => (delay > 0 ? platformTimer(d
 
 const startCoalescedTimer: StartTimer = (run, delay) => {
   if (delay > 0 && delay <= 1 && nextRound !== undefined) return void nextRound(run);
-  return delay >= MIN_COALESCED_DELAY_MS ? afterLong(delay, run) : startExactTimer(run, delay);
+  return delay >= MIN_COALESCED_DELAY_MS ? coalescedTimer(delay, run) : startExactTimer(run, delay);
 };
 
 const schedulerOf = (now: () => number, startTimer: StartTimer): SchedulerLike => ({

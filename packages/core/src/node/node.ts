@@ -5,12 +5,12 @@ import type { TracedEvent } from '../actor/tracer.js';
 import type { Group } from '../wiring/group.js';
 import type { Partitioned } from '../wiring/partitioned.js';
 import type { GroupStatus } from '../wiring/protocol.js';
-import type { BelieveClocksOptions } from './believe-clocks.js';
-import type { KnownCertificate } from './certificates.js';
-import type { Measures, NodeDurations } from './counters.js';
-import type { HandOverOptions } from './hand-over.js';
-import type { Members } from './members.js';
-import type { SkipOptions } from './skip.js';
+import type { Members } from './admin/members.js';
+import type { BelieveClocksOptions } from './admin/resync-log-time.js';
+import type { SkipOptions } from './admin/skip.js';
+import type { HandOverOptions } from './admin/transfer-leadership.js';
+import type { KnownCertificate } from './monitoring/certificate-monitor.js';
+import type { Measures, NodeDurations } from './monitoring/metrics-registry.js';
 
 /** The status of a node and its groups. */
 export interface NodeStatus {

@@ -17,7 +17,7 @@ type ReadsOf<Calls> = {
 }[keyof Calls];
 
 /** The `[name, argument]` tuples that represent the calls in `Names`. */
-type Told<Calls, Names extends keyof Calls> = {
+type CallTuple<Calls, Names extends keyof Calls> = {
   [Name in Names & string]: Calls[Name] extends (...given: infer Given) => unknown
     ? undefined extends Given[0]
       ? readonly [name: Name, argument?: Given[0]]
@@ -35,27 +35,31 @@ export type ReplicatedLog<Calls> = TypedChanges<Calls, Exclude<keyof Calls, Read
 
 interface TypedChanges<Calls, Commands extends keyof Calls, Reads extends keyof Calls> {
   /** Typed form of `LogClient.changes`. */
-  changes(options?: ChangesOptions): Changes<Told<Calls, Commands>, AnswerOf<Calls, Commands>, Told<Calls, Reads>, AnswerOf<Calls, Reads>>;
+  changes(
+    options?: ChangesOptions,
+  ): Changes<CallTuple<Calls, Commands>, AnswerOf<Calls, Commands>, CallTuple<Calls, Reads>, AnswerOf<Calls, Reads>>;
   /** Typed form of `LogClient.changes$`. */
   changes$(
     options?: ChangesOptions,
-  ): Observable<Change<Told<Calls, Commands>, AnswerOf<Calls, Commands>> | ChangedState<Told<Calls, Reads>, AnswerOf<Calls, Reads>>>;
+  ): Observable<
+    Change<CallTuple<Calls, Commands>, AnswerOf<Calls, Commands>> | ChangedState<CallTuple<Calls, Reads>, AnswerOf<Calls, Reads>>
+  >;
 }
 
 /** The name of a read that needs no argument. */
-type BareRead<Calls> = { [Name in ReadsOf<Calls> & string]: [Name] extends Told<Calls, Name> ? Name : never }[ReadsOf<Calls> & string];
+type BareRead<Calls> = { [Name in ReadsOf<Calls> & string]: [Name] extends CallTuple<Calls, Name> ? Name : never }[ReadsOf<Calls> & string];
 
 type CommandsOf<Calls> = Exclude<keyof Calls, ReadsOf<Calls>> & string;
 type ArgumentOf<Call> = Call extends (...given: infer Given) => unknown ? Given[0] : never;
 
 /** A command as `['add', 2]` or `{ add: 2 }`. */
 type CommandOf<Calls, Name extends keyof Calls & string> =
-  | (readonly [Name, unknown?] & Told<Calls, Name>)
+  | (readonly [Name, unknown?] & CallTuple<Calls, Name>)
   | { readonly [Only in Name]: ArgumentOf<Calls[Only]> };
 
 /** A read as `['count', 'pens']`, or as `'total'` if it needs no argument. */
 type ReadOf<Calls, Name extends keyof Calls & string> =
-  | (readonly [Name, unknown?] & Told<Calls, Name>)
+  | (readonly [Name, unknown?] & CallTuple<Calls, Name>)
   | ([Name] extends [BareRead<Calls>] ? Name : never);
 
 /** Queries a replicated value by the name of a read and its argument. */
@@ -64,8 +68,8 @@ export type NamedQueryOf<Calls> = <Name extends ReadsOf<Calls> & string>(
   ...argument: undefined extends ArgumentOf<Calls[Name]> ? [ArgumentOf<Calls[Name]>?] : [ArgumentOf<Calls[Name]>]
 ) => AnswerOf<Calls, Name>;
 
-type ValueChange<Calls> = Change<Told<Calls, CommandsOf<Calls>>, AnswerOf<Calls, CommandsOf<Calls>>>;
-type ValueState<Calls> = ChangedState<Told<Calls, ReadsOf<Calls>> | BareRead<Calls>, AnswerOf<Calls, ReadsOf<Calls>>>;
+type ValueChange<Calls> = Change<CallTuple<Calls, CommandsOf<Calls>>, AnswerOf<Calls, CommandsOf<Calls>>>;
+type ValueState<Calls> = ChangedState<CallTuple<Calls, ReadsOf<Calls>> | BareRead<Calls>, AnswerOf<Calls, ReadsOf<Calls>>>;
 
 /** The members of `LogClient`, with the types of the calls of a replicated value. */
 export interface ValueLog<Calls> extends Pick<LogClient, 'position' | 'upgrade' | 'changeMembers' | 'changeMembers$'> {
@@ -76,9 +80,9 @@ export interface ValueLog<Calls> extends Pick<LogClient, 'position' | 'upgrade' 
   changes(
     options?: ChangesOptions,
   ): Changes<
-    Told<Calls, CommandsOf<Calls>>,
+    CallTuple<Calls, CommandsOf<Calls>>,
     AnswerOf<Calls, CommandsOf<Calls>>,
-    Told<Calls, ReadsOf<Calls>> | BareRead<Calls>,
+    CallTuple<Calls, ReadsOf<Calls>> | BareRead<Calls>,
     AnswerOf<Calls, ReadsOf<Calls>>
   >;
   changes$(options?: ChangesOptions): Observable<ValueChange<Calls> | ValueState<Calls>>;

@@ -3,8 +3,8 @@ import { multiPaxos } from '../consensus/multi-paxos/protocol.js';
 import { ConfigurationError } from '../errors.js';
 import type { LogClient, QueryOptions, SubmitOptions } from '../replication/client.js';
 import { type CommandContext, nextContext } from '../replication/command-context.js';
-import type { DeepReadonly, OwnCopy } from '../replication/read-only.js';
 import type { At } from '../replication/state-machine.js';
+import type { DeepReadonly, OwnCopy } from '../replication/values/read-only.js';
 import { checkFirst } from '../replication/versions.js';
 import {
   type Group,
@@ -80,7 +80,7 @@ interface HasVersions<State> {
 }
 
 /** The parameters of a call: its function's argument (the one after the value), if there is one, followed by options. */
-type Given<Argument, Options> = undefined extends Argument
+type CallParameters<Argument, Options> = undefined extends Argument
   ? [argument?: Argument, options?: Options]
   : [argument: Argument, options?: Options];
 
@@ -96,7 +96,7 @@ export interface CommandCall<Argument, Result> {
    * @throws `StoppedError`: the node is stopping, or has failed.
    */
   // biome-ignore lint/style/useShorthandFunctionType: editors show the comment of the signature beside each call.
-  (...given: Given<Argument, SubmitOptions>): Promise<Result>;
+  (...given: CallParameters<Argument, SubmitOptions>): Promise<Result>;
 }
 
 /** A read of a replicated value, as its callers see it. */
@@ -109,19 +109,19 @@ export interface ReadCall<Argument, Result> {
    * @throws `StoppedError`: the node is stopping, or has failed.
    */
   // biome-ignore lint/style/useShorthandFunctionType: editors show the comment of the signature beside each call.
-  (...given: Given<Argument, QueryOptions>): Promise<Result>;
+  (...given: CallParameters<Argument, QueryOptions>): Promise<Result>;
 }
 
 type Command<Run> = Run extends (value: never, ...rest: infer Rest) => infer Result ? CommandCall<Rest[0], Result> : never;
 type Read<Run> = Run extends (value: never, ...rest: infer Rest) => infer Result ? ReadCall<Rest[0], Result> : never;
 
 /** A function of `reads` as its caller sees it: the result is the caller's own copy. */
-type Copying<Run> = Run extends (...given: infer Given) => infer Answer ? (...given: Given) => OwnCopy<Answer> : never;
+type CopiedRead<Run> = Run extends (...given: infer CallParameters) => infer Answer ? (...given: CallParameters) => OwnCopy<Answer> : never;
 
 /** The calls of a replicated value, by name. They resolve and reject like a group's `submit` and `query`. */
 export type CallsOf<Changes, Asked, Reads = None> = { readonly [Name in keyof Changes]: Command<Changes[Name]> } & {
   readonly [Name in keyof Asked]: Read<Asked[Name]>;
-} & { readonly [Name in keyof Reads]: Read<Copying<Reads[Name]>> };
+} & { readonly [Name in keyof Reads]: Read<CopiedRead<Reads[Name]>> };
 
 /** A replicated value whose commands and queries are named functions. It is a part of a node, and `node.of` returns its client. */
 export class Replicated<Client, State = unknown> extends ContainerModule implements OffersClient<Client>, HasVersions<State> {

@@ -2,8 +2,8 @@ import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import { catchError, concat, defer, EMPTY, ignoreElements, merge, type Observable, type ObservableInput } from 'rxjs';
 import type { Logger } from '../actor/logger.js';
 import { LOGGER } from '../wiring/tokens.js';
-import { closeAll$ } from './close-all.js';
 import type { Node } from './node.js';
+import { closeAll$ } from './startup/close-all.js';
 
 /** A component that runs alongside a node for the node's lifetime, such as an admin port. It uses only the node's public interface. */
 export interface Service {

@@ -2,9 +2,9 @@ import type { ContainerModule } from 'inversify';
 import { concat, defer, lastValueFrom, timer } from 'rxjs';
 import { runEagerly } from '../wiring/steps.js';
 import { compose, type JoinOptions, type NodeOptions } from './create-node.js';
-import { unclaimReplicas } from './final-groups.js';
 import type { NodeEvent, RunningNode } from './node.js';
-import { nodeScopeOf } from './parts.js';
+import { unclaimReplicas } from './startup/final-groups.js';
+import { nodeScopeOf } from './startup/parts.js';
 
 /**
  * Creates a node from its parts and starts it. Modules and bindings may be async. Rejects with `ConfigurationError` if the parts do not fit

@@ -50,18 +50,18 @@ export interface Changes<Command = unknown, Result = unknown, Query = unknown, A
 }
 
 /** A position between two commands. The next command is at the zero-based `index` of the batch in `slot`, or later. */
-export interface Place {
+export interface CommandBoundary {
   readonly slot: number;
   readonly index: number;
 }
 
 /** A parsed change feed position. `log` uniquely identifies the log. */
-export interface Position extends Place {
+export interface Position extends CommandBoundary {
   readonly log: string;
 }
 
 /** Formats a change feed position as a string. `log` uniquely identifies the log. */
-export const positionText = (log: string, { slot, index }: Place): string => `${log}/${slot}.${index}`;
+export const formatPosition = (log: string, { slot, index }: CommandBoundary): string => `${log}/${slot}.${index}`;
 
 /**
  * Validates the options of `changes`. Throws `ConfigurationError` (`BAD_OPTION`) if they are not an object: a caller that passed a bare
@@ -72,12 +72,12 @@ export const checkedOptions = (options: ChangesOptions): ChangesOptions => {
   throw new ConfigurationError('BAD_OPTION', `changes was given ${shown(options)}; give it options, such as { after: position }`);
 };
 
-const BEGINNINGS = ['first', 'state', 'now'] as const;
+const BEGIN_OPTIONS = ['first', 'state', 'now'] as const;
 
 /** Validates the `begin` option. Throws `ConfigurationError` (`BAD_OPTION`) if it is invalid. */
-export const readBeginning = (given: ChangesOptions['begin'] = 'first'): (typeof BEGINNINGS)[number] => {
-  if (BEGINNINGS.includes(given)) return given;
-  throw new ConfigurationError('BAD_OPTION', `begin is ${shown(given)}; allowed are ${BEGINNINGS.join(', ')}`);
+export const readBeginOption = (given: ChangesOptions['begin'] = 'first'): (typeof BEGIN_OPTIONS)[number] => {
+  if (BEGIN_OPTIONS.includes(given)) return given;
+  throw new ConfigurationError('BAD_OPTION', `begin is ${shown(given)}; allowed are ${BEGIN_OPTIONS.join(', ')}`);
 };
 
 /** Parses a change feed position. Throws `ConfigurationError` (`BAD_OPTION`) if it is invalid. */

@@ -1,8 +1,8 @@
 import { isNativeAccelerationEnabled, Packr } from 'msgpackr';
 import { native } from '../encoding/native-bytes.js';
-import { decodeCommands, encodeCommands } from './batch.js';
-import { withMarksTwice } from './byte-order-marks.js';
-import { registerTypedArrays } from './typed-arrays.js';
+import { decodeCommands, encodeCommands } from './log/batch.js';
+import { doubleByteOrderMarks } from './values/byte-order-marks.js';
+import { registerTypedArrays } from './values/typed-arrays.js';
 
 /** Serializes values to bytes and back. `decode` throws on bytes that `encode` did not produce, and may return views of its input. */
 export interface Codec<T> {
@@ -76,7 +76,7 @@ const pack = (value: unknown): Uint8Array => {
 };
 
 /** Decodes MessagePack identically on every machine, with or without msgpackr's native add-on. */
-const unpack = (bytes: Uint8Array): unknown => packr.unpack(native(isNativeAccelerationEnabled ? bytes : withMarksTwice(bytes)));
+const unpack = (bytes: Uint8Array): unknown => packr.unpack(native(isNativeAccelerationEnabled ? bytes : doubleByteOrderMarks(bytes)));
 
 /** Returns the MessagePack header of an array with `length` elements. */
 const headOf = (length: number): readonly number[] => {

@@ -8,19 +8,19 @@ export interface CommandContext extends At {
 }
 
 /** The last command that ran on each state value. Keyed by value because several replicas may run in one process. */
-const LAST = new WeakMap<object, { index: number; nth: number }>();
+const LAST_COMMAND = new WeakMap<object, { index: number; nth: number }>();
 
 /** Returns the context for the next command on `value`. Commands in the same slot get different random numbers. */
 export const nextContext = (value: object, at: At): CommandContext => {
-  let last = LAST.get(value);
-  if (last === undefined) LAST.set(value, (last = { index: at.index, nth: -1 }));
+  let last = LAST_COMMAND.get(value);
+  if (last === undefined) LAST_COMMAND.set(value, (last = { index: at.index, nth: -1 }));
   last.nth = last.index === at.index ? last.nth + 1 : 0;
   last.index = at.index;
   return contextOf(at, last.nth);
 };
 
 /** Restarts the command count of `value` at 0, after its slot was rolled back. */
-export const resetContexts = (value: unknown): void => void LAST.delete(Object(value));
+export const resetContexts = (value: unknown): void => void LAST_COMMAND.delete(Object(value));
 
 /** Returns the context for the `nth` command (zero-based) of a slot. Each command has its own random sequence. */
 export const contextOf = ({ index, time }: At, nth: number): CommandContext => {

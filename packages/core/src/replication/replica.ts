@@ -1,26 +1,26 @@
 import type { ObservableInput } from 'rxjs';
 import { MalformedError } from '../encoding/bytes.js';
 import { StorageError } from '../errors.js';
-import { type Answers, RecentAnswers } from './answers.js';
-import type { Outcome } from './batch.js';
-import { ChangeLog } from './change-log.js';
+import { ApplyError, formatThrown } from './apply-errors.js';
+import { BatchExecutor, type CommandBatches, type CommandFailure } from './batch-executor.js';
 import { lengthPrefixed } from './codec.js';
-import { type CommandBatches, Commands, type Threw } from './commands.js';
-import { type Digest, Digests } from './digests.js';
-import { type Entry, EntryType, EXACT_FORMAT, isSuperseded, TRACKED_FORMAT, versionOf } from './entry.js';
-import { exactOutcome, isToldByCodec } from './exact-answers.js';
-import { shortText } from './first-difference.js';
-import { type Likeness, likenessOf } from './likeness.js';
-import { LogState } from './log-state.js';
-import { COPIED } from './machine-history.js';
-import type { Membership } from './membership.js';
-import { RecentQueries } from './recent-queries.js';
-import { DEFAULT_SESSION_LIMITS, type RememberedSession, type SessionLimits, SessionTable } from './sessions.js';
-import { readHead, writtenHead } from './snapshot-head.js';
+import { type Digest, Digests } from './divergence/digests.js';
+import { describeValue } from './divergence/first-difference.js';
+import { RecentQueries } from './divergence/recent-queries.js';
+import { ResultDigestLog, type ResultDigests } from './divergence/result-digests.js';
+import { compareStates, type StateComparison } from './divergence/state-comparison.js';
+import type { Outcome } from './log/batch.js';
+import { ChangeLog } from './log/change-log.js';
+import { type Entry, EntryType, EXACT_FORMAT, isSuperseded, TRACKED_FORMAT, versionOf } from './log/entry.js';
+import { LogState } from './log/log-state.js';
+import type { Membership } from './log/membership.js';
+import { DEFAULT_SESSION_LIMITS, type SessionLimits, type SessionSummary, SessionTable } from './log/sessions.js';
+import { decodeSnapshotHeader, encodeSnapshotHeader } from './log/snapshot-header.js';
+import { MAX_EAGER_COPY_BYTES } from './rollback-log.js';
 import type { Restoring, StateMachine, StateMachineCodecs } from './state-machine.js';
-import { ApplyError, thrownText } from './thrown.js';
 import { UNDECODABLE_QUERY } from './undecodable.js';
-import { answerOf, checkKnown, digestOf } from './versions.js';
+import { exactOutcome, isPreservedByCodec } from './values/lossless-results.js';
+import { answerVersionQuery, checkKnown, digestOf } from './versions.js';
 
 /** The outcome of a slot, for the proposer that waits for it. */
 export type SlotOutcome =
@@ -38,24 +38,24 @@ export type SlotOutcome =
  * The state machine threw for these commands of a batch, and the state was rolled back. The batch must be executed again once it is decided
  * that they are skipped.
  */
-export interface Thrown {
+export interface RolledBackBatch {
   readonly outcome: 'threw';
-  readonly threw: readonly Threw[];
+  readonly threw: readonly CommandFailure[];
 }
 
 /** A replica's state other than that of its state machine. */
-export interface Remembered {
+export interface ReplicaMetadata {
   readonly format: number;
   /** The ballot of the barrier in effect. */
   readonly ballot: string | undefined;
   readonly membership: Membership | undefined;
-  readonly sessions: readonly RememberedSession[];
+  readonly sessions: readonly SessionSummary[];
 }
 
 const LATE: SlotOutcome = { outcome: 'late' };
 
 /** Delay in ms of log time before `advance` is called again for due work that it left unfinished. */
-const REST_AFTER = 10;
+const ADVANCE_RESUME_DELAY_MS = 10;
 
 const MAX_COMMAND_CHARACTERS = 200;
 
@@ -68,8 +68,8 @@ const utf8 = new TextEncoder();
 export class Replica extends LogState {
   readonly #sessions: SessionTable;
   readonly #digests = new Digests(() => digestOf(this.machine));
-  readonly #recent = new RecentAnswers();
-  readonly #commands: Commands;
+  readonly #recent = new ResultDigestLog();
+  readonly #batchExecutor: BatchExecutor;
   readonly #queries = new RecentQueries();
   /**
    * True while a majority of replicas disagrees with this one. Until the divergence is resolved, it must execute nothing and its state is
@@ -90,7 +90,7 @@ export class Replica extends LogState {
   ) {
     super();
     this.#sessions = new SessionTable(limits);
-    this.#commands = new Commands(machine, codecs, batches, resultBytes);
+    this.#batchExecutor = new BatchExecutor(machine, codecs, batches, resultBytes);
   }
 
   get sessions(): number {
@@ -107,7 +107,7 @@ export class Replica extends LogState {
   }
 
   /** Returns the result digests since the previous call, for comparison with other replicas. */
-  takeAnswers(): Answers {
+  takeAnswers(): ResultDigests {
     return this.#recent.take(this.next, digestOf(this.machine) ?? '');
   }
 
@@ -127,13 +127,13 @@ export class Replica extends LogState {
 
   /** Returns a truncated, human-readable description of a batch, or of one command in it. */
   describe(payload: Uint8Array, command?: number): string {
-    return this.#commands.describe(payload, command);
+    return this.#batchExecutor.describe(payload, command);
   }
 
   /** Returns a truncated description of each command in a batch. An undecodable batch counts as one command. */
   describeEach(payload: Uint8Array): readonly string[] {
     try {
-      return this.batches.commands.decodeAll(payload).map((command) => this.#commands.textOf(command, MAX_COMMAND_CHARACTERS));
+      return this.batches.commands.decodeAll(payload).map((command) => this.#batchExecutor.textOf(command, MAX_COMMAND_CHARACTERS));
     } catch {
       return [this.describe(payload)];
     }
@@ -152,8 +152,8 @@ export class Replica extends LogState {
   }
 
   /** Compares this replica's state with that of a replica that has executed the same slots. */
-  likenessTo(other: Replica): Likeness {
-    return likenessOf(this.machine, other.machine);
+  likenessTo(other: Replica): StateComparison {
+    return compareStates(this.machine, other.machine);
   }
 
   /**
@@ -162,11 +162,11 @@ export class Replica extends LogState {
    */
   repeated(): (() => Replica) | undefined {
     const { another } = this;
-    const repeat = this.#commands.history.repeated();
+    const repeat = this.#batchExecutor.history.repeated();
     if (another === undefined || repeat === undefined) return undefined;
     return () => {
       const other = another();
-      repeat(other.#commands.history);
+      repeat(other.#batchExecutor.history);
       return other;
     };
   }
@@ -201,7 +201,7 @@ export class Replica extends LogState {
   }
 
   /** The replica's bookkeeping, for diagnostics and invariant checkers. */
-  get remembered(): Remembered {
+  get remembered(): ReplicaMetadata {
     const { format, ballot, membership } = this;
     return { format, ballot, membership, sessions: this.#sessions.remembered };
   }
@@ -215,18 +215,18 @@ export class Replica extends LogState {
   get deadline(): number | undefined {
     const deadline = this.machine.deadline?.();
     // A deadline in the past means that `advance` did only part of the due work, to avoid blocking.
-    return deadline !== undefined && deadline <= this.time ? this.time + REST_AFTER : deadline;
+    return deadline !== undefined && deadline <= this.time ? this.time + ADVANCE_RESUME_DELAY_MS : deadline;
   }
 
   /**
    * Executes slot `next` and returns its outcome, or undefined if no caller waits for one. `passedOver` holds the indexes of commands to
    * skip. Throws `ApplyError`.
    */
-  execute(entry: Entry, passedOver?: ReadonlySet<number>): SlotOutcome | Thrown | undefined {
+  execute(entry: Entry, passedOver?: ReadonlySet<number>): SlotOutcome | RolledBackBatch | undefined {
     const index = this.next;
     this.#digests.before(index);
     const rules = this.format >= EXACT_FORMAT ? 'exact' : 'as released';
-    this.#commands.history.prepare(rules);
+    this.#batchExecutor.history.prepare(rules);
     const before = this.time;
     this.#advance(index, this.format >= TRACKED_FORMAT && isSuperseded(entry, this.ballot) ? before : entry.time);
     this.goTo(index + 1, this.time);
@@ -236,14 +236,14 @@ export class Replica extends LogState {
         return { outcome: 'opened', session: this.#sessions.open(nonceOf(entry.payload), index) };
       case EntryType.Batch: {
         if (passedOver !== undefined) this.passed.add(index);
-        if (this.#sessions.isUnused) this.#commands.history.prepareInitial();
+        if (this.#sessions.isUnused) this.#batchExecutor.history.prepareInitial();
         const found = this.#sessions.admit(entry.session, entry.seq, entry.floor);
         // end: it has not happened
         if (found.status === 'executed') return { outcome: 'executed', results: found.result, repeated: true };
         if (found.status !== 'execute') return { outcome: found.status };
         // execute: it is not too late
         if (this.#isLate(entry)) return LATE;
-        const done = this.#commands.execute(entry.payload, { index, time: this.time }, passedOver, rules);
+        const done = this.#batchExecutor.execute(entry.payload, { index, time: this.time }, passedOver, rules);
         if (!('results' in done)) {
           this.goTo(index, before);
           return { outcome: 'threw', threw: done };
@@ -261,7 +261,7 @@ export class Replica extends LogState {
       case EntryType.Settled:
         if (this.#isLate(entry)) return LATE;
         this.follow(entry, index);
-        this.#commands.history.follow(this.format);
+        this.#batchExecutor.history.follow(this.format);
         this.#putInForce(versionOf(entry) ?? 1, index);
         return undefined;
       default:
@@ -270,16 +270,16 @@ export class Replica extends LogState {
   }
 
   query(bytes: Uint8Array): Outcome {
-    const version = answerOf(bytes, this.machine);
+    const version = answerVersionQuery(bytes, this.machine);
     if (version !== undefined) return { ok: true, bytes: version };
     try {
-      if (this.#commands.isTooNew(this.codecs.query, bytes)) return refusal(UNDECODABLE_QUERY);
+      if (this.#batchExecutor.isTooNew(this.codecs.query, bytes)) return refusal(UNDECODABLE_QUERY);
       const query = this.codecs.query.decode(bytes);
       this.#queries.asked(query);
       const answer = this.machine.query(query);
-      if (this.format < EXACT_FORMAT || isToldByCodec(this.codecs.answer, answer))
+      if (this.format < EXACT_FORMAT || isPreservedByCodec(this.codecs.answer, answer))
         return { ok: true, bytes: this.codecs.answer.encode(answer) };
-      return exactOutcome(answer, () => `the query ${shortText(query)}`, 'Nothing happened', this.#commands.onlyExactResults);
+      return exactOutcome(answer, () => `the query ${describeValue(query)}`, 'Nothing happened', this.#batchExecutor.onlyExactResults);
     } catch (error) {
       return refusal(error);
     }
@@ -287,7 +287,7 @@ export class Replica extends LogState {
 
   /** True if taking a snapshot costs negligible time. */
   get isSmall(): boolean {
-    return this.#commands.history.isSmall;
+    return this.#batchExecutor.history.isSmall;
   }
 
   /**
@@ -295,12 +295,12 @@ export class Replica extends LogState {
    * quickly.
    */
   get isCopied(): boolean {
-    return this.isSmall && (this.bytesOnDisk ?? 0) <= COPIED;
+    return this.isSmall && (this.bytesOnDisk ?? 0) <= MAX_EAGER_COPY_BYTES;
   }
 
   /** Returns a snapshot of the state after slot `next - 1`. Later slots do not affect it. */
   snapshot(): Iterable<Uint8Array> {
-    const { history } = this.#commands;
+    const { history } = this.#batchExecutor;
     return this.#written(history.since, history.snapshot());
   }
 
@@ -343,7 +343,7 @@ export class Replica extends LogState {
   }
 
   #written(since: Uint8Array | undefined, machine: Iterable<Uint8Array>): Iterable<Uint8Array> {
-    const head = writtenHead({ ...this.inHead, sessions: this.#sessions.snapshot(), changes: this.changes.saved(), since });
+    const head = encodeSnapshotHeader({ ...this.inHead, sessions: this.#sessions.snapshot(), changes: this.changes.saved(), since });
     const isOnDisk = this.machine.onDisk !== undefined;
     return (function* () {
       let isWanted = false;
@@ -364,13 +364,13 @@ export class Replica extends LogState {
     const head = iterator.next();
     if (head.done) throw new MalformedError('an empty snapshot');
     const begin = this.#readHead(head.value);
-    this.#commands.history.restore({ [Symbol.iterator]: () => iterator });
+    this.#batchExecutor.history.restore({ [Symbol.iterator]: () => iterator });
     begin();
   }
 
   /** Like `restore`, but takes the snapshot one chunk at a time. */
   restoring(): Restoring {
-    const state = this.#commands.history.restoring();
+    const state = this.#batchExecutor.history.restoring();
     let begin: (() => void) | undefined;
     return {
       add: (piece) => {
@@ -390,10 +390,10 @@ export class Replica extends LogState {
    * header once the machine's state is restored.
    */
   #readHead(piece: Uint8Array): () => void {
-    const head = readHead(piece);
+    const head = decodeSnapshotHeader(piece);
     return () => {
-      this.#commands.history.follow(head.format);
-      if (head.since !== undefined) this.#commands.history.goOn(head.since);
+      this.#batchExecutor.history.follow(head.format);
+      if (head.since !== undefined) this.#batchExecutor.history.goOn(head.since);
       this.#sessions.restore(head.sessions);
       this.changes.restore(head.next, head.changes);
       this.#digests.restored();
@@ -422,11 +422,11 @@ export class Replica extends LogState {
       if (cause instanceof StorageError) throw cause;
       throw new ApplyError(
         'MIGRATION_FAILED',
-        `"migrate" threw at slot ${index}, where version ${version} of your state machine begins: ${thrownText(cause)} Every replica stops there, and again after a restart, until it does not throw`,
+        `"migrate" threw at slot ${index}, where version ${version} of your state machine begins: ${formatThrown(cause)} Every replica stops there, and again after a restart, until it does not throw`,
         { cause },
       );
     }
-    this.#commands.history.add({ payload: undefined, at, passedOver: undefined, version });
+    this.#batchExecutor.history.add({ payload: undefined, at, passedOver: undefined, version });
   }
 
   #advance(index: number, time: number): void {
@@ -436,9 +436,9 @@ export class Replica extends LogState {
     if (deadline === undefined || deadline > this.time) return;
     try {
       machine.advance?.(this.time);
-      this.#commands.history.add({ payload: undefined, at: { index, time: this.time }, passedOver: undefined });
+      this.#batchExecutor.history.add({ payload: undefined, at: { index, time: this.time }, passedOver: undefined });
     } catch (cause) {
-      const where = `the state machine threw while log time advanced at slot ${index}: ${thrownText(cause)}`;
+      const where = `the state machine threw while log time advanced at slot ${index}: ${formatThrown(cause)}`;
       throw new ApplyError(
         'ADVANCE_FAILED',
         `${where} Every replica stops there, and again after a restart, until "advance" does not throw`,

@@ -1,4 +1,4 @@
-import type { Outcome } from './batch.js';
+import type { Outcome } from './log/batch.js';
 
 /** The reason given for an undecodable command. Results are replicated, so this string must never change. */
 export const UNDECODABLE_COMMAND = 'the command cannot be decoded';

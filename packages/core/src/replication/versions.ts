@@ -2,11 +2,11 @@ import { ByteReader, ByteWriter } from '../encoding/bytes.js';
 import { ConfigurationError, StorageError } from '../errors.js';
 import { forwardCapabilities } from './capabilities.js';
 import type { Codec } from './codec.js';
-import type { HeldState } from './held-state.js';
 import type { MachineVersions, Restoring, StateMachine, StateOnDisk } from './state-machine.js';
-import { heldIn } from './value-machine.js';
+import type { ManagedState } from './values/managed-state.js';
+import { managedStateOf } from './values/value-machine.js';
+import { isValueSnapshot, valueSnapshot, wrappedBy } from './values/wrapped-values.js';
 import { VersionDirectories } from './version-directories.js';
-import { isValueSnapshot, valueSnapshot, wrappedBy } from './wrapped-values.js';
 
 /** One version of a state machine: its rules, and its migration from the previous version's state. */
 export interface Version {
@@ -48,26 +48,26 @@ export const checkFirst = (options: object): void => {
 };
 
 /** The marker that precedes the version number in the first chunk of a state. The first version has no such chunk. */
-const MARK = new TextEncoder().encode('\u0000state machine version\u0000');
+const VERSION_MARKER = new TextEncoder().encode('\u0000state machine version\u0000');
 
 const markOf = (version: number): Uint8Array => {
-  const writer = new ByteWriter(MARK.length + 4);
-  for (const byte of MARK) writer.u8(byte);
+  const writer = new ByteWriter(VERSION_MARKER.length + 4);
+  for (const byte of VERSION_MARKER) writer.u8(byte);
   writer.u32(version);
   return writer.bytes;
 };
 
 /** Returns the version named by the first chunk of a state, or undefined for a state of the first version, which names none. */
 export const versionIn = (piece: Uint8Array): number | undefined =>
-  piece.length === MARK.length + 4 && MARK.every((byte, i) => piece[i] === byte)
-    ? new ByteReader(piece.subarray(MARK.length)).u32()
+  piece.length === VERSION_MARKER.length + 4 && VERSION_MARKER.every((byte, i) => piece[i] === byte)
+    ? new ByteReader(piece.subarray(VERSION_MARKER.length)).u32()
     : undefined;
 
 /** The internal query that asks for the active version. No codec encodes a query as these bytes. */
-export const WHICH_VERSION = new TextEncoder().encode('\u0000which version is in force\u0000');
+export const VERSION_QUERY = new TextEncoder().encode('\u0000which version is in force\u0000');
 
-/** The codec for the answer to `WHICH_VERSION`. */
-export const VERSION: Codec<unknown> = {
+/** The codec for the answer to `VERSION_QUERY`. */
+export const VERSION_CODEC: Codec<unknown> = {
   encode(version) {
     const writer = new ByteWriter(4);
     writer.u32(version as number);
@@ -77,12 +77,12 @@ export const VERSION: Codec<unknown> = {
 };
 
 const isWhichVersion = (query: Uint8Array): boolean =>
-  query.length === WHICH_VERSION.length && WHICH_VERSION.every((byte, i) => query[i] === byte);
+  query.length === VERSION_QUERY.length && VERSION_QUERY.every((byte, i) => query[i] === byte);
 
-/** Answers the `WHICH_VERSION` query. Returns undefined for any other query. */
-export const answerOf = (query: Uint8Array, machine: StateMachine): Uint8Array | undefined => {
+/** Answers the `VERSION_QUERY` query. Returns undefined for any other query. */
+export const answerVersionQuery = (query: Uint8Array, machine: StateMachine): Uint8Array | undefined => {
   if (!isWhichVersion(query)) return undefined;
-  return VERSION.encode(machine.versions?.inForce ?? 1);
+  return VERSION_CODEC.encode(machine.versions?.inForce ?? 1);
 };
 
 /**
@@ -109,11 +109,11 @@ export const checkKnown = (machine: StateMachine, what: string, version: number)
 export const checkState = (machine: StateMachine, first: Uint8Array): void => checkKnown(machine, 'the state', versionIn(first) ?? 1);
 
 /** Returns the state of a value-based machine, or of one inside a wrapper. Returns undefined for any other machine. */
-export const heldBy = (machine: object): HeldState<unknown> | undefined => {
-  const direct = machine instanceof VersionedMachine ? machine.held : heldIn(machine);
+export const unwrapManagedState = (machine: object): ManagedState<unknown> | undefined => {
+  const direct = machine instanceof VersionedMachine ? machine.held : managedStateOf(machine);
   const inner = direct === undefined ? wrappedBy(machine) : undefined;
   if (inner === undefined) return direct;
-  const held = heldBy(inner);
+  const held = unwrapManagedState(inner);
   // Set the flag on every call, because a versioned machine creates a new state for each version and each restore.
   if (held !== undefined) held.isWrapped = true;
   return held;
@@ -123,7 +123,7 @@ export const heldBy = (machine: object): HeldState<unknown> | undefined => {
  * Returns a digest of the whole state. It is undefined if the machine has none or its state is too large, and empty while it is unknown.
  */
 export const digestOf = (machine: StateMachine): string | undefined =>
-  machine.digest?.() ?? (machine instanceof VersionedMachine ? machine.digestOfValue : heldIn(machine)?.digest());
+  machine.digest?.() ?? (machine instanceof VersionedMachine ? machine.digestOfValue : managedStateOf(machine)?.digest());
 
 /**
  * A state machine that delegates to the active version, and migrates to another version on request. It starts with the first version that
@@ -175,9 +175,9 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     return this.#now;
   }
 
-  /** The active machine's state, if it is value-based. See `heldIn`. */
-  get held(): HeldState<unknown> | undefined {
-    return heldIn(this.#machine);
+  /** The active machine's state, if it is value-based. See `managedStateOf`. */
+  get held(): ManagedState<unknown> | undefined {
+    return managedStateOf(this.#machine);
   }
 
   /** The digest of the active machine's state, if it is value-based. */
@@ -204,7 +204,7 @@ export class VersionedMachine implements StateMachine, MachineVersions {
     const copy = this.#at(this.#now);
     copy.restore(this.#machine.snapshot());
     const migrated = this.#from(copy, this.#now, (this.chain.at(-1) as Version).version);
-    const loss = heldIn(migrated)?.migrationLoss;
+    const loss = managedStateOf(migrated)?.migrationLoss;
     if (loss !== undefined)
       throw new ConfigurationError(
         'BAD_STATE_MACHINE',

@@ -1,6 +1,6 @@
 import { ContainerModule } from 'inversify';
 import { ConfigurationError } from '../errors.js';
-import { copied } from '../replication/copied-data.js';
+import { deepCopy } from '../replication/values/deep-copy.js';
 import { oneLine } from '../text/one-line.js';
 import { STATE_MACHINE, STATE_MACHINES } from '../wiring/tokens.js';
 import { contentsOf, textOf } from './contents.js';
@@ -26,7 +26,7 @@ export const appliedTwice = (): ContainerModule =>
       const restart = (): void => copy.restore(Array.from(machine.snapshot(), (piece) => piece.slice()));
       machine.apply = (command, at) => {
         restart();
-        const again = onAnotherDay(() => copy.apply(copied(command).copy, at));
+        const again = onAnotherDay(() => copy.apply(deepCopy(command).copy, at));
         const result = apply(command, at);
         compare('answers', command, textOf(result), textOf(again), AGAIN);
         compare('leaves', command, contentsOf(machine), contentsOf(copy), AGAIN);

@@ -1,6 +1,6 @@
-import { Entries } from '../replication/entries.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import { heldBy } from '../replication/versions.js';
+import { Entries } from '../replication/values/entries.js';
+import { unwrapManagedState } from '../replication/versions.js';
 
 /**
  * Returns a state machine's contents as a canonical string, so that equal strings mean equal states. For a value-based state, the order of
@@ -8,7 +8,7 @@ import { heldBy } from '../replication/versions.js';
  * byte for byte.
  */
 export const contentsOf = (machine: Pick<StateMachine, 'snapshot'>): string => {
-  const held = heldBy(machine);
+  const held = unwrapManagedState(machine);
   if (held !== undefined) return textOf(held.value);
   const decoder = new TextDecoder('latin1');
   return Array.from(machine.snapshot(), (piece) => decoder.decode(piece)).join('');

@@ -8,7 +8,7 @@ import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 import { errorFrom } from '../errors.js';
 import type { Node } from '../node/node.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import { heldBy } from '../replication/versions.js';
+import { unwrapManagedState } from '../replication/versions.js';
 import type { Disk } from '../storage/disk.js';
 import type { Transport } from '../transport/transport.js';
 import type { WallClock } from '../wiring/tokens.js';
@@ -139,7 +139,7 @@ export class Host {
   stateDigest(): number {
     const machine = this.#machine;
     if (machine === undefined) return 0;
-    if (heldBy(machine) !== undefined) return digestText(contentsOf(machine));
+    if (unwrapManagedState(machine) !== undefined) return digestText(contentsOf(machine));
     let digest = 0;
     for (const piece of machine.snapshot()) digest = extendDigest(digest, digestBytes(piece));
     return digest;

@@ -1,8 +1,8 @@
 import { ContainerModule } from 'inversify';
 import { multiPaxos } from '../consensus/multi-paxos/protocol.js';
+import { formatThrown } from '../replication/apply-errors.js';
 import type { LogClient } from '../replication/client.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import { thrownText } from '../replication/thrown.js';
 import { group, type StateMachinePart } from '../wiring/group.js';
 import { STATE_MACHINE } from '../wiring/tokens.js';
 import { colocated } from '../wiring/topology.js';
@@ -113,7 +113,7 @@ const heard = ({ id, scheduler }: NodeParts, program: string, answers: SameAnswe
           replica.answered(at.index, command, JSON.stringify(answer) ?? 'nothing');
           return answer;
         } catch (error) {
-          replica.answered(at.index, command, `an error: ${thrownText(error)}`);
+          replica.answered(at.index, command, `an error: ${formatThrown(error)}`);
           throw error;
         }
       };
@@ -124,7 +124,7 @@ const heard = ({ id, scheduler }: NodeParts, program: string, answers: SameAnswe
           try {
             tryNewest();
           } catch (error) {
-            answers.report(`"migrate" throws at ${program.slice(0, -1)}: ${thrownText(error)}`);
+            answers.report(`"migrate" throws at ${program.slice(0, -1)}: ${formatThrown(error)}`);
             throw error;
           }
         };

@@ -2,11 +2,11 @@ import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import { sharedByCopies } from '../copies.js';
 import { ConfigurationError } from '../errors.js';
 import type { LogClient } from '../replication/client.js';
-import { remarkOn, type Written } from '../replication/initial-value.js';
-import type { OwnCopy } from '../replication/read-only.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import { VALUE_CODECS } from '../replication/value-codecs.js';
-import { heldIn, type ValueMachine, valueMachine } from '../replication/value-machine.js';
+import { type ApiStyle, checkInitialValue } from '../replication/values/initial-value.js';
+import type { OwnCopy } from '../replication/values/read-only.js';
+import { VALUE_CODECS } from '../replication/values/value-codecs.js';
+import { managedStateOf, type ValueMachine, valueMachine } from '../replication/values/value-machine.js';
 import { checkFirst, checkVersion } from '../replication/versions.js';
 import { bindMachines, type MachineChain, type MachineDefinition } from './machine-bindings.js';
 import type { MachineSource } from './machine-source.js';
@@ -150,7 +150,7 @@ export function state(given: object): StatePart<unknown, unknown, unknown, unkno
 export const valuePart = (
   given: object,
   maker: 'state' | 'replicated',
-  style?: Written,
+  style?: ApiStyle,
 ): StatePart<unknown, unknown, unknown, unknown, unknown> => {
   const machine = given as ValueMachine<unknown, unknown, unknown, unknown, unknown>;
   // Every function has an `apply` method, so a function must be rejected explicitly.
@@ -171,12 +171,15 @@ export const valuePart = (
   refuseAsync('state({ … }): apply', machine.apply, 'command');
   refuseAsync(`state({ … }): ${named}`, query, 'read');
   const remark =
-    next === undefined && machine.stateCodec === undefined ? remarkOn(`${maker}({ … }): initial`, machine.initial, written) : '';
+    next === undefined && machine.stateCodec === undefined ? checkInitialValue(`${maker}({ … }): initial`, machine.initial, written) : '';
   const codecs = { ...VALUE_CODECS[written], ...machine.codecs };
   const create = (tell: Tell | undefined) => (before: StateMachine | undefined) => {
-    const initial = before === undefined || next === undefined ? machine.initial : migrated(next, heldIn(before)?.copy());
+    const initial = before === undefined || next === undefined ? machine.initial : migrated(next, managedStateOf(before)?.copy());
     const warn = (message: string): void => tell?.(`${maker}({ … }): ${message}`);
-    const made = valueMachine({ ...machine, query, initial, codecs }, warn, { before: before && heldIn(before), written }) as StateMachine;
+    const made = valueMachine({ ...machine, query, initial, codecs }, warn, {
+      before: before && managedStateOf(before),
+      written,
+    }) as StateMachine;
     const answer = made.query.bind(made);
     made.query = (asked) => noPromise(`state({ … }): ${named}`, answer(asked));
     return made;

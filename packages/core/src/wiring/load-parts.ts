@@ -1,6 +1,6 @@
 import type { ContainerModule } from 'inversify';
 import { ConfigurationError, errorFrom, SynodError } from '../errors.js';
-import { thrownText } from '../replication/thrown.js';
+import { formatThrown } from '../replication/apply-errors.js';
 import type { Scope } from './scope.js';
 import { type Steps, step } from './steps.js';
 
@@ -24,7 +24,7 @@ export function* loadParts(scope: Scope, owner: string, parts: readonly unknown[
     } catch (thrown) {
       const cause = errorFrom(thrown);
       if (cause instanceof SynodError) throw cause;
-      refuse(`${at(i)} cannot be loaded: ${thrownText(cause)}`, cause);
+      refuse(`${at(i)} cannot be loaded: ${formatThrown(cause)}`, cause);
     }
 }
 

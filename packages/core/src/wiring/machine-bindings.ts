@@ -3,8 +3,8 @@ import { ConfigurationError } from '../errors.js';
 import { wrapMachine, wrapOnDisk } from '../replication/capabilities.js';
 import { deferredMachine } from '../replication/deferred-machine.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import { heldBy, type Version, VersionedMachine } from '../replication/versions.js';
-import { linkWrapper } from '../replication/wrapped-values.js';
+import { linkWrapper } from '../replication/values/wrapped-values.js';
+import { unwrapManagedState, type Version, VersionedMachine } from '../replication/versions.js';
 import type { Storage } from '../storage/storage.js';
 import { createTemporaryDirectory, removeDirectory } from './directories.js';
 import { inBackground, MachineInstances, type MachineOwner } from './machine-instances.js';
@@ -60,7 +60,7 @@ export const bindMachines = ({ bind }: ContainerModuleLoadOptions, chain: Machin
     })
     .inSingletonScope();
   bind(MACHINE_RESOLVED).toConstantValue((machine) => {
-    if (first !== undefined && machine !== first && heldBy(first) !== undefined) linkWrapper(machine, first);
+    if (first !== undefined && machine !== first && unwrapManagedState(first) !== undefined) linkWrapper(machine, first);
   });
   const classes = sources.filter(isClass);
   if (classes.length > 0) bind(PREPARE_MACHINE).toDynamicValue((context) => () => prepare(classes, ownerOf(context, chain)));

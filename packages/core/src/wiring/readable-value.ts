@@ -1,7 +1,7 @@
 import { ConfigurationError } from '../errors.js';
-import type { DeepReadonly } from '../replication/read-only.js';
 import type { At } from '../replication/state-machine.js';
-import type { ValueMachine } from '../replication/value-machine.js';
+import type { DeepReadonly } from '../replication/values/read-only.js';
+import type { ValueMachine } from '../replication/values/value-machine.js';
 import type { NextValue } from './group.js';
 import type { NoAsyncCommand, NoAsyncRead, NoPromise } from './no-promises.js';
 

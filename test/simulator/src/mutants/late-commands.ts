@@ -18,7 +18,7 @@ const EXPIRES_BY_LOG_TIME: Piece = {
  * - That a batch which came too late is not proposed again for those who do not wait any more: they are told so a moment later anyway.
  */
 
-const reign = 'packages/core/src/replication/reign.ts';
+const reign = 'packages/core/src/replication/log/leader-fence.ts';
 const leaderAge = 'packages/core/src/consensus/multi-paxos/time/leader-age.ts';
 
 export const lateCommandMutants: readonly Mutant[] = [

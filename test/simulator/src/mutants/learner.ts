@@ -19,7 +19,7 @@ const learner = 'packages/core/src/consensus/multi-paxos/learner/learner.ts';
 const execution = 'packages/core/src/consensus/multi-paxos/learner/execution.ts';
 const catchingUp = 'packages/core/src/consensus/multi-paxos/snapshots/catch-up-client.ts';
 const fetching = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-fetcher.ts';
-const logState = 'packages/core/src/replication/log-state.ts';
+const logState = 'packages/core/src/replication/log/log-state.ts';
 const transfer = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-transfer.ts';
 const writer = 'packages/core/src/consensus/multi-paxos/snapshots/snapshot-writer.ts';
 
@@ -48,7 +48,7 @@ export const learnerMutants: readonly Mutant[] = [
   {
     name: 'snapshot-without-its-barrier',
     file: logState,
-    find: 'this.#reign.ballot = ballot;',
+    find: 'this.#leaderFence.ballot = ballot;',
     replace: '',
     breaks: 'whoever takes over a state knows which leader counts: what others had proposed has no effect',
   },

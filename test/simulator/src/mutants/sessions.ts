@@ -8,7 +8,7 @@ import type { Mutant } from './mutant.js';
  * - Deadlines, results that are withheld, commands that cannot be decoded: the list has none; test/core has them.
  */
 
-const sessions = 'packages/core/src/replication/sessions.ts';
+const sessions = 'packages/core/src/replication/log/sessions.ts';
 const replica = 'packages/core/src/replication/replica.ts';
 
 export const sessionMutants: readonly Mutant[] = [

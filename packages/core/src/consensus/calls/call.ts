@@ -1,5 +1,5 @@
 import * as fields from '../../encoding/fields.js';
-import { fitting } from '../../replication/fitting.js';
+import { indexesThatFit } from '../../replication/indexes-that-fit.js';
 
 /** The final outcome of a command or query. */
 export interface CallOutcome {
@@ -37,7 +37,7 @@ export const because = (outcome: Exclude<CallOutcome['outcome'], 'done' | 'exact
 
 /** Fits outcomes into a message with capacity for `most` bytes of results. Results that do not fit are withheld, largest first. */
 export const withinBytes = (outcomes: readonly CallOutcome[], most: number): readonly CallOutcome[] => {
-  const fit = fitting(
+  const fit = indexesThatFit(
     outcomes.map(({ value }) => value.length),
     most,
   );

@@ -1,7 +1,7 @@
-import { decodeCommands, encodeCommands } from '../../replication/batch.js';
 import type { Codec } from '../../replication/codec.js';
-import { readData } from '../../replication/data-pieces.js';
-import { exactOutcome, isToldByCodec } from '../../replication/exact-answers.js';
+import { decodeCommands, encodeCommands } from '../../replication/log/batch.js';
+import { decodeData } from '../../replication/values/data-chunks.js';
+import { exactOutcome, isPreservedByCodec } from '../../replication/values/lossless-results.js';
 import type { CallOutcome } from './call.js';
 
 /**
@@ -9,7 +9,7 @@ import type { CallOutcome } from './call.js';
  * the path of the offending value.
  */
 export const exactCallOutcome = (type: 'command' | 'query', codec: Codec<unknown>, result: unknown): CallOutcome => {
-  if (isToldByCodec(codec, result)) return { outcome: 'done', value: codec.encode(result).slice() };
+  if (isPreservedByCodec(codec, result)) return { outcome: 'done', value: codec.encode(result).slice() };
   const effect = type === 'command' ? 'The command was executed' : 'Nothing was changed';
   const { ok, bytes, exact } = exactOutcome(result, () => `the ${type}`, effect, true);
   if (exact !== undefined) return { outcome: 'exact', value: encodeCommands([ok ? bytes : new Uint8Array(0), exact]) };
@@ -17,4 +17,4 @@ export const exactCallOutcome = (type: 'command' | 'query', codec: Codec<unknown
 };
 
 /** Decodes the value of an `exact` outcome. */
-export const exactResultOf = (value: Uint8Array): unknown => readData(decodeCommands(value));
+export const exactResultOf = (value: Uint8Array): unknown => decodeData(decodeCommands(value));

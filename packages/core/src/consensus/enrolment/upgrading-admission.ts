@@ -3,7 +3,7 @@ import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import { index, message, since } from '../../encoding/fields.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
-import { TRACKED_FORMAT } from '../../replication/entry.js';
+import { TRACKED_FORMAT } from '../../replication/log/entry.js';
 import { Admission, type AdmittedAmong } from './admission.js';
 import type { AdmissionState } from './admission-log.js';
 import type { AdmissionMessage, Enrol, Enrolled } from './messages.js';

@@ -1,6 +1,6 @@
 import type { RecoveredRole } from '../../actor/actor.js';
 import type { Message } from '../../actor/envelope.js';
-import type { Entry } from '../../replication/entry.js';
+import type { Entry } from '../../replication/log/entry.js';
 import type { Ballot, Step } from '../ballot.js';
 
 /**

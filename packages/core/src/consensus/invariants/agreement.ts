@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../actor/effect.js';
 import type { Envelope } from '../../actor/envelope.js';
-import type { Entry } from '../../replication/entry.js';
+import type { Entry } from '../../replication/log/entry.js';
 import type { QuorumSystem } from '../quorum.js';
 import type { ConsensusEvent } from '../trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';

@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../actor/effect.js';
-import { EntryType } from '../../replication/entry.js';
-import { settledIn } from '../../replication/member-entries.js';
+import { EntryType } from '../../replication/log/entry.js';
+import { settledIn } from '../../replication/log/member-entries.js';
 import type { Topology } from '../../wiring/topology.js';
 import type { Ballot } from '../ballot.js';
 import { eraOfTerm, settledTerm, takingOver, termOf } from '../membership/term.js';

@@ -1,6 +1,6 @@
-import { EntryType } from '../../replication/entry.js';
-import { changedBy } from '../../replication/member-entries.js';
-import { type Configuration, FORMED, type Membership } from '../../replication/membership.js';
+import { EntryType } from '../../replication/log/entry.js';
+import { membershipAfter } from '../../replication/log/member-entries.js';
+import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../replication/log/membership.js';
 import type { Topology } from '../../wiring/topology.js';
 import { type Ballot, eraOf, type Step } from '../ballot.js';
 import { genesis, playing } from '../membership/configuration.js';
@@ -85,7 +85,7 @@ export class MembersInLog implements Owners {
     if (slot !== this.#next) return;
     this.#next++;
     if (late || (entry.type !== EntryType.Members && entry.type !== EntryType.Settled)) return;
-    const membership = changedBy(entry, this.#membership);
+    const membership = membershipAfter(entry, this.#membership);
     if (membership === undefined) return;
     this.#membership = membership;
     if (!this.#eras.has(membership.newest.era)) this.#begin(membership.newest);
@@ -130,7 +130,7 @@ export class MembersInLog implements Owners {
 
   /** Resolves a listed generation. A founding member is listed only by name, which stands for its first generation. */
   #named(node: string, data: string): string {
-    return data === FORMED ? (this.#first.get(node) ?? node) : data;
+    return data === FOUNDER_GENERATION ? (this.#first.get(node) ?? node) : data;
   }
 
   #begin(configuration: Configuration): void {

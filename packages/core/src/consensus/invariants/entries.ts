@@ -1,5 +1,5 @@
 import { digestBytes } from '../../encoding/digest.js';
-import { type Entry, EntryType } from '../../replication/entry.js';
+import { type Entry, EntryType } from '../../replication/log/entry.js';
 
 /** Returns a digest of the fields that identify an entry as a value. */
 export const digestOf = (entry: Entry): number => {

@@ -1,4 +1,4 @@
-import type { Entry } from '../../replication/entry.js';
+import type { Entry } from '../../replication/log/entry.js';
 import { compareSteps, type Step, sameStep } from '../ballot.js';
 import type { VoteEvent } from '../trace-events.js';
 import type { Memory, Told } from './acceptor-evidence.js';

@@ -1,4 +1,4 @@
-import { type Configuration, FORMED, type Member, type Membership } from '../../replication/membership.js';
+import { type Configuration, FOUNDER_GENERATION, type Member, type Membership } from '../../replication/log/membership.js';
 import { ALL_ROLES, type Topology } from '../../wiring/topology.js';
 
 /** Returns the initial membership of a cluster. */
@@ -6,7 +6,7 @@ export const genesis = (topology: Pick<Topology, 'nodes' | 'roles'>): Membership
   newest: {
     version: 0,
     era: 0,
-    members: topology.nodes.map((node) => ({ node, data: FORMED, roles: topology.roles(node), at: '' })),
+    members: topology.nodes.map((node) => ({ node, data: FOUNDER_GENERATION, roles: topology.roles(node), at: '' })),
   },
   settled: { era: 0, floor: 0 },
 });

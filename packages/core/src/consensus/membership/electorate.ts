@@ -1,9 +1,10 @@
-import { type Configuration, FORMED } from '../../replication/membership.js';
+import { type Configuration, FOUNDER_GENERATION } from '../../replication/log/membership.js';
 import { meetsEveryPhase1, type QuorumSystem } from '../quorum.js';
 import { playing } from './configuration.js';
 
 /** Returns the key under which an acceptor is counted: its name and generation, or only its name for a founding member. */
-export const voterKey = (node: string, data: string = FORMED): string => (data === FORMED ? node : `${node} ${data}`);
+export const voterKey = (node: string, data: string = FOUNDER_GENERATION): string =>
+  data === FOUNDER_GENERATION ? node : `${node} ${data}`;
 
 /** The acceptors of one configuration, and their quorums. The sets passed in contain `voterKey`s. */
 export class Voters {

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import { errorFrom } from '../../errors.js';
-import type { Configuration, Member, Membership } from '../../replication/membership.js';
+import type { Configuration, Member, Membership } from '../../replication/log/membership.js';
 import type { FollowingGroup } from '../../wiring/following.js';
 import type { Quorums } from '../quorum.js';
 import { playing } from './configuration.js';

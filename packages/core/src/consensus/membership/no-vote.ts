@@ -1,5 +1,5 @@
 import type { ActorContext } from '../../actor/actor.js';
-import type { Membership } from '../../replication/membership.js';
+import type { Membership } from '../../replication/log/membership.js';
 
 /**
  * Returns the human-readable reason why an acceptor that the newest configuration does not count cannot vote. `hasPromised` is true if it

@@ -1,5 +1,5 @@
 import type { ActorContext } from '../../actor/actor.js';
-import { type Configuration, FORMED, type Member, type Membership } from '../../replication/membership.js';
+import { type Configuration, FOUNDER_GENERATION, type Member, type Membership } from '../../replication/log/membership.js';
 import type { Admission, KnownMembers } from '../enrolment/admission.js';
 import { configurationOf, playing } from './configuration.js';
 
@@ -55,12 +55,14 @@ export class EraRights implements KnownMembers {
   #lastIn(node: string, data: string): number {
     const { newest, before } = this.membership;
     const lists = (each: Configuration): boolean => playing(each, 'acceptor').some((one) => one.node === node && one.data === data);
-    return data === FORMED ? 0 : ([newest, before].find((each) => each !== undefined && lists(each))?.version ?? 0);
+    return data === FOUNDER_GENERATION ? 0 : ([newest, before].find((each) => each !== undefined && lists(each))?.version ?? 0);
   }
 
   isFirst(changes: number): boolean {
     const { newest } = this.membership;
-    return newest.version >= changes && newest.members.some(({ node, data }) => node === this.context.self.node && data === FORMED);
+    return (
+      newest.version >= changes && newest.members.some(({ node, data }) => node === this.context.self.node && data === FOUNDER_GENERATION)
+    );
   }
 
   refused(): void {}
@@ -86,7 +88,7 @@ export class EraRights implements KnownMembers {
       if (configuration === undefined || configuration.era === 0 || configuration.era < settled.era) continue;
       if (!this.isIn(configuration)) continue;
       const acceptors = playing(configuration, 'acceptor');
-      const newcomers = acceptors.filter(({ data }) => data !== FORMED).map(({ node, data }): [string, string] => [node, data]);
+      const newcomers = acceptors.filter(({ data }) => data !== FOUNDER_GENERATION).map(({ node, data }): [string, string] => [node, data]);
       this.admission().listedIn(
         configuration.era,
         acceptors.map(({ node }) => node),
@@ -133,6 +135,6 @@ export class EraRights implements KnownMembers {
     const { self, generation } = this.context;
     // While a cluster is being formed, every listed node counts as a founding member.
     const isFormed = (this.changes === 0 && !this.joins) || this.isFormed();
-    return members.some(({ node, data }) => node === self.node && (data === FORMED ? isFormed : data === generation));
+    return members.some(({ node, data }) => node === self.node && (data === FOUNDER_GENERATION ? isFormed : data === generation));
   }
 }

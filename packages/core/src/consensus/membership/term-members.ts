@@ -1,4 +1,4 @@
-import { FORMED, type Membership } from '../../replication/membership.js';
+import { FOUNDER_GENERATION, type Membership } from '../../replication/log/membership.js';
 import type { Topology } from '../../wiring/topology.js';
 import type { Ballot } from '../ballot.js';
 import type { QuorumSystem } from '../quorum.js';
@@ -79,7 +79,7 @@ export class TermMembers extends Members {
     const configurations = isTakingOver(term) ? [newest, before] : [configurationOf(this.membership, eraOfTerm(term))];
     for (const configuration of configurations) {
       const member = configuration && playing(configuration, 'proposer').find((one) => one.node === node);
-      if (member !== undefined) return member.data === FORMED || member.data === generation;
+      if (member !== undefined) return member.data === FOUNDER_GENERATION || member.data === generation;
     }
     return false;
   }

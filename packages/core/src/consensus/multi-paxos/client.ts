@@ -4,7 +4,7 @@ import { type LogClient, type MemberChanges, QueryError, type QueryOptions, type
 import { type BatchCodec, lengthPrefixed } from '../../replication/codec.js';
 import type { Replica } from '../../replication/replica.js';
 import type { StateMachineCodecs } from '../../replication/state-machine.js';
-import { VERSION, WHICH_VERSION } from '../../replication/versions.js';
+import { VERSION_CODEC, VERSION_QUERY } from '../../replication/versions.js';
 import type { GivesState, StateFragment } from '../../wiring/gives-state.js';
 import type { ClientPort } from '../../wiring/protocol.js';
 import { outcome$, type Settle } from '../calls/settle.js';
@@ -162,7 +162,7 @@ export class MultiPaxosClient implements LogClient, GivesState {
   }
 
   #versionInForce({ deadline }: SubmitOptions = {}): Observable<number> {
-    const asked$ = this.#observable((settle) => this.#calls.read(WHICH_VERSION, deadline, 0, settle, VERSION)) as Observable<number>;
+    const asked$ = this.#observable((settle) => this.#calls.read(VERSION_QUERY, deadline, 0, settle, VERSION_CODEC)) as Observable<number>;
     return asked$.pipe(
       catchError((error) => {
         // The query fails on a Synod release without state machine versions, which implies version 1.

@@ -1,5 +1,5 @@
-import { NEWEST_FORMAT } from '../../replication/entry.js';
-import { DEFAULT_SESSION_LIMITS, type SessionLimits } from '../../replication/sessions.js';
+import { NEWEST_FORMAT } from '../../replication/log/entry.js';
+import { DEFAULT_SESSION_LIMITS, type SessionLimits } from '../../replication/log/sessions.js';
 import { SettingsCheck } from '../settings.js';
 import { ENVELOPE_BYTES } from './sizes.js';
 

@@ -1,4 +1,4 @@
-import type { QuorumRule } from '../../replication/membership.js';
+import type { QuorumRule } from '../../replication/log/membership.js';
 import type { QuorumSystem, Quorums } from '../quorum.js';
 import { refuse } from './refuse.js';
 

@@ -1,6 +1,6 @@
 import { ConfigurationError } from '../../errors.js';
 import { type Codec, msgpack } from '../../replication/codec.js';
-import { plainData } from '../../replication/plain-data.js';
+import { plainData } from '../../replication/values/plain-data.js';
 import type { ProtocolPart } from '../../wiring/group.js';
 import type { ClientPort, Gauges } from '../../wiring/protocol.js';
 import { admitted } from '../enrolment/admission.js';

@@ -3,7 +3,7 @@ import { type AgentOptions, agent } from '../../actor/agent.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Envelope } from '../../actor/envelope.js';
 import { extended } from '../../actor/react.js';
-import { plainData } from '../../replication/plain-data.js';
+import { plainData } from '../../replication/values/plain-data.js';
 import { colocated } from '../../wiring/topology.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../ballot.js';
 import type { Quorums } from '../quorum.js';

@@ -1,5 +1,5 @@
 import type { Codec } from '../../replication/codec.js';
-import { plainData } from '../../replication/plain-data.js';
+import { plainData } from '../../replication/values/plain-data.js';
 import { SettingsCheck, shown } from '../settings.js';
 
 /**

@@ -1,5 +1,5 @@
 import { digestBytes } from '../../encoding/digest.js';
-import type { Entry } from '../../replication/entry.js';
+import type { Entry } from '../../replication/log/entry.js';
 import { type Fields, type Phrasebook, say } from '../../tracing/phrases.js';
 import { type Ballot, NO_BALLOT, sameBallot } from '../ballot.js';
 import { type Epoch, type Epochs, lastOf } from '../enrolment/epochs.js';

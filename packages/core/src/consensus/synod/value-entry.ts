@@ -1,5 +1,5 @@
 import { digestBytes } from '../../encoding/digest.js';
-import { type Entry, EntryType, emptyEntry } from '../../replication/entry.js';
+import { type Entry, EntryType, emptyEntry } from '../../replication/log/entry.js';
 import type { Ballot } from '../ballot.js';
 import type { ConsensusEvent } from '../trace-events.js';
 

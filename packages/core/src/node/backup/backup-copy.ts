@@ -1,7 +1,7 @@
 import { catchError, defer, from, map, type ObservableInput, reduce } from 'rxjs';
 import { errorFrom, StorageError, SynodError } from '../../errors.js';
 import type { DataCopy } from '../../storage/data-copy.js';
-import { IDENTITY_KEY } from '../identity/kept.js';
+import { IDENTITY_KEY } from '../identity/stored-identity.js';
 import { BackupReader } from './backup-reader.js';
 
 /**

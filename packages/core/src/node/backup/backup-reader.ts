@@ -3,43 +3,43 @@ import { crc32 } from '../../encoding/crc32.js';
 import { joined } from '../../encoding/joined.js';
 import { StorageError } from '../../errors.js';
 import {
-  type About,
-  aboutField,
-  BEGINNING_BYTES,
-  decoded,
+  type BackupMetadata,
+  decodeExactly,
+  FILE_HEADER_BYTES,
   type GroupState,
   groupField,
-  HEAD_BYTES,
   KINDS,
   type Kind,
   MAGIC,
+  metadataField,
+  PART_HEADER_BYTES,
   VERSION,
 } from './format.js';
 
 /** The decoded contents of a backup. */
-export interface Backup extends About {
+export interface Backup extends BackupMetadata {
   /** The state of each group, in the chunks that its replica produced. */
   readonly states: readonly (GroupState & { readonly pieces: readonly Uint8Array[] })[];
   /** The encoded founding set that identifies the source cluster; empty if the cluster had no identity yet. */
   readonly founding: Uint8Array;
 }
 
-interface Head {
+interface PartHeader {
   readonly kind: Kind;
   readonly length: number;
   readonly checksum: number;
 }
 
 /** Max number of wrong bytes among the 12 magic bytes for a file to count as a corrupt backup rather than as some other file. */
-const MOST_WRONG = 4;
+const MAX_WRONG_MAGIC_BYTES = 4;
 
 /** Streaming parser for backups; accepts input in chunks of any size. Throws `StorageError`. */
 export class BackupReader {
-  readonly #unread = new Unread();
+  readonly #byteQueue = new ByteQueue();
   #checksum = 0;
   #hasBegun = false;
-  #head: Head | undefined;
-  #about: About | undefined;
+  #partHeader: PartHeader | undefined;
+  #backupMetadata: BackupMetadata | undefined;
   readonly #states: (GroupState & { readonly pieces: Uint8Array[] })[] = [];
   #fragments: Uint8Array[] = [];
   /** The payload of the final `end` part, once it has been read. */
@@ -49,9 +49,9 @@ export class BackupReader {
   constructor(private readonly label: string) {}
 
   add(bytes: Uint8Array): this {
-    this.#unread.add(bytes);
+    this.#byteQueue.add(bytes);
     if (!this.#hasBegun) {
-      const beginning = this.#unread.take(BEGINNING_BYTES);
+      const beginning = this.#byteQueue.take(FILE_HEADER_BYTES);
       if (beginning === undefined) return this;
       this.#begin(beginning);
     }
@@ -62,23 +62,23 @@ export class BackupReader {
   /** Returns the parsed backup. Call this after all bytes were added. */
   finish(): Backup {
     if (!this.#hasBegun) {
-      const bytes = this.#unread.take(this.#unread.length) as Uint8Array;
+      const bytes = this.#byteQueue.take(this.#byteQueue.length) as Uint8Array;
       if (!sameBytes(bytes.subarray(0, MAGIC.length), MAGIC.subarray(0, bytes.length))) throw this.#isNone();
     }
-    if (this.#end === undefined || this.#about === undefined)
+    if (this.#end === undefined || this.#backupMetadata === undefined)
       throw new StorageError(
         'BACKUP_TRUNCATED',
-        `${this.label} ends after ${this.#unread.at + this.#unread.length} bytes, and the end of the backup is missing; copy it again, or use another`,
+        `${this.label} ends after ${this.#byteQueue.at + this.#byteQueue.length} bytes, and the end of the backup is missing; copy it again, or use another`,
       );
-    return { ...this.#about, states: this.#states, founding: this.#end };
+    return { ...this.#backupMetadata, states: this.#states, founding: this.#end };
   }
 
   #begin(bytes: Uint8Array): void {
     const magic = bytes.subarray(0, MAGIC.length);
-    if (MAGIC.filter((byte, i) => magic[i] !== byte).length > MOST_WRONG) throw this.#isNone();
+    if (MAGIC.filter((byte, i) => magic[i] !== byte).length > MAX_WRONG_MAGIC_BYTES) throw this.#isNone();
     const reader = new ByteReader(bytes.subarray(MAGIC.length));
     const version = reader.u32();
-    this.#checksum = crc32(bytes, 0, 0, BEGINNING_BYTES - 4);
+    this.#checksum = crc32(bytes, 0, 0, FILE_HEADER_BYTES - 4);
     if (reader.u32() !== this.#checksum) throw this.#damaged();
     if (version !== VERSION)
       throw new StorageError(
@@ -90,17 +90,17 @@ export class BackupReader {
 
   /** Parses the next part. Returns false if more input is needed. */
   #readPart(): boolean {
-    if (this.#end !== undefined && this.#unread.length > 0) throw this.#damaged();
-    if (this.#head === undefined) {
-      const head = this.#unread.take(HEAD_BYTES);
+    if (this.#end !== undefined && this.#byteQueue.length > 0) throw this.#damaged();
+    if (this.#partHeader === undefined) {
+      const head = this.#byteQueue.take(PART_HEADER_BYTES);
       if (head === undefined) return false;
-      this.#head = this.#headOf(head);
+      this.#partHeader = this.#headOf(head);
     }
-    const payload = this.#unread.take(this.#head.length);
+    const payload = this.#byteQueue.take(this.#partHeader.length);
     if (payload === undefined) return false;
-    const { kind, checksum } = this.#head;
+    const { kind, checksum } = this.#partHeader;
     if (crc32(payload) !== checksum) throw this.#damaged();
-    this.#head = undefined;
+    this.#partHeader = undefined;
     try {
       this.#take(kind, payload);
     } catch (error) {
@@ -109,11 +109,11 @@ export class BackupReader {
     return true;
   }
 
-  #headOf(bytes: Uint8Array): Head {
+  #headOf(bytes: Uint8Array): PartHeader {
     const reader = new ByteReader(bytes);
     const kind = KINDS[reader.u8()];
     const [length, checksum] = [reader.u32(), reader.u32()];
-    this.#checksum = crc32(bytes, this.#checksum, 0, HEAD_BYTES - 4);
+    this.#checksum = crc32(bytes, this.#checksum, 0, PART_HEADER_BYTES - 4);
     if (reader.u32() !== this.#checksum || kind === undefined) throw this.#damaged();
     return { kind, length, checksum };
   }
@@ -121,10 +121,10 @@ export class BackupReader {
   #take(kind: Kind, payload: Uint8Array): void {
     switch (kind) {
       case 'about':
-        this.#about = decoded(aboutField, payload);
+        this.#backupMetadata = decodeExactly(metadataField, payload);
         return;
       case 'group':
-        this.#states.push({ ...decoded(groupField, payload), pieces: [] });
+        this.#states.push({ ...decodeExactly(groupField, payload), pieces: [] });
         return;
       case 'fragment':
         this.#fragments.push(payload);
@@ -145,13 +145,13 @@ export class BackupReader {
   #damaged(): StorageError {
     return new StorageError(
       'BACKUP_DAMAGED',
-      `${this.label} is damaged before byte ${this.#unread.at}: a checksum is wrong; copy it again, or use another`,
+      `${this.label} is damaged before byte ${this.#byteQueue.at}: a checksum is wrong; copy it again, or use another`,
     );
   }
 }
 
 /** A queue of bytes that were received but not yet consumed. */
-class Unread {
+class ByteQueue {
   readonly #portions: Uint8Array[] = [];
   length = 0;
   /** Number of bytes consumed so far. */

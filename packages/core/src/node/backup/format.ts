@@ -14,8 +14,8 @@ import { joined } from '../../encoding/joined.js';
  */
 export const VERSION = 1;
 export const MAGIC = new TextEncoder().encode('synod backup');
-export const BEGINNING_BYTES = MAGIC.length + 8;
-export const HEAD_BYTES = 13;
+export const FILE_HEADER_BYTES = MAGIC.length + 8;
+export const PART_HEADER_BYTES = 13;
 
 /**
  * The kinds of parts, in their order in a backup. `piece` holds a whole state chunk or its last fragment; `fragment` holds an earlier
@@ -25,7 +25,7 @@ export const KINDS = ['about', 'group', 'fragment', 'piece', 'end'] as const;
 export type Kind = (typeof KINDS)[number];
 
 /** The metadata at the start of a backup. */
-export interface About {
+export interface BackupMetadata {
   readonly cluster: string;
   /** The node that made the backup. */
   readonly node: string;
@@ -48,22 +48,27 @@ export interface GroupState {
   readonly logTime: number;
 }
 
-export const aboutField: Field<About> = structure<About>({ cluster: text, node: text, time: index, groups: list(text, 4) });
+export const metadataField: Field<BackupMetadata> = structure<BackupMetadata>({
+  cluster: text,
+  node: text,
+  time: index,
+  groups: list(text, 4),
+});
 export const groupField: Field<GroupState> = structure<GroupState>({ name: text, protocol: text, role: text, next: index, logTime: index });
 
-const NOTHING = new Uint8Array(0);
+const EMPTY_BYTES = new Uint8Array(0);
 
 /** Encodes a backup, part by part. */
 export class BackupWriter {
   #checksum = 0;
 
-  about(about: About): Uint8Array {
-    const writer = new ByteWriter(BEGINNING_BYTES, true);
+  about(about: BackupMetadata): Uint8Array {
+    const writer = new ByteWriter(FILE_HEADER_BYTES, true);
     for (const byte of MAGIC) writer.u8(byte);
     writer.u32(VERSION);
     this.#checksum = crc32(writer.bytes, 0, 0, writer.length);
     writer.u32(this.#checksum);
-    return joined([writer.bytes, this.#part('about', encoded(aboutField, about))]);
+    return joined([writer.bytes, this.#part('about', encoded(metadataField, about))]);
   }
 
   group(state: GroupState): Uint8Array {
@@ -76,18 +81,18 @@ export class BackupWriter {
   }
 
   /** Encodes the final part. `founding` is the encoded founding set; omit it if the cluster has no identity yet. */
-  end(founding: Uint8Array = NOTHING): Uint8Array {
+  end(founding: Uint8Array = EMPTY_BYTES): Uint8Array {
     return this.#part('end', founding);
   }
 
   #part(kind: Kind, payload: Uint8Array): Uint8Array {
-    const writer = new ByteWriter(HEAD_BYTES + payload.length, true);
+    const writer = new ByteWriter(PART_HEADER_BYTES + payload.length, true);
     writer.u8(KINDS.indexOf(kind));
     writer.u32(payload.length);
     writer.u32(crc32(payload));
     this.#checksum = crc32(writer.bytes, this.#checksum, 0, writer.length);
     writer.u32(this.#checksum);
-    writer.bytes.set(payload, HEAD_BYTES);
+    writer.bytes.set(payload, PART_HEADER_BYTES);
     return writer.bytes;
   }
 }
@@ -99,7 +104,7 @@ const encoded = <T>(field: Field<T>, value: T): Uint8Array => {
 };
 
 /** Decodes `bytes` as exactly one `field` value. Throws `MalformedError` on invalid input. */
-export const decoded = <T>(field: Field<T>, bytes: Uint8Array): T => {
+export const decodeExactly = <T>(field: Field<T>, bytes: Uint8Array): T => {
   const reader = new ByteReader(bytes);
   const value = field.read(reader);
   reader.end();

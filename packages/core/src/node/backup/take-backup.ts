@@ -1,15 +1,15 @@
 import { ConfigurationError, RefusedError } from '../../errors.js';
 import type { GivesState } from '../../wiring/gives-state.js';
 import type { Protocol } from '../../wiring/protocol.js';
-import { encoded, type Founding, foundingField } from '../identity/founding.js';
-import { GroupRefusedError } from '../members.js';
-import { type About, BackupWriter } from './format.js';
+import { GroupRefusedError } from '../admin/members.js';
+import { type BootstrapSet, bootstrapSetField, encodeField } from '../identity/bootstrap-set.js';
+import { type BackupMetadata, BackupWriter } from './format.js';
 
 /** Max time in ms to wait for the cluster to report a group's current log position. */
-const PATIENCE = 10_000;
+const LOG_POSITION_TIMEOUT_MS = 10_000;
 
 /** A group to back up, with its client. */
-export interface BackedUp {
+export interface BackupSource {
   readonly name: string;
   readonly protocol: Pick<Protocol, 'name' | 'givesState'>;
   readonly client: unknown;
@@ -17,16 +17,18 @@ export interface BackedUp {
 
 /** Streams a backup of these groups, producing the bytes on demand. See `Node.backup`. */
 export async function* takeBackup(
-  of: Omit<About, 'groups'>,
-  founding: Founding | undefined,
-  groups: readonly BackedUp[],
+  of: Omit<BackupMetadata, 'groups'>,
+  bootstrapSet: BootstrapSet | undefined,
+  groups: readonly BackupSource[],
 ): AsyncGenerator<Uint8Array, void, undefined> {
   const fixed = groups.filter(({ protocol }) => protocol.givesState !== true);
   if (fixed.length > 0) throw noBackup(fixed, groups);
   const sources = groups.map(({ name, protocol, client }) => ({ name, protocol: protocol.name, source: client as GivesState }));
   // Get every group's position before the first byte, so that an unavailable group fails the call early, and the backup of each group
   // includes all commands acknowledged so far.
-  const reached = await Promise.all(sources.map(({ name, source }) => source.reached(PATIENCE).catch((error) => refuse(name, error))));
+  const reached = await Promise.all(
+    sources.map(({ name, source }) => source.reached(LOG_POSITION_TIMEOUT_MS).catch((error) => refuse(name, error))),
+  );
   const writer = new BackupWriter();
   yield writer.about({ ...of, groups: sources.map(({ name }) => name) });
   for (const [i, { name, protocol, source }] of sources.entries()) {
@@ -41,14 +43,14 @@ export async function* takeBackup(
       refuse(name, error);
     }
   }
-  yield writer.end(founding && encoded(foundingField, founding));
+  yield writer.end(bootstrapSet && encodeField(bootstrapSetField, bootstrapSet));
 }
 
 const refuse = (group: string, error: unknown): never => {
   throw error instanceof RefusedError ? new GroupRefusedError(group, error) : error;
 };
 
-const noBackup = (fixed: readonly BackedUp[], all: readonly BackedUp[]): ConfigurationError => {
+const noBackup = (fixed: readonly BackupSource[], all: readonly BackupSource[]): ConfigurationError => {
   const others = all.filter((group) => !fixed.includes(group)).map(({ name }) => name);
   const named = fixed.map(({ name, protocol }) => `${name} (${protocol.name})`).join(', ');
   return new ConfigurationError(

@@ -19,27 +19,27 @@ import {
 const CHANNEL = 'catalog-channel';
 
 /** Local: a request for another node. The relay adds `life`. */
-interface Request {
+interface OutboundRequest {
   readonly kind: 'request';
   readonly node: string;
   readonly message: Omit<ListGroups, 'life'> | Omit<ChangeGroup, 'life'>;
 }
 
 /** Local: a response for another node. */
-interface Respond {
+interface OutboundResponse {
   readonly kind: 'respond';
   readonly node: string;
   readonly message: CatalogResponse;
 }
 
 /** Local: a message from another node. */
-export interface Received<M = CatalogRequest | CatalogResponse> {
+export interface InboundMessage<M = CatalogRequest | CatalogResponse> {
   readonly kind: 'received';
   readonly node: string;
   readonly message: M;
 }
 
-type RelayMessage = Request | Respond | CatalogRequest | CatalogResponse;
+type RelayMessage = OutboundRequest | OutboundResponse | CatalogRequest | CatalogResponse;
 
 /**
  * The actor that sends and receives for the channel, since only actors can exchange messages with other nodes. It drops responses meant for
@@ -50,17 +50,17 @@ class Relay implements Role<RelayMessage> {
 
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<RelayMessage | Received>,
+    private readonly effects: Effects<RelayMessage | InboundMessage>,
   ) {}
 
   start(): void {}
 
-  request({ node, message }: Request): void {
+  request({ node, message }: OutboundRequest): void {
     this.#life ??= this.context.random.uint32();
     this.effects.send(this.context.address(CATALOG, node), { ...message, life: this.#life });
   }
 
-  respond({ node, message }: Respond): void {
+  respond({ node, message }: OutboundResponse): void {
     this.effects.send(this.context.address(CATALOG, node), message);
   }
 
@@ -80,14 +80,14 @@ class Relay implements Role<RelayMessage> {
     if (message.life === this.#life) this.#pass(message, from);
   }
 
-  #pass(message: Received['message'], { node }: Address): void {
+  #pass(message: InboundMessage['message'], { node }: Address): void {
     this.effects.send(this.context.address(CHANNEL), { kind: 'received', node, message });
   }
 }
 
 /** Carries catalog requests and responses between nodes. Any of them may be lost, so requesters retry. */
 export class CatalogChannel {
-  readonly #received$ = new Subject<Received>();
+  readonly #received$ = new Subject<InboundMessage>();
   readonly #relay: Address;
   readonly #own: Address;
   #lastId = 0;
@@ -103,7 +103,7 @@ export class CatalogChannel {
   }
 
   join(system: ActorSystem): void {
-    system.addCaller(this.#own, (message) => this.#received$.next(message as Received));
+    system.addCaller(this.#own, (message) => this.#received$.next(message as InboundMessage));
     const actor = react<RelayMessage>((context, effects) => new Relay(context, effects));
     system.add(this.#relay, actor as Parameters<ActorSystem['add']>[1]);
   }
@@ -112,14 +112,16 @@ export class CatalogChannel {
     return ++this.#lastId;
   }
 
-  received$<Kind extends Received['message']['kind']>(kind: Kind): Observable<Received<Extract<Received['message'], { kind: Kind }>>> {
+  received$<Kind extends InboundMessage['message']['kind']>(
+    kind: Kind,
+  ): Observable<InboundMessage<Extract<InboundMessage['message'], { kind: Kind }>>> {
     return this.#received$.pipe(
-      filter((received): received is Received<Extract<Received['message'], { kind: Kind }>> => received.message.kind === kind),
+      filter((received): received is InboundMessage<Extract<InboundMessage['message'], { kind: Kind }>> => received.message.kind === kind),
     );
   }
 
   /** Sends a request to `node`. Throws `StoppedError` if this node is not running. */
-  request(node: string, message: Request['message']): void {
+  request(node: string, message: OutboundRequest['message']): void {
     this.#send({ kind: 'request', node, message });
   }
 
@@ -128,7 +130,7 @@ export class CatalogChannel {
     this.#send({ kind: 'respond', node, message });
   }
 
-  #send(message: Request | Respond): void {
+  #send(message: OutboundRequest | OutboundResponse): void {
     this.running().deliver({ from: this.#own, to: this.#relay, message });
   }
 }

@@ -1,6 +1,6 @@
 import { ascii, flag, index, list, message, oneOf, orNone, since, structure, text } from '../../encoding/fields.js';
 import type { MessageCodec } from '../../encoding/message-codec.js';
-import { type QuorumRule, ruleField } from '../../replication/membership.js';
+import { type QuorumRule, ruleField } from '../../replication/log/membership.js';
 
 /** Name of the role that lists a node's groups and runs membership changes for other nodes. It is in the same group as the directory. */
 export const CATALOG = 'catalog';
@@ -45,22 +45,22 @@ export interface PlainChanges {
 }
 
 /** Fields that match a response to its request: the response echoes both. */
-export interface Correlated {
+export interface CorrelationFields {
   /** The requester's incarnation: a random number that changes with each restart. */
   readonly life: number;
   readonly id: number;
 }
 
-export interface ListGroups extends Correlated {
+export interface ListGroups extends CorrelationFields {
   readonly kind: 'listGroups';
 }
 
-export interface GroupList extends Correlated, Catalog {
+export interface GroupList extends CorrelationFields, Catalog {
   readonly kind: 'groupList';
 }
 
 /** Asks a node to change the members of one of its groups. The requester repeats the message until the change ends. */
-export interface ChangeGroup extends Correlated, PlainChanges {
+export interface ChangeGroup extends CorrelationFields, PlainChanges {
   readonly kind: 'changeGroup';
   readonly group: string;
   readonly timeoutMs: number;
@@ -74,7 +74,7 @@ export interface ChangeState {
   readonly reason: string;
 }
 
-export interface GroupChange extends Correlated, ChangeState {
+export interface GroupChange extends CorrelationFields, ChangeState {
   readonly kind: 'groupChange';
 }
 

@@ -1,6 +1,6 @@
 import { defer, filter, map, merge, type Observable, of, type SchedulerLike, take, tap, timer } from 'rxjs';
 import type { NodeIdentity } from '../../wiring/tokens.js';
-import { takesPart } from '../parts.js';
+import { isMemberOrJoining } from '../startup/parts.js';
 import type { CatalogChannel } from './channel.js';
 import type { Catalog, PlainChanges } from './messages.js';
 import { namedIn } from './plain-changes.js';
@@ -53,16 +53,16 @@ export const survey$ = (
       .filter(({ node, roles }) => roles.includes('acceptor') && (logMembers.size === 0 || logMembers.has(node)))
       .map(({ node }) => node);
     const staying = voters.filter((node) => !changes.remove.includes(node) && !changes.replace.includes(node));
-    const catalogs = new Map<string, Catalog>(takesPart(identity) ? [[identity.self, own]] : []);
+    const catalogs = new Map<string, Catalog>(isMemberOrJoining(identity) ? [[identity.self, own]] : []);
     const targets = new Set([...members.map(({ node }) => node), ...namedIn(changes)]);
     const hasResponded = (node: string): boolean => catalogs.has(node) || (view.legacyNodes()?.includes(node) ?? false);
     // A node that restarts with a new release notifies the members, but not the clients.
-    const isPending = (node: string): boolean => (takesPart(identity) ? !hasResponded(node) : !catalogs.has(node));
+    const isPending = (node: string): boolean => (isMemberOrJoining(identity) ? !hasResponded(node) : !catalogs.has(node));
     const pending = (): readonly string[] => [...targets].filter((node) => node !== identity.self && isPending(node));
     const isMajority = (nodes: readonly string[]): boolean => 2 * nodes.filter(hasResponded).length > nodes.length;
     const hasQuorum = (): boolean =>
       voters.length === 0 || view.legacyNodes() === undefined
-        ? takesPart(identity) || members.some(({ node }) => catalogs.has(node))
+        ? isMemberOrJoining(identity) || members.some(({ node }) => catalogs.has(node))
         : isMajority(voters) || isMajority(staying);
     const ask = (nodes: readonly string[]): void => {
       for (const node of nodes) channel.request(node, { kind: 'listGroups', id });

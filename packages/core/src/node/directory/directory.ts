@@ -4,39 +4,39 @@ import type { Effects } from '../../actor/effect.js';
 import type { Role } from '../../actor/react.js';
 import { SmallState } from '../../consensus/small-state.js';
 import type { Topology } from '../../wiring/topology.js';
+import { type DirectoryRecord, encodeDirectoryRecord } from './directory-record.js';
 import { advertisement, ForeignGroups } from './foreign-groups.js';
 import { GroupNames } from './group-names.js';
-import { encodeKept, type Kept } from './kept.js';
 import {
-  type AskCluster,
-  type Cluster,
   DIRECTORY,
   type DirectoryMessage,
+  type DirectoryOutput,
+  type DirectoryView,
   foundersOf,
+  type Gossip,
+  type GossipState,
   type GroupMembers,
-  type Heard,
-  type Listening,
-  type MembersTold,
-  type News,
-  type Probed,
-  type Reaches,
-  type Tell,
-  type ToNode,
+  type MembershipUpdate,
+  type ProbeResult,
+  type Reachability,
+  type TopologyRequest,
+  type TopologyResponse,
+  type TransportStarted,
 } from './messages.js';
-import { Places } from './places.js';
+import { PeerAddresses } from './peer-addresses.js';
 import { Seeds } from './seeds.js';
 
 /** Interval in ms between polls of a responsive node. */
-const EVERY = 30_000;
-/** Initial delay in ms before an unanswered poll is retried. It doubles each time, up to `EVERY`. */
-const RETRY = 1_000;
+const POLL_INTERVAL_MS = 30_000;
+/** Initial delay in ms before an unanswered poll is retried. It doubles each time, up to `POLL_INTERVAL_MS`. */
+const INITIAL_RETRY_DELAY_MS = 1_000;
 /** Time in ms for which updates are batched before they are passed on. */
-const GATHER = 50;
+const UPDATE_BATCH_DELAY_MS = 50;
 /** Number of unanswered polls (about eight minutes) after which a non-member is evicted. */
-const GIVE_UP = 20;
+const MAX_UNANSWERED_POLLS = 20;
 
 /** The facts about its node that the directory needs. */
-export interface About {
+export interface DirectoryContext {
   /** The cluster's initial topology. */
   readonly topology: Topology;
   /** The nodes whose addresses the program has given to the transport. */
@@ -49,7 +49,7 @@ export interface About {
   readonly joined: boolean;
 }
 
-interface Asked {
+interface PollState {
   unanswered: number;
   /** Time of the next poll. */
   due: number;
@@ -62,9 +62,9 @@ interface Asked {
 export class Directory implements Role<DirectoryMessage> {
   readonly #groups: GroupNames;
   readonly #foreign: ForeignGroups;
-  readonly #places: Places;
+  readonly #peerAddresses: PeerAddresses;
   readonly #seeds: Seeds;
-  readonly #asked = new Map<string, Asked>();
+  readonly #asked = new Map<string, PollState>();
   /** The time of each client's last request. */
   readonly #clients = new Map<string, number>();
   readonly #state: SmallState;
@@ -81,30 +81,30 @@ export class Directory implements Role<DirectoryMessage> {
    */
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<DirectoryMessage | ToNode>,
-    private readonly about: About,
-    before: News & Partial<Kept> = { places: [], groups: [] },
+    private readonly effects: Effects<DirectoryMessage | DirectoryOutput>,
+    private readonly directoryContext: DirectoryContext,
+    before: GossipState & Partial<DirectoryRecord> = { places: [], groups: [] },
     seeds: readonly string[] = [],
   ) {
     this.#self = context.self.node;
     this.#hasLeft = before.hasLeft ?? false;
     this.#isKept = before.founders !== undefined;
-    this.#groups = new GroupNames(about.topology.nodes, about.groups);
+    this.#groups = new GroupNames(directoryContext.topology.nodes, directoryContext.groups);
     for (const each of before.groups) this.#groups.learn(each);
     this.#foreign = new ForeignGroups(before.advertised?.filter(({ node }) => this.#groups.has(node)));
-    this.#places = new Places(context, effects, this.#groups, about.given, before.places);
+    this.#peerAddresses = new PeerAddresses(context, effects, this.#groups, directoryContext.given, before.places);
     this.#seeds = new Seeds(context, effects, seeds);
-    this.#state = new SmallState(effects, () => encodeKept(this.#kept));
+    this.#state = new SmallState(effects, () => encodeDirectoryRecord(this.#kept));
   }
 
   start(): void {
     for (const each of this.#groups.changed) this.#tellGroup(each);
-    this.#places.start();
-    if (this.about.joined && !this.#isKept) this.#keep();
+    this.#peerAddresses.start();
+    if (this.directoryContext.joined && !this.#isKept) this.#keep();
     this.#show();
   }
 
-  listening({ at }: Listening): void {
+  listening({ at }: TransportStarted): void {
     this.#at = at;
     this.#isListening = true;
     this.#appear();
@@ -117,37 +117,37 @@ export class Directory implements Role<DirectoryMessage> {
 
   // ── other nodes ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  tell({ ask, places, groups }: Tell, from: Address): void {
+  tell({ ask, places, groups }: Gossip, from: Address): void {
     const { node } = from;
-    if (ask === 'nothing') this.#asked.set(node, { unanswered: 0, due: this.context.now() + EVERY });
+    if (ask === 'nothing') this.#asked.set(node, { unanswered: 0, due: this.context.now() + POLL_INTERVAL_MS });
     const learned = this.#learn({ places, groups }, node);
-    if ((this.#groups.has(node) || this.#places.has(node)) && this.#foreign.learn(node, places)) this.#keep();
-    if (ask === 'again') this.#places.follow(node);
+    if ((this.#groups.has(node) || this.#peerAddresses.has(node)) && this.#foreign.learn(node, places)) this.#keep();
+    if (ask === 'again') this.#peerAddresses.follow(node);
     if (ask !== 'nothing') this.#send(node, 'nothing');
-    if (ask !== 'nothing' && !this.#places.has(node)) this.#clients.set(node, this.context.now());
+    if (ask !== 'nothing' && !this.#peerAddresses.has(node)) this.#clients.set(node, this.context.now());
     if (learned) this.#passOn(ask === 'nothing' ? undefined : node);
     else this.#show();
   }
 
-  askCluster(_: AskCluster, from: Address): void {
-    this.effects.send(from, { kind: 'cluster', founders: foundersOf(this.about.topology), ...this.#news });
+  askCluster(_: TopologyRequest, from: Address): void {
+    this.effects.send(from, { kind: 'cluster', founders: foundersOf(this.directoryContext.topology), ...this.#news });
   }
 
   /** Ignores a late reply to a join request; this node already has the information. */
-  cluster(_: Cluster): void {}
+  cluster(_: TopologyResponse): void {}
 
-  membersTold({ group, membership }: MembersTold): void {
+  membersTold({ group, membership }: MembershipUpdate): void {
     if (this.#learn({ places: [], groups: [{ group, membership }] }, this.#self)) this.#passOn();
   }
 
-  reaches({ node, reaches }: Reaches): void {
-    this.#places.reaches(node, reaches);
+  reaches({ node, reaches }: Reachability): void {
+    this.#peerAddresses.reaches(node, reaches);
   }
 
-  probed(result: Probed): void {
+  probed(result: ProbeResult): void {
     const isIsolated = !this.#otherMembers.some((node) => this.#isResponsive(node));
     this.#seeds.probed(result, isIsolated);
-    if (!('node' in result) || !this.#places.found(result.node, result.at, this.#isResponsive(result.node))) return;
+    if (!('node' in result) || !this.#peerAddresses.found(result.node, result.at, this.#isResponsive(result.node))) return;
     this.#asked.set(result.node, { unanswered: 0, due: this.context.now() });
     this.#ask();
   }
@@ -159,34 +159,35 @@ export class Directory implements Role<DirectoryMessage> {
   /** Polls the nodes that are due, and sets the timer for the next poll. */
   #ask(): void {
     const now = this.context.now();
-    for (const [node, since] of this.#clients) if (now - since > 2 * EVERY || this.#places.has(node)) this.#clients.delete(node);
-    let next = now + EVERY;
+    for (const [node, since] of this.#clients)
+      if (now - since > 2 * POLL_INTERVAL_MS || this.#peerAddresses.has(node)) this.#clients.delete(node);
+    let next = now + POLL_INTERVAL_MS;
     for (const node of this.#others()) {
       let asked = this.#asked.get(node);
       if (asked === undefined) this.#asked.set(node, (asked = { unanswered: 0, due: now }));
       if (asked.due <= now) {
-        if (asked.unanswered >= GIVE_UP && !this.#groups.has(node)) {
+        if (asked.unanswered >= MAX_UNANSWERED_POLLS && !this.#groups.has(node)) {
           this.#forget(node);
           continue;
         }
-        if (asked.unanswered > 0 || this.#places.isUnreached(node)) this.#places.follow(node);
+        if (asked.unanswered > 0 || this.#peerAddresses.isUnreached(node)) this.#peerAddresses.follow(node);
         const ask = asked.unanswered > 0 ? 'again' : 'answer';
         this.#send(node, ask);
-        asked.due = now + Math.min(EVERY, RETRY * 2 ** asked.unanswered++);
+        asked.due = now + Math.min(POLL_INTERVAL_MS, INITIAL_RETRY_DELAY_MS * 2 ** asked.unanswered++);
       }
       next = Math.min(next, asked.due);
     }
     const isResponsive = (node: string): boolean => this.#isResponsive(node);
     if (!this.#otherMembers.every(isResponsive)) next = Math.min(next, this.#seeds.probe(isResponsive));
     this.#show();
-    this.effects.startTimer('ask', Math.max(GATHER, next - now), { kind: 'askTimer' });
+    this.effects.startTimer('ask', Math.max(UPDATE_BATCH_DELAY_MS, next - now), { kind: 'askTimer' });
   }
 
   /**
    * Sends this node's directory state to `node`. Only members advertise their groups to each other; a client requests the catalog when it
    * needs it.
    */
-  #send(node: string, ask: Tell['ask']): void {
+  #send(node: string, ask: Gossip['ask']): void {
     const { places, groups } = this.#news;
     const own = this.#groups.has(this.#self) && this.#groups.has(node) ? this.#groups.without(node) : [];
     this.effects.send(this.context.address(DIRECTORY, node), { kind: 'tell', ask, places: [...places, advertisement(own)], groups });
@@ -203,7 +204,7 @@ export class Directory implements Role<DirectoryMessage> {
   }
 
   #others(): Iterable<string> {
-    const others = new Set([...this.#groups.members, ...this.#places.nodes]);
+    const others = new Set([...this.#groups.members, ...this.#peerAddresses.nodes]);
     others.delete(this.#self);
     return others;
   }
@@ -215,13 +216,13 @@ export class Directory implements Role<DirectoryMessage> {
     const now = this.context.now();
     for (const [node, asked] of this.#asked) if (node !== told) asked.due = now;
     for (const node of this.#clients.keys()) if (node !== told) this.#send(node, 'nothing');
-    this.effects.startTimer('ask', GATHER, { kind: 'askTimer' });
+    this.effects.startTimer('ask', UPDATE_BATCH_DELAY_MS, { kind: 'askTimer' });
   }
 
   // ── updates ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Merges received addresses and memberships. Returns true if anything was new. */
-  #learn({ places, groups }: News, from: string): boolean {
+  #learn({ places, groups }: GossipState, from: string): boolean {
     let isNew = false;
     const before = this.#groups.members;
     for (const each of groups) {
@@ -235,7 +236,7 @@ export class Directory implements Role<DirectoryMessage> {
       for (const node of before) if (!this.#groups.has(node) && node !== this.#self) this.#forget(node);
       this.#appear();
     }
-    for (const place of places) isNew = this.#places.learn(place, from) || isNew;
+    for (const place of places) isNew = this.#peerAddresses.learn(place, from) || isNew;
     return isNew;
   }
 
@@ -250,30 +251,30 @@ export class Directory implements Role<DirectoryMessage> {
   /** Records the address that the transport reports for this node, and publishes it unless the node is a client or was removed. */
   #appear(): void {
     if (!this.#isListening) return;
-    const isTold = this.about.takesPart && !this.#hasLeft;
-    if (this.#places.appear(isTold ? this.#at : undefined)) this.#keep();
+    const isTold = this.directoryContext.takesPart && !this.#hasLeft;
+    if (this.#peerAddresses.appear(isTold ? this.#at : undefined)) this.#keep();
   }
 
   #forget(node: string): void {
     this.#asked.delete(node);
-    this.#places.forget(node);
+    this.#peerAddresses.forget(node);
     this.#foreign.forget(node);
   }
 
   #show(): void {
     const silent = [...this.#asked.keys()].filter((node) => !this.#isResponsive(node));
     const { groups: foreignGroups, legacyNodes } = this.#foreign;
-    this.context.gauges.heard = { ...this.#news, silent, foreignGroups, legacyNodes } satisfies Heard;
+    this.context.gauges.heard = { ...this.#news, silent, foreignGroups, legacyNodes } satisfies DirectoryView;
   }
 
   // ── persistence ────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  get #news(): News {
-    return { places: this.#places.told, groups: this.#groups.changed };
+  get #news(): GossipState {
+    return { places: this.#peerAddresses.told, groups: this.#groups.changed };
   }
 
-  get #kept(): Kept {
-    const { joined, takesPart, topology } = this.about;
+  get #kept(): DirectoryRecord {
+    const { joined, takesPart, topology } = this.directoryContext;
     const isNeeded = takesPart && (joined || this.#groups.changed.length > 0);
     return {
       ...this.#news,
@@ -285,7 +286,7 @@ export class Directory implements Role<DirectoryMessage> {
 
   /** Persists the directory's state. Later messages wait until it is durable. */
   #keep(): void {
-    this.effects.persist(encodeKept(this.#kept));
+    this.effects.persist(encodeDirectoryRecord(this.#kept));
     this.#state.persisted();
   }
 }

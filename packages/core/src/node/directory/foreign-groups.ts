@@ -1,6 +1,6 @@
 import { isPlainName } from '../../wiring/names.js';
 import type { GroupPlacement } from '../catalog/messages.js';
-import type { Advertised, Place } from './messages.js';
+import type { AdvertisedGroups, PeerAddress } from './messages.js';
 
 /**
  * Pseudo node name under which groups are advertised as an address. Every earlier release ignores the address of a node that cannot exist,
@@ -8,8 +8,8 @@ import type { Advertised, Place } from './messages.js';
  */
 const GROUPS = '@groups';
 
-/** Returns the `Place` that advertises these groups. Even without groups, it shows that the sender has a catalog. */
-export const advertisement = (groups: readonly GroupPlacement[]): Place => ({
+/** Returns the `PeerAddress` that advertises these groups. Even without groups, it shows that the sender has a catalog. */
+export const advertisement = (groups: readonly GroupPlacement[]): PeerAddress => ({
   node: GROUPS,
   at: groups.map(({ name, members }) => [name, ...members].join(' ')).join('\n'),
   moves: 0,
@@ -30,11 +30,11 @@ export class ForeignGroups {
   readonly #advertised: Map<string, string>;
   readonly #legacy = new Set<string>();
 
-  constructor(stored: readonly Advertised[] = []) {
+  constructor(stored: readonly AdvertisedGroups[] = []) {
     this.#advertised = new Map(stored.map(({ node, groups }) => [node, groups]));
   }
 
-  get stored(): readonly Advertised[] {
+  get stored(): readonly AdvertisedGroups[] {
     return [...this.#advertised].map(([node, groups]) => ({ node, groups }));
   }
 
@@ -48,7 +48,7 @@ export class ForeignGroups {
   }
 
   /** Records the advertisement among the places that `node` sent. Returns true if `stored` has changed. */
-  learn(node: string, places: readonly Place[]): boolean {
+  learn(node: string, places: readonly PeerAddress[]): boolean {
     const advertised = places.find((place) => place.node === GROUPS)?.at;
     if (advertised === undefined) this.#legacy.add(node);
     else this.#legacy.delete(node);

@@ -22,24 +22,24 @@ import { ConfigurationError, errorFrom, SynodError } from '../../errors.js';
 import { FrameCodec } from '../../transport/frame.js';
 import type { Transport } from '../../transport/transport.js';
 import type { NodeIdentity } from '../../wiring/tokens.js';
-import { type AskCluster, type Cluster, DIRECTORY, type DirectoryMessage, NODES, NODES_WIRE } from './messages.js';
+import { DIRECTORY, type DirectoryMessage, NODES, NODES_WIRE, type TopologyRequest, type TopologyResponse } from './messages.js';
 
 /** Max time in ms to keep trying the join addresses in turn. */
-const PATIENCE = 30_000;
+const JOIN_TIMEOUT_MS = 30_000;
 /** Max time in ms to wait for one node's reply. */
-const ANSWER = 5_000;
+const REPLY_TIMEOUT_MS = 5_000;
 /** Time in ms after which the joining node logs that it is waiting, even if no reason is known yet. */
-const SILENCE = 2_000;
+const WAIT_LOG_DELAY_MS = 2_000;
 /** Delay in ms between join requests. */
-const RETRY = 1_000;
+const RETRY_DELAY_MS = 1_000;
 
 /** A cluster's reply to a join request, with the node that sent it. */
-export interface Told extends Cluster {
+export interface JoinReply extends TopologyResponse {
   readonly by: string;
 }
 
 /** The components that a node needs to send join requests. */
-export interface JoiningParts {
+export interface JoinComponents {
   readonly identity: NodeIdentity;
   readonly transport: Transport;
   readonly scheduler: SchedulerLike;
@@ -50,13 +50,13 @@ export interface JoiningParts {
  * Starts the transport and fetches a running cluster's initial topology, which determines the number that identifies each group in frames.
  * Fails with `ConfigurationError` (`BAD_ADDRESS`), or with `SynodError` (`CANNOT_JOIN`) if no node answers in time.
  */
-export const askCluster$ = (parts: JoiningParts): Observable<Told> =>
+export const fetchTopology$ = (parts: JoinComponents): Observable<JoinReply> =>
   defer(() => {
     const { identity, transport, scheduler, logger } = parts;
     const { self, called = self, join = [] } = identity;
-    const end = scheduler.now() + PATIENCE;
+    const end = scheduler.now() + JOIN_TIMEOUT_MS;
     const silent = new Map<string, string>();
-    const round$: Observable<Told> = defer(() =>
+    const round$: Observable<JoinReply> = defer(() =>
       concat(
         ...join.map((at) =>
           askAt$(at, parts).pipe(
@@ -72,11 +72,11 @@ export const askCluster$ = (parts: JoiningParts): Observable<Told> =>
         ),
         defer(() => {
           if (scheduler.now() >= end) return throwError(() => cannotJoin(identity, [...silent.values()]));
-          return timer(RETRY, scheduler).pipe(concatMap(() => round$));
+          return timer(RETRY_DELAY_MS, scheduler).pipe(concatMap(() => round$));
         }),
       ),
     );
-    const waits$ = timer(SILENCE, scheduler).pipe(
+    const waits$ = timer(WAIT_LOG_DELAY_MS, scheduler).pipe(
       tap(() => {
         if (silent.size === 0) logger.warn(`node ${self} asks at ${join.join(', ')} where it may join, and has no answer yet`);
       }),
@@ -85,17 +85,21 @@ export const askCluster$ = (parts: JoiningParts): Observable<Told> =>
     return concat(from(transport.start()).pipe(ignoreElements()), merge(waits$, round$)).pipe(take(1));
   });
 
-const askAt$ = (at: string, parts: JoiningParts): Observable<Told> =>
+const askAt$ = (at: string, parts: JoinComponents): Observable<JoinReply> =>
   defer(() => from(parts.transport.whoIs?.(at) ?? EMPTY)).pipe(
     take(1),
     concatMap((node) => askNode$(node, at, parts).pipe(map((cluster) => ({ ...cluster, by: node })))),
   );
 
-const askNode$ = (node: string, at: string, { identity: { self, cluster }, transport, scheduler }: JoiningParts): Observable<Cluster> => {
+const askNode$ = (
+  node: string,
+  at: string,
+  { identity: { self, cluster }, transport, scheduler }: JoinComponents,
+): Observable<TopologyResponse> => {
   if (node === self) return throwError(() => new SynodError('NOBODY_ANSWERS', `at ${at} is this node itself`));
   const addresses = new AddressBook();
   const codec = new FrameCodec(self, cluster, addresses, [NODES_WIRE]);
-  const answers$ = new Observable<Cluster>((subscriber) =>
+  const answers$ = new Observable<TopologyResponse>((subscriber) =>
     transport.inbound$.subscribe((frame) =>
       codec.decode(
         frame,
@@ -108,7 +112,7 @@ const askNode$ = (node: string, at: string, { identity: { self, cluster }, trans
       ),
     ),
   );
-  const message: AskCluster = { kind: 'askCluster' };
+  const message: TopologyRequest = { kind: 'askCluster' };
   const question = { from: addresses.of(self, NODES, DIRECTORY), to: addresses.of(node, NODES, DIRECTORY), message };
   const ask = (): void =>
     codec.encode(
@@ -119,10 +123,10 @@ const askNode$ = (node: string, at: string, { identity: { self, cluster }, trans
       () => {},
     );
   transport.reach?.(node, at);
-  return merge(answers$, timer(0, RETRY, scheduler).pipe(tap(ask), ignoreElements())).pipe(
+  return merge(answers$, timer(0, RETRY_DELAY_MS, scheduler).pipe(tap(ask), ignoreElements())).pipe(
     take(1),
     timeout({
-      first: ANSWER,
+      first: REPLY_TIMEOUT_MS,
       scheduler,
       with: () =>
         throwError(
@@ -139,5 +143,5 @@ const askNode$ = (node: string, at: string, { identity: { self, cluster }, trans
 const cannotJoin = ({ self, called = self, cluster }: NodeIdentity, reasons: readonly string[]): SynodError =>
   new SynodError(
     'CANNOT_JOIN',
-    `node ${called} found no cluster ${JSON.stringify(cluster)} to join within ${PATIENCE / 1000} s: give "join" the address of a member that runs, and "name" the name of its cluster. What was tried: ${reasons.join('; ')}`,
+    `node ${called} found no cluster ${JSON.stringify(cluster)} to join within ${JOIN_TIMEOUT_MS / 1000} s: give "join" the address of a member that runs, and "name" the name of its cluster. What was tried: ${reasons.join('; ')}`,
   );

@@ -2,21 +2,21 @@ import type { Checkpointed } from '../../consensus/small-state.js';
 import { ascii, index, list, message, oneOf, structure, text } from '../../encoding/fields.js';
 import { hash32 } from '../../encoding/hash32.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
-import { type Membership, membershipField } from '../../replication/membership.js';
+import { type Membership, membershipField } from '../../replication/log/membership.js';
 import type { GroupWire } from '../../transport/frame.js';
 import { isPlainName } from '../../wiring/names.js';
 import type { Topology } from '../../wiring/topology.js';
 import { CATALOG, catalogWire, type GroupPlacement } from '../catalog/messages.js';
-import { INTRODUCER, introducerWire } from '../identity/messages.js';
-import { LACKING, lackingWire } from '../lacking/messages.js';
-import { REMARKS, remarksWire } from '../remarks/messages.js';
+import { ANNOUNCER, announcerWire } from '../identity/messages.js';
+import { MISSING_GROUPS, missingGroupsWire } from './missing-groups-messages.js';
+import { metadataWire, NODE_METADATA } from './node-metadata-messages.js';
 
 /** Name of the built-in group that every node has in addition to the program's groups. No program's group can have this name. */
 export const NODES = '@nodes';
 export const DIRECTORY = 'directory';
 
 /** The address that a node advertises for itself. */
-export interface Place {
+export interface PeerAddress {
   readonly node: string;
   /** The address, in the form that `Transport.reach` takes. */
   readonly at: string;
@@ -37,13 +37,13 @@ export interface Founder {
 }
 
 /** The state that directories gossip: node addresses and group memberships. */
-export interface News {
-  readonly places: readonly Place[];
+export interface GossipState {
+  readonly places: readonly PeerAddress[];
   readonly groups: readonly GroupMembers[];
 }
 
 /** The directory's view of the cluster, exposed to its own node as a gauge. */
-export interface Heard extends News {
+export interface DirectoryView extends GossipState {
   /** The nodes that do not respond. */
   readonly silent: readonly string[];
   /** The groups of other members that do not include this node. */
@@ -53,13 +53,13 @@ export interface Heard extends News {
 }
 
 /** The groups that a node has advertised, in the form in which it sent them. */
-export interface Advertised {
+export interface AdvertisedGroups {
   readonly node: string;
   readonly groups: string;
 }
 
 /** The gossip message: sent periodically to every other node, and in reply to such a message. */
-export interface Tell extends News {
+export interface Gossip extends GossipState {
   readonly kind: 'tell';
   /**
    * Whether a reply is requested. `again` means that the last request went unanswered, so the reply may have gone to the sender's old
@@ -69,77 +69,86 @@ export interface Tell extends News {
 }
 
 /** Requests the cluster's initial topology. Sent by a joining node. */
-export interface AskCluster {
+export interface TopologyRequest {
   readonly kind: 'askCluster';
 }
 
-/** The reply to `AskCluster`. */
-export interface Cluster extends News {
+/** The reply to `TopologyRequest`. */
+export interface TopologyResponse extends GossipState {
   readonly kind: 'cluster';
   readonly founders: readonly Founder[];
 }
 
 /** Local: the transport has started. `at` is this node's address, if known. */
-export interface Listening {
+export interface TransportStarted {
   readonly kind: 'listening';
   readonly at: string | undefined;
 }
 
 /** Local: a group's log has reported a membership change. */
-export interface MembersTold extends GroupMembers {
+export interface MembershipUpdate extends GroupMembers {
   readonly kind: 'membersTold';
 }
 
-export interface AskTimer {
+export interface PollTimer {
   readonly kind: 'askTimer';
 }
 
 /** Local: reports whether the transport can reach a node at its current address. */
-export interface Reaches {
+export interface Reachability {
   readonly kind: 'reaches';
   readonly node: string;
   readonly reaches: boolean;
 }
 
 /** Local: the result of a `probe`, which asks the transport which node is at an address. */
-export type Probed = { readonly kind: 'probed'; readonly at: string } & ({ readonly node: string } | { readonly failure: string });
+export type ProbeResult = { readonly kind: 'probed'; readonly at: string } & ({ readonly node: string } | { readonly failure: string });
 
 /** Local messages from the directory to the other components of its node. */
-export type ToNode =
+export type DirectoryOutput =
   | { readonly kind: 'reach'; readonly node: string; readonly at: string }
   | { readonly kind: 'probe'; readonly at: string }
   | { readonly kind: 'forget'; readonly node: string }
   | ({ readonly kind: 'members' } & GroupMembers);
 
-export type DirectoryMessage = Tell | AskCluster | Cluster | Listening | MembersTold | Reaches | Probed | AskTimer | Checkpointed;
+export type DirectoryMessage =
+  | Gossip
+  | TopologyRequest
+  | TopologyResponse
+  | TransportStarted
+  | MembershipUpdate
+  | Reachability
+  | ProbeResult
+  | PollTimer
+  | Checkpointed;
 
 const news = {
-  places: list(structure<Place>({ node: ascii, at: text, moves: index }), 13),
+  places: list(structure<PeerAddress>({ node: ascii, at: text, moves: index }), 13),
   groups: list(structure<GroupMembers>({ group: ascii, membership: membershipField }), 5),
 };
 
 export const founders = list(structure<Founder>({ node: ascii, roles: list(ascii, 1) }), 5);
-export const newsFields = news;
+export const gossipFields = news;
 
-export const tellWire = message<Tell>('tell', { ...news, ask: oneOf('nothing', 'answer', 'again') });
+export const gossipWire = message<Gossip>('tell', { ...news, ask: oneOf('nothing', 'answer', 'again') });
 
-const wire: WireMessages<Tell | AskCluster | Cluster> = {
-  tell: tellWire,
-  askCluster: { ...message<AskCluster>('askCluster', {}), forStrangers: true },
-  cluster: message<Cluster>('cluster', { ...news, founders }),
+const wire: WireMessages<Gossip | TopologyRequest | TopologyResponse> = {
+  tell: gossipWire,
+  askCluster: { ...message<TopologyRequest>('askCluster', {}), forStrangers: true },
+  cluster: message<TopologyResponse>('cluster', { ...news, founders }),
 };
 
 /** The id of the directory's group in frames. It is a constant, so that a node that knows nothing about the cluster can send requests. */
-export const DIRECTORY_NUMBER = hash32(`${NODES} directory/1`);
+export const DIRECTORY_GROUP_ID = hash32(`${NODES} directory/1`);
 
 export const NODES_WIRE: GroupWire = {
   name: NODES,
   fingerprint: 'directory/1',
   roles: [
     { name: DIRECTORY, kinds: Object.entries(wire) },
-    { name: INTRODUCER, kinds: [], later: Object.entries(introducerWire) },
-    { name: REMARKS, kinds: [], later: Object.entries(remarksWire) },
-    { name: LACKING, kinds: [], later: Object.entries(lackingWire) },
+    { name: ANNOUNCER, kinds: [], later: Object.entries(announcerWire) },
+    { name: NODE_METADATA, kinds: [], later: Object.entries(metadataWire) },
+    { name: MISSING_GROUPS, kinds: [], later: Object.entries(missingGroupsWire) },
     { name: CATALOG, kinds: [], later: Object.entries(catalogWire) },
   ],
 };
@@ -148,4 +157,4 @@ export const foundersOf = (topology: Pick<Topology, 'nodes' | 'roles'>): readonl
   topology.nodes.map((node) => ({ node, roles: topology.roles(node) }));
 
 /** Validates an address received from another node: the node name must be valid, and the address not empty. */
-export const isPlace = ({ node, at }: Place): boolean => isPlainName(node) && at !== '';
+export const isPeerAddress = ({ node, at }: PeerAddress): boolean => isPlainName(node) && at !== '';

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
-import type { Probed, ToNode } from './messages.js';
+import type { DirectoryOutput, ProbeResult } from './messages.js';
 
 /** Interval in ms between probes of the seed addresses. */
 const SEED_PROBE_INTERVAL_MS = 2_000;
@@ -17,7 +17,7 @@ export class Seeds {
 
   constructor(
     private readonly context: ActorContext,
-    private readonly effects: Effects<ToNode>,
+    private readonly effects: Effects<DirectoryOutput>,
     private readonly addresses: readonly string[],
   ) {}
 
@@ -37,7 +37,7 @@ export class Seeds {
   }
 
   /** Records the result of a probe. `isIsolated` is true if no other member answers, in which case a failure is logged as a warning. */
-  probed(result: Probed, isIsolated: boolean): void {
+  probed(result: ProbeResult, isIsolated: boolean): void {
     const { at } = result;
     if (!this.addresses.includes(at)) return;
     if ('node' in result) this.#nodes.set(at, result.node);

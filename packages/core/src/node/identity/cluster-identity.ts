@@ -1,12 +1,12 @@
 import { sameBytes } from '../../encoding/bytes.js';
 import type { Introductions, Opening, Unwelcome } from '../../transport/introductions.js';
-import { Company } from './company.js';
-import { areKin, type Founding, identityText, isSame } from './founding.js';
-import { type Introduction, readIntroduction, writeIntroduction } from './introduction.js';
-import { introductionIn, openingForAll, openingOf } from './opening.js';
+import { type BootstrapSet, formatClusterId, isSameBootstrapSet, isSameCluster } from './bootstrap-set.js';
+import { ClusterIdCheck } from './cluster-id-check.js';
+import { type ClusterIdHeader, decodeClusterIdHeader, encodeClusterIdHeader } from './cluster-id-header.js';
+import { clusterIdHeaderIn, compatibleOpeningOf, openingOf } from './opening.js';
 
 /** The local node, as `ClusterIdentity` needs to know it. */
-export interface Self {
+export interface LocalNode {
   readonly node: string;
   readonly generation: string;
   /** The name of the cluster. */
@@ -16,7 +16,7 @@ export interface Self {
 }
 
 /** The membership information that `ClusterIdentity` needs. */
-export interface Members {
+export interface MembershipView {
   /** Returns the current voting nodes. */
   voters(): readonly string[];
   /** True if `node`, provided that it belongs to this cluster, must run a version that supports cluster ids. */
@@ -25,9 +25,9 @@ export interface Members {
   readonly areNew: boolean;
 }
 
-const openings = (introduction: Introduction): Openings => {
-  const bytes = writeIntroduction(introduction);
-  return { forAll: openingForAll(bytes), short: openingOf(bytes) };
+const openings = (introduction: ClusterIdHeader): EncodedHeaders => {
+  const bytes = encodeClusterIdHeader(introduction);
+  return { forAll: compatibleOpeningOf(bytes), short: openingOf(bytes) };
 };
 
 const unknown = (node: string): Unwelcome => ({
@@ -41,10 +41,10 @@ const notYet = (node: string): Unwelcome => ({
 });
 
 /** Max number of nodes tracked. A bound is needed because clients keep connecting under new names. */
-const MOST_NODES = 10_000;
+const MAX_TRACKED_NODES = 10_000;
 
 /** The two encodings of an introduction as the first message of a frame. */
-interface Openings {
+interface EncodedHeaders {
   readonly forAll: Opening;
   /** The compact encoding, for nodes that have introduced themselves. */
   readonly short: Opening;
@@ -65,7 +65,7 @@ interface Openings {
  */
 export class ClusterIdentity implements Introductions {
   /** The last introduction from each node. Needed only until the id is known. */
-  readonly #said = new Map<string, Introduction>();
+  readonly #said = new Map<string, ClusterIdHeader>();
   /** Nodes whose last frame had no introduction, as from older versions. Needed only until the id is known. */
   readonly #older = new Set<string>();
   /** Nodes that have not yet shown that they know the id. */
@@ -74,10 +74,10 @@ export class ClusterIdentity implements Introductions {
   readonly #modern = new Set<string>();
   #waiting = new Set<string>();
   /** The brief introduction, which contains only the id. */
-  #brief: Openings;
-  #whole: Openings;
-  #seen: Founding = new Map();
-  readonly #company: Company;
+  #brief: EncodedHeaders;
+  #whole: EncodedHeaders;
+  #seen: BootstrapSet = new Map();
+  readonly #clusterIdCheck: ClusterIdCheck;
   /** Called when there is an update to send to other nodes. */
   changed: () => void = () => {};
 
@@ -86,29 +86,29 @@ export class ClusterIdentity implements Introductions {
 
   /** `founding` is the persisted founding set, if any. */
   constructor(
-    private readonly self: Self,
-    private readonly members: Members,
-    private founding?: Founding,
+    private readonly self: LocalNode,
+    private readonly membershipView: MembershipView,
+    private founding?: BootstrapSet,
   ) {
     const { node: own, named = [] } = self;
-    this.#company = new Company((node) => node !== own && (named.includes(node) || members.voters().includes(node)));
+    this.#clusterIdCheck = new ClusterIdCheck((node) => node !== own && (named.includes(node) || membershipView.voters().includes(node)));
     this.#whole = this.#introduction();
     this.#brief = this.#whole;
     if (founding !== undefined) this.#know(founding);
   }
 
   /** The cluster's founding set; undefined until the id is known. */
-  get known(): Founding | undefined {
+  get known(): BootstrapSet | undefined {
     return this.founding;
   }
 
   get isPastReturn(): boolean {
-    return this.members.areNew;
+    return this.membershipView.areNew;
   }
 
   /** The human-readable cluster id. */
   get text(): string | undefined {
-    return this.founding && identityText(this.founding);
+    return this.founding && formatClusterId(this.founding);
   }
 
   /**
@@ -116,7 +116,7 @@ export class ClusterIdentity implements Introductions {
    * yet.
    */
   get doubt(): string | undefined {
-    return this.#company.doubt;
+    return this.#clusterIdCheck.doubt;
   }
 
   /**
@@ -124,9 +124,9 @@ export class ClusterIdentity implements Introductions {
    * no other voter, or no id yet.
    */
   met(done: () => void): void {
-    const isAlone = this.members.voters().every((node) => node === this.self.node);
+    const isAlone = this.membershipView.voters().every((node) => node === this.self.node);
     if (isAlone || this.founding === undefined) done();
-    else this.#company.met(done);
+    else this.#clusterIdCheck.met(done);
   }
 
   /**
@@ -150,25 +150,25 @@ export class ClusterIdentity implements Introductions {
   }
 
   in(opening: Opening): Uint8Array | undefined {
-    return introductionIn(opening);
+    return clusterIdHeaderIn(opening);
   }
 
   heard(from: string, introduction: Uint8Array | undefined): Unwelcome | undefined {
     if (introduction === undefined) {
       this.#modern.delete(from);
       if (this.founding === undefined) this.#hearOlder(from);
-      else if (this.members.isNew(from)) return this.#old(from);
-      this.#company.agrees(from);
+      else if (this.membershipView.isNew(from)) return this.#old(from);
+      this.#clusterIdCheck.agrees(from);
       return undefined;
     }
-    if (this.#modern.size >= MOST_NODES) this.#modern.clear();
+    if (this.#modern.size >= MAX_TRACKED_NODES) this.#modern.clear();
     this.#modern.add(from);
     if (this.founding !== undefined && sameBytes(introduction, this.#brief.short.bytes)) {
       this.#unaware.delete(from);
-      this.#company.agrees(from);
+      this.#clusterIdCheck.agrees(from);
       return undefined;
     }
-    const said = readIntroduction(introduction);
+    const said = decodeClusterIdHeader(introduction);
     return this.founding === undefined ? this.#learn(from, said) : this.#judge(from, said, this.founding);
   }
 
@@ -178,16 +178,17 @@ export class ClusterIdentity implements Introductions {
    */
   look(): void {
     if (this.founding !== undefined) return;
-    const voters = this.members.voters();
+    const voters = this.membershipView.voters();
     const seen = new Map<string, string>();
     for (const node of voters) {
       const said = this.#said.get(node)?.more;
       const data = node === this.self.node ? this.self.generation : said?.isKnown === false ? said.generation : undefined;
       if (data !== undefined) seen.set(node, data);
     }
-    const agrees = (node: string): boolean => node === this.self.node || isSame(this.#said.get(node)?.more?.founding ?? new Map(), seen);
+    const agrees = (node: string): boolean =>
+      node === this.self.node || isSameBootstrapSet(this.#said.get(node)?.more?.founding ?? new Map(), seen);
     if (voters.length > 0 && seen.size === voters.length && voters.every(agrees)) return this.#know(seen);
-    if (isSame(seen, this.#seen)) return;
+    if (isSameBootstrapSet(seen, this.#seen)) return;
     this.#seen = seen;
     this.#whole = this.#introduction();
     this.#brief = this.#whole;
@@ -198,7 +199,7 @@ export class ClusterIdentity implements Introductions {
   believe(): void {
     const known = this.#known;
     const [first] = known;
-    if (this.founding !== undefined || first === undefined || this.members.voters().includes(this.self.node)) return;
+    if (this.founding !== undefined || first === undefined || this.membershipView.voters().includes(this.self.node)) return;
     if (!known.every(({ identity }) => identity === first.identity)) return;
     this.#know(first.founding);
     this.told();
@@ -206,11 +207,11 @@ export class ClusterIdentity implements Introductions {
 
   // ── before the id is known ─────────────────────────────────────────────────────────────────────────────────────────
 
-  #learn(from: string, said: Introduction): Unwelcome | undefined {
+  #learn(from: string, said: ClusterIdHeader): Unwelcome | undefined {
     const { identity, more } = said;
     // A node that sent only the id will send the full introduction once it receives a frame from this node.
     if (more === undefined) return notYet(from);
-    if (this.#said.size >= MOST_NODES) this.#said.clear();
+    if (this.#said.size >= MAX_TRACKED_NODES) this.#said.clear();
     this.#said.set(from, said);
     this.#older.delete(from);
     if (!more.isKnown) {
@@ -225,7 +226,7 @@ export class ClusterIdentity implements Introductions {
   /** Records a node of an older version. It cannot report a cluster id, so a majority of the other nodes is enough. */
   #hearOlder(node: string): void {
     if (this.#older.has(node)) return;
-    if (this.#older.size >= MOST_NODES) this.#older.clear();
+    if (this.#older.size >= MAX_TRACKED_NODES) this.#older.clear();
     this.#older.add(node);
     this.#said.delete(node);
     this.#known.some(({ identity }) => this.#believeMost(identity));
@@ -233,7 +234,7 @@ export class ClusterIdentity implements Introductions {
 
   /** Adopts this id if a majority of the other voting nodes have it, counting only nodes that support ids. */
   #believeMost(identity: string): boolean {
-    const others = this.members.voters().filter((node) => node !== this.self.node && !this.#older.has(node));
+    const others = this.membershipView.voters().filter((node) => node !== this.self.node && !this.#older.has(node));
     const agree = this.#known.filter((other) => other.identity === identity);
     const [first] = agree;
     if (first === undefined || 2 * agree.length <= others.length) return false;
@@ -242,17 +243,17 @@ export class ClusterIdentity implements Introductions {
     return true;
   }
 
-  get #known(): readonly { readonly identity: string; readonly founding: Founding }[] {
+  get #known(): readonly { readonly identity: string; readonly founding: BootstrapSet }[] {
     return [...this.#said.values()].flatMap(({ identity, more }) => (more?.isKnown ? [{ identity, founding: more.founding }] : []));
   }
 
-  #know(founding: Founding): void {
+  #know(founding: BootstrapSet): void {
     this.founding = founding;
     const others = [...this.#said.keys()];
     for (const node of others) this.#unaware.add(node);
     this.#said.clear();
     this.#older.clear();
-    this.#brief = openings({ identity: identityText(founding) });
+    this.#brief = openings({ identity: formatClusterId(founding) });
     this.#whole = this.#introduction();
     this.#tell(others);
   }
@@ -264,16 +265,16 @@ export class ClusterIdentity implements Introductions {
 
   // ── after the id is known ──────────────────────────────────────────────────────────────────────────────────────────
 
-  #judge(from: string, { identity, more }: Introduction, founding: Founding): Unwelcome | undefined {
-    if (this.#unaware.size >= MOST_NODES) this.#unaware.clear();
+  #judge(from: string, { identity, more }: ClusterIdHeader, founding: BootstrapSet): Unwelcome | undefined {
+    if (this.#unaware.size >= MAX_TRACKED_NODES) this.#unaware.clear();
     this.#unaware.add(from);
     if (more?.isKnown === false) {
       this.#tell([from]);
       return founding.get(from) === more.generation ? undefined : unknown(from);
     }
-    if (more === undefined || !areKin(founding, more.founding)) return this.#stranger(from, identity);
+    if (more === undefined || !isSameCluster(founding, more.founding)) return this.#stranger(from, identity);
     // If the membership changed during bootstrap, nodes may have met different sets of peers, so merge the sets.
-    this.#company.agrees(from);
+    this.#clusterIdCheck.agrees(from);
     const all = new Map([...founding, ...more.founding]);
     if (all.size > founding.size) this.#know(all);
     // The sender used the full introduction only because it has not yet learned that this node knows the id too.
@@ -281,7 +282,7 @@ export class ClusterIdentity implements Introductions {
     return undefined;
   }
 
-  #introduction(): Openings {
+  #introduction(): EncodedHeaders {
     const { founding, self } = this;
     const more = { generation: self.generation, isKnown: founding !== undefined, founding: founding ?? this.#seen };
     return openings({ identity: this.text ?? '', more });
@@ -289,7 +290,7 @@ export class ClusterIdentity implements Introductions {
 
   #stranger(from: string, identity: string): Unwelcome {
     const detail = `node ${from} is of another cluster, though that is named ${JSON.stringify(this.self.cluster)} too: its identity is ${identity}, and that of this node's cluster ${this.text}. Nothing of it is taken. Either an address leads to the wrong cluster, or one of the two nodes runs on the data of another cluster: give it its own again. A cluster that was restored is a new one: stop all nodes of the old`;
-    this.#company.isStranger(from, detail);
+    this.#clusterIdCheck.isStranger(from, detail);
     return { why: 'cluster', detail };
   }
 

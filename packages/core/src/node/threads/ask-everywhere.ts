@@ -1,8 +1,8 @@
 import { catchError, defer, EMPTY, map, merge, type Observable, throwError, toArray } from 'rxjs';
 import { RefusedError } from '../../errors.js';
-import type { LeadingNode } from '../leading-node.js';
+import type { AdminContext } from '../admin/admin-context.js';
 import type { GroupThreads } from './group-threads.js';
-import type { Question } from './messages.js';
+import type { AdminRequest } from './messages.js';
 
 /** The options that all admin calls on a node's groups share. */
 interface Options {
@@ -10,7 +10,7 @@ interface Options {
 }
 
 /** Returns the node's admin context without the groups that run in worker threads. */
-export const withoutThreads = (node: LeadingNode, threads: GroupThreads | undefined): LeadingNode =>
+export const withoutThreads = (node: AdminContext, threads: GroupThreads | undefined): AdminContext =>
   threads === undefined ? node : { ...node, groups: node.groups.filter((group) => !threads.runs(group)) };
 
 /**
@@ -18,10 +18,10 @@ export const withoutThreads = (node: LeadingNode, threads: GroupThreads | undefi
  * merged results by group. `threads` is undefined if there are no workers.
  */
 export const askEverywhere$ = <Asked extends Options, Value>(
-  node: LeadingNode,
+  node: AdminContext,
   threads: GroupThreads | undefined,
-  what: Question['what'],
-  ask$: (node: LeadingNode, options: Asked) => Observable<ReadonlyMap<string, Value>>,
+  what: AdminRequest['what'],
+  ask$: (node: AdminContext, options: Asked) => Observable<ReadonlyMap<string, Value>>,
   options: Asked,
 ): Observable<ReadonlyMap<string, Value>> =>
   defer(() => {

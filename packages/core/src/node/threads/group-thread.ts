@@ -20,17 +20,17 @@ import { errorFrom, SynodError } from '../../errors.js';
 import type { FrameCodec } from '../../transport/frame.js';
 import type { Transport } from '../../transport/transport.js';
 import type { WallClock } from '../../wiring/tokens.js';
-import type { Counters } from '../counters.js';
-import type { FirstSent } from '../identity/first-messages.js';
-import { listOf } from '../leading-node.js';
-import type { Pulses } from '../pulses/pulses.js';
-import type { Traffic } from '../traffic.js';
+import { formatGroupNames } from '../admin/admin-context.js';
+import type { NodeLiveness } from '../failure-detector/node-liveness.js';
+import type { ResendBuffer } from '../identity/resending-outbox.js';
+import type { MetricsRegistry } from '../monitoring/metrics-registry.js';
+import type { FrameRouter } from '../network/frame-router.js';
 import { LocalReads } from './local-reads.js';
-import type { Beginning, FromThread, Measured, Question, Surroundings, ThreadLoad, Told, ToThread } from './messages.js';
+import type { AdminRequest, FromThread, LivenessView, MetricSamples, RelayedEvent, ThreadLoad, ToThread, WorkerInit } from './messages.js';
 import { pack, unpack } from './packed.js';
-import { Parcel } from './parcel.js';
-import { envelopeOf, errorOf, plainAddress, plainMessage } from './plain.js';
 import { reportingErrors, type ThreadPort } from './port.js';
+import { PortBatcher } from './port-batcher.js';
+import { envelopeOf, errorOf, plainAddress, plainMessage } from './serialize.js';
 import type { SharedJournal } from './shared-journal.js';
 import { Watchdog } from './watchdog.js';
 import { WorkerGauges } from './worker-gauges.js';
@@ -39,7 +39,7 @@ import { WorkerRequests } from './worker-requests.js';
 import { WorkerWriter } from './worker-writer.js';
 
 /** The node's components that its worker threads interact with. */
-export interface NodeOfThreads {
+export interface ThreadHost {
   readonly self: string;
   readonly system: ActorSystem;
   readonly addresses: AddressBook;
@@ -49,48 +49,48 @@ export interface NodeOfThreads {
   readonly inner: FrameCodec;
   readonly transport: Transport;
   readonly journal: SharedJournal;
-  readonly counters: Counters;
-  readonly pulses: Pulses;
-  readonly traffic: Pick<Traffic, 'lostAt'>;
+  readonly counters: MetricsRegistry;
+  readonly pulses: NodeLiveness;
+  readonly traffic: Pick<FrameRouter, 'lostAt'>;
   /** Frames that were sent before this node knew its cluster id. */
-  readonly first: FirstSent<Sent>;
+  readonly first: ResendBuffer<OutboundFrame>;
   readonly tracer: Tracer;
   readonly logger: Logger;
   readonly wallClock: WallClock;
 }
 
 /** A frame and its destination node. */
-export interface Sent {
+export interface OutboundFrame {
   readonly to: string;
   readonly frame: Uint8Array;
 }
 
 /** Adds this node's introduction (cluster-id header) to a frame, and sends it. */
 export const sendFrame = (
-  { codec, transport, counters }: Pick<NodeOfThreads, 'codec' | 'transport' | 'counters'>,
-  { to, frame }: Sent,
+  { codec, transport, counters }: Pick<ThreadHost, 'codec' | 'transport' | 'counters'>,
+  { to, frame }: OutboundFrame,
 ): void => {
   const whole = codec.introduced(to, frame);
   if (!(to === EVERY_NODE ? transport.broadcast?.(whole) : transport.send(to, whole))) counters.count('frames.dropped');
 };
 
 /** A SCHEDULER delay that defers work to the next event-loop iteration, after all readable sockets have been read. */
-const NEXT_ROUND = 0.001;
+const NEXT_ITERATION_DELAY_MS = 0.001;
 /** Max time in ms that a stopping node waits for a blocked thread, and separately for a thread's teardown. */
 const CLOSE_TIMEOUT_MS = 10_000;
 
 /** The main thread's handle to a worker thread that runs some of this node's groups. */
 export class GroupThread {
-  readonly #parcel: Parcel<ToThread>;
+  readonly #portBatcher: PortBatcher<ToThread>;
   readonly #subscription: Subscription;
   readonly #inbox = new WorkerInbox();
-  readonly #gauges = new WorkerGauges((actor) => this.#parcel.add('compute', plainAddress(actor)));
+  readonly #gauges = new WorkerGauges((actor) => this.#portBatcher.add('compute', plainAddress(actor)));
   readonly #requests: WorkerRequests;
   readonly #reads: LocalReads;
   readonly #watchdog: Watchdog | undefined;
   readonly #watched = new Set<string>();
   readonly #closed$ = new ReplaySubject<never>();
-  #node: NodeOfThreads | undefined;
+  #node: ThreadHost | undefined;
   #writer: WorkerWriter | undefined;
   #groups: readonly string[] = [];
   #needsClose = false;
@@ -109,14 +109,20 @@ export class GroupThread {
     private readonly ready: () => void,
     private readonly failed: (error: Error) => void,
   ) {
-    this.#parcel = new Parcel(reportingErrors(port, failed), scheduler, NEXT_ROUND, (next, owned) => this.#seal(next, owned), true);
+    this.#portBatcher = new PortBatcher(
+      reportingErrors(port, failed),
+      scheduler,
+      NEXT_ITERATION_DELAY_MS,
+      (next, owned) => this.#seal(next, owned),
+      true,
+    );
     this.#reads = new LocalReads(scheduler, ({ from }, message) =>
       this.#node?.system.take({ from, to: this.#node.addresses.of(from.node, from.group, 'client'), message }),
     );
-    this.#requests = new WorkerRequests(scheduler, (question) => this.#parcel.add('questions', question));
+    this.#requests = new WorkerRequests(scheduler, (question) => this.#portBatcher.add('questions', question));
     if (timeoutMs !== undefined)
       this.#watchdog = new Watchdog(scheduler, timeoutMs, {
-        ping: () => void this.#parcel.next,
+        ping: () => void this.#portBatcher.next,
         stalled: () => this.#leaveIfHung(),
         expired: (ms) => failed(new SynodError('THREAD_HUNG', `${this.#name} has been blocked for ${ms / 1000} s. ${HUNG_REMEDY}`)),
       });
@@ -129,17 +135,17 @@ export class GroupThread {
     });
   }
 
-  begin(node: NodeOfThreads, beginning: Beginning): void {
+  begin(node: ThreadHost, workerInit: WorkerInit): void {
     this.#node = node;
-    this.#groups = [...beginning.groups.keys()];
-    this.#writer = new WorkerWriter(node.journal, this.#parcel, this.failed);
-    this.#parcel.next.begin = beginning;
+    this.#groups = [...workerInit.groups.keys()];
+    this.#writer = new WorkerWriter(node.journal, this.#portBatcher, this.failed);
+    this.#portBatcher.next.begin = workerInit;
     this.surround();
   }
 
   /** Starts the worker's actors. The watchdog starts only here, because loading the module and the data may take arbitrarily long. */
   run(): void {
-    this.#parcel.next.run = true;
+    this.#portBatcher.next.run = true;
     this.#watchdog?.start();
   }
 
@@ -147,14 +153,14 @@ export class GroupThread {
   send(envelope: Envelope): void {
     const isEncodable = this.#node?.inner.carries(envelope);
     this.#inbox.addLocal(isEncodable ? envelope : undefined);
-    if (isEncodable) void this.#parcel.next;
-    else this.#parcel.add('local', plainMessage(this.#reads.outbound(envelope)));
+    if (isEncodable) void this.#portBatcher.next;
+    else this.#portBatcher.add('local', plainMessage(this.#reads.outbound(envelope)));
   }
 
   /** Forwards an encoded message from another node to a role in the worker. */
   handOn(from: string, message: Uint8Array): void {
     // Copy the message during a stall, because a view would keep its whole frame in memory until the stall ends.
-    if (this.#inbox.addRemote(from, this.isStalled ? new Uint8Array(message) : message)) void this.#parcel.next;
+    if (this.#inbox.addRemote(from, this.isStalled ? new Uint8Array(message) : message)) void this.#portBatcher.next;
     else this.#node?.counters.count('messages.dropped');
   }
 
@@ -178,12 +184,12 @@ export class GroupThread {
     const { lag, busySince } = pulses;
     const nodes = [...this.#watched];
     const lostAt = new Map(nodes.map((node) => [node, traffic.lostAt(node)]));
-    const surroundings: Surroundings = { pulses: pulses.last(nodes), busySince, lostAt, lag, freeBytes: journal.freeBytes };
-    this.#parcel.next.surroundings = surroundings;
+    const surroundings: LivenessView = { pulses: pulses.last(nodes), busySince, lostAt, lag, freeBytes: journal.freeBytes };
+    this.#portBatcher.next.surroundings = surroundings;
   }
 
   /** Sends an admin call to the worker, and emits its answer. */
-  ask$(what: Question['what'], options: object): Observable<unknown> {
+  ask$(what: AdminRequest['what'], options: object): Observable<unknown> {
     return defer(() => this.#requests.ask$(what, options));
   }
 
@@ -214,7 +220,7 @@ export class GroupThread {
   }
 
   get #name(): string {
-    return this.#groups.length === 0 ? 'a worker thread' : `the worker thread of ${listOf(this.#groups)}`;
+    return this.#groups.length === 0 ? 'a worker thread' : `the worker thread of ${formatGroupNames(this.#groups)}`;
   }
 
   #leaveIfHung(): void {
@@ -245,7 +251,7 @@ export class GroupThread {
     }
     this.#watchdog?.reset(message.isInBulkWork === true);
     if (message.needsClose) this.#needsClose = true;
-    if (heard > 0) this.#parcel.heard();
+    if (heard > 0) this.#portBatcher.heard();
     if (failure !== undefined) return this.failed(errorOf(failure));
     if (groups !== undefined) this.loaded(groups);
     if (node === undefined) return;
@@ -261,7 +267,7 @@ export class GroupThread {
    * Delivers the worker's outgoing messages immediately. The worker already held them until the preceding records were durable; the records
    * in the same batch are later ones.
    */
-  #deliver({ frames, local = [] }: FromThread, node: NodeOfThreads): void {
+  #deliver({ frames, local = [] }: FromThread, node: ThreadHost): void {
     const { self, inner, system, addresses, counters, first } = node;
     for (const [i, frame] of (frames === undefined ? [] : unpack(frames.bytes)).entries()) {
       const to = frames?.to[i] as string;
@@ -283,7 +289,7 @@ export class GroupThread {
     }
   }
 
-  #tell({ told = [], gauges = [], computed = [], measured = [], watched = [], isBusy, load }: FromThread, node: NodeOfThreads): void {
+  #tell({ told = [], gauges = [], computed = [], measured = [], watched = [], isBusy, load }: FromThread, node: ThreadHost): void {
     for (const each of told) this.#say(each, node);
     for (const shown of gauges) this.#gauges.update(node.addresses.of(...shown.actor), shown);
     for (const { actor, results } of computed) this.#gauges.setResults(node.addresses.of(...actor), results);
@@ -296,7 +302,7 @@ export class GroupThread {
     this.surround();
   }
 
-  #say(told: Told, { system, addresses, tracer, logger }: NodeOfThreads): void {
+  #say(told: RelayedEvent, { system, addresses, tracer, logger }: ThreadHost): void {
     if (told.kind === 'notice') system.notice(addresses.of(...told.from), told.notice);
     else if (told.kind === 'trace') tracer.relay(told.event as TracedEvent);
     else logger[told.level](told.message, told.details);
@@ -311,7 +317,7 @@ const offsetOf = (clock: WallClock): number => {
   return before <= now && now <= after ? 0 : now - after;
 };
 
-const count = ({ group, kind, name, values }: Measured, counters: Counters): void => {
+const count = ({ group, kind, name, values }: MetricSamples, counters: MetricsRegistry): void => {
   const meter = group === undefined ? counters.node : counters.of(group);
   for (const value of values) meter[kind](name, value);
 };

@@ -22,16 +22,16 @@ import type { Recovered } from '../../storage/storage.js';
 import type { HandOn } from '../../transport/frame.js';
 import type { Scope } from '../../wiring/scope.js';
 import { LOGGER, type NodeIdentity } from '../../wiring/tokens.js';
-import { closeAll$ } from '../close-all.js';
-import { listOf } from '../leading-node.js';
-import { get, type ResolvedGroup, rolesApart, takesPart, type WiredGroup } from '../parts.js';
-import { PULSES } from '../pulses/messages.js';
-import { GroupThread, type NodeOfThreads, sendFrame } from './group-thread.js';
-import type { Beginning, Question } from './messages.js';
+import { formatGroupNames } from '../admin/admin-context.js';
+import { HEARTBEAT_GROUP } from '../failure-detector/messages.js';
+import { closeAll$ } from '../startup/close-all.js';
+import { get, isMemberOrJoining, offloadableRoles, type ResolvedGroup, type WiredGroup } from '../startup/parts.js';
+import { GroupThread, sendFrame, type ThreadHost } from './group-thread.js';
+import type { AdminRequest, WorkerInit } from './messages.js';
 import { pack, unpack } from './packed.js';
 import { planPlacement, type Selection } from './placement.js';
-import { plainIdentity } from './plain.js';
 import type { ModuleExports, Threads } from './port.js';
+import { plainIdentity } from './serialize.js';
 import { signatureOf } from './worker-deployment.js';
 
 /**
@@ -109,19 +109,19 @@ export class GroupThreads implements Elsewhere {
     this.#hasSeveralGroups = groups.length > 1;
     const plan = planPlacement(this.#exports, this.#known, scope, groups);
     this.#selection = plan.selection;
-    if (!takesPart(identity)) return;
+    if (!isMemberOrJoining(identity)) return;
     const movable = new Set(plan.movable);
     for (const [i, wired] of groups.filter((each) => movable.has(each)).entries()) {
       const { group, protocol } = wired;
       const thread = this.#threads[i % this.#threads.length] as GroupThread;
       this.#groups.set(thread, (this.#groups.get(thread) ?? new Map()).set(group.name, signatureOf(wired)));
       this.#entries.set(addresses.of(self, group.name, protocol.entry), thread);
-      for (const { name } of rolesApart(identity, protocol)) this.#of.set(addresses.of(self, group.name, name), thread);
+      for (const { name } of offloadableRoles(identity, protocol)) this.#of.set(addresses.of(self, group.name, name), thread);
     }
     const kept = groups.filter((each) => this.#known.has(each.group.name) && !movable.has(each)).map(({ group }) => group.name);
     if (kept.length > 0)
       get(scope.container, LOGGER).warn(
-        `the main thread runs ${listOf(kept)}, although the module of threads(…) exports that name. Give the node the exported object itself, not a copy from a bundle, and export all groups that follow each other's members`,
+        `the main thread runs ${formatGroupNames(kept)}, although the module of threads(…) exports that name. Give the node the exported object itself, not a copy from a bundle, and export all groups that follow each other's members`,
       );
   }
 
@@ -129,17 +129,17 @@ export class GroupThreads implements Elsewhere {
   withHeartbeatGate(outbox: Outbox): Outbox {
     return {
       push: (envelope) => {
-        if (envelope.from.group !== PULSES || !this.#threads.some(({ isStalled }) => isStalled)) outbox.push(envelope);
+        if (envelope.from.group !== HEARTBEAT_GROUP || !this.#threads.some(({ isStalled }) => isStalled)) outbox.push(envelope);
       },
       flush: () => outbox.flush(),
     };
   }
 
   /** Sends each worker its configuration and recovered data. */
-  begin(node: NodeOfThreads, identity: NodeIdentity, recovered: Recovered, stateDirectory: string | undefined): void {
+  begin(node: ThreadHost, identity: NodeIdentity, recovered: Recovered, stateDirectory: string | undefined): void {
     const { transport, tracer } = node;
     for (const thread of this.#threads) {
-      const beginning: Beginning = {
+      const workerInit: WorkerInit = {
         identity: plainIdentity(identity),
         groups: this.#groups.get(thread) ?? new Map(),
         hasSeveralGroups: this.#hasSeveralGroups,
@@ -154,7 +154,7 @@ export class GroupThreads implements Elsewhere {
         broadcasts: transport.broadcast !== undefined,
         stateDirectory,
       };
-      thread.begin(node, beginning);
+      thread.begin(node, workerInit);
     }
     node.pulses.changed = () => {
       for (const thread of this.#threads) thread.surround();
@@ -162,7 +162,7 @@ export class GroupThreads implements Elsewhere {
   }
 
   /** Resends the workers' early frames, now that this node has learned its cluster id. */
-  sendAgain(node: NodeOfThreads): void {
+  sendAgain(node: ThreadHost): void {
     for (const sent of node.first.taken()) sendFrame(node, sent);
   }
 
@@ -212,7 +212,7 @@ export class GroupThreads implements Elsewhere {
   }
 
   /** Returns an admin call for each worker that runs one of `options.groups`, which defaults to all groups. */
-  asks(what: Question['what'], options: { readonly groups?: readonly string[] }): readonly Observable<unknown>[] {
+  asks(what: AdminRequest['what'], options: { readonly groups?: readonly string[] }): readonly Observable<unknown>[] {
     return [...this.#groups].flatMap(([thread, names]) => {
       const groups = [...names.keys()].filter((name) => options.groups?.includes(name) ?? true);
       if (groups.length === 0) return [];

@@ -2,7 +2,7 @@ import type { RecoveredRole, RoleGauges } from '../../actor/actor.js';
 import type { Logger } from '../../actor/logger.js';
 import type { Tracing } from '../../actor/tracer.js';
 import type { TransportCapabilities } from '../../transport/transport.js';
-import type { Packed } from './packed.js';
+import type { PackedBuffers } from './packed.js';
 
 // Messages between a node's main thread (sockets, disk, callers) and its worker threads (groups). All of them are structured-cloneable.
 
@@ -33,7 +33,7 @@ export interface PlainToken {
 }
 
 /** Everything that a worker needs to create its actors. */
-export interface Beginning {
+export interface WorkerInit {
   readonly identity: PlainIdentity;
   /** The groups whose actors the worker runs, each with its `signatureOf` in the main thread. */
   readonly groups: ReadonlyMap<string, string>;
@@ -59,7 +59,7 @@ export interface Beginning {
 /**
  * The main thread's view of other nodes and of its own health, from the failure detector and the transport. Times are on the node's clock.
  */
-export interface Surroundings {
+export interface LivenessView {
   /** Each node's last heartbeat: its incarnation (`life`), its arrival time, and its extra validity in ms. */
   readonly pulses: ReadonlyMap<string, readonly [life: number, at: number, stands: number]>;
   /** Time since which some node has been busy; undefined if all are idle. */
@@ -70,7 +70,7 @@ export interface Surroundings {
 }
 
 /** An admin call to the groups of a worker. */
-export interface Question {
+export interface AdminRequest {
   readonly id: number;
   readonly what: 'handOver' | 'believeClocks' | 'skip' | 'leave';
   readonly options: object;
@@ -85,17 +85,17 @@ export interface ToThread {
    * after `needsClose`.
    */
   readonly close?: boolean;
-  readonly begin?: Beginning;
+  readonly begin?: WorkerInit;
   /** True once all parts of the node are ready, so the worker may start its actors. */
   readonly run?: boolean;
-  readonly frames?: Packed;
+  readonly frames?: PackedBuffers;
   readonly local?: readonly LocalMessage[];
   /** Number of the worker's appends that have become durable since the last batch. */
   readonly durable?: number;
   /** The roles whose checkpoints have become durable. */
   readonly saved?: readonly string[];
-  readonly surroundings?: Surroundings;
-  readonly questions?: readonly Question[];
+  readonly surroundings?: LivenessView;
+  readonly questions?: readonly AdminRequest[];
   /** Actors whose function gauges are requested. */
   readonly compute?: readonly PlainAddress[];
   /** Offset in ms of the node's wall clock ahead of `Date.now()`. Absent if it is 0. */
@@ -111,8 +111,8 @@ export interface PlainError {
   readonly cause?: PlainError | undefined;
 }
 
-/** A worker's reply to a `Question`. */
-export interface Answer {
+/** A worker's reply to a `AdminRequest`. */
+export interface AdminResponse {
   readonly id: number;
   readonly value?: unknown;
   readonly error?: PlainError;
@@ -123,26 +123,26 @@ export interface Records {
   readonly roles: readonly string[];
   /** For each record, the index of its role in `roles`. */
   readonly of: Uint32Array;
-  readonly bytes: Packed;
+  readonly bytes: PackedBuffers;
 }
 
 /** Some chunks of a checkpoint. The checkpoint is written once all its chunks have arrived. */
-export interface Pieces {
+export interface CheckpointChunks {
   readonly role: string;
   /** The id, from `places`, of the log position that the checkpoint covers. */
   readonly place: number;
-  readonly bytes: Packed;
+  readonly bytes: PackedBuffers;
   readonly isLast: boolean;
 }
 
 /** A notice, trace event or log line that a worker relays to the main thread. */
-export type Told =
+export type RelayedEvent =
   | { readonly kind: 'notice'; readonly from: PlainAddress; readonly notice: { readonly event: string } }
   | { readonly kind: 'trace'; readonly event: object }
   | { readonly kind: 'log'; readonly level: keyof Logger; readonly message: string; readonly details: object | undefined };
 
 /** The values recorded for one metric. `group` is undefined for a metric of the whole thread. */
-export interface Measured {
+export interface MetricSamples {
   readonly group: string | undefined;
   readonly kind: 'count' | 'duration' | 'size';
   readonly name: string;
@@ -150,7 +150,7 @@ export interface Measured {
 }
 
 /** The gauges of one actor. */
-export interface Shown {
+export interface ActorGauges {
   readonly actor: PlainAddress;
   readonly gauges: RoleGauges;
   /** The names of the gauges that are functions without parameters. */
@@ -158,7 +158,7 @@ export interface Shown {
 }
 
 /** The results of an actor's function gauges. */
-export interface Computed {
+export interface ComputedGauges {
   readonly actor: PlainAddress;
   readonly results: Readonly<Record<string, unknown>>;
 }
@@ -184,7 +184,7 @@ export interface FromThread {
   readonly isReady?: boolean;
   /** Acknowledgment: the number of batches received from the main thread since the worker's last batch. */
   readonly heard?: number;
-  readonly frames?: { readonly to: readonly string[]; readonly bytes: Packed };
+  readonly frames?: { readonly to: readonly string[]; readonly bytes: PackedBuffers };
   readonly local?: readonly LocalMessage[];
   readonly records?: readonly Records[];
   /**
@@ -192,18 +192,18 @@ export interface FromThread {
    * under that id (`Journal.placeOf`).
    */
   readonly places?: readonly (readonly [place: number, covers: number])[];
-  readonly pieces?: readonly Pieces[];
-  readonly told?: readonly Told[];
-  readonly gauges?: readonly Shown[];
-  readonly computed?: readonly Computed[];
+  readonly pieces?: readonly CheckpointChunks[];
+  readonly told?: readonly RelayedEvent[];
+  readonly gauges?: readonly ActorGauges[];
+  readonly computed?: readonly ComputedGauges[];
   /** True when a snapshot, restore or migration starts, and false when it ends. Sent in a message of its own. */
   readonly isInBulkWork?: boolean;
-  readonly measured?: readonly Measured[];
+  readonly measured?: readonly MetricSamples[];
   /** The nodes whose heartbeats the worker subscribes to. */
   readonly watched?: readonly string[];
   /** True if the worker has work, so that node failures must be detected quickly (`ActorContext.watchNodes`). */
   readonly isBusy?: boolean;
   readonly load?: ThreadLoad;
-  readonly answers?: readonly Answer[];
+  readonly answers?: readonly AdminResponse[];
   readonly failure?: PlainError;
 }

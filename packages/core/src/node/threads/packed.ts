@@ -2,13 +2,13 @@
  * Many byte arrays packed into one buffer. A message between threads copies the whole underlying buffer of each array in it, and most
  * arrays are small views of large buffers.
  */
-export interface Packed {
+export interface PackedBuffers {
   readonly bytes: Uint8Array;
   /** The end offset of each array in `bytes`. */
   readonly ends: Uint32Array;
 }
 
-export const pack = (arrays: readonly Uint8Array[]): Packed => {
+export const pack = (arrays: readonly Uint8Array[]): PackedBuffers => {
   const ends = new Uint32Array(arrays.length);
   let size = 0;
   for (let i = 0; i < arrays.length; i++) ends[i] = size += (arrays[i] as Uint8Array).length;
@@ -18,7 +18,7 @@ export const pack = (arrays: readonly Uint8Array[]): Packed => {
 };
 
 /** Returns the packed arrays as views of the shared buffer. */
-export const unpack = ({ bytes, ends }: Packed): readonly Uint8Array[] => {
+export const unpack = ({ bytes, ends }: PackedBuffers): readonly Uint8Array[] => {
   const arrays: Uint8Array[] = [];
   let from = 0;
   for (const end of ends) {

@@ -8,22 +8,22 @@ import { parentAmong } from '../../wiring/parent-container.js';
 import type { Scope } from '../../wiring/scope.js';
 import { type Mode, runAsync, runSync, type Steps } from '../../wiring/steps.js';
 import { LOGGER, MEMORY, type Memory, RANDOM, WALL_CLOCK } from '../../wiring/tokens.js';
-import { believeClocks$ } from '../believe-clocks.js';
-import { handOver$, leave$ } from '../hand-over.js';
-import { get, nodeScopeOf } from '../parts.js';
-import { skipInThread$ } from '../skip.js';
+import { resyncLogTime$ } from '../admin/resync-log-time.js';
+import { skipInThread$ } from '../admin/skip.js';
+import { prepareStop$, transferLeadership$ } from '../admin/transfer-leadership.js';
+import { get, nodeScopeOf } from '../startup/parts.js';
 import { BulkWork } from './bulk-work.js';
-import type { Beginning, FromThread, Question, ToThread } from './messages.js';
-import { OtherNodes } from './other-nodes.js';
+import type { AdminRequest, FromThread, ToThread, WorkerInit } from './messages.js';
 import { pack, unpack } from './packed.js';
-import { Parcel } from './parcel.js';
 import { isPart } from './placement.js';
-import { envelopeOf, identityOf, plainAddress, plainDetails, plainError, plainMessage } from './plain.js';
 import type { ModuleExports, ThreadPort } from './port.js';
-import { computeGauges, Measuring, Showing } from './telling.js';
+import { PortBatcher } from './port-batcher.js';
+import { envelopeOf, identityOf, plainAddress, plainDetails, plainError, plainMessage } from './serialize.js';
 import { ThreadActors } from './thread-actors.js';
 import { ThreadJournal } from './thread-journal.js';
 import { wireWorker } from './worker-deployment.js';
+import { WorkerLiveness } from './worker-liveness.js';
+import { computeGauges, GaugeDiffer, MetricsBuffer } from './worker-metrics.js';
 
 /** Min time in ms from the end of a turn until the worker reports gauges and metrics. */
 const REPORT_DELAY_MS = 50;
@@ -43,7 +43,7 @@ type WorkerParts = readonly ContainerModule[] | ModuleExports;
  * `scheduler` must use the node's clock. The `async` mode supports async bindings and deactivation; virtual time needs `sync`.
  */
 export const runGroups = (port: ThreadPort, scheduler: SchedulerLike, parts: WorkerParts, mode: Mode = 'sync'): void => {
-  const thread = new GroupThread(port, scheduler, parts, mode);
+  const thread = new WorkerRuntime(port, scheduler, parts, mode);
   port.messages$.subscribe((message) => thread.hear(message as ToThread));
 };
 
@@ -52,12 +52,12 @@ const partsOf = (parts: WorkerParts, names?: readonly string[]): readonly Contai
   return names === undefined ? groupsAmong([...parts.values()]) : names.map((name) => parts.get(name)).filter(isPart);
 };
 
-class GroupThread {
-  readonly #parcel: Parcel<FromThread>;
-  readonly #measuring = new Measuring();
-  readonly #showing = new Showing();
+class WorkerRuntime {
+  readonly #portBatcher: PortBatcher<FromThread>;
+  readonly #metricsBuffer = new MetricsBuffer();
+  readonly #gaugeDiffer = new GaugeDiffer();
   readonly #frames: { readonly to: string; readonly frame: Uint8Array }[] = [];
-  readonly #others: OtherNodes;
+  readonly #others: WorkerLiveness;
   readonly #journal: ThreadJournal;
   #memory: Memory | undefined;
   #actors: ThreadActors | undefined;
@@ -75,16 +75,16 @@ class GroupThread {
     private readonly parts: WorkerParts,
     private readonly mode: Mode,
   ) {
-    this.#parcel = new Parcel(port, scheduler, 0, (next, owned) => this.#seal(next, owned));
-    this.#others = new OtherNodes(this.#parcel, () => scheduler.now());
+    this.#portBatcher = new PortBatcher(port, scheduler, 0, (next, owned) => this.#seal(next, owned));
+    this.#others = new WorkerLiveness(this.#portBatcher, () => scheduler.now());
     this.#journal = new ThreadJournal(
-      this.#parcel,
+      this.#portBatcher,
       scheduler,
       () => this.#others.freeBytes,
       (work) => (this.#bulkWork === undefined ? work() : this.#bulkWork.run(work)),
     );
     this.#try(() => {
-      this.#parcel.next.groups = partsOf(parts).flatMap((part) => groupsIn(part).map(({ name }) => name));
+      this.#portBatcher.next.groups = partsOf(parts).flatMap((part) => groupsIn(part).map(({ name }) => name));
     });
   }
 
@@ -94,7 +94,7 @@ class GroupThread {
     this.#heard++;
     this.#clockOffsetMs = message.clockOffset ?? 0;
     // Schedule a reply regardless of the outcome, because the main thread waits for the acknowledgment.
-    void this.#parcel.next;
+    void this.#portBatcher.next;
     this.#try(() => {
       if (surroundings !== undefined) this.#others.told(surroundings);
       if (begin !== undefined && this.mode === 'sync') runSync(this.#begin(begin));
@@ -102,14 +102,14 @@ class GroupThread {
       const actors = this.#actors;
       if (actors === undefined) return;
       if (run) actors.system.start();
-      const refused = (): void => this.#measuring.of(undefined).count('messages.dropped');
+      const refused = (): void => this.#metricsBuffer.of(undefined).count('messages.dropped');
       if (frames !== undefined) for (const frame of unpack(frames)) actors.read(frame, refused);
       for (const message of local) actors.system.take(envelopeOf(actors.addresses, message));
       if (durable !== undefined) this.#journal.durable(durable);
       for (const role of saved) this.#journal.saved(role);
       for (const question of questions) void this.#answer(question, actors);
       for (const actor of compute.map((plain) => actors.addresses.of(...plain)))
-        this.#parcel.add('computed', computeGauges(actor, actors.system.gauges(actor)));
+        this.#portBatcher.add('computed', computeGauges(actor, actors.system.gauges(actor)));
     });
   }
 
@@ -121,19 +121,19 @@ class GroupThread {
     this.port.post({ isClosed: true, ...(failure && { failure }) } satisfies FromThread, []);
   }
 
-  *#begin(beginning: Beginning): Steps<void> {
-    const identity = identityOf(beginning.identity);
-    const parts = partsOf(this.parts, beginning.exports);
+  *#begin(workerInit: WorkerInit): Steps<void> {
+    const identity = identityOf(workerInit.identity);
+    const parts = partsOf(this.parts, workerInit.exports);
     const scope = nodeScopeOf(parts);
     this.#scope = scope;
     const { scheduler } = this;
     const { container } = scope;
     const relayed = { scheduler, logger: this.#logger, wallClock: { now: () => Date.now() + this.#clockOffsetMs } };
-    const groups = yield* wireWorker(scope, this.mode, identity, parts, beginning, relayed);
-    if (beginning.isMonitored) this.#bulkWork = new BulkWork(this.port);
-    for (const { group, machine } of groups) if (machine && beginning.groups.has(group.name)) this.#bulkWork?.instrument(machine);
-    const tracer = new Tracer(identity.self, beginning.tracing, () => scheduler.now());
-    if (tracer.rules) tracer.events$.subscribe((event) => this.#parcel.add('told', { kind: 'trace', event: { ...event } }));
+    const groups = yield* wireWorker(scope, this.mode, identity, parts, workerInit, relayed);
+    if (workerInit.isMonitored) this.#bulkWork = new BulkWork(this.port);
+    for (const { group, machine } of groups) if (machine && workerInit.groups.has(group.name)) this.#bulkWork?.instrument(machine);
+    const tracer = new Tracer(identity.self, workerInit.tracing, () => scheduler.now());
+    if (tracer.rules) tracer.events$.subscribe((event) => this.#portBatcher.add('told', { kind: 'trace', event: { ...event } }));
     const wallClock = get(container, WALL_CLOCK);
     this.#memory = get(container, MEMORY);
     const given = {
@@ -143,7 +143,7 @@ class GroupThread {
       logger: get(container, LOGGER),
       wallClock: () => wallClock.now(),
       tracer,
-      meterOf: (group: string) => this.#measuring.of(group),
+      meterOf: (group: string) => this.#metricsBuffer.of(group),
       turned: (ms: number) => this.#turned(ms),
       pulseOf: (node: string) => this.#others.pulseOf(node),
       watchNodes: () => this.#others.watch(),
@@ -153,28 +153,30 @@ class GroupThread {
     const out = {
       frame: (to: string, frame: Uint8Array) => {
         this.#frames.push({ to, frame });
-        void this.#parcel.next;
+        void this.#portBatcher.next;
       },
-      soon: () => void this.#parcel.next,
-      local: (envelope: Parameters<typeof plainMessage>[0]) => this.#parcel.add('local', plainMessage(envelope)),
+      soon: () => void this.#portBatcher.next,
+      local: (envelope: Parameters<typeof plainMessage>[0]) => this.#portBatcher.add('local', plainMessage(envelope)),
     };
-    const actors = new ThreadActors(identity, groups, beginning, given, out, (error) => this.#failed(error));
-    actors.system.notices$.subscribe(({ from, notice }) => this.#parcel.add('told', { kind: 'notice', from: plainAddress(from), notice }));
+    const actors = new ThreadActors(identity, groups, workerInit, given, out, (error) => this.#failed(error));
+    actors.system.notices$.subscribe(({ from, notice }) =>
+      this.#portBatcher.add('told', { kind: 'notice', from: plainAddress(from), notice }),
+    );
     this.#actors = actors;
     this.#tell();
-    this.#parcel.next.isReady = true;
+    this.#portBatcher.next.isReady = true;
   }
 
   get #logger(): Logger {
     const say =
       (level: keyof Logger): Logger['info'] =>
       (message, details) =>
-        this.#parcel.add('told', { kind: 'log', level, message, details: plainDetails(details) });
+        this.#portBatcher.add('told', { kind: 'log', level, message, details: plainDetails(details) });
     return { debug: say('debug'), info: say('info'), warn: say('warn'), error: say('error') };
   }
 
   #turned(ms: number): void {
-    this.#measuring.of(undefined).duration('turn', ms);
+    this.#metricsBuffer.of(undefined).duration('turn', ms);
     if (this.#willTell) return;
     this.#willTell = true;
     this.scheduler.schedule(() => {
@@ -184,13 +186,13 @@ class GroupThread {
   }
 
   #tell(): void {
-    const { next } = this.#parcel;
+    const { next } = this.#portBatcher;
     const begun = this.scheduler.now();
     const actors = this.#actors;
     // Append, because the pending batch may already hold an earlier report.
     if (actors !== undefined)
-      next.gauges = [...(next.gauges ?? []), ...this.#showing.changed(actors.actors, (actor) => actors.system.gauges(actor))];
-    next.measured = [...(next.measured ?? []), ...this.#measuring.taken()];
+      next.gauges = [...(next.gauges ?? []), ...this.#gaugeDiffer.changed(actors.actors, (actor) => actors.system.gauges(actor))];
+    next.measured = [...(next.measured ?? []), ...this.#metricsBuffer.taken()];
     this.#reportDelayMs = Math.min(Math.max(REPORT_DELAY_MS, (this.scheduler.now() - begun) / MAX_REPORT_SHARE), MAX_REPORT_DELAY_MS);
     const { handled = 0, queued = 0 } = actors?.system ?? {};
     next.load = { handled, queued, isShort: this.#memory?.isShort(this.scheduler.now()) ?? false };
@@ -209,14 +211,14 @@ class GroupThread {
     this.#heard = 0;
   }
 
-  async #answer({ id, what, options, expiresAt = Number.POSITIVE_INFINITY }: Question, { leading }: ThreadActors): Promise<void> {
+  async #answer({ id, what, options, expiresAt = Number.POSITIVE_INFINITY }: AdminRequest, { leading }: ThreadActors): Promise<void> {
     if (this.scheduler.now() >= expiresAt) return;
-    const ask$ = { handOver: handOver$, believeClocks: believeClocks$, skip: skipInThread$, leave: leave$ }[what];
+    const ask$ = { handOver: transferLeadership$, believeClocks: resyncLogTime$, skip: skipInThread$, leave: prepareStop$ }[what];
     const answer$: Observable<unknown> = ask$(leading, options);
     try {
-      this.#parcel.add('answers', { id, value: await lastValueFrom(answer$, { defaultValue: undefined }) });
+      this.#portBatcher.add('answers', { id, value: await lastValueFrom(answer$, { defaultValue: undefined }) });
     } catch (error) {
-      this.#parcel.add('answers', { id, error: plainError(errorFrom(error)) });
+      this.#portBatcher.add('answers', { id, error: plainError(errorFrom(error)) });
     }
     // Update the gauges now, because the caller may read the status as soon as it has the answer.
     this.#try(() => this.#tell());
@@ -232,6 +234,6 @@ class GroupThread {
 
   #failed(error: Error): void {
     this.#actors?.system.halt();
-    this.#parcel.next.failure = plainError(error);
+    this.#portBatcher.next.failure = plainError(error);
   }
 }

@@ -9,7 +9,7 @@ export interface JournalWriter {
 }
 
 /** Maps a run of a writer's records, starting at its position `own`, to the shared log, starting at `shared`. */
-interface Stretch {
+interface PositionRange {
   readonly own: number;
   readonly shared: number;
 }
@@ -18,7 +18,7 @@ interface Stretch {
  * Number of stretches kept per writer. A checkpoint covers the newest batch that was durable when it started, or an earlier batch after
  * which its role has written nothing. Older stretches are therefore not needed.
  */
-const KEPT = 4;
+const MAX_RANGES_PER_WRITER = 4;
 
 interface Append {
   readonly records: readonly JournalRecord[];
@@ -48,20 +48,20 @@ export class SharedJournal {
   /** Creates a writer, whose positions start at the log's initial position. */
   writer(): JournalWriter {
     const { position } = this;
-    const stretches: Stretch[] = [{ own: position, shared: position }];
+    const stretches: PositionRange[] = [{ own: position, shared: position }];
     let own = position;
     const append = (records: readonly JournalRecord[]): Observable<never> =>
       new Observable((subscriber) => {
         const begins = (shared: number): void => {
           stretches.push({ own, shared });
-          if (stretches.length > KEPT) stretches.shift();
+          if (stretches.length > MAX_RANGES_PER_WRITER) stretches.shift();
           own += records.length;
         };
         this.#append({ records, begins, done: () => subscriber.complete(), failed: (error) => subscriber.error(error) });
       });
     const placeOf = (covers: number): number => {
       const last = stretches.findLast((stretch) => stretch.own < covers);
-      return last === undefined ? (stretches[0] as Stretch).shared : last.shared + covers - last.own;
+      return last === undefined ? (stretches[0] as PositionRange).shared : last.shared + covers - last.own;
     };
     return { append, placeOf };
   }

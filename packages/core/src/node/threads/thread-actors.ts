@@ -6,19 +6,19 @@ import { ActorSystem, recoveredOf, type SystemParts } from '../../actor/system.j
 import type { FrameCodec } from '../../transport/frame.js';
 import { NO_INTRODUCTIONS } from '../../transport/introductions.js';
 import type { NodeIdentity } from '../../wiring/tokens.js';
+import type { AdminContext } from '../admin/admin-context.js';
 import { NODES_WIRE } from '../directory/messages.js';
-import { FrameOutbox } from '../frame-outbox.js';
-import type { LeadingNode } from '../leading-node.js';
-import { decorated, get, rolesApart, rolesOn, type WiredGroup, withoutContainers } from '../parts.js';
-import { PULSES_WIRE } from '../pulses/messages.js';
-import { codecOf } from '../traffic.js';
-import type { Beginning } from './messages.js';
+import { HEARTBEAT_WIRE } from '../failure-detector/messages.js';
+import { FrameOutbox } from '../network/frame-outbox.js';
+import { codecOf } from '../network/frame-router.js';
+import { decorated, get, offloadableRoles, rolesOn, type WiredGroup, withoutContainers } from '../startup/parts.js';
+import type { WorkerInit } from './messages.js';
 
 /** Bytes of each frame that are reserved for the node's introduction (cluster-id header). */
-const INTRODUCTION = 1024;
+const CLUSTER_ID_HEADER_BYTES = 1024;
 
 /** The outputs for a worker's messages that are not addressed to its own actors. */
-export interface WaysOut {
+export interface WorkerOutputs {
   /** Sends a frame to node `to`, which is this node itself if the recipient role runs in another thread. */
   frame(to: string, frame: Uint8Array): void;
   /** Requests that `flush` be called soon. */
@@ -36,7 +36,7 @@ type FromNode = Omit<SystemParts, 'node' | 'generation' | 'position' | 'addresse
 export class ThreadActors {
   readonly addresses: AddressBook;
   readonly actors = new Set<Address>();
-  readonly leading: LeadingNode;
+  readonly leading: AdminContext;
   readonly system: ActorSystem;
   readonly #codec: FrameCodec;
   readonly #self: string;
@@ -47,16 +47,16 @@ export class ThreadActors {
   constructor(
     identity: NodeIdentity,
     all: readonly WiredGroup[],
-    { generation, position, broadcasts, capabilities, groups, roles }: Beginning,
+    { generation, position, broadcasts, capabilities, groups, roles }: WorkerInit,
     given: FromNode,
-    private readonly out: WaysOut,
+    private readonly out: WorkerOutputs,
     failed: (error: Error) => void,
   ) {
     const { self, topology } = identity;
     this.#self = self;
     const addresses = new AddressBook([...topology.nodes, self]);
     this.addresses = addresses;
-    const codec = codecOf(identity, addresses, withoutContainers(all), [NODES_WIRE, PULSES_WIRE], NO_INTRODUCTIONS);
+    const codec = codecOf(identity, addresses, withoutContainers(all), [NODES_WIRE, HEARTBEAT_WIRE], NO_INTRODUCTIONS);
     this.#codec = codec;
     const outboxOf = (maxFrameBytes: number): FrameOutbox =>
       new FrameOutbox(
@@ -77,16 +77,16 @@ export class ThreadActors {
       );
     this.#home = outboxOf(Number.POSITIVE_INFINITY);
     const parts = { ...given, node: self, generation, position, addresses, broadcasts, elsewhere: this.#elsewhere() };
-    const system = new ActorSystem({ ...parts, outbox: outboxOf(capabilities.maxFrameBytes - INTRODUCTION) }, failed);
+    const system = new ActorSystem({ ...parts, outbox: outboxOf(capabilities.maxFrameBytes - CLUSTER_ID_HEADER_BYTES) }, failed);
     this.system = system;
     const wired = all.filter(({ group }) => groups.has(group.name));
-    const leaderOf: LeadingNode['leaderOf'] = ({ group, protocol }) => {
+    const leaderOf: AdminContext['leaderOf'] = ({ group, protocol }) => {
       const gauges = rolesOn(identity, protocol).map(({ name }) => [name, system.gauges(addresses.of(self, group.name, name))]);
       return (protocol.brief ?? protocol.status)(Object.fromEntries(gauges)).leader as string | undefined;
     };
     this.leading = { identity, groups: withoutContainers(wired), addresses, system, scheduler: given.scheduler, leaderOf };
     for (const { group, protocol, container } of wired)
-      for (const role of rolesApart(identity, protocol)) {
+      for (const role of offloadableRoles(identity, protocol)) {
         const address = addresses.of(self, group.name, role.name);
         this.actors.add(address);
         // The cast is safe: an actor receives only the messages that its role declares.

@@ -2,11 +2,11 @@ import { Observable, type SchedulerLike } from 'rxjs';
 import type { Journal, JournalRecord } from '../../actor/gate.js';
 import type { FromThread, Records } from './messages.js';
 import { pack } from './packed.js';
-import type { Parcel } from './parcel.js';
+import type { PortBatcher } from './port-batcher.js';
 
-/** Max bytes of a checkpoint to read before yielding to the event loop. `LONGEST` is the corresponding time limit, in ms. */
-const PIECES_BYTES = 1024 * 1024;
-const LONGEST = 5;
+/** Max bytes of a checkpoint to read before yielding to the event loop. `MAX_READ_SLICE_MS` is the corresponding time limit, in ms. */
+const MAX_READ_SLICE_BYTES = 1024 * 1024;
+const MAX_READ_SLICE_MS = 5;
 
 /** A worker's proxy for the node's log: forwards appends and checkpoints to the main thread. */
 export class ThreadJournal implements Journal {
@@ -15,7 +15,7 @@ export class ThreadJournal implements Journal {
   #places = 0;
 
   constructor(
-    private readonly parcel: Parcel<FromThread>,
+    private readonly portBatcher: PortBatcher<FromThread>,
     private readonly scheduler: SchedulerLike,
     readonly freeBytes: () => number,
     /** Runs work that reads the state, announcing it to the watchdog as bulk work. */
@@ -26,15 +26,15 @@ export class ThreadJournal implements Journal {
     return new Observable((subscriber) => {
       this.#appends.push(() => subscriber.complete());
       const packed = packedRecords(records);
-      this.parcel.add('records', packed);
-      this.parcel.own(packed.bytes.bytes.buffer);
+      this.portBatcher.add('records', packed);
+      this.portBatcher.own(packed.bytes.bytes.buffer);
     });
   }
 
   /** Returns the id under which the main thread stores the shared log's position for `covers`. */
   placeOf(covers: number): number {
     const place = this.#places++;
-    this.parcel.add('places', [place, covers]);
+    this.portBatcher.add('places', [place, covers]);
     return place;
   }
 
@@ -51,12 +51,12 @@ export class ThreadJournal implements Journal {
           for (; !next.done; next = pieces.next()) {
             arrays.push(next.value);
             size += next.value.length;
-            if (size > PIECES_BYTES || this.scheduler.now() - begun > LONGEST) break;
+            if (size > MAX_READ_SLICE_BYTES || this.scheduler.now() - begun > MAX_READ_SLICE_MS) break;
           }
           const bytes = pack(arrays);
           const isLast = next.done === true;
-          this.parcel.add('pieces', { role, place, bytes, isLast });
-          this.parcel.own(bytes.bytes.buffer);
+          this.portBatcher.add('pieces', { role, place, bytes, isLast });
+          this.portBatcher.own(bytes.bytes.buffer);
           if (!isLast) subscriber.add(this.scheduler.schedule(() => this.inBulk(read), 1));
         } catch (error) {
           subscriber.error(error);

@@ -7,10 +7,10 @@ import type { Transport } from '../../transport/transport.js';
 import type { Scope } from '../../wiring/scope.js';
 import type { Mode, Steps } from '../../wiring/steps.js';
 import { LOGGER, type NodeIdentity, ONE_OF_MANY, SCHEDULER, STORAGE, TRANSPORT, WALL_CLOCK, type WallClock } from '../../wiring/tokens.js';
-import { claimReplicas } from '../final-groups.js';
-import { deploymentOf, groupsOf, rolesApart, type WiredGroup } from '../parts.js';
-import { preload } from '../resolve.js';
-import type { Beginning } from './messages.js';
+import { claimReplicas } from '../startup/final-groups.js';
+import { deploymentOf, groupsOf, offloadableRoles, type WiredGroup } from '../startup/parts.js';
+import { preload } from '../startup/resolve.js';
+import type { WorkerInit } from './messages.js';
 
 /** Stand-ins for parts that stay in the main thread. */
 export interface RelayedParts {
@@ -36,26 +36,26 @@ export function* wireWorker(
   mode: Mode,
   identity: NodeIdentity,
   parts: readonly ContainerModule[],
-  beginning: Beginning,
+  workerInit: WorkerInit,
   relayed: RelayedParts,
 ): Steps<readonly WiredGroup[]> {
   try {
-    const { container } = yield* deploymentOf(scope, mode, identity, [...parts, standIns(beginning, relayed)]);
+    const { container } = yield* deploymentOf(scope, mode, identity, [...parts, standIns(workerInit, relayed)]);
     // Bind withheld tokens to an error. Otherwise an optional dependency would silently take its default.
-    for (const { key, isSymbol } of beginning.withheld) {
+    for (const { key, isSymbol } of workerInit.withheld) {
       const token = isSymbol ? Symbol.for(key) : key;
       if (!container.isCurrentBound(token)) container.bind(token).toDynamicValue(() => refuseWithheld(key));
     }
-    if (beginning.groups.size === 0) return [];
+    if (workerInit.groups.size === 0) return [];
     const groups = yield* groupsOf(scope, identity);
     const byName = new Map(groups.map((each) => [each.group.name, each]));
-    const own = [...beginning.groups].map(([name, signature]) => matching(name, signature, byName.get(name)));
+    const own = [...workerInit.groups].map(([name, signature]) => matching(name, signature, byName.get(name)));
     claimReplicas(scope, identity, own);
     for (const { container, protocol } of own) {
-      container.rebind(ONE_OF_MANY).toConstantValue(beginning.hasSeveralGroups);
+      container.rebind(ONE_OF_MANY).toConstantValue(workerInit.hasSeveralGroups);
       yield* preload(
         container,
-        rolesApart(identity, protocol).map(({ actor }) => actor),
+        offloadableRoles(identity, protocol).map(({ actor }) => actor),
       );
     }
     return groups;
@@ -82,7 +82,7 @@ const matching = (name: string, expected: string, found: WiredGroup | undefined)
   );
 };
 
-const standIns = ({ capabilities, stateDirectory }: Beginning, { scheduler, logger, wallClock }: RelayedParts): ContainerModule => {
+const standIns = ({ capabilities, stateDirectory }: WorkerInit, { scheduler, logger, wallClock }: RelayedParts): ContainerModule => {
   const transport: Partial<Transport> = { capabilities, inbound$: NEVER, status$: NEVER };
   // The main thread has already refused a durable storage without a directory, if a state machine needs one.
   const storage: Partial<Storage> = { stateDirectory, capabilities: { durable: stateDirectory !== undefined } };

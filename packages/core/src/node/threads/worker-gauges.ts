@@ -1,6 +1,6 @@
 import type { RoleGauges } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
-import type { Computed, Shown } from './messages.js';
+import type { ActorGauges, ComputedGauges } from './messages.js';
 
 /**
  * The main thread's copy of the gauges of a worker's actors. A gauge that is a function may be expensive, such as a digest of the state. The worker
@@ -8,7 +8,7 @@ import type { Computed, Shown } from './messages.js';
  */
 export class WorkerGauges {
   readonly #gauges = new Map<Address, RoleGauges>();
-  readonly #results = new Map<Address, Computed['results']>();
+  readonly #results = new Map<Address, ComputedGauges['results']>();
   /** Actors whose functions were requested since the worker last handled a message. */
   readonly #requested = new Set<Address>();
 
@@ -18,12 +18,12 @@ export class WorkerGauges {
     return this.#gauges.get(actor) ?? {};
   }
 
-  update(actor: Address, { gauges, functions }: Shown): void {
+  update(actor: Address, { gauges, functions }: ActorGauges): void {
     const stubs = functions.map((name) => [name, () => this.#call(actor, name)]);
     this.#gauges.set(actor, { ...gauges, ...Object.fromEntries(stubs) });
   }
 
-  setResults(actor: Address, results: Computed['results']): void {
+  setResults(actor: Address, results: ComputedGauges['results']): void {
     this.#results.set(actor, results);
   }
 

@@ -2,11 +2,11 @@ import type { Envelope } from '../../actor/envelope.js';
 import type { FrameCodec } from '../../transport/frame.js';
 
 /**
- * Max number of messages from other nodes that may be queued for one worker; `MAX_BYTES` bounds their total size. The count also applies,
+ * Max number of messages from other nodes that may be queued for one worker; `MAX_QUEUED_BYTES` bounds their total size. The count also applies,
  * separately, to this node's own messages.
  */
-const MAX_MESSAGES = 65_536;
-const MAX_BYTES = 32 * 1024 * 1024;
+const MAX_QUEUED_MESSAGES = 65_536;
+const MAX_QUEUED_BYTES = 32 * 1024 * 1024;
 
 /** Queues messages in the main thread until the worker has acknowledged the previous batch. */
 export class WorkerInbox {
@@ -19,7 +19,7 @@ export class WorkerInbox {
 
   /** Queues a message from another node. Returns false if the queue is full and the message is dropped, as a network might drop it. */
   addRemote(from: string, message: Uint8Array): boolean {
-    if (this.#remoteCount >= MAX_MESSAGES || this.#remoteBytes >= MAX_BYTES) return false;
+    if (this.#remoteCount >= MAX_QUEUED_MESSAGES || this.#remoteBytes >= MAX_QUEUED_BYTES) return false;
     this.#remoteCount++;
     this.#remoteBytes += message.length;
     const last = this.#remote.at(-1);
@@ -38,7 +38,7 @@ export class WorkerInbox {
   }
 
   get isFull(): boolean {
-    return this.#localCount >= MAX_MESSAGES;
+    return this.#localCount >= MAX_QUEUED_MESSAGES;
   }
 
   /** Removes all messages, and returns them as frames. */

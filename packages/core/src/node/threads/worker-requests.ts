@@ -1,8 +1,8 @@
 import { Observable, type SchedulerLike, type Subscriber, throwError, timeout } from 'rxjs';
 import { endOfCall } from '../../consensus/call-options.js';
 import { ConfigurationError, errorFrom, RefusedError, StoppedError, SynodError } from '../../errors.js';
-import type { Answer, Question } from './messages.js';
-import { errorOf } from './plain.js';
+import type { AdminRequest, AdminResponse } from './messages.js';
+import { errorOf } from './serialize.js';
 
 /**
  * Extra time in ms after a deadline for the worker's answer to arrive. A responsive worker enforces the deadline itself, with a more
@@ -15,16 +15,16 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Operator calls that a worker has not answered yet. Their deadlines are enforced here, so they hold even if the worker is blocked. */
 export class WorkerRequests {
-  readonly #pending = new Map<number, { readonly what: Question['what']; readonly subscriber: Subscriber<unknown> }>();
+  readonly #pending = new Map<number, { readonly what: AdminRequest['what']; readonly subscriber: Subscriber<unknown> }>();
   #nextId = 0;
 
   constructor(
     private readonly scheduler: SchedulerLike,
-    private readonly send: (question: Question) => void,
+    private readonly send: (question: AdminRequest) => void,
   ) {}
 
   /** Sends an admin call to the worker, and emits its answer. `leave` has no deadline. */
-  ask$(what: Question['what'], options: { readonly deadline?: number }): Observable<unknown> {
+  ask$(what: AdminRequest['what'], options: { readonly deadline?: number }): Observable<unknown> {
     if (what === 'leave') return this.#answer$({ what, options });
     const deadlineMs = endOfCall(0, options.deadline ?? (what === 'skip' ? SKIP_DEADLINE_MS : undefined));
     // A skip stays pending after its deadline. The other calls must not take effect later.
@@ -37,7 +37,7 @@ export class WorkerRequests {
     );
   }
 
-  settle({ id, value, error }: Answer): void {
+  settle({ id, value, error }: AdminResponse): void {
     const subscriber = this.#pending.get(id)?.subscriber;
     if (error !== undefined) return subscriber?.error(errorOf(error));
     subscriber?.next(value);
@@ -60,7 +60,7 @@ export class WorkerRequests {
       subscriber.error(new StoppedError('STOPPED', `the node stopped before ${what} had finished`));
   }
 
-  #answer$(question: Omit<Question, 'id'>): Observable<unknown> {
+  #answer$(question: Omit<AdminRequest, 'id'>): Observable<unknown> {
     return new Observable((subscriber) => {
       const id = this.#nextId++;
       this.#pending.set(id, { what: question.what, subscriber });

@@ -2,7 +2,7 @@ import { from } from 'rxjs';
 import { storageFailure } from '../../actor/gate.js';
 import type { FromThread, Records, ToThread } from './messages.js';
 import { unpack } from './packed.js';
-import type { Parcel } from './parcel.js';
+import type { PortBatcher } from './port-batcher.js';
 import type { JournalWriter, SharedJournal } from './shared-journal.js';
 
 /** Writes the records and checkpoints of one worker to the node's log, and acknowledges them. */
@@ -15,7 +15,7 @@ export class WorkerWriter {
 
   constructor(
     private readonly journal: SharedJournal,
-    private readonly parcel: Parcel<ToThread>,
+    private readonly portBatcher: PortBatcher<ToThread>,
     private readonly failed: (error: Error) => void,
   ) {
     this.#writer = journal.writer();
@@ -28,7 +28,7 @@ export class WorkerWriter {
       this.#writer.append(recordsOf(each)).subscribe({
         error: (error) => this.failed(storageFailure('append to', error)),
         complete: () => {
-          const { next } = this.parcel;
+          const { next } = this.portBatcher;
           next.durable = (next.durable ?? 0) + 1;
         },
       });
@@ -41,7 +41,7 @@ export class WorkerWriter {
       for (const known of [this.#pieces, this.#places]) known.delete(place);
       from(this.journal.checkpoint(role, at, state)).subscribe({
         error: (error) => this.failed(storageFailure('write a checkpoint to', error)),
-        complete: () => this.parcel.add('saved', role),
+        complete: () => this.portBatcher.add('saved', role),
       });
     }
   }

@@ -2,7 +2,7 @@ import type { Address } from '../../actor/address.js';
 import type { Message } from '../../actor/envelope.js';
 import { blob, message, oneOf, text } from '../../encoding/fields.js';
 import { RefusedError } from '../../errors.js';
-import { argumentCodec } from '../../replication/value-codecs.js';
+import { argumentCodec } from '../../replication/values/value-codecs.js';
 import type { GroupWire } from '../../transport/frame.js';
 
 /** The group in the address of every user actor. No group of a program can have this name. */

@@ -1,5 +1,5 @@
 import type { RecoveredRole } from '../../actor/actor.js';
-import { encodeCommands as joinPieces, decodeCommands as splitPieces } from '../../replication/batch.js';
+import { encodeCommands as joinPieces, decodeCommands as splitPieces } from '../../replication/log/batch.js';
 
 /** The first byte of a stored entry. */
 const RECORD = 0;

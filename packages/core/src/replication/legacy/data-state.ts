@@ -1,25 +1,25 @@
 import { digestBytes, extendDigest } from '../../encoding/digest.js';
 import { msgpack } from '../codec.js';
-import { type Copied, copied, goneNow, NotPlainError, type Sharing } from '../copied-data.js';
-import { readData, writtenData } from '../data-pieces.js';
-import { isOrdinary, treeOf } from '../exact-data.js';
-import type { Tell } from '../held-state.js';
-import { pathTo } from '../parts.js';
+import { decodeData, encodeData } from '../values/data-chunks.js';
+import { type CopyResult, deepCopy, droppedValueMessage, NotPlainError, type SharingPolicy } from '../values/deep-copy.js';
+import { isOrdinary, treeOf } from '../values/lossless-encoding.js';
+import type { WarnOnce } from '../values/managed-state.js';
+import { pathTo } from '../values/property-paths.js';
 import type { LegacyState } from './legacy-state.js';
-import { Queries } from './queries.js';
-import type { ViewToRead } from './view-to-read.js';
+import { QueryRunner } from './query-runner.js';
+import type { ReadonlyProxy } from './readonly-proxy.js';
 
 /**
- * Max size, as measured by `copied`, of a state that is normalized after every slot. A larger state is normalized rarely enough that the
+ * Max size, as measured by `deepCopy`, of a state that is normalized after every slot. A larger state is normalized rarely enough that the
  * average cost is no higher, or by `settleHere`.
  */
-const SMALL = 100;
+const MAX_SMALL_STATE_SIZE = 100;
 
 /** Max encoded size in bytes of a state for which digests are computed. */
-const DIGESTED = 65_536;
+const MAX_DIGESTED_BYTES = 65_536;
 
 /** The size assumed for a value that is nested too deeply to be measured. */
-const MANY = 1_000_000;
+const UNMEASURABLE_STATE_SIZE = 1_000_000;
 
 /** The encoding from which digests are computed. It gives the same bytes in versions that preserve only the MessagePack form. */
 const codec = msgpack<unknown>();
@@ -33,17 +33,17 @@ export class DataState<State> implements LegacyState<State> {
   #due = 0;
   #isSettledElsewhere = false;
   #hasDigest = true;
-  readonly #queries: Queries;
+  readonly #queryRunner: QueryRunner;
 
   constructor(
     initial: State,
-    sharing: Sharing,
-    private readonly toOperator: Tell,
+    sharingPolicy: SharingPolicy,
+    private readonly toOperator: WarnOnce,
   ) {
-    const { copy, size } = copied(initial, sharing);
+    const { copy, size } = deepCopy(initial, sharingPolicy);
     this.#value = copy;
-    this.#isSmall = size <= SMALL;
-    this.#queries = new Queries(toOperator);
+    this.#isSmall = size <= MAX_SMALL_STATE_SIZE;
+    this.#queryRunner = new QueryRunner(toOperator);
   }
 
   get value(): State {
@@ -64,7 +64,7 @@ export class DataState<State> implements LegacyState<State> {
     const wasSmall = this.#isSmall;
     if (!wasSmall && (this.#isSettledElsewhere || slot < this.#due)) return undefined;
     const { size, lost } = this.#settle();
-    this.#due = slot + 1 + Math.floor(size / SMALL);
+    this.#due = slot + 1 + Math.floor(size / MAX_SMALL_STATE_SIZE);
     if (wasSmall) return lost;
     if (lost !== undefined) this.tell(lost);
     return undefined;
@@ -86,38 +86,38 @@ export class DataState<State> implements LegacyState<State> {
     this.#value = copy;
     // Measure the size that a reader of a snapshot would see.
     const size = lost === undefined && instance === undefined ? before : copiedIfPossible(copy).size;
-    this.#isSmall = size <= SMALL;
+    this.#isSmall = size <= MAX_SMALL_STATE_SIZE;
     return { size, lost };
   }
 
   tell(lost: NotPlainError): void {
-    this.toOperator('lost', goneNow(lost));
+    this.toOperator('lost', droppedValueMessage(lost));
   }
 
   ask<Answer>(query: (state: State) => Answer, name: () => string): Answer {
     const value = this.#value;
-    const shown = (view: ViewToRead): State => view.of(value);
-    return this.#queries.ask(query, name, { shown, copy: () => copied(value).copy });
+    const shown = (view: ReadonlyProxy): State => view.of(value);
+    return this.#queryRunner.ask(query, name, { shown, copy: () => deepCopy(value).copy });
   }
 
   pieces(): Iterable<Uint8Array> {
-    return writtenData(this.#value);
+    return encodeData(this.#value);
   }
 
   restore([every, exact]: Iterable<Uint8Array>): void {
-    this.#value = readData(exact === undefined ? [every as Uint8Array] : [every as Uint8Array, exact]) as State;
+    this.#value = decodeData(exact === undefined ? [every as Uint8Array] : [every as Uint8Array, exact]) as State;
     this.#due = 0;
-    this.#isSmall = copiedIfPossible(this.#value).size <= SMALL;
+    this.#isSmall = copiedIfPossible(this.#value).size <= MAX_SMALL_STATE_SIZE;
   }
 
   copy(): State {
-    return copied(this.#value).copy;
+    return deepCopy(this.#value).copy;
   }
 
   digest(): string | undefined {
     if (!this.#hasDigest) return undefined;
     const bytes = this.#bytes();
-    this.#hasDigest = bytes !== undefined && bytes.length <= DIGESTED;
+    this.#hasDigest = bytes !== undefined && bytes.length <= MAX_DIGESTED_BYTES;
     return this.#hasDigest ? extendDigest(0, digestBytes(bytes as Uint8Array)).toString(16) : undefined;
   }
 
@@ -128,7 +128,7 @@ export class DataState<State> implements LegacyState<State> {
   #bytes(): Uint8Array | undefined {
     if (isOrdinary(this.#value)) return codec.encode(this.#value);
     const { root, expanded } = treeOf(this.#value);
-    if (expanded > DIGESTED) return undefined;
+    if (expanded > MAX_DIGESTED_BYTES) return undefined;
     try {
       return codec.encode(codec.decode(codec.encode(this.#value)));
     } catch {
@@ -148,12 +148,12 @@ export class DataState<State> implements LegacyState<State> {
   }
 }
 
-/** Like `copied`, but returns the value itself if it is nested too deeply. */
-const copiedIfPossible = <Value>(value: Value): Copied<Value> => {
+/** Like `deepCopy`, but returns the value itself if it is nested too deeply. */
+const copiedIfPossible = <Value>(value: Value): CopyResult<Value> => {
   try {
-    return copied(value);
+    return deepCopy(value);
   } catch (error) {
     if (!(error instanceof NotPlainError)) throw error;
-    return { copy: value, size: MANY, lost: error, instance: undefined };
+    return { copy: value, size: UNMEASURABLE_STATE_SIZE, lost: error, instance: undefined };
   }
 };

@@ -1,10 +1,10 @@
-import { copied, goneNow, type NotPlainError } from '../copied-data.js';
-import type { Entries } from '../entries.js';
-import type { Tell } from '../held-state.js';
+import { deepCopy, droppedValueMessage, type NotPlainError } from '../values/deep-copy.js';
+import type { Entries } from '../values/entries.js';
+import type { WarnOnce } from '../values/managed-state.js';
+import { EntriesView } from './entries-view.js';
 import type { LegacyState } from './legacy-state.js';
-import { Queries } from './queries.js';
-import { SettledEntries } from './settled-entries.js';
-import { ShownEntries } from './shown-entries.js';
+import { NormalizedEntries } from './normalized-entries.js';
+import { QueryRunner } from './query-runner.js';
 
 /**
  * The legacy state (formats 1 to 7) for `entries()`. Only the values that commands accessed are normalized, so this is done after every
@@ -13,14 +13,14 @@ import { ShownEntries } from './shown-entries.js';
 export class EntriesState<Value> implements LegacyState<Entries<Value>> {
   #value: Entries<Value>;
   #isTracked = false;
-  readonly #queries: Queries;
+  readonly #queryRunner: QueryRunner;
 
   constructor(
     initial: Entries<Value>,
-    private readonly toOperator: Tell,
+    private readonly toOperator: WarnOnce,
   ) {
     this.#value = read(initial.pieces());
-    this.#queries = new Queries(toOperator);
+    this.#queryRunner = new QueryRunner(toOperator);
   }
 
   get value(): Entries<Value> {
@@ -48,14 +48,14 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
   }
 
   tell(lost: NotPlainError): void {
-    this.toOperator('lost', goneNow(lost));
+    this.toOperator('lost', droppedValueMessage(lost));
   }
 
   ask<Answer>(query: (state: Entries<Value>) => Answer, name: () => string): Answer {
     const all = this.#value;
-    return this.#queries.ask(query, name, {
-      shown: (view) => new ShownEntries(all, (value) => view.of(value)),
-      copy: () => new ShownEntries(all, (value) => copied(value).copy),
+    return this.#queryRunner.ask(query, name, {
+      shown: (view) => new EntriesView(all, (value) => view.of(value)),
+      copy: () => new EntriesView(all, (value) => deepCopy(value).copy),
     });
   }
 
@@ -77,7 +77,7 @@ export class EntriesState<Value> implements LegacyState<Entries<Value>> {
 }
 
 const read = <Value>(pieces: Iterable<Uint8Array>): Entries<Value> => {
-  const entries = new SettledEntries<Value>();
+  const entries = new NormalizedEntries<Value>();
   for (const piece of pieces) entries.add(piece);
   return entries;
 };

@@ -1,8 +1,8 @@
 import { native } from '../../encoding/native-bytes.js';
 import { msgpack } from '../codec.js';
-import { kindOf } from '../copied-data.js';
-import { Entries } from '../entries.js';
-import { partsOf } from '../parts.js';
+import { kindOf } from '../values/deep-copy.js';
+import { Entries } from '../values/entries.js';
+import { childrenOf } from '../values/property-paths.js';
 
 const codec = msgpack<unknown>();
 
@@ -42,7 +42,7 @@ const contains = (root: unknown, test: (part: object) => boolean): boolean => {
   for (const part of parts) {
     if (typeof part !== 'object' || part === null) continue;
     if (test(part)) return true;
-    for (const [, inner] of partsOf(part)) if (typeof inner === 'object') parts.add(inner);
+    for (const [, inner] of childrenOf(part)) if (typeof inner === 'object') parts.add(inner);
   }
   return false;
 };

@@ -1,8 +1,8 @@
-import { kindOf, NotPlainError } from '../copied-data.js';
-import { stepTo } from '../parts.js';
 import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './contents.js';
+import { kindOf, NotPlainError } from './deep-copy.js';
 import { digestOfImage, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaves.js';
 import { isForeign, isObject, Owned, rawOf } from './ownership.js';
+import { stepTo } from './property-paths.js';
 import { ABSENT, digestOfWrite } from './write-digest.js';
 
 /**
@@ -27,7 +27,7 @@ export interface AdoptionPolicy {
   readonly onInstance?: (instance: object) => void;
 }
 
-interface Unfilled {
+interface PendingCopy {
   readonly copy: object;
   readonly contents: Contents;
   readonly depth: number;
@@ -41,14 +41,14 @@ export class Adopter {
   /** The sum of the write digests of everything copied. */
   digest = 0;
   readonly #copies = new Map<object, unknown>();
-  readonly #unfilled: Unfilled[] = [];
+  readonly #pendingCopy: PendingCopy[] = [];
 
   constructor(private readonly policy: AdoptionPolicy = {}) {}
 
   /** Returns an owned copy of `value`. Throws `NotPlainError` if the policy refuses it, or if it is nested endlessly. */
   adopt(value: unknown): unknown {
     const root = this.#visit(value, 0);
-    for (let next = this.#unfilled.pop(); next !== undefined; next = this.#unfilled.pop()) {
+    for (let next = this.#pendingCopy.pop(); next !== undefined; next = this.#pendingCopy.pop()) {
       const { shape, keys, values } = next.contents;
       for (let i = 0; i < values.length; i++) {
         const key = keys === undefined ? i : this.#visit(keys[i], next.depth);
@@ -98,7 +98,7 @@ export class Adopter {
     const shape = typeof kind === 'string' ? Shape.Record : kind;
     const contents = shape <= Shape.Dictionary ? this.#fieldsOf(value, shape, depth) : contentsOf(value, shape);
     const copy = ownedEmptyOf(shape);
-    this.#unfilled.push({ copy, contents, depth });
+    this.#pendingCopy.push({ copy, contents, depth });
     return copy;
   }
 

@@ -1,4 +1,4 @@
-import { NotPlainError } from '../copied-data.js';
+import { NotPlainError } from './deep-copy.js';
 import { ValueIterator } from './iterator.js';
 import { expose, isForeign, Owned, rawOf } from './ownership.js';
 import { INSPECT, ProxyView } from './proxy-view.js';

@@ -1,8 +1,8 @@
-import { NotPlainError } from '../copied-data.js';
-import { writtenData } from '../data-pieces.js';
-import { writePages } from '../entry-pages.js';
 import { classify, contentsOf } from './contents.js';
+import { encodeData } from './data-chunks.js';
+import { NotPlainError } from './deep-copy.js';
 import { detach } from './detach.js';
+import { writePages } from './entry-pages.js';
 import { isObject, Owned } from './ownership.js';
 
 /**
@@ -11,7 +11,7 @@ import { isObject, Owned } from './ownership.js';
  */
 export const compatibleSnapshot = (root: unknown, isEntries: boolean): Iterable<Uint8Array> | undefined => {
   try {
-    if (!isEntries) return writtenData(detach(root));
+    if (!isEntries) return encodeData(detach(root));
     return areIndependent(root as object) ? writePages(detach(root) as Map<string, unknown>) : undefined;
   } catch (error) {
     // The value is nested too deeply.

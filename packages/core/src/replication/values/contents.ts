@@ -1,6 +1,6 @@
-import { kindOf } from '../copied-data.js';
 import { ArrayView } from './array-view.js';
 import { CollectionView } from './collection-view.js';
+import { kindOf } from './deep-copy.js';
 import { type Leaf, LeafView } from './leaves.js';
 import { Owned, type TrackerFactory } from './ownership.js';
 import { RecordView, recordKeys } from './record-view.js';

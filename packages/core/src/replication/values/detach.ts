@@ -1,6 +1,6 @@
-import { NotPlainError } from '../copied-data.js';
-import { Entries } from '../entries.js';
 import { append, type Contents, classify, contentsOf, emptyOf, Shape } from './contents.js';
+import { NotPlainError } from './deep-copy.js';
+import { Entries } from './entries.js';
 import { imageOf, type Leaf, leafOf, typeOfLeaf } from './leaves.js';
 import { isObject, Owned, rawOf } from './ownership.js';
 

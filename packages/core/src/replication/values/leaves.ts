@@ -1,7 +1,7 @@
 import { sameBytes } from '../../encoding/bytes.js';
 import { digestBytes } from '../../encoding/digest.js';
 import { areNative, native } from '../../encoding/native-bytes.js';
-import { kindOf } from '../copied-data.js';
+import { kindOf } from './deep-copy.js';
 import type { Tracker } from './ownership.js';
 import { activeTransaction, type BeforeImage, type Transaction } from './transaction.js';
 import { digestOfWrite } from './write-digest.js';

@@ -1,10 +1,10 @@
-import { stepTo, stepToKey } from '../parts.js';
 import { classify, contentsOf, Shape } from './contents.js';
 import { isObject, rawOf } from './ownership.js';
+import { stepTo, stepToKey } from './property-paths.js';
 
-interface Place {
+interface SearchNode {
   readonly value: object;
-  readonly parent: Place | undefined;
+  readonly parent: SearchNode | undefined;
   readonly step: string;
 }
 
@@ -14,7 +14,7 @@ const stepOf = (shape: Shape, key: unknown): string => {
   return typeof key === 'number' || (shape === Shape.SparseArray && /^\d+$/.test(key as string)) ? `[${key}]` : stepTo(key as string);
 };
 
-const pathOf = (place: Place | undefined, last: string): string => {
+const pathOf = (place: SearchNode | undefined, last: string): string => {
   let path = last;
   for (let at = place; at !== undefined; at = at.parent) path = at.step + path;
   return path;
@@ -24,7 +24,7 @@ const pathOf = (place: Place | undefined, last: string): string => {
 export const locate = (root: unknown, sought: unknown): string => {
   if (!isObject(root)) return '';
   const seen = new Set<object>([root]);
-  const queue: Place[] = [{ value: root, parent: undefined, step: '' }];
+  const queue: SearchNode[] = [{ value: root, parent: undefined, step: '' }];
   for (const place of queue) {
     const kind = classify(place.value);
     if (kind === 'leaf' || kind === 'opaque') continue;

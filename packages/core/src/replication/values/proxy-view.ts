@@ -1,4 +1,4 @@
-import { NotPlainError } from '../copied-data.js';
+import { NotPlainError } from './deep-copy.js';
 import { RAW, rawOf, type Tracker } from './ownership.js';
 import { activeTransaction } from './transaction.js';
 

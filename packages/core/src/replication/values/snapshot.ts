@@ -1,8 +1,8 @@
 import { MalformedError, sameBytes } from '../../encoding/bytes.js';
 import { msgpack } from '../codec.js';
-import { textOf, unitsOf } from '../exact-data.js';
 import { append, type Contents, classify, contentsOf, ownedEmptyOf, ownedLeaf, Shape } from './contents.js';
 import { type Image, imageOf, type Leaf, leafOf, typeOfLeaf } from './leaves.js';
+import { decodeUtf16, encodeUtf16 } from './lossless-encoding.js';
 import { isObject, Owned } from './ownership.js';
 import type { OpenSnapshot } from './transaction.js';
 
@@ -32,7 +32,7 @@ const Tag = {
   Open: 16,
 } as const;
 
-const PIECE_BYTES = 65_536;
+const CHUNK_BYTES = 65_536;
 /** Estimated size of a token in bytes, excluding any string or binary content. */
 const TOKEN_BYTES = 6;
 
@@ -68,7 +68,7 @@ export class SnapshotWriter implements OpenSnapshot {
 
   constructor(
     private readonly root: unknown,
-    private readonly pieceBytes = PIECE_BYTES,
+    private readonly pieceBytes = CHUNK_BYTES,
   ) {}
 
   preserve(raw: object): void {
@@ -117,7 +117,7 @@ export class SnapshotWriter implements OpenSnapshot {
     else if (typeof value === 'string') {
       this.#bytes += value.length;
       if (value.isWellFormed()) this.#token(Tag.Primitive, value);
-      else this.#token(Tag.IllFormedString, unitsOf(value));
+      else this.#token(Tag.IllFormedString, encodeUtf16(value));
     } else if (typeof value === 'bigint') this.#token(Tag.BigInt, String(value));
     else if (Object.is(value, -0)) this.#tags.push(Tag.NegativeZero);
     // Canonicalize NaN: it has many bit patterns, and equal states must have equal snapshots.
@@ -149,7 +149,7 @@ const shallowCopyOf = (raw: object): Contents | Image => {
   return typeof kind === 'string' ? imageOf(raw as Leaf) : contentsOf(raw, kind);
 };
 
-interface Unfinished {
+interface PartialContainer {
   readonly raw: object;
   readonly shape: Shape;
   hasKey: boolean;
@@ -159,7 +159,7 @@ interface Unfinished {
 /** Rebuilds a value from the snapshot chunks that follow the header. Throws `MalformedError`. */
 export class SnapshotReader {
   readonly #objects: object[] = [];
-  readonly #stack: Unfinished[] = [];
+  readonly #stack: PartialContainer[] = [];
   #root: { readonly value: unknown } | undefined;
 
   add(piece: Uint8Array): void {
@@ -173,7 +173,7 @@ export class SnapshotReader {
       else if (tag === Tag.Leaf) this.#place(this.#leaf(operands[next++] as string, operands[next++] as Image));
       else if (tag === Tag.NegativeZero) this.#place(-0);
       else if (tag === Tag.BigInt) this.#place(BigInt(operands[next++] as string));
-      else if (tag === Tag.IllFormedString) this.#place(textOf(operands[next++] as Uint8Array));
+      else if (tag === Tag.IllFormedString) this.#place(decodeUtf16(operands[next++] as Uint8Array));
       else throw new MalformedError(`the snapshot of a value has the unknown tag ${tag}`);
     }
   }

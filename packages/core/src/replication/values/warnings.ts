@@ -1,4 +1,4 @@
-import type { Tell } from '../held-state.js';
+import type { WarnOnce } from './managed-state.js';
 
 /** The values of `NODE_ENV` that test runners and development servers set. */
 const DEVELOPMENT = ['development', 'test'];
@@ -22,7 +22,7 @@ export const lostMethodsOf = (instance: object): string =>
     .join(', ');
 
 /** Returns a function that warns once for each class whose instances a command stores. */
-export const instanceWarner = (tell: Tell, pathTo: (part: object) => string): ((instance: object) => void) => {
+export const instanceWarner = (warnOnce: WarnOnce, pathTo: (part: object) => string): ((instance: object) => void) => {
   const seen = new WeakSet<object>();
   return (instance) => {
     const prototype: object | null = Object.getPrototypeOf(instance);
@@ -30,7 +30,7 @@ export const instanceWarner = (tell: Tell, pathTo: (part: object) => string): ((
     seen.add(prototype);
     const [name, methods] = [instance.constructor?.name, lostMethodsOf(instance)];
     if (methods === '') return;
-    tell(
+    warnOnce(
       name,
       `a command has put an instance of ${name} into the value, at value${pathTo(instance)}. It is kept as plain data, without ${methods}. Turn its methods into functions that take the data`,
     );

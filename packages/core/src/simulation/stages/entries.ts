@@ -1,7 +1,7 @@
 import type { TracedEvent } from '../../actor/tracer.js';
 import { msgpack } from '../../replication/codec.js';
-import { type Entry, EntryType } from '../../replication/entry.js';
-import { tellMembers } from '../../replication/tell-members.js';
+import { describeMembers } from '../../replication/log/describe-members.js';
+import { type Entry, EntryType } from '../../replication/log/entry.js';
 import type { Cell } from './stage.js';
 
 const commands = msgpack<unknown>();
@@ -31,7 +31,7 @@ const textOf = (entry: Entry): string => {
   if (type === EntryType.Open) return 'session';
   if (type === EntryType.Barrier) return 'barrier';
   if (type === EntryType.Settled) return 'settled';
-  if (type === EntryType.Members) return tellMembers(entry);
+  if (type === EntryType.Members) return describeMembers(entry);
   if (payload.length === 0) return 'nothing';
   return told(payload, () => commands.batch?.decodeAll(payload) ?? []);
 };

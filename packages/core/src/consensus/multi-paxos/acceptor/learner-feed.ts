@@ -1,6 +1,6 @@
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import { passedOverIn } from '../../../replication/passed-over.js';
+import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
 import type { Found, MultiPaxosMessage } from '../messages.js';
 import type { VotedLog } from './voted-log.js';
 
@@ -54,7 +54,7 @@ const foundIn = ({ commit, votes }: VotedLog): Found => {
   const marked = new Map<number, number>();
   for (const { slot, entry } of votes) {
     end = Math.max(end, slot + 1);
-    const passed = passedOverIn(entry);
+    const passed = skippedCommandsIn(entry);
     if (passed !== undefined) marked.set(passed.slot, Math.max(slot, marked.get(passed.slot) ?? 0));
   }
   return { kind: 'found', end, marked };

@@ -1,4 +1,4 @@
-import { type Entry, sameEntry, sizeOfEntry } from '../../../replication/entry.js';
+import { type Entry, sameEntry, sizeOfEntry } from '../../../replication/log/entry.js';
 import { type Ballot, ballotOf, compareBallots, compareSteps, NO_BALLOT, type Step, sameBallot, sameStep } from '../../ballot.js';
 import type { Vote } from '../messages.js';
 import { MESSAGE_CHUNK_BYTES } from '../sizes.js';

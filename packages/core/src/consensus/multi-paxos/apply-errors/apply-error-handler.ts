@@ -1,11 +1,17 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { ByteReader } from '../../../encoding/bytes.js';
-import type { Threw } from '../../../replication/commands.js';
-import type { Entry } from '../../../replication/entry.js';
-import { type LookAhead, type PassedOver, passedOverField } from '../../../replication/passed-over.js';
+import {
+  describeCommandPosition,
+  executedAloneError,
+  replayFailedError,
+  reportCommandFailures,
+  threwAloneError,
+} from '../../../replication/apply-errors.js';
+import type { CommandFailure } from '../../../replication/batch-executor.js';
+import type { Entry } from '../../../replication/log/entry.js';
+import { type LookAhead, type SkippedCommands, skippedCommandsField } from '../../../replication/log/skipped-commands.js';
 import type { Replica } from '../../../replication/replica.js';
-import { astray, placeOf, tellThrew, threwAlone, threwLater } from '../../../replication/thrown.js';
 import { recordOf, unknownRecord } from '../../record.js';
 import type { Roster } from '../members/roster.js';
 import type { Found, HasExecuted, MultiPaxosMessage, ThrowsAt } from '../messages.js';
@@ -18,12 +24,12 @@ export type ApplyErrorGuard = Pick<CrashGuard, 'threwBefore' | 'recordThrow' | '
 const DIVERGED_RECORD_TAG = 1;
 
 /** Decodes a learner's records of the commands that it executed and other replicas skipped. Throws `StorageError` and `MalformedError`. */
-export const divergedCommandsIn = (records: Iterable<Uint8Array>): readonly PassedOver[] =>
+export const divergedCommandsIn = (records: Iterable<Uint8Array>): readonly SkippedCommands[] =>
   Array.from(records, (record) => {
     const reader = new ByteReader(record);
     const kind = reader.u8();
     if (kind !== DIVERGED_RECORD_TAG) throw unknownRecord(kind);
-    return passedOverField.read(reader);
+    return skippedCommandsField.read(reader);
   });
 
 /** The batch before which this learner has paused. */
@@ -35,7 +41,7 @@ interface PausedBatch {
   /** The last slot to search for a mark. If undefined, the learner waits until a mark appears. */
   readonly upTo?: number;
   /** The commands at which the state machine throws; undefined if the batch was not tried. */
-  readonly threw?: readonly Threw[];
+  readonly threw?: readonly CommandFailure[];
   /** The latest report of each node: true if it throws at the same commands and counts towards the quorum. */
   readonly said: Map<string, boolean>;
   /** True if another node has executed the batch, or throws at different commands. */
@@ -89,7 +95,7 @@ export class ApplyErrorHandler {
     this.#first = replica.next;
     this.#found = roster.runs(context.self.node, 'acceptor') ? Number.POSITIVE_INFINITY : 0;
     for (const { slot, commands } of divergedCommandsIn(context.recovered.records)) {
-      if (slot < replica.next) throw astray({ slot, commands }, 'its data');
+      if (slot < replica.next) throw executedAloneError({ slot, commands }, 'its data');
       this.#astray.set(slot, new Set(commands));
     }
   }
@@ -130,7 +136,7 @@ export class ApplyErrorHandler {
     if (commands === undefined && ahead.next <= upTo) return 'wait';
     this.#letGo();
     if (commands === undefined) return undefined;
-    tellThrew(this.context, this.effects, slot, threw);
+    reportCommandFailures(this.context, this.effects, slot, threw);
     return new Set(commands);
   }
 
@@ -138,10 +144,10 @@ export class ApplyErrorHandler {
    * Handles an exception at the next entry, which was executed without the commands in `but`. Throws `ApplyError` if the log already has a
    * mark for the entry.
    */
-  threw(threw: readonly Threw[], but: ReadonlySet<number> | undefined): void {
+  threw(threw: readonly CommandFailure[], but: ReadonlySet<number> | undefined): void {
     const slot = this.replica.next;
-    const [{ command, cause, what }] = threw as [Threw];
-    if (but !== undefined) throw threwAlone(placeOf(slot, command, what), cause);
+    const [{ command, cause, what }] = threw as [CommandFailure];
+    if (but !== undefined) throw threwAloneError(describeCommandPosition(slot, command, what), cause);
     this.#hold({ slot, threw });
     const found = this.#mayHaveExecuted(slot);
     if (!found) this.guard.recordThrow();
@@ -212,7 +218,7 @@ export class ApplyErrorHandler {
   }
 
   /** The commands of the next batch that throw, with their errors. */
-  get thrown(): readonly Threw[] {
+  get thrown(): readonly CommandFailure[] {
     return this.#pausedBatch?.threw ?? [];
   }
 
@@ -228,17 +234,17 @@ export class ApplyErrorHandler {
    * Checks the mark in the next entry against the state. Returns false if the state contains the cancelled commands' effects, whether this
    * learner or its snapshot donor executed them. The learner must then not continue.
    */
-  heeds({ slot, commands }: PassedOver): boolean {
+  heeds({ slot, commands }: SkippedCommands): boolean {
     if (this.replica.passed.has(slot)) return true;
     if (this.#isAstray) return false;
     this.#isAstray = true;
-    this.effects.persist(recordOf(DIVERGED_RECORD_TAG, passedOverField, { slot, commands }), { kind: 'wentAstray', slot, commands });
+    this.effects.persist(recordOf(DIVERGED_RECORD_TAG, skippedCommandsField, { slot, commands }), { kind: 'wentAstray', slot, commands });
     return false;
   }
 
   /** Stops the node once the record of its divergence is durable. */
-  wentAstray(passed: PassedOver): never {
-    throw astray(passed, 'memory', this.describe(passed.slot, passed.commands[0] as number));
+  wentAstray(passed: SkippedCommands): never {
+    throw executedAloneError(passed, 'memory', this.describe(passed.slot, passed.commands[0] as number));
   }
 
   #hold(held: Pick<PausedBatch, 'slot' | 'upTo' | 'threw'>): void {
@@ -275,8 +281,11 @@ export class ApplyErrorHandler {
     const { acceptors, quorum } = this.roster;
     if (!answered && quorum.isPhase1(new Set(acceptors.filter((each) => said.get(each) !== false)))) return;
     if (!isDisputed && this.guard.quarantineThrowing(commandsOf(threw))) return;
-    const [{ command, cause, what }] = threw as [Threw];
-    this.#failure = (this.#mayHaveExecuted(slot) ? threwLater : threwAlone)(placeOf(slot, command, what), cause);
+    const [{ command, cause, what }] = threw as [CommandFailure];
+    this.#failure = (this.#mayHaveExecuted(slot) ? replayFailedError : threwAloneError)(
+      describeCommandPosition(slot, command, what),
+      cause,
+    );
     // Callers may have the results, so this node must not count for a mark after its restart.
     if (!this.guard.withdrawThrow()) throw this.#failure;
   }
@@ -291,4 +300,4 @@ export class ApplyErrorHandler {
   }
 }
 
-const commandsOf = (threw: readonly Threw[]): readonly number[] => threw.map(({ command }) => command);
+const commandsOf = (threw: readonly CommandFailure[]): readonly number[] => threw.map(({ command }) => command);

@@ -1,6 +1,6 @@
 import type { Address } from '../../../actor/address.js';
-import { EntryType, emptyEntry } from '../../../replication/entry.js';
-import { passedOverEntry } from '../../../replication/passed-over.js';
+import { EntryType, emptyEntry } from '../../../replication/log/entry.js';
+import { skippedCommandsEntry } from '../../../replication/log/skipped-commands.js';
 import type { CancelBatch, ExtendLog, PassOver } from '../messages.js';
 import type { LeaderContext } from '../parts.js';
 
@@ -24,7 +24,7 @@ export class SkipMarkWriter {
   /** Writes the mark, unless the previous mark is not chosen yet. */
   cancelBatch({ slot, commands }: Omit<CancelBatch, 'kind'>): void {
     if (this.#mark >= this.leader.commit) return;
-    this.#mark = this.leader.write((time, firstBallot) => passedOverEntry(time, firstBallot, { slot, commands })) ?? this.#mark;
+    this.#mark = this.leader.write((time, firstBallot) => skippedCommandsEntry(time, firstBallot, { slot, commands })) ?? this.#mark;
   }
 
   /** Writes no-ops up to `slot`, at most one window at a time. The learner repeats its request. */

@@ -1,10 +1,10 @@
 import { errorFrom } from '../../../errors.js';
-import { type Outcome, readResults } from '../../../replication/batch.js';
 import type { QueryOptions, SubmitOptions } from '../../../replication/client.js';
 import type { BatchCodec, Codec } from '../../../replication/codec.js';
-import { hasResult, outcomeFor, resultIn } from '../../../replication/exact-answers.js';
+import { type Outcome, readResults } from '../../../replication/log/batch.js';
 import type { StateMachineCodecs } from '../../../replication/state-machine.js';
 import { isUndecodable } from '../../../replication/undecodable.js';
+import { hasResult, outcomeFor, resultIn } from '../../../replication/values/lossless-results.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { type CallEnd, countCalls } from '../../call-meter.js';
 import { consistencyOf, endOfCall, positionOf } from '../../call-options.js';

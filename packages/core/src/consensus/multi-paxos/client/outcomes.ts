@@ -1,5 +1,5 @@
 import { RefusedError } from '../../../errors.js';
-import type { Outcome } from '../../../replication/batch.js';
+import type { Outcome } from '../../../replication/log/batch.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { errorOf } from '../../calls/settle.js';
 import type { Settlement } from '../messages.js';

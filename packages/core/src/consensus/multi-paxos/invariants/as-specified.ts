@@ -3,8 +3,8 @@ import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import type { TracedEvent } from '../../../actor/tracer.js';
-import { type Entry, EntryType, formatOf, GIVEN_UP_FORMAT } from '../../../replication/entry.js';
-import { settledIn } from '../../../replication/member-entries.js';
+import { type Entry, EntryType, formatOf, GIVEN_UP_FORMAT } from '../../../replication/log/entry.js';
+import { settledIn } from '../../../replication/log/member-entries.js';
 import { Follower } from '../../../specification/follow.js';
 import type { Specification } from '../../../specification/specification.js';
 import {

@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../actor/effect.js';
-import { EntryType, sizeOfEntry } from '../../../replication/entry.js';
+import { EntryType, sizeOfEntry } from '../../../replication/log/entry.js';
 import type { Invariant, Observer, Report, Sample } from '../../invariants/observer.js';
 import type { ConsensusEvent, ProposeEvent } from '../../trace-events.js';
 import { MAX_BACKLOG_WINDOWS, MAX_QUEUED_REQUESTS } from '../leader/phase-2/backlog.js';

@@ -1,4 +1,4 @@
-import { EntryType } from '../../../replication/entry.js';
+import { EntryType } from '../../../replication/log/entry.js';
 import { eventCoverage } from '../../invariants/event-coverage.js';
 import type { Coverage, Observer, Operation } from '../../invariants/observer.js';
 import type { ApplyEvent, LeadEvent } from '../../trace-events.js';

@@ -1,5 +1,5 @@
-import { EntryType } from '../../../replication/entry.js';
-import { settledIn } from '../../../replication/member-entries.js';
+import { EntryType } from '../../../replication/log/entry.js';
+import { settledIn } from '../../../replication/log/member-entries.js';
 import { type Ballot, ballotName, beginOf, eraOf, formatBallot } from '../../ballot.js';
 import type { AcceptorEvidence } from '../../invariants/acceptor-evidence.js';
 import { type ChangingMembers, following, MembersInLog } from '../../invariants/changing-members.js';

@@ -1,6 +1,6 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Message } from '../../../actor/envelope.js';
-import { FORMED } from '../../../replication/membership.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
 import type { AcceptorEvidence, Memory, Told } from '../../invariants/acceptor-evidence.js';
 import { recoverAcceptor } from '../acceptor/acceptor-log.js';
 import type { MultiPaxosMessage } from '../messages.js';
@@ -15,7 +15,7 @@ export const evidence: AcceptorEvidence = {
   kinds: ['accepted', 'heard', 'promise'],
   told: (message: Message): Told | undefined => {
     const said = message as MultiPaxosMessage;
-    if (said.kind === 'promise') return { ballot: said.ballot, by: said.by ?? FORMED };
+    if (said.kind === 'promise') return { ballot: said.ballot, by: said.by ?? FOUNDER_GENERATION };
     return said.kind === 'accepted' || said.kind === 'heard' ? said : undefined;
   },
   began: (recovered: RecoveredRole): Memory => {

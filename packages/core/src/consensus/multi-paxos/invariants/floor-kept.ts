@@ -1,5 +1,5 @@
-import { EntryType } from '../../../replication/entry.js';
-import { settledIn } from '../../../replication/member-entries.js';
+import { EntryType } from '../../../replication/log/entry.js';
+import { settledIn } from '../../../replication/log/member-entries.js';
 import { type Ballot, compareBallots, formatBallot } from '../../ballot.js';
 import type { Invariant } from '../../invariants/observer.js';
 import type { ConsensusEvent } from '../../trace-events.js';

@@ -1,7 +1,7 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import type { TracedEvent } from '../../../actor/tracer.js';
-import { type Entry, EntryType, isLowerBallot } from '../../../replication/entry.js';
+import { type Entry, EntryType, isLowerBallot } from '../../../replication/log/entry.js';
 import { Follower } from '../../../specification/follow.js';
 import { ballotName, ballotNamed } from '../../ballot.js';
 import type { Invariant, Observer, ReadClocks, Report } from '../../invariants/observer.js';

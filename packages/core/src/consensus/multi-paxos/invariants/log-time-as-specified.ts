@@ -1,7 +1,7 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
-import { type Entry, EntryType, EXACT_FORMAT, formatOf, isSuperseded } from '../../../replication/entry.js';
+import { type Entry, EntryType, EXACT_FORMAT, formatOf, isSuperseded } from '../../../replication/log/entry.js';
 import { Follower } from '../../../specification/follow.js';
 import { type Ballot, ballotName, compareBallots, compareSteps, NO_BALLOT, type Step } from '../../ballot.js';
 import type { AcceptorEvidence } from '../../invariants/acceptor-evidence.js';

@@ -1,6 +1,6 @@
-import { EntryType } from '../../../replication/entry.js';
-import { changedBy } from '../../../replication/member-entries.js';
-import { FORMED } from '../../../replication/membership.js';
+import { EntryType } from '../../../replication/log/entry.js';
+import { membershipAfter } from '../../../replication/log/member-entries.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
 import { ballotNamed, sameBallot } from '../../ballot.js';
 import { type ChangingMembers, following, MembersInLog } from '../../invariants/changing-members.js';
 import type { Invariant } from '../../invariants/observer.js';
@@ -34,8 +34,8 @@ export const newcomersReady = (tail: number, changes: ChangingMembers): Invarian
         else if (event.event === 'propose' && chosen > tail)
           for (const entry of event.entries) {
             if (entry.type !== EntryType.Members || !sameBallot(ballotNamed(entry.firstBallot ?? ''), event.ballot)) continue;
-            for (const { node: name, data, roles } of changedBy(entry, undefined)?.newest.members ?? [])
-              if (data !== FORMED && !ready.has(data) && roles.some((role) => role === '*' || role === 'learner'))
+            for (const { node: name, data, roles } of membershipAfter(entry, undefined)?.newest.members ?? [])
+              if (data !== FOUNDER_GENERATION && !ready.has(data) && roles.some((role) => role === '*' || role === 'learner'))
                 report(`${node} proposes ${name} as a member, which was never less than ${tail} slots behind`);
           }
       },

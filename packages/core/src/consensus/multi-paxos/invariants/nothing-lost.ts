@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../../actor/effect.js';
-import { EntryType } from '../../../replication/entry.js';
-import { settledIn } from '../../../replication/member-entries.js';
+import { EntryType } from '../../../replication/log/entry.js';
+import { settledIn } from '../../../replication/log/member-entries.js';
 import { eraOf } from '../../ballot.js';
 import { type ChangingMembers, following, MembersInLog } from '../../invariants/changing-members.js';
 import type { Invariant, Observer, Report } from '../../invariants/observer.js';

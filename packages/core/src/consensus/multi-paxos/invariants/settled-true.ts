@@ -1,5 +1,5 @@
-import { EntryType } from '../../../replication/entry.js';
-import { settledIn } from '../../../replication/member-entries.js';
+import { EntryType } from '../../../replication/log/entry.js';
+import { settledIn } from '../../../replication/log/member-entries.js';
 import { ballotName, eraOf } from '../../ballot.js';
 import { type ChangingMembers, following, MembersInLog } from '../../invariants/changing-members.js';
 import type { Invariant, Observer, Report } from '../../invariants/observer.js';

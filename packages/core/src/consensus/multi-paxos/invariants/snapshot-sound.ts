@@ -1,9 +1,9 @@
 import type { TraceEvent } from '../../../actor/effect.js';
-import { type Entry, EntryType, formatOf, GIVEN_UP_FORMAT } from '../../../replication/entry.js';
-import { changedBy } from '../../../replication/member-entries.js';
-import type { Membership } from '../../../replication/membership.js';
-import type { Remembered } from '../../../replication/replica.js';
-import type { RememberedSession } from '../../../replication/sessions.js';
+import { type Entry, EntryType, formatOf, GIVEN_UP_FORMAT } from '../../../replication/log/entry.js';
+import { membershipAfter } from '../../../replication/log/member-entries.js';
+import type { Membership } from '../../../replication/log/membership.js';
+import type { SessionSummary } from '../../../replication/log/sessions.js';
+import type { ReplicaMetadata } from '../../../replication/replica.js';
 import { ballotName, ballotNamed } from '../../ballot.js';
 import type { Applied, Invariant, Observer, Report, Restored } from '../../invariants/observer.js';
 import type { ApplyEvent, ConsensusEvent } from '../../trace-events.js';
@@ -80,13 +80,13 @@ class SnapshotSound implements Observer {
     this.#format = Math.max(this.#format, formatOf(entry) ?? 1);
     if (entry.type === EntryType.Barrier && this.#format >= GIVEN_UP_FORMAT)
       return { id: '', is: 'barrier', first: ballotNamed(entry.firstBallot ?? '') };
-    const membership = changedBy(entry, this.#membership);
+    const membership = membershipAfter(entry, this.#membership);
     if (membership === undefined) return NOOP_VALUE;
     this.#membership = membership;
     return { id: '', is: 'members' };
   }
 
-  #wrongWith(next: number, { format, ballot = '', membership, sessions }: Remembered, commands: number): string | undefined {
+  #wrongWith(next: number, { format, ballot = '', membership, sessions }: ReplicaMetadata, commands: number): string | undefined {
     const led = this.#led[next];
     if (led === undefined) return `and nobody has executed more than what is below slot ${this.#led.length - 1}`;
     if (commands !== this.#commands[next]) return `which has ${commands} commands, and not ${this.#commands[next]}`;
@@ -104,10 +104,10 @@ class SnapshotSound implements Observer {
   }
 
   /** Returns the problem with a session in a snapshot, if any. `isFull` is true if sessions may have been evicted. */
-  #wrongIn(batches: readonly Batch[], next: number, kept: RememberedSession | undefined, isFull: boolean): string | undefined {
+  #wrongIn(batches: readonly Batch[], next: number, kept: SessionSummary | undefined, isFull: boolean): string | undefined {
     const below = batches.filter(({ slot }) => slot < next);
     const least = below.reduce((highest, one) => Math.max(highest, one.floor), 1);
-    const { floor, results: known }: Omit<RememberedSession, 'id'> = kept ?? { floor: least, results: [] };
+    const { floor, results: known }: Omit<SessionSummary, 'id'> = kept ?? { floor: least, results: [] };
     const results = below.filter(({ seq, isExecuted }) => isExecuted && seq >= floor).map(({ seq }) => seq);
     if (kept === undefined) return results.length === 0 || isFull ? undefined : `is missing, and had results of ${results.join(', ')}`;
     // A higher floor is allowed: if the state machine threw on the next batch, that batch was already admitted, and will be executed again.

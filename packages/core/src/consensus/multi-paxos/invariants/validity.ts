@@ -1,7 +1,7 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import { digestBytes } from '../../../encoding/digest.js';
-import { type Entry, EntryType, versionOf } from '../../../replication/entry.js';
-import { passedOverIn } from '../../../replication/passed-over.js';
+import { type Entry, EntryType, versionOf } from '../../../replication/log/entry.js';
+import { skippedCommandsIn } from '../../../replication/log/skipped-commands.js';
 import { describeEntry } from '../../invariants/entries.js';
 import type { Invariant, Observer, Report } from '../../invariants/observer.js';
 import type { ConsensusEvent } from '../../trace-events.js';
@@ -49,7 +49,7 @@ class Validity implements Observer {
     if (type === EntryType.Barrier) return payload.length === 1 || (versionOf(entry) ?? 0) > 1;
     // ConfigByLog and SettledTrue check the content of membership entries.
     if (type === EntryType.Members || type === EntryType.Settled) return payload.length > 0;
-    if (type === EntryType.Tick && payload.length > 0) return (passedOverIn(entry)?.commands.length ?? 0) > 0;
+    if (type === EntryType.Tick && payload.length > 0) return (skippedCommandsIn(entry)?.commands.length ?? 0) > 0;
     if (type !== EntryType.Batch) return payload.length === 0;
     if (payload.length === 0 && until !== undefined && until < time) return floor <= seq;
     const requests = this.#of(session);

@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../../actor/effect.js';
-import { EntryType } from '../../../replication/entry.js';
+import { EntryType } from '../../../replication/log/entry.js';
 import type { Invariant, Observer, Report } from '../../invariants/observer.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { type Entry, EntryType, emptyEntry, VERSIONS_FORMAT } from '../../../replication/entry.js';
+import { type Entry, EntryType, emptyEntry, VERSIONS_FORMAT } from '../../../replication/log/entry.js';
 import { type Ballot, eraOf } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { ReconfigurationFinalizer } from '../members/reconfiguration-finalizer.js';

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { FORMED, type Member } from '../../../replication/membership.js';
+import { FOUNDER_GENERATION, type Member } from '../../../replication/log/membership.js';
 import type { Roster } from '../members/roster.js';
 import type { LearnerState, MultiPaxosMessage, Progress } from '../messages.js';
 import type { LastReport } from './election/pending-transfer.js';
@@ -94,7 +94,7 @@ export class LearnerTracker {
   /** Returns the member's lag in slots at its last report, or Infinity if it has never reported. */
   behind({ node, data }: Pick<Member, 'node' | 'data'>): number {
     const told = this.reportOf(node);
-    return told !== undefined && (data === FORMED || data === (told.by ?? data)) ? told.behind : Number.POSITIVE_INFINITY;
+    return told !== undefined && (data === FOUNDER_GENERATION || data === (told.by ?? data)) ? told.behind : Number.POSITIVE_INFINITY;
   }
 
   /** Handles a change of the node's generation. Discards its last report, unless that named the generation it applies to. */

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import { NEWEST_FORMAT } from '../../../replication/entry.js';
+import { NEWEST_FORMAT } from '../../../replication/log/entry.js';
 import type { AskNode, MultiPaxosMessage, TellNode } from '../messages.js';
 import type { Placement } from '../placement.js';
 import { SKEW_WARNING_MS } from '../time/cluster-clock.js';

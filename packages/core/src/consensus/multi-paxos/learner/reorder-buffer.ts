@@ -1,4 +1,4 @@
-import { type Entry, sizeOfEntry } from '../../../replication/entry.js';
+import { type Entry, sizeOfEntry } from '../../../replication/log/entry.js';
 
 /**
  * Reorder buffer for decided entries that arrived before lower slots. Bounded in slots and bytes; entries that do not fit must be requested

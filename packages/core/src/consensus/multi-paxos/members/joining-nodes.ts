@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Member } from '../../../replication/membership.js';
+import type { Member } from '../../../replication/log/membership.js';
 import { playing } from '../../membership/configuration.js';
 import { voterKey } from '../../membership/electorate.js';
 import type { Peers } from '../leader/peers.js';

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Membership } from '../../../replication/membership.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import type { Admission } from '../../enrolment/admission.js';
 import { EraRights } from '../../membership/rights.js';
 import type { MultiPaxosMessage } from '../messages.js';

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import { errorFrom } from '../../../errors.js';
-import type { Configuration, Member } from '../../../replication/membership.js';
+import type { Configuration, Member } from '../../../replication/log/membership.js';
 import { ALL_ROLES } from '../../../wiring/topology.js';
 import { playing, plays } from '../../membership/configuration.js';
 import { type Voters, voterKey } from '../../membership/electorate.js';

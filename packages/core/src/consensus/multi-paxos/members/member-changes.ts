@@ -1,9 +1,9 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import { formatOfMembers } from '../../../replication/entry.js';
-import { membersEntry, settledEntry } from '../../../replication/member-entries.js';
-import { type Configuration, FORMED, type Membership } from '../../../replication/membership.js';
+import { formatOfMembers } from '../../../replication/log/entry.js';
+import { membersEntry, settledEntry } from '../../../replication/log/member-entries.js';
+import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership.js';
 import { ballotName } from '../../ballot.js';
 import { playing, plays } from '../../membership/configuration.js';
 import { voterKey } from '../../membership/electorate.js';
@@ -73,7 +73,7 @@ export class MemberChanges {
     const { by } = progress;
     const member = this.roster.membership.newest.members.find((one) => one.node === node);
     if (by === undefined || member === undefined || !plays(member, 'acceptor')) return progress;
-    return member.data === FORMED || member.data === by ? progress : { ...progress, snapshot: 0 };
+    return member.data === FOUNDER_GENERATION || member.data === by ? progress : { ...progress, snapshot: 0 };
   }
 
   /**
@@ -126,7 +126,9 @@ export class MemberChanges {
     const { newest, before, settled } = this.roster.membership;
     const { self, generation } = this.context;
     return [newest, settled.era < newest.era ? before : undefined].some(
-      (each) => each && playing(each, 'leader').some(({ node, data }) => node === self.node && (data === FORMED || data === generation)),
+      (each) =>
+        each &&
+        playing(each, 'leader').some(({ node, data }) => node === self.node && (data === FOUNDER_GENERATION || data === generation)),
     );
   }
 

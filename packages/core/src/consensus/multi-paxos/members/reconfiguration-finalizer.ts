@@ -1,4 +1,4 @@
-import type { Membership } from '../../../replication/membership.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import type { Phase2Context } from '../leader/phase-2/phase-2.js';
 
 /** Interval in ms between requests that a learner take a snapshot. */

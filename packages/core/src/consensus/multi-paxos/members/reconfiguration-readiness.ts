@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Membership } from '../../../replication/membership.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import type { Voters } from '../../membership/electorate.js';
 import type { MultiPaxosMessage } from '../messages.js';
 

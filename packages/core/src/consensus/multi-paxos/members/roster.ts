@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { type Configuration, FORMED, type Membership } from '../../../replication/membership.js';
+import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership.js';
 import type { FollowingGroup } from '../../../wiring/following.js';
 import type { Topology } from '../../../wiring/topology.js';
 import { configurationOf, playing } from '../../membership/configuration.js';
@@ -145,7 +145,7 @@ export class Roster extends Members implements Placement {
 
   /** True if the member joined after bootstrap, so that another machine may have had its name before. */
   cameLater(node: string): boolean {
-    return this.membership.newest.members.some((member) => member.node === node && member.data !== FORMED);
+    return this.membership.newest.members.some((member) => member.node === node && member.data !== FOUNDER_GENERATION);
   }
 
   /** The nodes that are currently allowed to lead. */

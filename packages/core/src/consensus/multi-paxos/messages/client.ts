@@ -1,4 +1,4 @@
-import type { Outcome } from '../../../replication/batch.js';
+import type { Outcome } from '../../../replication/log/batch.js';
 import type { CommandCall, QueryCall } from '../client/calls.js';
 import type { ChangeFeedCursor } from '../features/change-feed/change-feed-client.js';
 import type { StateCursor } from '../features/change-feed/state-stream-client.js';

@@ -1,6 +1,6 @@
-import { type Entry, EntryType } from '../../../replication/entry.js';
-import type { Membership } from '../../../replication/membership.js';
-import { tellMembers } from '../../../replication/tell-members.js';
+import { describeMembers } from '../../../replication/log/describe-members.js';
+import { type Entry, EntryType } from '../../../replication/log/entry.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import { type Fields, type Phrasebook, say, slots } from '../../../tracing/phrases.js';
 import { type Epoch, type Epochs, lastOf } from '../../enrolment/epochs.js';
 import type { Changes, MembersAre, Promise1b, Vote } from '../messages.js';
@@ -13,7 +13,7 @@ const tellEntry = (entry: Entry): string => {
   if (type === EntryType.Noop) return 'no-op';
   if (type === EntryType.Tick) return 'tick';
   if (type === EntryType.Barrier) return 'barrier';
-  if (type === EntryType.Members || type === EntryType.Settled) return tellMembers(entry);
+  if (type === EntryType.Members || type === EntryType.Settled) return describeMembers(entry);
   return type === EntryType.Open ? 'a session opens' : `batch ${seq} of session ${session}`;
 };
 

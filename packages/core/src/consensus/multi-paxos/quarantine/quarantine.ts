@@ -1,9 +1,9 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Entry } from '../../../replication/entry.js';
+import { formatThrown } from '../../../replication/apply-errors.js';
+import type { Entry } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
-import { thrownText } from '../../../replication/thrown.js';
 import type { QuarantinedBatch, SkipBatch, SkipOutcome } from '../../../wiring/skip.js';
 import type { Execution } from '../learner/execution.js';
 import type { Roster } from '../members/roster.js';
@@ -58,7 +58,7 @@ export class Quarantine {
     if (slot === undefined || entry === undefined) return;
     const commands = this.replica.describe(entry.payload);
     const each = this.replica.describeEach(entry.payload);
-    const threw = this.log.throws.thrown.slice(0, 1).map(({ cause }) => thrownText(cause))[0];
+    const threw = this.log.throws.thrown.slice(0, 1).map(({ cause }) => formatThrown(cause))[0];
     this.#commandCount = each.length;
     this.#batch = {
       slot,
@@ -194,7 +194,7 @@ export class Quarantine {
       const cancelled = new Set([...chosen, ...throwing]);
       return all.filter((command) => cancelled.has(command));
     } catch (error) {
-      return thrownText(error);
+      return formatThrown(error);
     }
   }
 

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { MalformedError } from '../../../encoding/bytes.js';
-import { decodeOutcomes, type Outcome } from '../../../replication/batch.js';
+import { decodeOutcomes, type Outcome } from '../../../replication/log/batch.js';
 import type { QueryCall } from '../client/calls.js';
 import type { Answers, EndIs, MultiPaxosMessage, Tell, ToldByQuorum } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';

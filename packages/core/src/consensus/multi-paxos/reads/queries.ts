@@ -1,9 +1,9 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { encodeOutcomes, type Outcome } from '../../../replication/batch.js';
-import { isLowerBallot } from '../../../replication/entry.js';
-import { outcomeWithin, sizeOfOutcome } from '../../../replication/exact-answers.js';
+import { encodeOutcomes, type Outcome } from '../../../replication/log/batch.js';
+import { isLowerBallot } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
+import { outcomeWithin, sizeOfOutcome } from '../../../replication/values/lossless-results.js';
 import { type Ballot, ballotName, ballotNamed } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { MultiPaxosMessage, Query, ToldByQuorum } from '../messages.js';

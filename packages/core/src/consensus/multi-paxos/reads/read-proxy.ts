@@ -1,6 +1,6 @@
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import { encodeOutcomes } from '../../../replication/batch.js';
+import { encodeOutcomes } from '../../../replication/log/batch.js';
 import { QueryCall } from '../client/calls.js';
 import type { MultiPaxosMessage, ReadFor, Settlement, Tell } from '../messages.js';
 

@@ -1,6 +1,6 @@
-import { type Entry, EntryType } from '../../../replication/entry.js';
+import { ApplyError } from '../../../replication/apply-errors.js';
+import { type Entry, EntryType } from '../../../replication/log/entry.js';
 import type { Replica } from '../../../replication/replica.js';
-import { ApplyError } from '../../../replication/thrown.js';
 import type { Mismatch } from './slot-digests.js';
 
 /** Describes a replay mismatch: the slot that `replica` has just replayed, its commands, and whether results or writes differ. */

@@ -1,8 +1,8 @@
 import { ByteReader } from '../../../encoding/bytes.js';
 import { digestBytes } from '../../../encoding/digest.js';
 import { flag, index, list, orNone, structure, u32 } from '../../../encoding/fields.js';
-import type { Entry } from '../../../replication/entry.js';
-import type { Replica, SlotOutcome, Thrown } from '../../../replication/replica.js';
+import type { Entry } from '../../../replication/log/entry.js';
+import type { Replica, RolledBackBatch, SlotOutcome } from '../../../replication/replica.js';
 import { recordOf } from '../../record.js';
 
 /** A digest of the results and writes of one executed slot. */
@@ -26,7 +26,7 @@ export const executeAndDigest = (
   replica: Replica,
   entry: Entry,
   passedOver: ReadonlySet<number> | undefined,
-): { readonly outcome: SlotOutcome | Thrown | undefined; readonly digest: SlotDigest } => {
+): { readonly outcome: SlotOutcome | RolledBackBatch | undefined; readonly digest: SlotDigest } => {
   const slot = replica.next;
   // Discard the writes of a restore or a rolled-back attempt, which belong to no slot.
   replica.takeWriteDigest();

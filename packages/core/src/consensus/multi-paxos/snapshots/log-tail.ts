@@ -1,4 +1,4 @@
-import { type Entry, sizeOfEntry } from '../../../replication/entry.js';
+import { type Entry, sizeOfEntry } from '../../../replication/log/entry.js';
 
 interface Bounds {
   readonly slots: number;

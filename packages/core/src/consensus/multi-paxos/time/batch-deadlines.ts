@@ -1,4 +1,4 @@
-import { EXACT_FORMAT, isLowerBallot } from '../../../replication/entry.js';
+import { EXACT_FORMAT, isLowerBallot } from '../../../replication/log/entry.js';
 import { ballotNamed } from '../../ballot.js';
 import type { ReignIs, Request } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import { type Entry, EntryType } from '../../../replication/entry.js';
+import { type Entry, EntryType } from '../../../replication/log/entry.js';
 import { type Ballot, ballotName, NO_BALLOT } from '../../ballot.js';
 import { type AcceptorState, timeOffsetRecord, updatePersistsOffset } from '../acceptor/acceptor-log.js';
 import type { TimeSource } from '../messages/leader.js';

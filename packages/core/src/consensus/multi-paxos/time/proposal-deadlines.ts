@@ -1,4 +1,4 @@
-import { isLowerBallot } from '../../../replication/entry.js';
+import { isLowerBallot } from '../../../replication/log/entry.js';
 import { SLOWEST } from '../../log-clock.js';
 import type { ReignIs } from '../messages.js';
 import type { MultiPaxosOptions } from '../options.js';

@@ -1,4 +1,4 @@
-import { type Entry, EntryType, isSuperseded } from '../../../replication/entry.js';
+import { type Entry, EntryType, isSuperseded } from '../../../replication/log/entry.js';
 import { ballotName, compareBallots } from '../../ballot.js';
 import { lowerMedian } from '../../log-clock.js';
 import type { LearnerState, TimeSource } from '../messages/leader.js';

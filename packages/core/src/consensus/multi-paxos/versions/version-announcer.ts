@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
+import { formatThrown } from '../../../replication/apply-errors.js';
 import type { Replica } from '../../../replication/replica.js';
-import { thrownText } from '../../../replication/thrown.js';
 import type { Roster } from '../members/roster.js';
 import type { MultiPaxosMessage } from '../messages.js';
 
@@ -58,7 +58,7 @@ export class VersionAnnouncer {
       this.replica.tryNewestVersion();
       this.#worked = true;
     } catch (error) {
-      const reason = `the state machine stays at version ${this.replica.version}, since "migrate" throws on a copy of the state: ${thrownText(error)}`;
+      const reason = `the state machine stays at version ${this.replica.version}, since "migrate" throws on a copy of the state: ${formatThrown(error)}`;
       this.effects.notify({ event: 'migration failed', reason });
       this.context.logger.warn(reason);
     }

@@ -1,7 +1,7 @@
 import type { RecoveredRole } from '../../../actor/actor.js';
 import { ByteReader, ByteWriter } from '../../../encoding/bytes.js';
 import { blob, index, structure, text } from '../../../encoding/fields.js';
-import { type Membership, membershipField } from '../../../replication/membership.js';
+import { type Membership, membershipField } from '../../../replication/log/membership.js';
 import { type Ballot, ballotField, NO_BALLOT, sameBallot } from '../../ballot.js';
 import { type AdmissionState, admissionField, noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
 import { beginOf, firstThatCounts } from '../../membership/term.js';

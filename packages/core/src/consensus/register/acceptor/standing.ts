@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { Membership } from '../../../replication/membership.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import { type Admission, NOT_ADMITTED } from '../../enrolment/admission.js';
 import { EraRights, type Right } from '../../membership/rights.js';
 import { eraOfTerm } from '../../membership/term.js';

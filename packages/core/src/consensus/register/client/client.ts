@@ -1,7 +1,7 @@
 import { firstValueFrom, Observable } from 'rxjs';
 import { errorFrom, RefusedError } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
-import { plainData } from '../../../replication/plain-data.js';
+import { plainData } from '../../../replication/values/plain-data.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { measured } from '../../call-meter.js';
 import { endOfCall } from '../../call-options.js';

@@ -2,7 +2,7 @@ import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
-import { FORMED } from '../../../replication/membership.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
 import { Follower } from '../../../specification/follow.js';
 import { type Ballot, ballotName, higherBallot, NO_BALLOT } from '../../ballot.js';
 import { type BesideLog, besideLog, type TermObserver } from '../../invariants/beside-log.js';
@@ -56,7 +56,9 @@ class AsSpecified implements TermObserver {
     const said = message as Promised | Accepted;
     const { told } = this.#key(said.key);
     const at =
-      said.kind === 'promise' ? this.owners.author(node, { ...said, by: said.by ?? FORMED }) : this.owners.listed(node, said.ballot);
+      said.kind === 'promise'
+        ? this.owners.author(node, { ...said, by: said.by ?? FOUNDER_GENERATION })
+        : this.owners.listed(node, said.ballot);
     const ballot = said.kind === 'accepted' ? higherBallot(said.ballot, said.next) : said.ballot;
     told.set(at, higherBallot(ballot, told.get(at) ?? NO_BALLOT));
   }

@@ -2,7 +2,7 @@ import type { RecoveredRole } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
-import { FORMED } from '../../../replication/membership.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
 import { Follower } from '../../../specification/follow.js';
 import type { Specification } from '../../../specification/specification.js';
 import { type Ballot, NO_BALLOT, sameBallot } from '../../ballot.js';
@@ -53,7 +53,9 @@ class AsSpecified implements TermObserver {
     const said = message as Promise1b | Accepted;
     const isPromise = said.kind === 'promise';
     const voted = isPromise ? said.voted : said.ballot;
-    const at = isPromise ? this.owners.author(node, { ballot: said.ballot, by: said.by ?? FORMED }) : this.owners.listed(node, said.ballot);
+    const at = isPromise
+      ? this.owners.author(node, { ballot: said.ballot, by: said.by ?? FOUNDER_GENERATION })
+      : this.owners.listed(node, said.ballot);
     // The acceptor may have lost its data while this message was in flight.
     for (const state of [this.#heard, this.#follower.state]) this.#says(state, at, said.ballot, voted, said.value);
   }

@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../../actor/effect.js';
 import { digestBytes } from '../../../encoding/digest.js';
-import type { Entry } from '../../../replication/entry.js';
+import type { Entry } from '../../../replication/log/entry.js';
 import type { Invariant, Observer, Operation, Report } from '../../invariants/observer.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 

@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Message } from '../../../actor/envelope.js';
 import { extended, type Role } from '../../../actor/react.js';
-import type { Membership } from '../../../replication/membership.js';
+import type { Membership } from '../../../replication/log/membership.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
 import type { Enrol, Enrolled, EnrolTimer } from '../../enrolment/messages.js';
 import { OwnTerm } from '../../membership/own-term.js';

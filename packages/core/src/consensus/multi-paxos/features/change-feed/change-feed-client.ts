@@ -1,24 +1,24 @@
 import { RefusedError } from '../../../../errors.js';
-import { type Outcome, readResults } from '../../../../replication/batch.js';
-import type { ExecutedBatch } from '../../../../replication/change-log.js';
+import type { CommandBatches } from '../../../../replication/batch-executor.js';
 import {
   type Change,
   type ChangedState,
   type Changes,
   type ChangesOptions,
+  type CommandBoundary,
   checkedOptions,
-  type Place,
+  formatPosition,
   type Position,
-  positionText,
-  readBeginning,
+  readBeginOption,
   readPosition,
 } from '../../../../replication/changes.js';
 import { QueryError } from '../../../../replication/client.js';
-import type { CommandBatches } from '../../../../replication/commands.js';
-import { hasResult, outcomeFor, resultIn } from '../../../../replication/exact-answers.js';
-import { decodedBatches } from '../../../../replication/executed-batches.js';
+import { type Outcome, readResults } from '../../../../replication/log/batch.js';
+import type { ExecutedBatch } from '../../../../replication/log/change-log.js';
+import { decodeBatches } from '../../../../replication/log/executed-batches.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { StateMachineCodecs } from '../../../../replication/state-machine.js';
+import { hasResult, outcomeFor, resultIn } from '../../../../replication/values/lossless-results.js';
 import type { GivesState } from '../../../../wiring/gives-state.js';
 import type { ClientPort } from '../../../../wiring/protocol.js';
 import { Pieces } from '../../../state-transfer/fragments.js';
@@ -73,7 +73,7 @@ export class ChangeFeedClient {
   /** Opens a change feed. Throws `ConfigurationError` (`BAD_OPTION`). */
   read(options: ChangesOptions = {}): Changes {
     const { after, begin } = checkedOptions(options);
-    const from = after === undefined ? readBeginning(begin) : readPosition(after);
+    const from = after === undefined ? readBeginOption(begin) : readPosition(after);
     const reading = new ChangeFeedCursor();
     const told = this.#read(reading, from);
     const changes: Changes = {
@@ -99,31 +99,32 @@ export class ChangeFeedClient {
 
   async *#read(
     reading: ChangeFeedCursor,
-    from: Position | ReturnType<typeof readBeginning>,
+    from: Position | ReturnType<typeof readBeginOption>,
   ): AsyncGenerator<ChangeFeedItem, void, undefined> {
     try {
       const [log, ...former] = await this.#logs(reading);
       if (log === undefined) return;
       const isGiven = typeof from === 'object';
       if (isGiven && from.log !== log && !former.includes(from.log)) throw otherLog(from.log, log);
-      let place: Place = isGiven ? from : { slot: from === 'first' ? 0 : await this.groupOperations.end(), index: 0 };
+      let commandBoundary: CommandBoundary = isGiven ? from : { slot: from === 'first' ? 0 : await this.groupOperations.end(), index: 0 };
       let isChecked = !isGiven;
       let wantsState = from === 'state';
       for (;;) {
-        const found = wantsState ? 'forgotten' : await this.#ask(reading, place.slot);
+        const found = wantsState ? 'forgotten' : await this.#ask(reading, commandBoundary.slot);
         if (found === undefined || reading.isOver) return;
         if (found === 'forgotten') {
           wantsState = false;
-          const state = await this.#state(reading, log, place.index > 0 ? place.slot + 1 : place.slot);
+          const state = await this.#state(reading, log, commandBoundary.index > 0 ? commandBoundary.slot + 1 : commandBoundary.slot);
           if (state === undefined) return;
-          place = { slot: state.index + 1, index: 0 };
+          commandBoundary = { slot: state.index + 1, index: 0 };
           yield state;
           continue;
         }
         // Either this learner lags or the position is wrong, so check it against the log.
-        if (!isChecked && found.end < place.slot) isChecked = await this.#reaches(place.slot);
-        for (const batch of decodedBatches(found.bytes)) yield* this.#changesIn(batch, log, batch.slot === place.slot ? place.index : 0);
-        if (found.next > place.slot) place = { slot: found.next, index: 0 };
+        if (!isChecked && found.end < commandBoundary.slot) isChecked = await this.#reaches(commandBoundary.slot);
+        for (const batch of decodeBatches(found.bytes))
+          yield* this.#changesIn(batch, log, batch.slot === commandBoundary.slot ? commandBoundary.index : 0);
+        if (found.next > commandBoundary.slot) commandBoundary = { slot: found.next, index: 0 };
       }
     } finally {
       this.#end(reading);
@@ -147,7 +148,7 @@ export class ChangeFeedClient {
       const outcome = outcomes?.[i];
       if (outcome !== undefined && isRefused(outcome)) continue;
       // The position after the last command is the start of the next slot, because this slot may be evicted by then.
-      const position = positionText(log, i < last ? { slot, index: i + 1 } : { slot: slot + 1, index: 0 });
+      const position = formatPosition(log, i < last ? { slot, index: i + 1 } : { slot: slot + 1, index: 0 });
       yield { command: commands[i], result: values?.[i], position, index: slot, time };
     }
   }
@@ -190,7 +191,7 @@ export class ChangeFeedClient {
       throw new QueryError(utf8.decode(answer.bytes));
     };
     const { next, time } = replica;
-    return { state: { query }, position: positionText(log, { slot: next, index: 0 }), index: next - 1, time };
+    return { state: { query }, position: formatPosition(log, { slot: next, index: 0 }), index: next - 1, time };
   }
 
   /** Resolves with true if the log is known to reach `slot`. Throws `RefusedError` (`BEYOND_THE_LOG`) if it is known not to. */

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/react.js';
-import { encodedBatches } from '../../../../replication/executed-batches.js';
+import { encodeBatches } from '../../../../replication/log/executed-batches.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { ExecutedRequest, MoreExecuted, MultiPaxosMessage, NothingTimer } from '../../messages.js';
 import { MESSAGE_CHUNK_BYTES } from '../../sizes.js';
@@ -82,7 +82,7 @@ export class ChangeFeedServer implements Role<ExecutedRequest | MoreExecuted | N
     // A reader that has the last batch is up to date, even if later slots executed nothing.
     const hasMore = last !== undefined && last !== changes.last;
     const next = hasMore ? last + 1 : Math.max(slot, end);
-    const page = encodedBatches(batches);
+    const page = encodeBatches(batches);
     const bytes = page.subarray(at, at + MESSAGE_CHUNK_BYTES);
     this.effects.send(asker, { kind: 'executed', reader, slot, at, size: page.length, first, next, end, bytes });
   }

@@ -1,5 +1,5 @@
 import { OverloadedError, RefusedError, StoppedError } from '../../../../errors.js';
-import { placeOf } from '../../../../replication/snapshot-head.js';
+import { snapshotPositionOf } from '../../../../replication/log/snapshot-header.js';
 import type { StateFragment } from '../../../../wiring/gives-state.js';
 import type { Settle } from '../../../calls/settle.js';
 import type { ReadOn, ReadSoFar, SnapshotFragment } from '../../messages.js';
@@ -47,7 +47,7 @@ export class StateStreamClient {
         if (found === undefined) return;
         if ('why' in found) throw errorOf(found);
         const { next, bytes, ends, last } = found;
-        if (fragment === 0) logTime = placeOf(bytes).time;
+        if (fragment === 0) logTime = snapshotPositionOf(bytes).time;
         yield { next, logTime, bytes, ends };
         isLast = last;
       }

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
-import type { Answers } from '../../../../replication/answers.js';
+import type { ResultDigests } from '../../../../replication/divergence/result-digests.js';
 import type { Roster } from '../../members/roster.js';
 import type { Contradicted, MultiPaxosMessage } from '../../messages.js';
 import { type DigestGroups, LearnerDigestTable } from './learner-digest-table.js';
@@ -34,11 +34,11 @@ export class DivergenceDetector {
   }
 
   /** Handles a learner's report of digests. */
-  told(node: string, answers: Answers): void {
-    const at = answers.first + answers.digests.length;
+  told(node: string, resultDigests: ResultDigests): void {
+    const at = resultDigests.first + resultDigests.digests.length;
     // A node that reports has either recovered, or has not stopped yet and will diverge again.
     this.#letGo([node]);
-    for (const { slot: answered, states } of this.#reported.add(node, answers)) {
+    for (const { slot: answered, states } of this.#reported.add(node, resultDigests)) {
       const slot = answered === undefined || this.#isQuiet ? undefined : answered;
       if (states === 'other' && this.#statesDiffer(slot ?? Math.min(this.#same, at - 1), slot ?? at - 1, at)) return;
       if (slot !== undefined) return this.#answersDiffer(slot);

@@ -1,8 +1,8 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
-import { allDiffer, answeredAlone, answersDiffer } from '../../../../replication/contradicted.js';
-import { EXACT_FORMAT } from '../../../../replication/entry.js';
-import { Repetition } from '../../../../replication/repetition.js';
+import { DeterminismCheck } from '../../../../replication/divergence/determinism-check.js';
+import { allDivergedMessage, divergenceError, resultsDivergedMessage } from '../../../../replication/divergence/divergence-report.js';
+import { EXACT_FORMAT } from '../../../../replication/log/entry.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { Roster } from '../../members/roster.js';
 import type { Contradicted, MultiPaxosMessage, SnapshotFragment } from '../../messages.js';
@@ -35,7 +35,7 @@ interface Investigation extends Contradicted {
 export class DivergenceHandler {
   #investigation: Investigation | undefined;
   /** Set once it is certain that this node must stop. */
-  #stops: { readonly repetition: Repetition | undefined } | undefined;
+  #stops: { readonly repetition: DeterminismCheck | undefined } | undefined;
   /** The kinds of divergence already reported to the operator. */
   readonly #told = new Set<'answers' | 'states'>();
 
@@ -48,7 +48,7 @@ export class DivergenceHandler {
   ) {}
 
   contradicted(message: Contradicted): void {
-    if (message.most === 'hold the same') return this.#tell('answers', answersDiffer(this.#who(message), this.#where(message)));
+    if (message.most === 'hold the same') return this.#tell('answers', resultsDivergedMessage(this.#who(message), this.#where(message)));
     const { replica } = this;
     const isAlone = message.most !== 'differ';
     if (isAlone) replica.isInDoubt = true;
@@ -104,7 +104,7 @@ export class DivergenceHandler {
     if (!this.#isWrong(found, holding)) return this.#goOn(found, holding);
     this.replica.isInDoubt = true;
     const state = found.repeat && found.copy();
-    this.#stops = { repetition: found.repeat && state && new Repetition(state, found.repeat) };
+    this.#stops = { repetition: found.repeat && state && new DeterminismCheck(state, found.repeat) };
     this.#lookSoon();
   }
 
@@ -115,8 +115,8 @@ export class DivergenceHandler {
     return most !== 'differ' || (holding === 'another state' && this.replica.format >= EXACT_FORMAT);
   }
 
-  #stop(found: Investigation, repetition: Repetition | undefined): never {
-    throw answeredAlone({
+  #stop(found: Investigation, repetition: DeterminismCheck | undefined): never {
+    throw divergenceError({
       where: this.#where(found),
       others: found.others,
       found: found.compared?.found,
@@ -128,8 +128,8 @@ export class DivergenceHandler {
   #goOn(found: Investigation, holding: MajorityVerdict | undefined): void {
     this.#investigation = undefined;
     const [who, where] = [this.#who(found), this.#where(found)];
-    if (holding === 'the same') this.#tell('answers', answersDiffer(who, where));
-    else this.#tell('states', allDiffer(who, where, found.compared?.found?.path));
+    if (holding === 'the same') this.#tell('answers', resultsDivergedMessage(who, where));
+    else this.#tell('states', allDivergedMessage(who, where, found.compared?.found?.path));
     for (const node of this.roster.mayLead) this.effects.send(this.context.address('leader', node), { kind: 'goesOn' });
     if (!this.replica.isInDoubt) return;
     this.replica.isInDoubt = false;

@@ -1,4 +1,4 @@
-import type { Answers } from '../../../../replication/answers.js';
+import type { ResultDigests } from '../../../../replication/divergence/result-digests.js';
 import type { Roster } from '../../members/roster.js';
 
 /**
@@ -35,7 +35,7 @@ export class LearnerDigestTable {
   constructor(private readonly roster: Pick<Roster, 'learners'>) {}
 
   /** Stores a report, and compares it with the reports of each other learner. */
-  add(node: string, { first, digests, state }: Answers): readonly DigestComparison[] {
+  add(node: string, { first, digests, state }: ResultDigests): readonly DigestComparison[] {
     const at = first + digests.length;
     const before = this.#told.get(node);
     const goesOn = before !== undefined && before.first + before.digests.length === first;
@@ -81,7 +81,7 @@ export class LearnerDigestTable {
 
 const stateOf = ({ states }: LearnerDigests, at: number): string | undefined => states.find((one) => one.at === at)?.digest;
 
-const differingSlot = ({ first, digests }: Pick<Answers, 'first' | 'digests'>, known: LearnerDigests): number | undefined => {
+const differingSlot = ({ first, digests }: Pick<ResultDigests, 'first' | 'digests'>, known: LearnerDigests): number | undefined => {
   const end = Math.min(first + digests.length, known.first + known.digests.length);
   for (let slot = Math.max(first, known.first); slot < end; slot++) {
     const [one, two] = [digests[slot - first], known.digests[slot - known.first]];

@@ -1,5 +1,5 @@
-import type { Entry } from '../../../../replication/entry.js';
-import type { Difference } from '../../../../replication/first-difference.js';
+import type { Difference } from '../../../../replication/divergence/first-difference.js';
+import type { Entry } from '../../../../replication/log/entry.js';
 import type { Replica } from '../../../../replication/replica.js';
 import type { SnapshotFragment } from '../../messages.js';
 import type { PeerStateFetcher } from './peer-state-fetcher.js';

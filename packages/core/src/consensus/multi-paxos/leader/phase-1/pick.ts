@@ -1,4 +1,4 @@
-import type { Entry } from '../../../../replication/entry.js';
+import type { Entry } from '../../../../replication/log/entry.js';
 import { compareSteps, NO_BALLOT, type Step } from '../../../ballot.js';
 import type { Vote } from '../../messages.js';
 

@@ -1,6 +1,6 @@
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
-import { sizeOfEntry } from '../../../../replication/entry.js';
+import { sizeOfEntry } from '../../../../replication/log/entry.js';
 import type { MultiPaxosMessage, Read, Request } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import { ProposalThrottle } from '../../snapshots/proposal-throttle.js';

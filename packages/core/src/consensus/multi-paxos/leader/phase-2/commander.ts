@@ -1,4 +1,4 @@
-import { type Entry, sizeOfEntry } from '../../../../replication/entry.js';
+import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import type { QuorumSystem } from '../../../quorum.js';
 import { BURST_BYTES, MESSAGE_CHUNK_BYTES } from '../../sizes.js';
 

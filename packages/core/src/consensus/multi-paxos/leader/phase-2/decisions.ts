@@ -1,4 +1,4 @@
-import type { Entry } from '../../../../replication/entry.js';
+import type { Entry } from '../../../../replication/log/entry.js';
 import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
 import { NO_ANSWER } from '../../messages.js';
 import type { Backlog } from './backlog.js';

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
-import { type Entry, sizeOfEntry } from '../../../../replication/entry.js';
+import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import type { Ballot } from '../../../ballot.js';
 import { type ConsensusEvent, tracesEntries } from '../../../trace-events.js';
 import type { Accept, MultiPaxosMessage, Request } from '../../messages.js';

@@ -1,4 +1,4 @@
-import { type Entry, sizeOfEntry } from '../../../../replication/entry.js';
+import { type Entry, sizeOfEntry } from '../../../../replication/log/entry.js';
 import { MESSAGE_CHUNK_BYTES } from '../../sizes.js';
 import type { Phase2Context } from './phase-2.js';
 

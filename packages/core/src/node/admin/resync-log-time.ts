@@ -1,0 +1,68 @@
+import { defer, first, forkJoin, map, merge, Observable, of, timer } from 'rxjs';
+import type { Notice } from '../../actor/effect.js';
+import { endOfCall } from '../../consensus/call-options.js';
+import { RefusedError } from '../../errors.js';
+import type { BelieveClocks, ClocksBelieved } from '../../wiring/protocol.js';
+import type { ResolvedGroup } from '../startup/parts.js';
+import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
+
+/** Options of `node.believeClocks`. */
+export interface BelieveClocksOptions {
+  /** Names of the groups, all of which this node must lead. Defaults to all groups that it leads. */
+  readonly groups?: readonly string[];
+  /** Max time in ms to wait for a majority to answer. Defaults to 5,000. */
+  readonly deadline?: number;
+}
+
+const OPTION_NAMES: readonly string[] = ['groups', 'deadline'] satisfies readonly (keyof BelieveClocksOptions)[];
+
+/** Resynchronizes log time by stepping it forward to the wall clocks. Emits a map from each group's name to its step in ms. */
+export const resyncLogTime$ = (node: AdminContext, options: BelieveClocksOptions): Observable<ReadonlyMap<string, number>> =>
+  defer(() => {
+    checkOptions(options, OPTION_NAMES);
+    const deadline = endOfCall(0, options.deadline);
+    const timed = groupsNamed(node, options.groups).filter(({ protocol }) => protocol.roles.some(({ keepsLogTime }) => keepsLogTime));
+    const led = timed.filter((group) => leads(node, group));
+    if (led.length < timed.length && (options.groups !== undefined || led.length === 0)) throw leadsNot(node, timed);
+    if (led.length === 0) return of(new Map<string, number>());
+    const late$ = timer(deadline, node.scheduler).pipe(map(() => undefined));
+    return forkJoin(led.map((group) => merge(setForward$(node, group), late$).pipe(first()))).pipe(
+      map((by) => {
+        const missing = led.filter((_, i) => by[i] === undefined);
+        if (missing.some((group) => !leads(node, group))) throw leadsNot(node, missing);
+        if (missing.length > 0)
+          throw new RefusedError(
+            'UNAVAILABLE',
+            `${formatGroupNames(namesOf(missing))}: no majority of the voting nodes has told what its clocks show, and confirmed the new log time, within ${deadline} ms; try again once a majority answers`,
+          );
+        return new Map(led.map(({ group }, i) => [group.name, by[i] as number]));
+      }),
+    );
+  });
+
+/** Steps one group's log time forward. Emits the step in ms once it is chosen. */
+const setForward$ = (node: AdminContext, group: ResolvedGroup): Observable<number> =>
+  new Observable((subscriber) => {
+    const { system } = node;
+    const roles = matchingRoles(node, group, ({ keepsLogTime }) => keepsLogTime);
+    subscriber.add(
+      system.notices$.subscribe(({ from, notice }) => {
+        if (roles.includes(from) && isAnswer(notice)) subscriber.next(notice.by);
+      }),
+    );
+    const message: BelieveClocks = { kind: 'believeClocks' };
+    for (const role of roles) system.deliver({ from: role, to: role, message });
+  });
+
+const isAnswer = (notice: Notice): notice is ClocksBelieved => notice.event === ('clocks believed' satisfies ClocksBelieved['event']);
+
+const leads = (node: AdminContext, group: ResolvedGroup): boolean => node.leaderOf(group) === node.identity.self;
+
+const leadsNot = (node: AdminContext, groups: readonly ResolvedGroup[]): RefusedError => {
+  const others = groups.filter((group) => !leads(node, group));
+  const leaders = [...new Set(others.flatMap((group) => node.leaderOf(group) ?? []))];
+  const advice = leaders.length === 0 ? 'no node does now, so try again later' : `call it at ${leaders.join(' and ')}`;
+  return new RefusedError('NOT_LEADING', `node ${node.identity.self} does not lead ${formatGroupNames(namesOf(others))}: ${advice}`);
+};
+
+const namesOf = (groups: readonly ResolvedGroup[]): readonly string[] => groups.map(({ group }) => group.name);

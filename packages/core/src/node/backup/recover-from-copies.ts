@@ -1,0 +1,173 @@
+import type { ContainerModule } from 'inversify';
+import { from, lastValueFrom } from 'rxjs';
+import type { RecoveredRole } from '../../actor/actor.js';
+import { ConfigurationError, StorageError } from '../../errors.js';
+import type { DataCopy, LeftData } from '../../storage/data-copy.js';
+import { MemoryStorage } from '../../storage/memory-storage.js';
+import { claimMachine, unclaimMachine } from '../../wiring/exclusive-machines.js';
+import { loadParts } from '../../wiring/load-parts.js';
+import type { Purpose, Salvage, Salvaged } from '../../wiring/salvage.js';
+import type { Scope } from '../../wiring/scope.js';
+import { runAsync } from '../../wiring/steps.js';
+import { LIMITS, NODE_IDENTITY, type NodeIdentity, STATE_MACHINES, STORAGE } from '../../wiring/tokens.js';
+import { NODES } from '../directory/messages.js';
+import { type BootstrapSet, formatClusterId, isSameCluster } from '../identity/bootstrap-set.js';
+import { storedBootstrapSet } from '../identity/stored-identity.js';
+import { refuseEncrypted } from '../startup/encrypted-data.js';
+import { groupsOf, type WiredGroup } from '../startup/parts.js';
+import { ACTORS } from '../user-actors/messages.js';
+import { refuseHalfRestored } from './restore-mark.js';
+
+/** The cluster and nodes whose data was read. */
+export interface SourceCluster {
+  readonly cluster: string;
+  /** The cluster id, as in `NodeStatus.identity`; absent if the data predates cluster ids. */
+  readonly identity?: string;
+  /** The node of each copy, in the order of the copies. */
+  readonly nodes: readonly string[];
+}
+
+/** The groups recovered from data copies, and their origin. */
+export interface RecoveredGroups extends SourceCluster {
+  /** The recovered groups by name, in the order in which they were given. */
+  readonly groups: ReadonlyMap<string, Salvaged>;
+}
+
+/**
+ * Recovers groups from data copies: reads the copies one at a time and merges the data of each group. `identityOf` returns the identity to
+ * resolve the groups for. It is called with the first copy's data, preferring a node's data directory to a backup. Throws `StorageError` or
+ * `ConfigurationError`.
+ */
+export const recoverFromCopies = async (
+  scope: Scope,
+  copies: readonly DataCopy[],
+  identityOf: (first: LeftData, label: string) => NodeIdentity,
+  groups: readonly ContainerModule[],
+  purpose: Purpose,
+  reading: (label: string) => void,
+): Promise<RecoveredGroups> => {
+  let salvages: ReadonlyMap<string, Salvage> | undefined;
+  let cluster: string | undefined;
+  const nodes: string[] = [];
+  let known: { readonly founding: BootstrapSet; readonly label: string } | undefined;
+  const waiting: LabelledCopy[] = [];
+  for (const copy of copies) {
+    const { label } = copy;
+    reading(label);
+    const data = await lastValueFrom(from(copy.read()));
+    refuseEncrypted(data.node, data);
+    refuseHalfRestored(data.node, data);
+    cluster ??= data.cluster;
+    if (data.cluster !== cluster)
+      throw new StorageError(
+        'FOREIGN_STORAGE',
+        `${copies[0]?.label} holds data of cluster "${cluster}", and ${label} of cluster "${data.cluster}"; give copies of one cluster`,
+      );
+    const founding = storedBootstrapSet(data);
+    if (known !== undefined && founding !== undefined && !isSameCluster(known.founding, founding))
+      throw twoClusters(cluster, known.label, label);
+    if (founding !== undefined) known ??= { founding, label };
+    nodes.push(data.node);
+    waiting.push({ label, data });
+    // A backup does not record the initial topology, but a data directory given with it may, so wait for one.
+    if (salvages === undefined && data.isBackup && nodes.length < copies.length) continue;
+    salvages ??= await salvagesOf(scope, identityOf(data, label), groups, purpose);
+    for (const each of waiting.splice(0)) addTo(salvages, each);
+  }
+  if (salvages === undefined || cluster === undefined) throw new ConfigurationError('MISSING_PART', 'no copy of any data was given');
+  const identity = known && formatClusterId(known.founding);
+  return {
+    cluster,
+    ...(identity !== undefined && { identity }),
+    nodes,
+    groups: new Map([...salvages].map(([group, salvage]) => [group, salvage.finish()])),
+  };
+};
+
+const twoClusters = (cluster: string, one: string, another: string): StorageError =>
+  new StorageError(
+    'FOREIGN_STORAGE',
+    `${one} and ${another} hold data of different clusters, though both are named "${cluster}"; give copies of one cluster`,
+  );
+
+interface LabelledCopy {
+  readonly label: string;
+  readonly data: LeftData;
+}
+
+const addTo = (salvages: ReadonlyMap<string, Salvage>, { label, data }: LabelledCopy): void => {
+  const roles = byGroup(data);
+  for (const group of roles.keys())
+    if (!salvages.has(group))
+      throw new ConfigurationError(
+        'UNKNOWN_GROUP',
+        `${label} holds group ${JSON.stringify(group)} too, which was not given; given are ${[...salvages.keys()].join(', ')}`,
+      );
+  for (const [group, salvage] of salvages) {
+    const { node, generation, isBackup = false } = data;
+    salvage.add({ node, generation, roles: roles.get(group) ?? new Map(), isBackup: isBackup && roles.has(group) });
+  }
+};
+
+const salvagesOf = async (
+  scope: Scope,
+  identity: NodeIdentity,
+  parts: readonly ContainerModule[],
+  purpose: Purpose,
+): Promise<ReadonlyMap<string, Salvage>> => {
+  const { container } = scope;
+  container.bind(NODE_IDENTITY).toConstantValue(identity);
+  // No frames are sent, so there is no size limit.
+  container.bind(LIMITS).toConstantValue({ maxFrameBytes: Number.POSITIVE_INFINITY });
+  await runAsync(loadParts(scope, 'the groups', parts));
+  // State machines must not get the directory of a node whose storage is bound in the parent container.
+  if (!container.isCurrentBound(STORAGE)) container.bind(STORAGE).toConstantValue(new MemoryStorage());
+  const groups = await runAsync(groupsOf(scope, identity));
+  if (purpose === 'read') refuseOwnFiles(groups);
+  return new Map(
+    groups.map(({ group, protocol, machine }) => {
+      if (machine !== undefined) {
+        claimMachine(machine, `the state of group ${group.name} that is read from a copy`);
+        scope.onClose(() => unclaimMachine(machine));
+      }
+      const salvage = protocol.salvage?.(purpose);
+      if (salvage !== undefined) return [group.name, salvage];
+      throw new ConfigurationError(
+        'NO_SALVAGE',
+        `group ${group.name} is of ${protocol.name}, which cannot be put together from copies; only replicated logs can`,
+      );
+    }),
+  );
+};
+
+/**
+ * Reading a copy restores and replays into the machine, so a machine with its own path must be empty: its files may belong to a live node.
+ * A restore is exempt, because its machine belongs to the node that is being replaced.
+ */
+const refuseOwnFiles = (groups: readonly WiredGroup[]): void => {
+  const refused = groups.filter(
+    ({ machine, container }) => (machine?.onDisk?.bytes() ?? 0) > 0 && container.get(STATE_MACHINES, { optional: true }) === undefined,
+  );
+  if (refused.length === 0) return;
+  for (const { machine } of refused) machine?.onDisk?.close();
+  throw new ConfigurationError(
+    'BAD_STATE_MACHINE',
+    `the state machine of group ${refused.map(({ group }) => group.name).join(', ')} has onDisk and chooses its own path, so reading a copy would overwrite the files of a node. For this call, take the location from the factory: stateMachine(({ directory }) => new MyMachine(directory)). Nothing was written`,
+  );
+};
+
+/**
+ * Splits stored data by group, using the key format `group/role`. Data under other keys belongs to no group, and the old nodes' addresses
+ * are of no use to new ones.
+ */
+const byGroup = ({ roles }: LeftData): ReadonlyMap<string, ReadonlyMap<string, RecoveredRole>> => {
+  const groups = new Map<string, Map<string, RecoveredRole>>();
+  for (const [key, recovered] of roles) {
+    const [group = '', role] = key.split('/');
+    if (role === undefined || group === NODES || group === ACTORS) continue;
+    const known = groups.get(group);
+    if (known === undefined) groups.set(group, new Map([[role, recovered]]));
+    else known.set(role, recovered);
+  }
+  return groups;
+};

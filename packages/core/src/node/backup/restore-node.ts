@@ -1,0 +1,155 @@
+import type { ContainerModule } from 'inversify';
+import { from, lastValueFrom, type ObservableInput } from 'rxjs';
+import { randomHex, systemRandom } from '../../actor/random.js';
+import { ConfigurationError, StorageError } from '../../errors.js';
+import type { DataCopy, LeftData } from '../../storage/data-copy.js';
+import type { Recovered, Storage } from '../../storage/storage.js';
+import { loadParts } from '../../wiring/load-parts.js';
+import { parentAmong } from '../../wiring/parent-container.js';
+import type { Part } from '../../wiring/part.js';
+import type { Extract, Salvaged } from '../../wiring/salvage.js';
+import { Scope } from '../../wiring/scope.js';
+import { runAsync } from '../../wiring/steps.js';
+import { STORAGE } from '../../wiring/tokens.js';
+import type { NodeOptions } from '../create-node.js';
+import { withStoredTopology } from '../directory/initial-topology.js';
+import { resolve } from '../startup/resolve.js';
+import { recoverFromCopies, type SourceCluster } from './recover-from-copies.js';
+import { DONE, IN_PROGRESS, isHalfRestored, RESTORE_ROLE } from './restore-mark.js';
+
+/** Options of `restoreNode`. */
+export interface RestoreOptions extends NodeOptions {
+  /** The name of the new cluster. It must differ from the cluster name in the copies. */
+  readonly name: string;
+  /** Progress callback, called before each copy is read and before each group is written. */
+  readonly tell?: (progress: { readonly reading: string } | { readonly writing: string }) => void;
+  /**
+   * Called with the recovered state's summary before anything is written, so that an operator can decide whether it is sufficient. If it
+   * returns false, `restoreNode` rejects with `ConfigurationError` (`NOT_CONFIRMED`).
+   */
+  readonly confirm?: (found: Restored) => boolean | Promise<boolean>;
+}
+
+/** A summary of the restored data. */
+export interface Restored extends SourceCluster {
+  /** The recovery report of each group, by name. */
+  readonly groups: ReadonlyMap<string, Extract>;
+}
+
+/**
+ * Disaster recovery: creates the data of the first node of a new cluster from copies of an old cluster's data. Pass copies of as many nodes
+ * as you have, made at any time; they are only read. The other nodes start empty, and catch up from this one.
+ *
+ * Never start nodes on the copies themselves: two of them may both lack commands that the third has. With copies of a majority, every
+ * command that was acknowledged before the first copy was made is restored; some later commands may be too.
+ *
+ * `parts` are the groups, and the parts that bind their services. Rejects with `ConfigurationError` or `StorageError`. After a failure or
+ * an interruption, call it again on the same storage.
+ *
+ *     await restoreNode({ self: 'a', name: 'shop-2', cluster }, copies, fileStorage({ directory: './data/a' }), counters);
+ */
+export const restoreNode = async (
+  options: RestoreOptions,
+  copies: readonly DataCopy[],
+  storagePart: ContainerModule,
+  ...parts: readonly Part[]
+): Promise<Restored> => {
+  const scope = new Scope(parentAmong(parts));
+  const found = await restore(scope, options, copies, storagePart, parts).catch(async (error) => {
+    await scope.abort();
+    throw error;
+  });
+  await scope.close();
+  return found;
+};
+
+const restore = async (
+  scope: Scope,
+  { self, name, cluster, tell = () => {}, confirm = () => true }: RestoreOptions,
+  copies: readonly DataCopy[],
+  storagePart: ContainerModule,
+  groups: readonly Part[],
+): Promise<Restored> => {
+  const identity = { self, cluster: name, topology: cluster };
+  const identityFor = (first: LeftData, label: string) => {
+    if (first.cluster === name) throw sameName(name, label);
+    return withStoredTopology(identity, first);
+  };
+  const gathered = await recoverFromCopies(scope, copies, identityFor, groups, 'restore', (reading) => tell({ reading }));
+  const checkpoints = checkpointsOf(gathered.groups, (role) => cluster.plays(self, role), self);
+  const { groups: _, ...origin } = gathered;
+  const found: Restored = {
+    ...origin,
+    groups: new Map([...gathered.groups].map(([group, salvaged]) => [group, extractOf(salvaged)])),
+  };
+  if (!(await confirm(found))) throw new ConfigurationError('NOT_CONFIRMED', 'what was found is not wanted; nothing was written');
+  const target = new Scope(scope);
+  await runAsync(loadParts(target, 'the storage', [storagePart]));
+  const storage = await runAsync(resolve(target.container, STORAGE));
+  await write(storage, { node: self, cluster: name }, checkpoints, (writing) => tell({ writing }));
+  return found;
+};
+
+type Checkpoints = ReadonlyMap<string, Iterable<Uint8Array>>;
+
+const checkpointsOf = (groups: ReadonlyMap<string, Salvaged>, plays: (role: string) => boolean, self: string): Checkpoints => {
+  const checkpoints = new Map<string, Iterable<Uint8Array>>();
+  for (const [group, salvaged] of groups)
+    for (const [role, state] of salvaged.beginnings()) {
+      if (!plays(role))
+        throw new ConfigurationError(
+          'MISSING_ROLE',
+          `node ${self} does not play the role ${role}, for which group ${group} has data; restore a node that plays it`,
+        );
+      checkpoints.set(`${group}/${role}`, state);
+    }
+  return checkpoints;
+};
+
+const write = async (
+  storage: Storage,
+  { node, cluster }: { readonly node: string; readonly cluster: string },
+  checkpoints: Checkpoints,
+  writing: (role: string) => void,
+): Promise<void> => {
+  try {
+    const recovered = await done(storage.open({ node, cluster, newGeneration: randomHex(systemRandom(), 16) }));
+    if (recovered === undefined) throw new StorageError('STORAGE_FAILED', 'the storage opened without telling what it holds');
+    refuseOtherData(recovered, node, checkpoints);
+    // Write the marker first, so that no node starts on this data until the restore is marked as complete.
+    await done(storage.append([{ role: RESTORE_ROLE, bytes: IN_PROGRESS }]));
+    for (const [role, state] of checkpoints) {
+      writing(role);
+      await done(storage.checkpoint(role, 0, state));
+    }
+    await done(storage.checkpoint(RESTORE_ROLE, recovered.position + 1, [DONE]));
+  } finally {
+    await done(storage.close());
+  }
+};
+
+const done = <T>(work: ObservableInput<T>): Promise<T | undefined> => lastValueFrom(from(work), { defaultValue: undefined });
+
+const refuseOtherData = (recovered: Recovered, node: string, checkpoints: Checkpoints): void => {
+  const { position, roles } = recovered;
+  const isNew = position === 0 && roles.size === 0;
+  const isOurs = isHalfRestored(recovered) && [...roles.keys()].every((role) => role === RESTORE_ROLE || checkpoints.has(role));
+  if (!isNew && !isOurs)
+    throw new StorageError('NOT_EMPTY', `there are data of node ${node} already in the storage; restore into an empty one`);
+};
+
+const sameName = (name: string, label: string): ConfigurationError =>
+  new ConfigurationError(
+    'SAME_CLUSTER',
+    `${label} holds data of cluster "${name}", which is the name of the new cluster too; give the new one another name, so that no node on old data ever talks with it`,
+  );
+
+const extractOf = ({ next, time, unproven, missing, leftOut, isQuorum, onlyUntilBackup = false }: Extract): Extract => ({
+  next,
+  time,
+  unproven,
+  missing,
+  leftOut,
+  isQuorum,
+  onlyUntilBackup,
+});

@@ -1,0 +1,58 @@
+import { asyncScheduler, Subscription } from 'rxjs';
+
+/** Granularity in ms to which the end of a long delay is rounded up. */
+const GRANULARITY_MS = 1000;
+/** Max delay in ms of a platform timer. With a longer delay, the timer would fire immediately. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
+
+/** Calls `run` once after `delay` ms, even if the delay exceeds the range of a platform timer. */
+export const platformTimer = (delay: number, run: () => void): Subscription =>
+  asyncScheduler.schedule(
+    function (remaining = 0) {
+      if (remaining > MAX_TIMER_MS) this.schedule(remaining - MAX_TIMER_MS, Math.min(remaining - MAX_TIMER_MS, MAX_TIMER_MS));
+      else run();
+    },
+    Math.min(delay, MAX_TIMER_MS),
+    delay,
+  );
+
+/** The callbacks that are due at the same time, and their shared timer. */
+interface TimerBucket {
+  readonly runs: Set<() => void>;
+  readonly timer: Subscription;
+}
+
+/** The shared timers, keyed by their wall-clock due time in ms. */
+const moments = new Map<number, TimerBucket>();
+
+/**
+ * Timer coalescing: runs `run` after `delay` ms or up to `GRANULARITY_MS` later, together with all other work due then. Any number of quiesced
+ * groups thus wake the CPU only once. Due times are aligned to the wall clock, so that nodes whose messages wake each other pick the same
+ * ones.
+ */
+export const coalescedTimer = (delay: number, run: () => void): Subscription => {
+  const now = Date.now();
+  const at = Math.ceil((now + delay) / GRANULARITY_MS) * GRANULARITY_MS;
+  const moment = moments.get(at) ?? begin(at, at - now);
+  moment.runs.add(run);
+  return new Subscription(() => {
+    // Cancel a timer that has no callbacks left, so that it does not keep the process alive.
+    if (moment.runs.delete(run) && moment.runs.size === 0) end(at, moment);
+  });
+};
+
+const begin = (at: number, delay: number): TimerBucket => {
+  const runs = new Set<() => void>();
+  const timer = platformTimer(delay, () => {
+    moments.delete(at);
+    for (const run of runs) run();
+  });
+  const moment = { runs, timer };
+  moments.set(at, moment);
+  return moment;
+};
+
+const end = (at: number, moment: TimerBucket): void => {
+  moment.timer.unsubscribe();
+  if (moments.get(at) === moment) moments.delete(at);
+};

@@ -1,0 +1,44 @@
+import type { RecoveredRole } from '../../actor/actor.js';
+import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
+import { ascii, flag, list, orNone, structure, text } from '../../encoding/fields.js';
+import { StorageError } from '../../errors.js';
+import { type AdvertisedGroups, type Founder, founders, type GossipState, gossipFields } from './messages.js';
+
+/** The persisted state of a node's directory. */
+export interface DirectoryRecord extends GossipState {
+  /** The cluster's initial topology; undefined while the program's own configuration is sufficient. */
+  readonly founders: readonly Founder[] | undefined;
+  /** True if the node was a member with this data directory, and has been removed. */
+  readonly hasLeft: boolean;
+  /** The groups that other members advertised. Stored after the other fields, and only if not empty; earlier releases ignore it. */
+  readonly advertised?: readonly AdvertisedGroups[];
+}
+
+const FORMAT = 1;
+const kept = structure<Omit<DirectoryRecord, 'advertised'>>({ ...gossipFields, founders: orNone(founders), hasLeft: flag });
+const advertisedField = list(structure<AdvertisedGroups>({ node: ascii, groups: text }), 5);
+
+export const encodeDirectoryRecord = (state: DirectoryRecord): Uint8Array => {
+  const { advertised = [] } = state;
+  const writer = new ByteWriter(1 + kept.size(state) + (advertised.length > 0 ? advertisedField.size(advertised) : 0));
+  writer.u8(FORMAT);
+  kept.write(state, writer);
+  if (advertised.length > 0) advertisedField.write(advertised, writer);
+  return writer.bytes;
+};
+
+/**
+ * Returns the last persisted directory state, or undefined if there is none. Throws `MalformedError` or `StorageError` (`UNKNOWN_FORMAT`).
+ */
+export const lastDirectoryRecord = (recovered: RecoveredRole | undefined): DirectoryRecord | undefined => {
+  const last = [...(recovered?.checkpoint ?? []), ...(recovered?.records ?? [])].at(-1);
+  if (last === undefined) return undefined;
+  const reader = new ByteReader(last);
+  if (reader.u8() !== FORMAT)
+    throw new StorageError(
+      'UNKNOWN_FORMAT',
+      'what this node keeps of other nodes was written by a newer version of Synod: install that version on this node, or a later one; its data are as they were',
+    );
+  const state = kept.read(reader);
+  return reader.remaining > 0 ? { ...state, advertised: advertisedField.read(reader) } : state;
+};

@@ -1,0 +1,79 @@
+import type { ActorContext } from '../../actor/actor.js';
+import type { Address } from '../../actor/address.js';
+import type { Effects } from '../../actor/effect.js';
+import { type Role, react } from '../../actor/react.js';
+import type { ActorSystem } from '../../actor/system.js';
+import {
+  type GroupsUnavailable,
+  MISSING_GROUPS,
+  type MissingGroupsMessage,
+  type MissingGroupsRequest,
+  type MissingGroupsResponse,
+} from './missing-groups-messages.js';
+
+/** For each group, the nodes whose program does not have it. */
+export type MissingGroups = ReadonlyMap<string, readonly string[]>;
+
+/**
+ * Asks other nodes whether they run the groups that are unavailable here. During a rolling upgrade to a program with different groups, a
+ * group may lack a majority only because some nodes do not have it. (`docs/upgrade-your-application.md`)
+ */
+class MissingGroupsProbe implements Role<MissingGroupsMessage> {
+  #obstructed: readonly string[] = [];
+  /** The missing groups that each node last reported. */
+  readonly #said = new Map<string, readonly string[]>();
+
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MissingGroupsMessage>,
+    private readonly own: ReadonlySet<string>,
+  ) {}
+
+  start(): void {}
+
+  obstructed({ groups, nodes }: GroupsUnavailable): void {
+    this.#obstructed = groups;
+    for (const node of this.#said.keys()) if (!nodes.includes(node)) this.#said.delete(node);
+    if (groups.length > 0)
+      for (const node of nodes) this.effects.send(this.context.address(MISSING_GROUPS, node), { kind: 'askLacking', groups });
+    this.#show();
+  }
+
+  askLacking({ groups }: MissingGroupsRequest, from: Address): void {
+    this.effects.send(from, { kind: 'lacks', groups: groups.filter((group) => !this.own.has(group)) });
+  }
+
+  lacks({ groups }: MissingGroupsResponse, { node }: Address): void {
+    this.#said.set(node, groups);
+    this.#show();
+  }
+
+  #show(): void {
+    const heard = this.#obstructed.map((group): [string, readonly string[]] => [
+      group,
+      [...this.#said].flatMap(([node, lacks]) => (lacks.includes(group) ? [node] : [])).sort(),
+    ]);
+    this.context.gauges.heard = new Map(heard.filter(([, nodes]) => nodes.length > 0)) satisfies MissingGroups;
+  }
+}
+
+/** Adds the missing-groups probe to a node. `own` are the groups that the node runs. */
+export const addMissingGroupsProbe = (system: ActorSystem, address: Address, own: readonly string[]): void => {
+  const actor = react<MissingGroupsMessage>((context, effects) => new MissingGroupsProbe(context, effects, new Set(own)));
+  system.add(address, actor as Parameters<ActorSystem['add']>[1]);
+};
+
+/** Reports the unavailable groups to the missing-groups probe, which then queries `nodes`. */
+export const reportUnavailableGroups = (
+  system: ActorSystem,
+  address: Address,
+  groups: readonly string[],
+  nodes: readonly string[],
+): void => {
+  const message: GroupsUnavailable = { kind: 'obstructed', groups, nodes: nodes.filter((node) => node !== address.node) };
+  system.deliver({ from: address, to: address, message });
+};
+
+/** Returns, for each unavailable group, the nodes that reported not having it. */
+export const missingGroupsOf = (system: ActorSystem, address: Address): MissingGroups =>
+  (system.gauges(address).heard as MissingGroups | undefined) ?? new Map();

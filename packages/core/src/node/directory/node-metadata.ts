@@ -1,0 +1,55 @@
+import type { ActorContext } from '../../actor/actor.js';
+import type { Address } from '../../actor/address.js';
+import type { Effects } from '../../actor/effect.js';
+import { type Role, react } from '../../actor/react.js';
+import type { ActorSystem } from '../../actor/system.js';
+import {
+  type MetadataMessage,
+  type MetadataRequest,
+  type MetadataResponse,
+  NODE_METADATA,
+  type RefreshMetadata,
+} from './node-metadata-messages.js';
+
+/** The last remark received from each node. */
+export type MetadataByNode = ReadonlyMap<string, string>;
+
+const NONE: MetadataByNode = new Map();
+
+/** Exchanges node metadata: serves this node's `remark` string to other nodes, and caches their latest replies. */
+class NodeMetadata implements Role<MetadataMessage> {
+  constructor(
+    private readonly context: ActorContext,
+    private readonly effects: Effects<MetadataMessage>,
+    private readonly own: string,
+  ) {}
+
+  start(): void {}
+
+  askNodes({ nodes }: RefreshMetadata): void {
+    for (const node of nodes) this.effects.send(this.context.address(NODE_METADATA, node), { kind: 'askRemark' });
+  }
+
+  askRemark(_: MetadataRequest, from: Address): void {
+    this.effects.send(from, { kind: 'remark', text: this.own });
+  }
+
+  remark({ text }: MetadataResponse, { node }: Address): void {
+    this.context.gauges.heard = new Map([...heardOf(this.context.gauges), [node, text]]);
+  }
+}
+
+const heardOf = (gauges: Readonly<Record<string, unknown>>): MetadataByNode => (gauges.heard as MetadataByNode | undefined) ?? NONE;
+
+/** Adds the metadata role to a node. `own` is the node's remark. */
+export const addNodeMetadata = (system: ActorSystem, address: Address, own: string): void => {
+  const actor = react<MetadataMessage>((context, effects) => new NodeMetadata(context, effects, own));
+  system.add(address, actor as Parameters<ActorSystem['add']>[1]);
+};
+
+/** Returns the remarks received so far, and requests them again from `nodes`. */
+export const pollNodeMetadata = (system: ActorSystem, address: Address, nodes: readonly string[]): MetadataByNode => {
+  const message: RefreshMetadata = { kind: 'askNodes', nodes: nodes.filter((node) => node !== address.node) };
+  system.deliver({ from: address, to: address, message });
+  return heardOf(system.gauges(address));
+};

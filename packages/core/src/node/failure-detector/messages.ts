@@ -1,0 +1,42 @@
+import { message, oneOf, u32 } from '../../encoding/fields.js';
+import type { GroupWire } from '../../transport/frame.js';
+
+/** Name of the built-in group of the nodes' failure detectors. No program's group can have this name. */
+export const HEARTBEAT_GROUP = '@pulses';
+/** Name of the failure detector's role. */
+export const FAILURE_DETECTOR = 'heart';
+
+/** Which node has work, as far as the sender knows. While any node does, failures must be detected quickly. */
+export type BusyState = 'nobody' | 'another node' | 'this node';
+
+/** A node heartbeat, sent to the other nodes. */
+export interface HeartbeatMessage {
+  readonly kind: 'beat';
+  /** The sender's incarnation: a random number chosen at each start. */
+  readonly life: number;
+  /** Max time in ms until the sender's next heartbeat. */
+  readonly pause: number;
+  readonly busy: BusyState;
+}
+
+/** Local timer: send the next heartbeats, and check for silent peers. */
+export interface HeartbeatTimer {
+  readonly kind: 'beatTimer';
+}
+
+/** Wire definition of the heartbeat group. Nodes of older versions do not know this group, and drop its messages. */
+export const HEARTBEAT_WIRE: GroupWire = {
+  name: HEARTBEAT_GROUP,
+  fingerprint: 'pulses/2',
+  roles: [
+    {
+      name: FAILURE_DETECTOR,
+      kinds: [
+        [
+          'beat',
+          message<HeartbeatMessage>('beat', { life: u32, pause: u32, busy: oneOf<BusyState>('nobody', 'another node', 'this node') }),
+        ],
+      ],
+    },
+  ],
+};

@@ -1,0 +1,104 @@
+import type { Certificate, Certificates } from '../../transport/transport.js';
+import type { WallClock } from '../../wiring/tokens.js';
+import type { EventReporter } from './event-reporter.js';
+
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
+/** Time in ms before a certificate's expiry at which warnings start. Long enough for an operator who is away for a week. */
+const EXPIRY_WARNING_MS = 14 * DAY_MS;
+/**
+ * For a certificate that was renewed before, warnings start only when at most this fraction of its validity is left. Its renewal is
+ * evidently managed, and may happen daily.
+ */
+const RENEWED_WARNING_FRACTION = 1 / 4;
+/** Interval in ms between certificate checks, which may read files. */
+const CHECK_INTERVAL_MS = 60_000;
+
+/** A certificate as reported in the node's status. */
+export interface KnownCertificate extends Certificate {
+  /** A sentence that describes a current or imminent problem with the certificate. */
+  readonly warning?: string;
+}
+
+/**
+ * Certificate expiry monitor. It warns in advance, because there are no symptoms before expiry, and afterwards broken connections cannot be
+ * reopened.
+ */
+export class CertificateMonitor {
+  #known: readonly Certificate[] = [];
+  readonly #renewed = new Set<string>();
+  /** The last warning's state and time, by certificate name. */
+  readonly #told = new Map<string, { readonly state: ValidityState; readonly at: number }>();
+  #lookAgain = Number.NEGATIVE_INFINITY;
+
+  constructor(
+    private readonly node: string,
+    private readonly sources: readonly Certificates[],
+    private readonly clock: WallClock,
+    private readonly reports: Pick<EventReporter, 'tell' | 'warn'>,
+  ) {}
+
+  get all(): readonly KnownCertificate[] {
+    return this.#known.map((each) => {
+      if (each.notReplaced !== undefined) return { ...each, warning: this.#wordsForFormer(each, each.notReplaced) };
+      const state = this.#stateOf(each);
+      return state === 'right' ? each : { ...each, warning: this.#wordsFor(each, state) };
+    });
+  }
+
+  /** Checks the certificates if a check is due. Call this periodically, with `now` from a monotonic clock. */
+  look(now: number): void {
+    if (this.sources.length === 0 || now < this.#lookAgain) return;
+    this.#lookAgain = now + CHECK_INTERVAL_MS;
+    const before = new Map(this.#known.map((each) => [each.name, each]));
+    this.#known = this.sources.flatMap((source) => source());
+    for (const each of this.#known) {
+      if (each.until > (before.get(each.name)?.until ?? Number.POSITIVE_INFINITY)) this.#renewed.add(each.name);
+      this.#tell(each, now);
+    }
+  }
+
+  #tell(certificate: Certificate, now: number): void {
+    const { name } = certificate;
+    const told = this.#told.get(name);
+    const state = this.#stateOf(certificate);
+    if (state === 'right') {
+      if (this.#told.delete(name)) this.reports.tell({ event: 'certificate right again', certificate: name });
+    } else if (told?.state !== state || now - told.at >= DAY_MS) {
+      this.#told.set(name, { state, at: now });
+      this.reports.warn({ event: 'certificate runs out', certificate: name, reason: this.#wordsFor(certificate, state) });
+    }
+  }
+
+  #stateOf({ name, from, until }: Certificate): ValidityState {
+    const now = this.clock.now();
+    if (now < from) return 'not yet';
+    if (now >= until) return 'over';
+    const ahead = this.#renewed.has(name) ? Math.min(EXPIRY_WARNING_MS, (until - from) * RENEWED_WARNING_FRACTION) : EXPIRY_WARNING_MS;
+    return until - now < ahead ? 'soon' : 'right';
+  }
+
+  /** Returns the status warning for a failed certificate reload. The transport already reported the failure when it happened. */
+  #wordsForFormer({ until }: Certificate, why: string): string {
+    const end = `${until <= this.clock.now() ? 'ran out' : 'run out'} on ${dateOf(until)}`;
+    return `node ${this.node} cannot use its new certificates: ${why}. It goes on with the former ones, which ${end}, and would not start again with these`;
+  }
+
+  #wordsFor({ name, from, until }: Certificate, state: Exclude<ValidityState, 'right'>): string {
+    const which = `node ${this.node} has a certificate, ${name}, that`;
+    if (state === 'not yet')
+      return `${which} is valid from ${dateOf(from)} on, and not before: no connection comes about with it. See whether the clock of this machine is right`;
+    const then = 'no new connection comes about with it, and each that breaks stays broken';
+    if (state === 'over') return `${which} ran out on ${dateOf(until)}: ${then}. Give it a new one`;
+    return `${which} runs out in ${timeText(until - this.clock.now())}, on ${dateOf(until)}: from then on ${then}. Give it a new one before`;
+  }
+}
+
+type ValidityState = 'right' | 'soon' | 'over' | 'not yet';
+
+const dateOf = (time: number): string => `${new Date(time).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+
+const timeText = (ms: number): string => {
+  const [count, unit] = ms >= 2 * DAY_MS ? [Math.floor(ms / DAY_MS), 'day'] : [Math.floor(ms / HOUR_MS), 'hour'];
+  return count === 0 ? 'less than an hour' : `${count} ${unit}${count === 1 ? '' : 's'}`;
+};

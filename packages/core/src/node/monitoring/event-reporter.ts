@@ -1,0 +1,121 @@
+import { type Observable, Subject } from 'rxjs';
+import type { Logger } from '../../actor/logger.js';
+import type { NodeEvent } from '../node.js';
+
+/** Max number of distinct reasons that are reported. The counters still include all occurrences. */
+const MAX_REPORTED_REASONS = 100;
+/** Time in ms for which a group must be unavailable before that is reported. Elections take less. */
+const OUTAGE_REPORT_DELAY_MS = 3_000;
+/** Time in ms between the first and the second report of an outage. Each later interval doubles, up to `MAX_REPORT_INTERVAL_MS`. */
+const INITIAL_REPORT_INTERVAL_MS = 30_000;
+const MAX_REPORT_INTERVAL_MS = 600_000;
+/** Max number of log lines about outages per check. */
+const MAX_LINES_PER_CHECK = 5;
+
+interface Outage {
+  readonly since: number;
+  reason: string;
+  told: boolean;
+  /** Time at which the next report of this outage is due. */
+  next: number;
+  pause: number;
+}
+
+/** Reports to a node's operator: emits events for programs, and writes rate-limited log lines for people. */
+export class EventReporter {
+  readonly #events$ = new Subject<NodeEvent>();
+  readonly #told = new Set<string>();
+  readonly #outages = new Map<string, Outage>();
+  readonly #lines: string[] = [];
+  /** Earliest time for the next log line about an unresponsive leader. */
+  #tellAgain = Number.NEGATIVE_INFINITY;
+
+  readonly events$: Observable<NodeEvent> = this.#events$;
+
+  constructor(private readonly logger: Logger) {}
+
+  tell(event: NodeEvent): void {
+    this.#events$.next(event);
+  }
+
+  /** Emits an event that needs an operator's attention, and logs it as a warning. */
+  warn(event: NodeEvent & { readonly reason: string }): void {
+    this.#events$.next(event);
+    this.logger.warn(event.reason);
+  }
+
+  /** Reports a condition that may persist for a long time, once per distinct reason. */
+  once(event: string, reason: string): void {
+    if (!this.#isNew(reason)) return;
+    this.#events$.next({ event, reason });
+    this.logger.warn(`${event}: ${reason}`);
+  }
+
+  /** Emits a role's event. If many roles and groups report the same problem at once, it is logged only once. */
+  notice(event: NodeEvent, now: number): void {
+    this.#events$.next(event);
+    const { reason } = event;
+    if (typeof reason !== 'string') return;
+    if (event.event === 'generation refused' && this.#isNew(reason)) this.logger.error(reason);
+    if (event.event !== 'served through another' || now < this.#tellAgain) return;
+    this.#tellAgain = now + INITIAL_REPORT_INTERVAL_MS;
+    this.logger.warn(reason);
+  }
+
+  #isNew(reason: string): boolean {
+    if (this.#told.size >= MAX_REPORTED_REASONS || this.#told.has(reason)) return false;
+    this.#told.add(reason);
+    return true;
+  }
+
+  /**
+   * Tracks a group's availability; called periodically for each group. `obstacle` is the reason why the group is unavailable, if it is. An
+   * outage is reported after a few seconds, again when its reason changes, at growing intervals while it lasts, and when it ends.
+   */
+  look(group: string, obstacle: string | undefined, now: number): void {
+    const outage = this.#outages.get(group);
+    if (obstacle === undefined) {
+      this.#outages.delete(group);
+      if (outage?.told) this.#say({ event: 'available', group, seconds: secondsOf(now - outage.since) });
+    } else if (outage === undefined) {
+      this.#outages.set(group, {
+        since: now,
+        reason: obstacle,
+        told: false,
+        next: now + OUTAGE_REPORT_DELAY_MS,
+        pause: INITIAL_REPORT_INTERVAL_MS,
+      });
+    } else {
+      if (outage.told && outage.reason !== obstacle) outage.next = Math.min(outage.next, now + OUTAGE_REPORT_DELAY_MS);
+      outage.reason = obstacle;
+      if (now < outage.next) return;
+      outage.told = true;
+      outage.next = now + outage.pause;
+      outage.pause = Math.min(2 * outage.pause, MAX_REPORT_INTERVAL_MS);
+      this.#say({ event: 'unavailable', group, reason: obstacle, seconds: secondsOf(now - outage.since) });
+    }
+  }
+
+  /** Flushes the log lines after a round of `look` calls. Of many simultaneous outages, it logs a few and the number of the rest. */
+  looked(): void {
+    const lines = this.#lines.splice(0);
+    for (const line of lines.slice(0, MAX_LINES_PER_CHECK)) this.logger.warn(line);
+    if (lines.length > MAX_LINES_PER_CHECK) this.logger.warn(`the same of ${lines.length - MAX_LINES_PER_CHECK} other groups`);
+  }
+
+  end(): void {
+    this.#events$.complete();
+  }
+
+  #say(event: NodeEvent & { readonly seconds: number }): void {
+    const { group, seconds, reason } = event;
+    this.#events$.next(event);
+    this.#lines.push(
+      reason === undefined
+        ? `group ${group} serves now, after ${seconds} s in which it could not`
+        : `group ${group} has served nobody for ${seconds} s: ${reason}`,
+    );
+  }
+}
+
+const secondsOf = (ms: number): number => Math.round(ms / 1000);

@@ -1,0 +1,68 @@
+import type { AddressBook } from '../../actor/address.js';
+import type { ActorSystem } from '../../actor/system.js';
+import type { BriefStatus, Gauges, GroupStatus } from '../../wiring/protocol.js';
+import type { NodeIdentity } from '../../wiring/tokens.js';
+import type { MissingGroups } from '../directory/missing-groups-probe.js';
+import type { FrameRouter } from '../network/frame-router.js';
+import { type ResolvedGroup, rolesOn } from '../startup/parts.js';
+import { unavailableReason } from './unavailable-reason.js';
+
+/** The node state from which a group's status is built. */
+export interface GroupStatusInputs {
+  readonly identity: NodeIdentity;
+  readonly addresses: AddressBook;
+  readonly system: ActorSystem | undefined;
+  readonly traffic: FrameRouter;
+  readonly lackedBy: MissingGroups | undefined;
+}
+
+/** Returns a group's status, built from the gauges of its roles on this node. */
+export const statusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): GroupStatus => {
+  const gauges = gaugesOf(resolved, groupStatusInputs);
+  const { obstacle: _, unformed: __, stalled: ___, ...status } = resolved.protocol.status(gauges);
+  const obstacle = obstacleIn(resolved, gauges, groupStatusInputs);
+  const lackedBy = groupStatusInputs.lackedBy?.get(resolved.group.name);
+  return {
+    ...status,
+    protocol: resolved.protocol.name,
+    roles: Object.keys(gauges),
+    ...(obstacle !== undefined && { obstacle }),
+    ...(isNew(gauges, groupStatusInputs) && { isNew: true }),
+    ...(obstacle !== undefined && lackedBy !== undefined && { lackedBy }),
+  };
+};
+
+/**
+ * True if the group has not been formed yet. A local acceptor knows this directly. Other roles know only that they have seen no formed
+ * acceptor, which counts only while they are connected to one.
+ */
+const isNew = ({ acceptor, ...others }: Gauges, { identity: { self, topology }, traffic: { peers } }: GroupStatusInputs): boolean => {
+  if (acceptor !== undefined) return acceptor.unformed === true;
+  const isConnected = topology.playing('acceptor').some((node) => node !== self && peers[node] === 'connected');
+  return isConnected && Object.values(others).some(({ unformed }) => unformed === true);
+};
+
+/** Returns a brief status of a group, with only a few fields. */
+export const briefStatusOf = (resolved: ResolvedGroup, groupStatusInputs: GroupStatusInputs): BriefStatus => {
+  const { protocol } = resolved;
+  const gauges = gaugesOf(resolved, groupStatusInputs);
+  return { ...(protocol.brief ?? protocol.status)(gauges), obstacle: obstacleIn(resolved, gauges, groupStatusInputs) };
+};
+
+const gaugesOf = ({ group, protocol }: ResolvedGroup, { identity, addresses, system }: GroupStatusInputs): Gauges => {
+  const gauges: Record<string, Gauges[string]> = {};
+  for (const { name } of rolesOn(identity, protocol)) gauges[name] = system?.gauges(addresses.of(identity.self, group.name, name)) ?? {};
+  return gauges;
+};
+
+/** Returns the `stalled` gauge, if any role has it. It is set for the roles of a blocked worker thread, whose other gauges are stale. */
+const stallIn = (gauges: Gauges): string | undefined =>
+  Object.values(gauges).find(({ stalled }) => stalled !== undefined)?.stalled as string | undefined;
+
+const obstacleIn = (
+  { group, protocol }: ResolvedGroup,
+  gauges: Gauges,
+  { identity, traffic, lackedBy }: GroupStatusInputs,
+): string | undefined =>
+  stallIn(gauges) ??
+  unavailableReason(identity, (protocol.brief ?? protocol.status)(gauges), traffic, traffic.unheard, lackedBy?.get(group.name));

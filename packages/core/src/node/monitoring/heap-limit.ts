@@ -1,0 +1,36 @@
+/** The inputs that reveal how V8's heap was configured. */
+export interface V8Setup {
+  /** `heap_size_limit` from V8's statistics, in bytes. It includes the young generation, which holds only short-lived objects. */
+  readonly limit: number;
+  /** V8's version, such as `13.6.233`. */
+  readonly version: string;
+  /** Node's command-line flags, such as `--max-old-space-size=256`. If a flag is repeated, the last one wins. */
+  readonly flags: readonly string[];
+}
+
+const BYTES_PER_MB = 1024 * 1024;
+
+/** Number of spaces in the young generation at its largest. They have equal size, a power of two in MB. */
+const YOUNG_GENERATION_SPACES = 3;
+
+/**
+ * Returns the max bytes of live objects in V8's heap (the old-space limit). V8 reports only the sum with the young generation, whose share
+ * depends on the version, the flags and the machine's memory: up to 48 MB until Node 23, and 192 MB since Node 24.
+ */
+export const oldSpaceLimit = ({ limit, version, flags }: V8Setup): number => {
+  const old = megabytesIn(flags, 'max-old-space-size');
+  if (old > 0) return Math.min(limit, old * BYTES_PER_MB);
+  const part = megabytesIn(flags, 'max-semi-space-size');
+  if (part > 0) return Math.max(limit / 2, limit - YOUNG_GENERATION_SPACES * 2 ** Math.ceil(Math.log2(part)) * BYTES_PER_MB);
+  const [largest, share] = Number.parseInt(version, 10) >= 13 ? [64, 1 / 32] : [16, 1 / 128];
+  return Math.max(limit - YOUNG_GENERATION_SPACES * largest * BYTES_PER_MB, limit / (1 + YOUNG_GENERATION_SPACES * share));
+};
+
+/** Returns the value of a size flag in MB, or 0 if it is not set. V8 accepts `_` for `-` in flag names. */
+const megabytesIn = (flags: readonly string[], name: string): number => {
+  const values = flags.flatMap((flag) => {
+    const [said, value] = flag.split('=');
+    return said!.replace(/^--?/, '').replaceAll('_', '-') === name ? [Number(value)] : [];
+  });
+  return values.at(-1) || 0;
+};

@@ -1,0 +1,142 @@
+import type { Meter } from '../../actor/meter.js';
+import type { BriefStatus } from '../../wiring/protocol.js';
+import type { Metrics } from '../../wiring/tokens.js';
+import { type Durations, Histogram } from './durations.js';
+
+/** The latency histograms of a node. */
+export interface NodeDurations {
+  /** Duration of a turn: from when the node starts handling messages until it yields to the event loop, which is blocked meanwhile. */
+  readonly turn: Durations;
+  /** Time from handing records to the storage until they are durable. */
+  readonly sync: Durations;
+  /** Event-loop lag: the delay of a timer that fires four times a second. Any other work that blocks the event loop shows up here. */
+  readonly lag: Durations;
+}
+
+/** A counter's total since the node started. `group` is absent for node-wide counters. */
+export interface Count {
+  readonly name: string;
+  readonly group?: string;
+  readonly value: number;
+}
+
+/** A histogram of durations in ms, or of sizes, since the node started. */
+export interface Measure extends Durations {
+  readonly name: string;
+  readonly group?: string;
+}
+
+/** All counters and histograms of a node and its groups. */
+export interface Measures {
+  readonly counts: readonly Count[];
+  readonly durations: readonly Measure[];
+  readonly sizes: readonly Measure[];
+}
+
+/** The counters and histograms of one group, or of the node. They are allocated on first use, so idle groups have none. */
+class MetricSet implements Meter {
+  readonly counts = new Map<string, number>();
+  readonly durations = new Map<string, Histogram>();
+  readonly sizes = new Map<string, Histogram>();
+  /** Caches the last histogram lookup, because every command of a batch records its duration under the same name. */
+  #lastDuration: { readonly name: string; readonly histogram: Histogram } | undefined;
+
+  constructor(
+    readonly group: string | undefined,
+    private readonly next: Metrics | undefined,
+  ) {}
+
+  count(name: string, by = 1): void {
+    this.counts.set(name, (this.counts.get(name) ?? 0) + by);
+    this.next?.count(name, by, this.group);
+  }
+
+  duration(name: string, ms: number): void {
+    if (this.#lastDuration?.name !== name) this.#lastDuration = { name, histogram: histogramOf(this.durations, name) };
+    this.#lastDuration.histogram.add(ms);
+    this.next?.duration?.(name, ms, this.group);
+  }
+
+  size(name: string, size: number): void {
+    histogramOf(this.sizes, name).add(size);
+    this.next?.size?.(name, size, this.group);
+  }
+}
+
+const histogramOf = (histograms: Map<string, Histogram>, name: string): Histogram => {
+  let histogram = histograms.get(name);
+  if (histogram === undefined) histograms.set(name, (histogram = new Histogram()));
+  return histogram;
+};
+
+/**
+ * A node's metrics registry. Records counters and histograms, and forwards them to the deployment's own metrics, together with membership
+ * gauges taken from the status.
+ */
+export class MetricsRegistry {
+  readonly #node: MetricSet;
+  readonly #groups = new Map<string, MetricSet>();
+  readonly #gauges = new Map<string, number>();
+
+  constructor(private readonly next: Metrics | undefined) {
+    this.#node = new MetricSet(undefined, next);
+  }
+
+  /** The meter for node-wide metrics. */
+  get node(): Meter {
+    return this.#node;
+  }
+
+  /** Returns the meter for a group's components. */
+  of(group: string): Meter {
+    let tally = this.#groups.get(group);
+    if (tally === undefined) this.#groups.set(group, (tally = new MetricSet(group, this.next)));
+    return tally;
+  }
+
+  count(name: string, by = 1): void {
+    this.#node.count(name, by);
+  }
+
+  duration(name: keyof NodeDurations, ms: number): void {
+    this.#node.duration(name, ms);
+  }
+
+  /** Forwards a group's membership gauges if they have changed. Called periodically for each group. */
+  look(group: string, { members, membersVersion, change }: BriefStatus): void {
+    if (members === undefined) return;
+    const gauge = (name: string, value: number): void => {
+      const key = `${group} ${name}`;
+      if (this.#gauges.get(key) === value) return;
+      this.#gauges.set(key, value);
+      this.next?.gauge?.(name, value, group);
+    };
+    gauge('members', members.length);
+    gauge('members.version', membersVersion ?? 0);
+    gauge('members.changing', change === undefined ? 0 : 1);
+  }
+
+  /** The node-wide counters, by name. */
+  get all(): Readonly<Record<string, number>> {
+    return Object.fromEntries(this.#node.counts);
+  }
+
+  get durations(): NodeDurations {
+    const of = (name: keyof NodeDurations): Durations => (this.#node.durations.get(name) ?? new Histogram()).copy();
+    return { turn: of('turn'), sync: of('sync'), lag: of('lag') };
+  }
+
+  get measures(): Measures {
+    const tallies = [this.#node, ...this.#groups.values()];
+    const labelled = <Value extends object>({ group }: MetricSet, name: string, value: Value) => ({
+      name,
+      ...(group !== undefined && { group }),
+      ...value,
+    });
+    return {
+      counts: tallies.flatMap((tally) => [...tally.counts].map(([name, value]) => labelled(tally, name, { value }))),
+      durations: tallies.flatMap((tally) => [...tally.durations].map(([name, each]) => labelled(tally, name, each.copy()))),
+      sizes: tallies.flatMap((tally) => [...tally.sizes].map(([name, each]) => labelled(tally, name, each.copy()))),
+    };
+  }
+}

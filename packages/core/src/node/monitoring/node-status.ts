@@ -1,0 +1,44 @@
+import { VERSION } from '../../version.js';
+import type { NodeStatus } from '../node.js';
+import type { NodeComponents } from '../startup/node-components.js';
+import type { ResolvedGroup } from '../startup/parts.js';
+import { type GroupStatusInputs, statusOf } from './group-status.js';
+
+interface NodeStatusInputs extends Pick<NodeStatus, 'node' | 'state' | 'lag'> {
+  /** The cluster id; undefined until all voting nodes have met. */
+  readonly identity: string | undefined;
+  readonly groups: readonly ResolvedGroup[];
+}
+
+/** Builds the status of a node and its groups. */
+export const nodeStatus = (
+  own: NodeComponents,
+  groupStatusInputs: GroupStatusInputs,
+  { node, state, lag, identity, groups }: NodeStatusInputs,
+): NodeStatus => {
+  const { transport, storage, traffic, counters, certificates } = own;
+  const { refusal } = traffic;
+  const freeBytes = state === 'running' ? storage.freeBytes?.() : undefined;
+  const stateBytes = state === 'running' ? storage.stateBytes?.() : undefined;
+  return {
+    node,
+    version: VERSION,
+    cluster: groupStatusInputs.identity.cluster,
+    ...(identity !== undefined && { identity }),
+    state,
+    ...(transport.kind !== undefined && { transport: transport.kind }),
+    groups: Object.fromEntries(groups.map((each) => [each.group.name, statusOf(each, groupStatusInputs)])),
+    handled: groupStatusInputs.system?.handled ?? 0,
+    queue: groupStatusInputs.system?.queued ?? 0,
+    unsynced: groupStatusInputs.system?.unsynced ?? 0,
+    peers: { ...traffic.peers },
+    whyDisconnected: { ...traffic.whyDisconnected },
+    ...(refusal !== undefined && { refusal }),
+    ...(freeBytes !== undefined && Number.isFinite(freeBytes) && { freeBytes }),
+    ...(stateBytes !== undefined && { stateBytes }),
+    ...(certificates.all.length > 0 && { certificates: certificates.all }),
+    lag,
+    counters: counters.all,
+    durations: counters.durations,
+  };
+};

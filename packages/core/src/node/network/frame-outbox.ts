@@ -1,0 +1,46 @@
+import { EVERY_NODE } from '../../actor/address.js';
+import type { Envelope } from '../../actor/envelope.js';
+import type { Outbox } from '../../actor/system.js';
+import type { FrameCodec } from '../../transport/frame.js';
+import type { Transport } from '../../transport/transport.js';
+
+type FrameParts = readonly { readonly envelope: Envelope }[];
+
+/** Collects a turn's outgoing messages and passes them to the transport, as one frame per peer. */
+export class FrameOutbox implements Outbox {
+  readonly #peers = new Map<string, Envelope[]>();
+
+  /**
+   * `dropped` is called with the messages of a frame that the transport rejected. `tooLarge` is called with a message that exceeds the max
+   * frame size.
+   */
+  constructor(
+    private readonly transport: Pick<Transport, 'capabilities' | 'send' | 'sendPieces' | 'broadcast'>,
+    private readonly codec: FrameCodec,
+    private readonly dropped: (frameParts: FrameParts) => void,
+    private readonly tooLarge: (envelope: Envelope) => void,
+  ) {}
+
+  push(envelope: Envelope): void {
+    const { node } = envelope.to;
+    const waiting = this.#peers.get(node);
+    if (waiting === undefined) this.#peers.set(node, [envelope]);
+    else waiting.push(envelope);
+  }
+
+  flush(): void {
+    const { maxFrameBytes } = this.transport.capabilities;
+    for (const [node, envelopes] of this.#peers) {
+      const send = (frame: Uint8Array, frameParts: FrameParts): void => {
+        const taken = node === EVERY_NODE ? this.transport.broadcast?.(frame) : this.transport.send(node, frame);
+        if (!taken) this.dropped(frameParts);
+      };
+      const sendPieces = (pieces: readonly Uint8Array[], frameParts: FrameParts): void => {
+        if (!this.transport.sendPieces?.(node, pieces)) this.dropped(frameParts);
+      };
+      const takesPieces = node !== EVERY_NODE && this.transport.sendPieces !== undefined;
+      this.codec.encode(node, envelopes, maxFrameBytes, send, this.tooLarge, takesPieces ? sendPieces : undefined);
+    }
+    this.#peers.clear();
+  }
+}

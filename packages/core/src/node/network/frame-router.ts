@@ -1,0 +1,195 @@
+import type { SchedulerLike, Subscription } from 'rxjs';
+import type { AddressBook } from '../../actor/address.js';
+import type { Envelope } from '../../actor/envelope.js';
+import type { ActorSystem, Outbox } from '../../actor/system.js';
+import type { Tracer } from '../../actor/tracer.js';
+import { FrameCodec, type FrameRefusal, type GroupWire, type HandOn } from '../../transport/frame.js';
+import type { Introductions } from '../../transport/introductions.js';
+import type { Transport, TransportStatus } from '../../transport/transport.js';
+import type { RoleDefinition } from '../../wiring/protocol.js';
+import type { NodeIdentity } from '../../wiring/tokens.js';
+import type { EventReporter } from '../monitoring/event-reporter.js';
+import type { MetricsRegistry } from '../monitoring/metrics-registry.js';
+import type { ResolvedGroup } from '../startup/parts.js';
+import { FrameOutbox } from './frame-outbox.js';
+
+/** Time in ms for which a rejected frame is reported as a possible cause of unavailability. */
+const REFUSAL_TTL_MS = 10_000;
+/** Min interval in ms between replies to senders that have reached the wrong node. */
+const MIN_REPLY_INTERVAL_MS = 100;
+
+interface Refusal {
+  readonly at: number;
+  readonly detail: string;
+}
+
+/**
+ * Routes frames between this node's actors and the transport, in both directions. Tracks which peers are connected, and which frames were
+ * dropped and why.
+ */
+export class FrameRouter {
+  readonly peers: Record<string, 'connected' | 'disconnected'> = {};
+  readonly whyDisconnected: Record<string, string> = {};
+  readonly #lostAt = new Map<string, number>();
+  #tellLost: (node: string) => void = () => {};
+  #answersAgain = Number.NEGATIVE_INFINITY;
+  #lastRefusal: Refusal | undefined;
+  #lastUnknown: Refusal | undefined;
+
+  constructor(
+    private readonly transport: Transport,
+    private readonly scheduler: SchedulerLike,
+    private readonly metricsRegistry: MetricsRegistry,
+    private readonly eventReporter: EventReporter,
+    private readonly tracer: Tracer,
+  ) {}
+
+  /** Creates the outbox for messages to other nodes. */
+  outbox(codec: FrameCodec): Outbox {
+    return new FrameOutbox(
+      this.transport,
+      codec,
+      (parts) => this.#notSent(parts),
+      (envelope) => this.#tooLarge(envelope),
+    );
+  }
+
+  /** The reason why this node recently rejected a frame, if that rejection indicates a real problem. */
+  get refusal(): string | undefined {
+    return this.#lately(this.#lastRefusal);
+  }
+
+  /** `refusal`, or else the reason for a recently failed introduction, which is briefly normal for new nodes and clients. */
+  get unheard(): string | undefined {
+    return this.refusal ?? this.#lately(this.#lastUnknown);
+  }
+
+  #lately({ at, detail }: Refusal = { at: Number.NEGATIVE_INFINITY, detail: '' }): string | undefined {
+    return this.scheduler.now() - at < REFUSAL_TTL_MS ? detail : undefined;
+  }
+
+  /** Starts tracking the transport's connection status. */
+  watch(): Subscription {
+    return this.transport.status$.subscribe((status) => this.#changed(status));
+  }
+
+  /** Returns the time when the connection to `node` was last lost; implements `ActorContext.lostAt`. */
+  lostAt(node: string): number | undefined {
+    return this.#lostAt.get(node);
+  }
+
+  /** Registers `told` to be called when the connection to a node is lost. */
+  tellLost(told: (node: string) => void): void {
+    this.#tellLost = told;
+  }
+
+  /** Drops the connection state of a node that the transport has forgotten. */
+  forget(node: string): void {
+    this.#lostAt.delete(node);
+    delete this.peers[node];
+    delete this.whyDisconnected[node];
+  }
+
+  /** Starts delivering messages from other nodes to `system`. */
+  deliverTo(system: ActorSystem, codec: FrameCodec): Subscription {
+    const deliver = (envelope: Envelope): void => {
+      if (system.deliver(envelope)) return;
+      this.metricsRegistry.count('messages.dropped');
+      if (this.tracer.messages) this.tracer.drop(envelope, 'the queue is full');
+    };
+    const refuse = (why: FrameRefusal, detail: string, unaware?: string): void => {
+      this.#refused(why, detail);
+      if (unaware !== undefined) this.#answer(unaware, codec);
+    };
+    return this.transport.inbound$.subscribe((frame) => codec.decode(frame, deliver, refuse));
+  }
+
+  /**
+   * Replies with this node's introduction over the connection that the frame came from. That is the only way to reach a node of another
+   * cluster, because frames sent to its name go to this cluster's node of that name.
+   */
+  #answer(node: string, codec: FrameCodec): void {
+    const now = this.scheduler.now();
+    if (now < this.#answersAgain) return;
+    this.#answersAgain = now + MIN_REPLY_INTERVAL_MS;
+    this.transport.answer?.(codec.introduction(node));
+  }
+
+  #changed(status: TransportStatus): void {
+    if (status.status === 'connected' || status.status === 'disconnected') {
+      const wasConnected = this.peers[status.node] === 'connected';
+      this.peers[status.node] = status.status;
+      delete this.whyDisconnected[status.node];
+      if (status.status === 'disconnected' && status.reason !== undefined) this.whyDisconnected[status.node] = status.reason;
+      if (status.status === 'disconnected' && wasConnected) {
+        this.#lostAt.set(status.node, this.scheduler.now());
+        this.#tellLost(status.node);
+      }
+    }
+    // With dynamic addresses this drop is transient: the node is no longer a member, or has not advertised its address yet.
+    if (status.status === 'dropped' && status.reason === 'unknown node' && this.transport.reach !== undefined) return;
+    this.eventReporter.tell({ event: 'transport', ...status });
+  }
+
+  #refused(why: FrameRefusal, detail: string): void {
+    this.metricsRegistry.count(`frames.refused.${why}`);
+    if (this.tracer.messages) this.tracer.dropFrame(`${why}: ${detail}`);
+    const refusal = { at: this.scheduler.now(), detail };
+    if (why === 'introduction') {
+      this.#lastUnknown = refusal;
+      return;
+    }
+    this.#lastRefusal = refusal;
+    this.eventReporter.once('frame refused', `${why}: ${detail}`);
+  }
+
+  #notSent(parts: readonly { readonly envelope: Envelope }[]): void {
+    this.metricsRegistry.count('frames.dropped');
+    if (this.tracer.messages) for (const { envelope } of parts) this.tracer.drop(envelope, 'the transport did not take it');
+  }
+
+  #tooLarge(envelope: Envelope): void {
+    const { to, message } = envelope;
+    if (this.tracer.messages) this.tracer.drop(envelope, 'too large');
+    this.metricsRegistry.count('messages.too-large');
+    const { maxFrameBytes } = this.transport.capabilities;
+    this.eventReporter.once('message too large', `a ${message.kind} to ${to.node} exceeds ${maxFrameBytes} bytes`);
+  }
+}
+
+/** Builds the codec for this node's frames, from the `builtIn` groups, the program's groups, and the messages that each role accepts. */
+export const codecOf = (
+  { self, cluster }: NodeIdentity,
+  addresses: AddressBook,
+  groups: readonly ResolvedGroup[],
+  builtIn: readonly GroupWire[],
+  introductions: Introductions,
+  handOn?: HandOn,
+): FrameCodec => {
+  // Thousands of groups may use the same protocol, so they share one list of its roles' messages.
+  const known: { readonly definitions: readonly RoleDefinition[]; readonly roles: GroupWire['roles'] }[] = [];
+  const rolesOf = (definitions: readonly RoleDefinition[]): GroupWire['roles'] => {
+    const before = known.find((each) => takeTheSame(each.definitions, definitions));
+    if (before !== undefined) return before.roles;
+    const roles = definitions.map(({ name, messages, later = {} }) => ({
+      name,
+      kinds: Object.entries(messages),
+      later: Object.entries(later),
+    }));
+    known.push({ definitions, roles });
+    return roles;
+  };
+  const wires = groups.map(({ group, protocol, topology }) => ({
+    name: group.name,
+    fingerprint: `${protocol.name} ${protocol.fingerprint(topology)}`,
+    roles: rolesOf(protocol.roles),
+  }));
+  return new FrameCodec(self, cluster, addresses, [...builtIn, ...wires], introductions, handOn);
+};
+
+const takeTheSame = (some: readonly RoleDefinition[], others: readonly RoleDefinition[]): boolean =>
+  some.length === others.length &&
+  some.every(({ name, messages, later }, i) => {
+    const other = others[i];
+    return name === other?.name && messages === other.messages && later === other.later;
+  });

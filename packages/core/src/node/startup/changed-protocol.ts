@@ -1,0 +1,28 @@
+import { ActorError } from '../../actor/actor-error.js';
+import { MalformedError } from '../../encoding/bytes.js';
+import { ConfigurationError, StorageError } from '../../errors.js';
+
+/** Identifies the group whose stored data a role reads when it is created. */
+export interface Reader {
+  readonly node: string;
+  readonly group: string;
+  /** Name of the protocol that the group is currently configured with. */
+  readonly protocol: string;
+}
+
+/**
+ * Explains an error from a role that could not recover its stored data. The data does not record which protocol wrote it, and no protocol
+ * can read another's, so a changed protocol is the first suspect. Malformed data yields a `ConfigurationError` with the code
+ * `CHANGED_PROTOCOL`.
+ */
+export const explainRecoveryError = (error: Error, { node, group, protocol }: Reader): Error => {
+  const way = `If the group had another protocol before, give that back: the data are as they were. ${HOW_TO_CHANGE}`;
+  if (error instanceof StorageError && error.code === 'UNKNOWN_FORMAT')
+    return new StorageError(error.code, `${error.message}. ${way}`, { cause: error });
+  const cause = error instanceof ActorError ? error.cause : error;
+  if (!(cause instanceof MalformedError)) return error;
+  const what = `${protocol} cannot read the data that node ${node} has of group ${group} (${cause.message})`;
+  return new ConfigurationError('CHANGED_PROTOCOL', `${what}. ${way}`, { cause });
+};
+
+const HOW_TO_CHANGE = 'To change it, add a group with the new protocol, and take the state over (docs/change-a-deployment.md)';

@@ -1,0 +1,57 @@
+import { ConfigurationError } from '../../errors.js';
+import { FOLLOWERS, type FollowingGroup, MEMBERS_OF } from '../../wiring/following.js';
+import type { NodeIdentity } from '../../wiring/tokens.js';
+import { rolesOn, type WiredGroup } from './parts.js';
+
+/**
+ * Links each group without a log to the log whose membership it inherits. Throws `ConfigurationError` (`CANNOT_FOLLOW`) if it names a group
+ * that cannot decide its membership.
+ *
+ * The program's choice matters only until the log's first membership change, which records the followers in the log. So a group that names
+ * none of several logs is offered to all of them, and keeps following the one that lists it.
+ */
+export const inheritMembership = (groups: readonly WiredGroup[], identity: NodeIdentity): readonly WiredGroup[] => {
+  const logs = groups.filter(({ protocol }) => protocol.changesMembers === 'by call');
+  const followers = new Map<WiredGroup, FollowingGroup[]>();
+  const linked = groups.map((group): WiredGroup => {
+    const { follows } = group.protocol;
+    if (follows === undefined) return group;
+    const candidates = follows.group === undefined ? eligible(logs, identity) : [named(follows.group, group, groups, identity)];
+    const [first] = candidates;
+    if (first === undefined) return group;
+    const roles = rolesOn(identity, group.protocol).map(({ name }) => name);
+    const onlyIfListed = candidates.length > 1;
+    for (const log of candidates)
+      followers.set(log, [...(followers.get(log) ?? []), { name: group.group.name, roles, refuses: follows.refuses, onlyIfListed }]);
+    group.container.bind(MEMBERS_OF).toConstantValue(candidates.map((log) => log.group.name));
+    if (onlyIfListed) return group;
+    return {
+      ...group,
+      protocol: { ...group.protocol, changesMembers: 'with another group', follows: { ...follows, group: first.group.name } },
+    };
+  });
+  for (const [{ container }, those] of followers) container.bind(FOLLOWERS).toConstantValue(those);
+  return linked;
+};
+
+const eligible = (logs: readonly WiredGroup[], identity: NodeIdentity): readonly WiredGroup[] =>
+  missing(identity).length === 0 ? logs : [];
+
+/** Returns the nodes that may lead the log but have no proposer role, and so could not migrate a dependent group's state. */
+const missing = ({ topology }: NodeIdentity): readonly string[] =>
+  topology.playing('leader').filter((node) => !topology.plays(node, 'proposer'));
+
+const named = (name: string, { group }: WiredGroup, groups: readonly WiredGroup[], identity: NodeIdentity): WiredGroup => {
+  const refuse = (why: string): never => {
+    throw new ConfigurationError('CANNOT_FOLLOW', `group ${group.name} has membersOf: ${JSON.stringify(name)}, ${why}`);
+  };
+  const log = groups.find((other) => other.group.name === name);
+  if (log === undefined) return refuse(`but this node has no such group; it has ${groups.map((other) => other.group.name).join(', ')}`);
+  if (log.protocol.changesMembers !== 'by call') return refuse('which does not decide on its members; name a group of multiPaxos()');
+  const apart = missing(identity);
+  if (apart.length > 0)
+    return refuse(
+      `but ${apart.join(', ')} can lead that group and ${apart.length === 1 ? 'plays' : 'play'} no proposer; add the role "proposer"`,
+    );
+  return log;
+};

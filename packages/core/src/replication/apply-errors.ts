@@ -1,0 +1,147 @@
+import type { ActorContext } from '../actor/actor.js';
+import type { Effects } from '../actor/effect.js';
+import { SynodError } from '../errors.js';
+import { oneLine } from '../text/one-line.js';
+import type { CommandFailure } from './batch-executor.js';
+import type { SkippedCommands } from './log/skipped-commands.js';
+import type { RollbackLog } from './rollback-log.js';
+
+/** A fatal error that stops the node: this replica could not execute the log as the others did. */
+export class ApplyError extends SynodError {
+  override readonly name = 'ApplyError';
+}
+
+/** Max number of characters of a thrown value in a message. The value may contain a whole command. */
+const MAX_THROWN_CHARACTERS = 1000;
+
+/**
+ * Builds the message for a state machine that threw where the command cannot be skipped. The log retains the command, so all replicas fail
+ * in the same way. Only a command that is executed before it is chosen, as in Speculative Paxos, may be gone after a restart. `where`
+ * identifies the command in its protocol's terms.
+ */
+export const applyFailedMessage = (where: string, cause: unknown): string =>
+  `the state machine threw at ${where}: ${formatThrown(cause)} Every replica stops at this command, and again after a restart if its log has it, until "apply" returns a result for it`;
+
+/**
+ * Builds the message for the caller of a command that threw. The wording must be identical on every replica, because results are part of
+ * the replicated state, and JavaScript's own error messages differ between versions. `where` identifies the command in its protocol's
+ * terms.
+ */
+export const noEffectMessage = (where: string): string =>
+  `the state machine threw at ${where}, so this command has no effect; what it threw is in the log of each node that executed it`;
+
+/** Rolls a state machine back to before a command that threw `cause`. Throws `ApplyError`. */
+export const rollBackAfterThrow = (history: Pick<RollbackLog, 'goBack'>, where: string, cause: unknown): void => {
+  const threw = `the state machine threw at ${where}: ${formatThrown(cause)}`;
+  let isBack: boolean;
+  try {
+    isBack = history.goBack();
+  } catch (again) {
+    const other = `When it was to do once more what it had done before, it threw as well: ${formatThrown(again)}`;
+    const cause =
+      'So what "apply" does depends on more than the command and the state: keep nothing beside the state, and use no clock or chance';
+    throw new ApplyError('NOT_REPEATABLE', `${threw} ${other} ${cause}. This node stops, since its state is lost; start it again`, {
+      cause: again,
+    });
+  }
+  if (!isBack)
+    throw new ApplyError('APPLY_FAILED', `${applyFailedMessage(where, cause)}; its state is too large to be brought back`, { cause });
+};
+
+/** Describes a command's position in the log, and the command itself if known. */
+export const describeCommandPosition = (slot: number, command: number, what?: string): string =>
+  `slot ${slot}, command ${command} of its batch${what === undefined ? '' : ` (${what})`}`;
+
+/**
+ * Builds the error for a throw from an on-disk state machine. Such a machine returns command errors to callers, so a throw is a failure
+ * local to this node.
+ */
+export const stateNotKeptError = (slot: number, cause: unknown): ApplyError =>
+  new ApplyError(
+    'STATE_NOT_KEPT',
+    `this node cannot keep the state on its disk at slot ${slot}: ${formatThrown(cause)} It stops, and the others go on. Mend that, and start it again: nothing is lost`,
+    { cause },
+  );
+
+/** The reasons why one node throws where others do not, or vice versa, most common first. */
+const DIVERGENCE_CAUSES =
+  'another version of your program; something that "apply" reads beside the state, such as a variable, a file or a setting; another version of a library or of Node; or too little memory';
+
+/** Builds the error for a throw at a command that may already have taken effect before this node started. */
+export const replayFailedError = (where: string, cause: unknown): ApplyError =>
+  new ApplyError(
+    'APPLY_FAILED',
+    `the state machine threw at ${where}: ${formatThrown(cause)} This command is from before this start, so another version of your program may have executed it. Every replica stops at it, and again after a restart, until "apply" returns a result for it: start the earlier version, or repair this one. The data are as they were`,
+    { cause },
+  );
+
+/** Builds the error for a throw at a command that other replicas executed successfully. */
+export const threwAloneError = (where: string, cause: unknown): ApplyError =>
+  new ApplyError(
+    'THREW_ALONE',
+    `the state machine threw at ${where}: ${formatThrown(cause)} Others have executed this command, so this node stops before it differs from them. Start it again: that helps if a query had changed its state. If it stops there again, see what is different here: ${DIVERGENCE_CAUSES}`,
+    { cause },
+  );
+
+/** Builds the error for a node that executed commands that the other replicas skipped. `kept` is where this node holds their effect. */
+export const executedAloneError = ({ slot, commands }: SkippedCommands, kept: 'memory' | 'its data', what?: string): ApplyError =>
+  new ApplyError(
+    'EXECUTED_ALONE',
+    `this node has executed ${describeCommandPosition(slot, commands[0] as number, what)}, at which the state machines of the others threw, so that it has no effect. ${
+      kept === 'memory'
+        ? 'This node stops, since its state differs from theirs. Start it again: it will pass over that command'
+        : 'Its data have that effect, too: replace this node by one without data (docs/membership.md)'
+    }. See what is different here: ${DIVERGENCE_CAUSES}`,
+  );
+
+/**
+ * Builds the error for a restore from the snapshot of a node that executed commands that the others skipped, and had not yet detected it.
+ */
+export const divergedSnapshotError = ({ slot, commands }: SkippedCommands, node: string): ApplyError =>
+  new ApplyError(
+    'EXECUTED_ALONE',
+    `node ${node} has executed ${describeCommandPosition(slot, commands[0] as number)}, at which the state machines of the others threw, so that it has no effect; and its snapshot, the newest of these copies, has that effect. Restore from the copies of the other nodes alone`,
+  );
+
+/**
+ * Reports to the operator the commands of a batch that threw, and why. Each distinct reason is reported once, because a batch may hold
+ * thousands of commands.
+ */
+export const reportCommandFailures = (
+  { logger }: Pick<ActorContext, 'logger'>,
+  effects: Effects,
+  slot: number,
+  threw: readonly CommandFailure[],
+): void => {
+  const byReason = new Map<string, { readonly first: CommandFailure; times: number }>();
+  for (const one of threw) {
+    const why = formatThrown(one.cause);
+    const known = byReason.get(why);
+    if (known === undefined) byReason.set(why, { first: one, times: 1 });
+    else known.times++;
+  }
+  for (const [why, { first, times }] of byReason) {
+    const where = `${describeCommandPosition(slot, first.command, first.what)}${times === 1 ? '' : `, and at ${times - 1} more of that batch`}`;
+    const reason = `the state machine threw at ${where}: ${why}`;
+    effects.notify({ event: 'command threw', reason });
+    logger.warn(`${reason} What it throws at has no effect, and the caller is told so. To refuse a command, return a result that says so`);
+  }
+};
+
+/**
+ * Formats a value thrown by user code as a one-line sentence. JavaScript's own error messages end with a full stop and others do not, so
+ * one is added if missing.
+ */
+export const formatThrown = (thrown: unknown): string => {
+  const text = textOf(thrown);
+  const told = oneLine(text.length > MAX_THROWN_CHARACTERS ? `${text.slice(0, MAX_THROWN_CHARACTERS)}…` : text);
+  return told.endsWith('.') ? told : `${told}.`;
+};
+
+const textOf = (thrown: unknown): string => {
+  try {
+    return String(thrown);
+  } catch {
+    return 'something that has no text';
+  }
+};

@@ -1,0 +1,71 @@
+import { deepCopy } from '../values/deep-copy.js';
+import type { WarnOnce } from '../values/managed-state.js';
+import { isDevelopment } from '../values/warnings.js';
+import { ReadonlyProxy } from './readonly-proxy.js';
+
+/**
+ * Runs queries on a read-only proxy, because a write would reach only this replica and make a later replay diverge. A query that tries to
+ * write fails in development. Otherwise it is rerun on a copy, and the operator gets a warning.
+ */
+export class QueryRunner {
+  readonly #view = new ReadonlyProxy();
+
+  constructor(private readonly warnOnce: WarnOnce) {}
+
+  ask<State, Answer>(query: (state: State) => Answer, name: () => string, state: StateViews<State>): Answer {
+    const view = this.#view;
+    view.begin();
+    try {
+      const answer = view.originalOf(withCloneOf(view, () => query(state.shown(view))));
+      if (!view.wasRefused) return answer;
+    } catch (error) {
+      if (!view.wasRefused && !needsNoView(error)) throw error;
+    }
+    const answer = query(state.copy());
+    if (!view.wasRefused) return answer;
+    const found = `the query ${name()} changes the value that it reads. Only this replica would have the change, and differ from the others. Let it change copies: value.list.toSorted(…) or [...value.list].sort(…), and not value.list.sort(…)`;
+    if (isDevelopment()) throw new TypeError(found);
+    this.warnOnce(`query ${name()}`, `${found}. It was given a copy, so nothing has happened`);
+    return answer;
+  }
+}
+
+const globals = globalThis as unknown as { structuredClone: (value: unknown, options?: unknown) => unknown };
+
+/**
+ * Lets `structuredClone` accept read-only proxies while `run` executes. Otherwise a query that clones one entry would copy the whole state
+ * each time.
+ */
+const withCloneOf = <Answer>(view: ReadonlyProxy, run: () => Answer): Answer => {
+  const outer = globals.structuredClone;
+  globals.structuredClone = (value, options) => {
+    try {
+      return outer(view.originalOf(value), options);
+    } catch (error) {
+      // The proxies are nested in an object that the query created.
+      const { copy, lost, instance } = deepCopy(value);
+      if (lost !== undefined || instance !== undefined) throw error;
+      return outer(copy, options);
+    }
+  };
+  try {
+    return run();
+  } finally {
+    globals.structuredClone = outer;
+  }
+};
+
+/**
+ * Returns true if the query failed on an operation that proxies do not support, such as `Map.prototype.get.call`. Any other error, most
+ * often from looking up a missing item, is the query's own and would only recur on a copy of the whole state.
+ */
+const needsNoView = (error: unknown): boolean =>
+  error instanceof Error && (error.name === 'DataCloneError' || error.message.includes('incompatible receiver'));
+
+/** The two forms in which a query can receive the state. */
+export interface StateViews<State> {
+  /** Returns a read-only proxy of the state. */
+  shown(view: ReadonlyProxy): State;
+  /** Returns a copy of the state that the query may mutate. */
+  copy(): State;
+}

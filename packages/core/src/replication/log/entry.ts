@@ -1,0 +1,269 @@
+import { type ByteReader, type ByteWriter, MalformedError, sizeOfAscii, sizeOfBlob } from '../../encoding/bytes.js';
+import type { Field } from '../../encoding/fields.js';
+import { StorageError } from '../../errors.js';
+import { type Configuration, decodeMembership } from './membership.js';
+
+/** The types of log entries. Each slot holds one entry. */
+export const EntryType = {
+  /** A no-op, which fills a gap or marks the start of a leader's entries. */
+  Noop: 0,
+  /** Carries only its log time, because a deadline of the state machine was reached. */
+  Tick: 1,
+  /** Opens a session; the payload is its nonce. */
+  Open: 2,
+  /** A batch of commands that belongs to a session. */
+  Batch: 3,
+  /**
+   * The first entry of each leader, from format 2 on. From this slot on, the log has the format given by the first payload byte, and a
+   * batch takes effect only if this leader was the first to propose it. From format 6 on, four more bytes may follow: the state machine
+   * version that is active from this slot on.
+   */
+  Barrier: 4,
+  /** A membership change; the payload holds the new members. From format 3 on. */
+  Members: 5,
+  /**
+   * Completes a reconfiguration: the acceptors of earlier configurations are no longer needed. The payload identifies the configuration
+   * from which this holds. From format 3 on.
+   */
+  Settled: 6,
+} as const;
+export type EntryType = (typeof EntryType)[keyof typeof EntryType];
+
+/** The content of one log slot. */
+export interface Entry {
+  readonly type: EntryType;
+  /**
+   * Log time, in ms since the Unix epoch by the leader's clock. If other nodes also propose, it may be lower than in an earlier slot; log
+   * time then does not advance.
+   */
+  readonly time: number;
+  /** The session of a batch, identified by the slot that opened it. */
+  readonly session: number;
+  /** Sequence number of the batch within its session, starting at 1. */
+  readonly seq: number;
+  /** The client knows the outcome of every batch with a lower sequence number, and will not request it again. */
+  readonly floor: number;
+  /** The node whose proposer waits for the outcome. */
+  readonly origin: string;
+  /** The node whose learner sends the outcome, if the leader's node has no learner; '' if every leader's node has one. */
+  readonly learner: string;
+  /** The entry's content, which is opaque to leaders and acceptors. */
+  readonly payload: Uint8Array;
+  /**
+   * The ballot in which the entry was first proposed, as a string. It is preserved when a later leader re-proposes the entry. Undefined
+   * before format 2.
+   */
+  readonly firstBallot?: string | undefined;
+  /** The deadline of a batch, in log time. The batch has no effect in a slot with a later time. Undefined if there is no deadline. */
+  readonly until?: number | undefined;
+}
+
+const EMPTY_BYTES = new Uint8Array(0);
+
+/** Creates an entry without commands. `time` is the log time in ms. */
+export const emptyEntry = (type: typeof EntryType.Noop | typeof EntryType.Tick, time: number): Entry => ({
+  type,
+  time,
+  session: 0,
+  seq: 0,
+  floor: 0,
+  origin: '',
+  learner: '',
+  payload: EMPTY_BYTES,
+  firstBallot: undefined,
+  until: undefined,
+});
+
+/** Creates a barrier entry. `version` is given only if the barrier activates another state machine version. */
+export const barrierEntry = (time: number, firstBallot: string, format: number, version?: number): Entry => {
+  const payload = new Uint8Array(version === undefined ? 1 : 5);
+  payload[0] = format;
+  if (version !== undefined) new DataView(payload.buffer).setUint32(1, version);
+  return { ...emptyEntry(EntryType.Noop, time), type: EntryType.Barrier, payload, firstBallot };
+};
+
+/** Returns the state machine version that a barrier activates, if any. */
+export const versionOf = ({ type, payload }: Entry): number | undefined =>
+  type === EntryType.Barrier && payload.length >= 5 ? new DataView(payload.buffer, payload.byteOffset).getUint32(1) : undefined;
+
+/** Creates an entry with which a leader starts or completes a membership change. */
+export const memberEntry = (
+  type: typeof EntryType.Members | typeof EntryType.Settled,
+  time: number,
+  firstBallot: string,
+  payload: Uint8Array,
+): Entry => ({ ...emptyEntry(EntryType.Noop, time), type, payload, firstBallot });
+
+/** The first log format that supports membership changes. */
+export const MEMBERS_FORMAT = 3;
+/** The first log format in which a membership change can specify the quorums. */
+export const QUORUMS_FORMAT = 4;
+
+/**
+ * The first log format in which abandoned entries stay abandoned: a barrier has no effect in a slot after the barrier of a later leader.
+ */
+export const GIVEN_UP_FORMAT = 5;
+
+/** The first log format that records the active state machine version. */
+export const VERSIONS_FORMAT = 6;
+
+/**
+ * The first log format in which the state is normalized after each command, as by a snapshot round trip, and values that snapshots cannot
+ * preserve are refused.
+ */
+export const EXACT_FORMAT = 7;
+
+/** The first format in which each slot is a transaction on the replicated value, with tracked writes and an undo log. */
+export const TRACKED_FORMAT = 8;
+
+/** Returns the oldest log format that can represent the configuration. */
+export const formatOfMembers = ({ quorums }: Pick<Configuration, 'quorums'>): number =>
+  quorums === undefined ? MEMBERS_FORMAT : QUORUMS_FORMAT;
+
+/** Returns the min format that the log has from this entry on, or undefined if the entry does not imply one. */
+export const formatOf = ({ type, firstBallot, payload }: Entry): number | undefined => {
+  if (type === EntryType.Barrier) return payload[0];
+  if (type === EntryType.Members) return formatOfMembers(decodeMembership(payload).newest);
+  if (type === EntryType.Settled) return MEMBERS_FORMAT;
+  return firstBallot === undefined ? undefined : 2;
+};
+
+/**
+ * The newest log format that this version reads and writes. A format covers both entries and snapshots.
+ *
+ * | format | first written by | contents |
+ * |---|---|---|
+ * | 1 | 524464f | logs, checkpoints and snapshots of the first release |
+ * | 2 | 765c4fc | the ballot at which an entry was first proposed, and until when it may have an effect; barriers, the last of which snapshots name |
+ * | 3 | a4436a4 | entries that change the members, and snapshots with the members |
+ * | 4 | 9a5b643 | both also with the rule of the quorums |
+ * | 5 | 4678282 | the same, executed otherwise: an entry that was given up has no effect, whatever its kind. Learners say which data they have |
+ * | 6 | db7e722e | barriers that put a version of the state machine in force, and states that say which version they have |
+ * | 7 | 209a3f0 | the same, executed otherwise: after a command the state is what a snapshot makes of it, and what none keeps is refused |
+ * | 8 | 055e6179 | the same entries, executed as transactions with an undo log; snapshots of values are streamed and hold no commands; superseded entries do not advance log time |
+ *
+ * Every version can open the data of all earlier versions. The last barrier determines the log's format, so all replicas switch at the same
+ * slot. A new log starts with the newest format that its nodes support (`FirstFormat`). An existing log keeps its format until `upgrade()`
+ * is called, which first checks every listed node and is irreversible: older versions then refuse to start on the data.
+ *
+ * To change the format, give entries and snapshots an encoding that is unique to the new format, increment this number, and add a row.
+ */
+export const NEWEST_FORMAT = TRACKED_FORMAT;
+
+/** Returns true if ballot `a` is lower than `b`, comparing rounds and then nodes. Both are strings, as in `Entry.firstBallot`. */
+export const isLowerBallot = (a: string, b: string): boolean => {
+  const rounds = Number.parseInt(a, 10) - Number.parseInt(b, 10);
+  return rounds < 0 || (rounds === 0 && a < b);
+};
+
+/**
+ * True if a deposed leader proposed the entry, which follows a barrier of `ballot` in the log. The successor began without that entry, possibly at an
+ * earlier log time, so the entry must not advance log time. No-ops that fill gaps name no ballot, and never advance it after a barrier.
+ */
+export const isSuperseded = ({ type, firstBallot }: Entry, ballot: string | undefined): boolean => {
+  if (ballot === undefined || firstBallot === ballot) return false;
+  return firstBallot === undefined ? type === EntryType.Noop : isLowerBallot(firstBallot, ballot);
+};
+
+/** Whether two entries are the same proposal. Only a batch, which has a number in its session, can be proposed twice. */
+export const sameEntry = (a: Entry, b: Entry): boolean =>
+  a === b ||
+  (a.type === b.type &&
+    a.time === b.time &&
+    a.session === b.session &&
+    a.seq === b.seq &&
+    a.origin === b.origin &&
+    a.firstBallot === b.firstBallot &&
+    a.until === b.until &&
+    a.payload.length === b.payload.length);
+
+/** Added to the type byte of an entry that has a first ballot. The ballot and the deadline then follow. */
+const HAS_BALLOT = 0x10;
+/** The encoding of "no deadline". */
+const NO_DEADLINE = Number.POSITIVE_INFINITY;
+
+/** Returns the number of bytes that `writeEntry` writes. */
+export const sizeOfEntry = ({
+  origin,
+  learner,
+  payload,
+  firstBallot,
+}: Pick<Entry, 'origin' | 'learner' | 'payload' | 'firstBallot'>): number =>
+  33 + sizeOfAscii(origin) + sizeOfAscii(learner) + sizeOfBlob(payload) + (firstBallot === undefined ? 0 : sizeOfAscii(firstBallot) + 8);
+
+/** Min size of an entry in bytes, used to validate the entry count in a message. */
+export const MIN_ENTRY = 39;
+
+/** Writes one entry of the log. */
+export const writeEntry = (entry: Entry, writer: ByteWriter): void => {
+  const { firstBallot, until = NO_DEADLINE } = entry;
+  if (firstBallot === undefined) writer.u8(entry.type);
+  else {
+    writer.u8(entry.type + HAS_BALLOT);
+    writer.ascii(firstBallot);
+    writer.f64(until);
+  }
+  writer.f64(entry.time);
+  writer.f64(entry.session);
+  writer.f64(entry.seq);
+  writer.f64(entry.floor);
+  writer.ascii(entry.origin);
+  writer.ascii(entry.learner);
+  writer.blob(entry.payload);
+};
+
+/**
+ * Builds the error for an unknown entry type. A version that introduces a type first switches the log to a newer format, so only a node
+ * that missed that upgrade encounters one.
+ */
+const unknownEntry = (type: number): StorageError =>
+  new StorageError(
+    'UNKNOWN_FORMAT',
+    `an entry of the log has type ${type}, which this version of Synod does not know: the log was written by a newer version, and this one reads formats 1 to ${NEWEST_FORMAT}. Install on this node the version that the others run; its data are as they were`,
+  );
+
+/** Reads one log entry. Throws `StorageError` (`UNKNOWN_FORMAT`) or `MalformedError`. */
+export const readEntry = (reader: ByteReader): Entry => {
+  const first = reader.u8();
+  const type = first % HAS_BALLOT;
+  if (first >= 2 * HAS_BALLOT || type > EntryType.Settled || (first < HAS_BALLOT && type > EntryType.Batch)) throw unknownEntry(first);
+  const firstBallot = first < HAS_BALLOT ? undefined : reader.ascii();
+  const until = first < HAS_BALLOT ? NO_DEADLINE : reader.f64();
+  const time = reader.f64();
+  if (!Number.isFinite(time) || Number.isNaN(until)) throw new MalformedError(`log time ${time}, last moment ${until}`);
+  return {
+    type: type as EntryType,
+    time,
+    session: reader.index(),
+    seq: reader.index(),
+    floor: reader.index(),
+    origin: reader.ascii(),
+    learner: reader.ascii(),
+    payload: reader.blob(),
+    firstBallot,
+    until: until === NO_DEADLINE ? undefined : until,
+  };
+};
+
+/** Returns the number of bytes that `writeEntries` writes. */
+export const sizeOfEntries = (entries: readonly Entry[]): number => {
+  let size = 4;
+  for (const entry of entries) size += sizeOfEntry(entry);
+  return size;
+};
+
+/** Writes the number of entries, followed by the entries. `readEntries` is the inverse. */
+export const writeEntries = (entries: readonly Entry[], writer: ByteWriter): void => {
+  writer.u32(entries.length);
+  for (const entry of entries) writeEntry(entry, writer);
+};
+
+/** Reads entries written by `writeEntries`. */
+export const readEntries = (reader: ByteReader): readonly Entry[] => {
+  const entries = new Array<Entry>(reader.count(MIN_ENTRY));
+  for (let i = 0; i < entries.length; i++) entries[i] = readEntry(reader);
+  return entries;
+};
+
+/** Codec for a message field that holds entries. */
+export const entriesField: Field<readonly Entry[]> = { size: sizeOfEntries, write: writeEntries, read: readEntries };

@@ -1,0 +1,22 @@
+import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
+import { blob, type Field, index, list, structure } from '../../encoding/fields.js';
+import type { ExecutedBatch } from './change-log.js';
+
+/** Log time may be fractional, so it is stored as a float. */
+const time: Field<number> = { size: () => 8, write: (value, writer) => writer.f64(value), read: (reader) => reader.f64() };
+const batches = list(structure<ExecutedBatch>({ slot: index, time, commands: blob, results: blob }), 24);
+
+/** Serializes a list of executed batches. */
+export const encodeBatches = (executed: readonly ExecutedBatch[]): Uint8Array => {
+  const writer = new ByteWriter(batches.size(executed), true);
+  batches.write(executed, writer);
+  return writer.bytes;
+};
+
+/** Decodes the output of `encodeBatches`. The result holds views of `bytes`. Throws `MalformedError`. */
+export const decodeBatches = (bytes: Uint8Array): readonly ExecutedBatch[] => {
+  const reader = new ByteReader(bytes);
+  const executed = batches.read(reader);
+  reader.end();
+  return executed;
+};

@@ -1,0 +1,189 @@
+import { ByteReader, ByteWriter, sizeOfAscii, sizeOfBlob } from '../../encoding/bytes.js';
+
+/** Limits on the size of the session table. */
+export interface SessionLimits {
+  /** Max number of sessions. */
+  readonly sessions: number;
+  /** Max total size in bytes of the cached results of all sessions. */
+  readonly bytes: number;
+  /** Max number of batches per session whose results are cached. This bounds the batches that a client may have in flight. */
+  readonly outstanding: number;
+}
+
+export const DEFAULT_SESSION_LIMITS: SessionLimits = { sessions: 10_000, bytes: 64 * 1024 * 1024, outstanding: 4096 };
+
+/** Length in bytes of the random nonce with which a client opens a session. */
+export const NONCE_BYTES = 16;
+
+interface Session {
+  readonly nonce: string;
+  floor: number;
+  bytes: number;
+  /** Results by sequence number. A number at or above the floor that is missing here was never executed. */
+  readonly results: Map<number, Uint8Array>;
+}
+
+/** A summary of a session's stored state. */
+export interface SessionSummary {
+  readonly id: number;
+  /** The client knows the outcome of all batches with a lower sequence number. */
+  readonly floor: number;
+  /** The sequence numbers whose results are cached. */
+  readonly results: readonly number[];
+}
+
+/** The session table's verdict on a batch before it is executed. */
+export type BatchStatus =
+  | { readonly status: 'execute' }
+  /** The batch was already executed, with this result. */
+  | { readonly status: 'executed'; readonly result: Uint8Array }
+  /** A late duplicate: the batch is below the floor, so the client has already acknowledged its outcome. */
+  | { readonly status: 'stale' }
+  /** The session was never opened, or was evicted. The batch is not executed, and it is unknown whether it was executed earlier. */
+  | { readonly status: 'no session' }
+  /** The client has more batches in flight than the table can hold. The batch was never executed. */
+  | { readonly status: 'too many outstanding' };
+
+const EXECUTE: BatchStatus = { status: 'execute' };
+const STALE: BatchStatus = { status: 'stale' };
+const NO_SESSION: BatchStatus = { status: 'no session' };
+const TOO_MANY: BatchStatus = { status: 'too many outstanding' };
+
+/**
+ * Exactly-once execution: deduplicates a client's retries by session and sequence number, and caches the results for them. The table is
+ * part of the replicated state and must be identical on every replica at a given slot, so sessions are evicted by order of use in the log,
+ * never by a clock. (Ongaro, Consensus: Bridging Theory and Practice §6.3)
+ */
+export class SessionTable {
+  /** The sessions in LRU order, least recently used first. */
+  #sessions = new Map<number, Session>();
+  readonly #byNonce = new Map<string, number>();
+  #bytes = 0;
+
+  constructor(private readonly limits: SessionLimits = DEFAULT_SESSION_LIMITS) {}
+
+  get size(): number {
+    return this.#sessions.size;
+  }
+
+  /** True if no session has had a batch executed. */
+  get isUnused(): boolean {
+    for (const { floor, results } of this.#sessions.values()) if (floor > 1 || results.size > 0) return false;
+    return true;
+  }
+
+  get remembered(): readonly SessionSummary[] {
+    return Array.from(this.#sessions, ([id, { floor, results }]) => ({ id, floor, results: [...results.keys()] }));
+  }
+
+  /** Opens a session with id `index` and returns the id. For a nonce seen before, returns the session that it opened then. */
+  open(nonce: string, index: number): number {
+    const existing = this.#byNonce.get(nonce);
+    if (existing !== undefined) return existing;
+    this.#sessions.set(index, { nonce, floor: 1, bytes: 0, results: new Map() });
+    this.#byNonce.set(nonce, index);
+    this.#evict();
+    return index;
+  }
+
+  /**
+   * Returns true if the client's nonce has one byte more than the usual 16, which signals that it understands replies with the log time.
+   */
+  isMarked(id: number): boolean {
+    return (this.#sessions.get(id)?.nonce.length ?? 0) > 2 * NONCE_BYTES;
+  }
+
+  /**
+   * Decides whether to execute a batch. Call it for each batch in the log, before execution. The client knows the outcome of all sequence
+   * numbers below `floor`.
+   */
+  admit(id: number, seq: number, floor: number): BatchStatus {
+    const session = this.#sessions.get(id);
+    if (session === undefined) return NO_SESSION;
+    this.#sessions.delete(id);
+    this.#sessions.set(id, session);
+    if (floor > session.floor) this.#raise(session, floor);
+    // execute: its number is not forgotten
+    if (seq < session.floor) return STALE;
+    // execute: its number is not known to have happened
+    const result = session.results.get(seq);
+    if (result !== undefined) return { status: 'executed', result };
+    return session.results.size >= this.limits.outstanding ? TOO_MANY : EXECUTE;
+  }
+
+  /** Caches the result of a batch that `admit` allowed to execute. */
+  executed(id: number, seq: number, result: Uint8Array): void {
+    const session = this.#sessions.get(id);
+    if (session === undefined) return;
+    // Copy a view, because it would keep its whole buffer in memory for the lifetime of the session.
+    session.results.set(seq, result.length < result.buffer.byteLength ? result.slice() : result);
+    session.bytes += result.length;
+    this.#bytes += result.length;
+    this.#evict();
+  }
+
+  #raise(session: Session, floor: number): void {
+    session.floor = floor;
+    for (const [seq, result] of session.results)
+      if (seq < floor) {
+        session.results.delete(seq);
+        session.bytes -= result.length;
+        this.#bytes -= result.length;
+      }
+  }
+
+  #evict(): void {
+    for (const [id, session] of this.#sessions) {
+      if (this.#sessions.size <= this.limits.sessions && this.#bytes <= this.limits.bytes) return;
+      if (this.#sessions.size === 1) return;
+      this.#sessions.delete(id);
+      this.#byNonce.delete(session.nonce);
+      this.#bytes -= session.bytes;
+    }
+  }
+
+  /** Serializes the whole table in LRU order. It is built as one buffer, because `limits.bytes` bounds its size. */
+  snapshot(): Uint8Array {
+    let size = 4;
+    for (const { nonce, results } of this.#sessions.values()) {
+      size += 8 + sizeOfAscii(nonce) + 8 + 4;
+      for (const result of results.values()) size += 8 + sizeOfBlob(result);
+    }
+    const writer = new ByteWriter(size);
+    writer.u32(this.#sessions.size);
+    for (const [id, { nonce, floor, results }] of this.#sessions) {
+      writer.f64(id);
+      writer.ascii(nonce);
+      writer.f64(floor);
+      writer.u32(results.size);
+      for (const [seq, result] of results) {
+        writer.f64(seq);
+        writer.blob(result);
+      }
+    }
+    return writer.bytes;
+  }
+
+  /** Replaces the table with the output of `snapshot`. Throws `MalformedError`. */
+  restore(bytes: Uint8Array): void {
+    const reader = new ByteReader(bytes);
+    this.#sessions = new Map();
+    this.#byNonce.clear();
+    this.#bytes = 0;
+    for (let left = reader.count(21); left > 0; left--) {
+      const id = reader.index();
+      const nonce = reader.ascii();
+      const session: Session = { nonce, floor: reader.index(), bytes: 0, results: new Map() };
+      for (let more = reader.count(12); more > 0; more--) {
+        const seq = reader.index();
+        const result = reader.blob().slice();
+        session.results.set(seq, result);
+        session.bytes += result.length;
+      }
+      this.#bytes += session.bytes;
+      this.#sessions.set(id, session);
+      this.#byNonce.set(nonce, id);
+    }
+    reader.end();
+  }
+}

@@ -1,0 +1,82 @@
+import { ByteReader, ByteWriter, sizeOfAscii, sizeOfBlob } from '../../encoding/bytes.js';
+import { StorageError } from '../../errors.js';
+import { MEMBERS_FORMAT, NEWEST_FORMAT } from './entry.js';
+import { decodeMembership, encodeMembership, type Membership } from './membership.js';
+
+/** The snapshot header, which precedes the state machine's state. */
+export interface SnapshotHeader {
+  /** The log format, which also determines the snapshot format. */
+  readonly format: number;
+  /** The snapshot covers all slots below this one. */
+  readonly next: number;
+  readonly time: number;
+  /** The ballot of the barrier in effect. */
+  readonly ballot: string | undefined;
+  readonly membership: Membership | undefined;
+  readonly sessions: Uint8Array;
+  /** The encoded change log of recently executed batches, if it is retained. */
+  readonly changes: Uint8Array | undefined;
+  /** The encoded set of batches with skipped commands. Absent if an older version wrote the snapshot. */
+  readonly passed?: Uint8Array | undefined;
+  /** The encoded calls that the state machine executed after the state that follows this header. */
+  readonly since?: Uint8Array | undefined;
+}
+
+const EMPTY_BYTES = new Uint8Array(0);
+
+/** Returns the encoding of an empty change log, for snapshots without configured retention. */
+const noChanges = (next: number): Uint8Array => {
+  const writer = new ByteWriter(12);
+  writer.f64(next);
+  writer.u32(0);
+  return writer.bytes;
+};
+
+/** Encodes a snapshot header. */
+export const encodeSnapshotHeader = (head: SnapshotHeader): Uint8Array => {
+  const { format, next, time, ballot = '', membership, sessions, passed, since, changes = passed && noChanges(next) } = head;
+  const members = membership === undefined ? EMPTY_BYTES : encodeMembership(membership);
+  const later = (format > 1 ? sizeOfAscii(ballot) : 0) + (format >= MEMBERS_FORMAT ? sizeOfBlob(members) : 0);
+  const writer = new ByteWriter(
+    21 + sessions.length + later + [changes, passed, since].reduce((size, blob) => size + (blob === undefined ? 0 : sizeOfBlob(blob)), 0),
+  );
+  writer.u8(format);
+  writer.f64(next);
+  writer.f64(time);
+  if (format > 1) writer.ascii(ballot);
+  if (format >= MEMBERS_FORMAT) writer.blob(members);
+  writer.blob(sessions);
+  // These fields come last, because older versions do not read them.
+  if (changes !== undefined) writer.blob(changes);
+  if (passed !== undefined) writer.blob(passed);
+  if (since !== undefined) writer.blob(since);
+  return writer.bytes;
+};
+
+/** Decodes a snapshot header. Throws `MalformedError` or `StorageError` (`SNAPSHOT_VERSION`). */
+export const decodeSnapshotHeader = (piece: Uint8Array): SnapshotHeader => {
+  const reader = new ByteReader(piece);
+  const format = reader.u8();
+  if (format < 1 || format > NEWEST_FORMAT) throw new StorageError('SNAPSHOT_VERSION', newerFormatMessage('a snapshot', format));
+  const next = reader.index();
+  const time = reader.f64();
+  const ballot = format === 1 ? '' : reader.ascii();
+  const members = format < MEMBERS_FORMAT ? EMPTY_BYTES : reader.blob();
+  const sessions = reader.blob();
+  const changes = reader.remaining > 0 ? reader.blob() : undefined;
+  const passed = reader.remaining > 0 ? reader.blob() : undefined;
+  const since = reader.remaining > 0 ? reader.blob() : undefined;
+  const membership = members.length === 0 ? undefined : decodeMembership(members);
+  return { format, next, time, ballot: ballot || undefined, membership, sessions, changes, passed, since };
+};
+
+/** Reads a snapshot's next slot and log time from its first bytes. */
+export const snapshotPositionOf = (snapshot: Uint8Array): { readonly next: number; readonly time: number } => {
+  const reader = new ByteReader(snapshot);
+  reader.u8();
+  return { next: reader.index(), time: reader.f64() };
+};
+
+/** Builds the error message for data in a format that this version does not support. */
+export const newerFormatMessage = (what: string, format: number): string =>
+  `${what} has format ${format}, and this version of Synod reads formats 1 to ${NEWEST_FORMAT}; install the version that wrote it, or a later one`;

@@ -1,0 +1,82 @@
+import { knowCopies } from '../../copies.js';
+import type { NotPlainError } from './deep-copy.js';
+import { readPage, writePages } from './entry-pages.js';
+
+/**
+ * Values by string keys, in insertion order: a `Map` whose `set` returns the value. Use it as the `initial` of `replicated` or `state`. A command
+ * may change a value in place.
+ */
+export class Entries<Value> {
+  static {
+    knowCopies(Entries, 'Entries');
+  }
+
+  readonly #map: Map<string, Value>;
+
+  constructor(map = new Map<string, Value>()) {
+    this.#map = map;
+  }
+
+  get size(): number {
+    return this.#map.size;
+  }
+
+  has(key: string): boolean {
+    return this.#map.has(key);
+  }
+
+  get(key: string): Value | undefined {
+    return this.#map.get(key);
+  }
+
+  /** @deprecated Use `get`. */
+  peek(key: string): Value | undefined {
+    return this.#map.get(key);
+  }
+
+  /** Stores a value and returns it, so that a command can use it as its result. */
+  set(key: string, value: Value): Value {
+    this.#map.set(key, value);
+    return value;
+  }
+
+  /** Deletes a key. Returns true if it existed. */
+  delete(key: string): boolean {
+    return this.#map.delete(key);
+  }
+
+  keys(): IterableIterator<string> {
+    return this.#map.keys();
+  }
+
+  *[Symbol.iterator](): Generator<readonly [key: string, value: Value], void, undefined> {
+    yield* this.#map;
+  }
+
+  /** Encodes the current entries as chunks, for the snapshot of a custom state machine. */
+  pieces(): Iterable<Uint8Array> {
+    return writePages(this);
+  }
+
+  /** Adds the entries of one chunk produced by `pieces`. */
+  add(piece: Uint8Array): void {
+    for (const [key, value] of readPage(piece)) this.#map.set(key, value as Value);
+  }
+
+  /** @deprecated Does nothing. */
+  track(): void {}
+
+  /** @deprecated Does nothing. */
+  settle(): NotPlainError | undefined {
+    return undefined;
+  }
+
+  /** @deprecated Always undefined. */
+  get lost(): NotPlainError | undefined {
+    return undefined;
+  }
+}
+
+/** Creates a map of values by string keys, for use as the initial value of a replicated state. */
+export const entries = <Value>(beginning: Readonly<Record<string, Value>> = {}): Entries<Value> =>
+  new Entries(new Map(Object.entries(beginning)));

@@ -1,0 +1,348 @@
+import { areNative, native } from '../../encoding/native-bytes.js';
+import { kindOf } from './deep-copy.js';
+
+/**
+ * Lossless encoding: data as a tree that survives a MessagePack round trip exactly. Most data is already such a tree. A value that
+ * MessagePack would lose or alter (a repeated reference, a `Map`, an array hole, `-0`) is represented as an array that starts with
+ * `SPECIAL` and a kind. The decoded data is therefore indistinguishable from the original in JavaScript.
+ */
+export interface Tree {
+  readonly root: unknown;
+  /**
+   * True if the tree has no special nodes, so that plain MessagePack preserves it. `'but for bytes'` if the only special nodes are
+   * `Uint8Array`s, which are all decoded as `Buffer`, and the data contains no actual `Buffer`.
+   */
+  readonly isPlain: boolean | 'but for bytes';
+  /**
+   * The number of nodes in the tree. `expanded` is the number if every shared object were repeated for each reference, and is infinite for
+   * cyclic data.
+   */
+  readonly size: number;
+  readonly expanded: number;
+}
+
+/** Marks a special node. No human-written string starts with this character. */
+const SPECIAL = '\u0000';
+
+/** The kinds of special nodes. The numbers are persisted in snapshots. */
+const Kind = {
+  /** An array whose first item is `SPECIAL`. */
+  Array: 0,
+  /** A reference to an earlier object, given by its zero-based index in traversal order. */
+  Again: 1,
+  Map: 2,
+  Set: 3,
+  /** An array with holes or non-index keys, such as the result of `match`. Encoded as its length, then each key and value. */
+  Sparse: 4,
+  /** An object with keys that MessagePack does not preserve. Encoded as each key and value. */
+  Object: 5,
+  /** An object without a prototype. */
+  Bare: 6,
+  /** A `Uint8Array`, which MessagePack would decode as a `Buffer`. */
+  Bytes: 7,
+  ArrayBuffer: 8,
+  /** A string with a lone surrogate, encoded as its UTF-16 code units. */
+  Text: 9,
+  BigInt: 10,
+  NegativeZero: 11,
+} as const;
+type Kind = (typeof Kind)[keyof typeof Kind];
+
+/** Max nesting depth of the fast check. Deeper data takes the slow path, which can report that it is nested too deeply. */
+const MAX_FAST_CHECK_DEPTH = 100;
+
+/** Returns true if plain MessagePack preserves the data without any preprocessing. This is a fast check, and most data passes it. */
+export const isOrdinary = (data: unknown): boolean =>
+  typeof data === 'object' && data !== null ? isOrdinaryObject(data, new VisitedSet(), 1) : isOrdinaryPart(data);
+
+const isOrdinaryPart = (data: unknown): boolean => {
+  switch (typeof data) {
+    case 'string':
+      return data.isWellFormed();
+    case 'number':
+      return data !== 0 || !Object.is(data, -0);
+    case 'bigint':
+      return isShort(data);
+    default:
+      return data === undefined || data === null || typeof data === 'boolean';
+  }
+};
+
+/** A set of visited objects. Most data has only a few objects, for which an array is faster than a `Set`. */
+class VisitedSet {
+  readonly #few: object[] = [];
+  #all: Set<object> | undefined;
+
+  /** Adds an object. Returns true if it had not been visited before. */
+  add(data: object): boolean {
+    if (this.#all === undefined) {
+      if (this.#few.includes(data)) return false;
+      if (this.#few.push(data) >= MAX_LINEAR_SCAN_OBJECTS) this.#all = new Set(this.#few);
+      return true;
+    }
+    if (this.#all.has(data)) return false;
+    this.#all.add(data);
+    return true;
+  }
+}
+const MAX_LINEAR_SCAN_OBJECTS = 10;
+
+const isOrdinaryObject = (data: object, met: VisitedSet, depth: number): boolean => {
+  if (!met.add(data) || depth > MAX_FAST_CHECK_DEPTH) return false;
+  if (Array.isArray(data)) {
+    if (data[0] === SPECIAL || Object.hasOwn(data, 'index') || hasHole(data)) return false;
+    for (const item of data)
+      if (!(typeof item === 'object' && item !== null ? isOrdinaryObject(item, met, depth + 1) : isOrdinaryPart(item))) return false;
+    return true;
+  }
+  const prototype: unknown = Object.getPrototypeOf(data);
+  if (prototype !== Object.prototype) return prototype === Date.prototype || (ArrayBuffer.isView(data) && areNative(data));
+  for (const key in data) {
+    const part = (data as Readonly<Record<string, unknown>>)[key];
+    if (isOdd(key) || !(typeof part === 'object' && part !== null ? isOrdinaryObject(part, met, depth + 1) : isOrdinaryPart(part)))
+      return false;
+  }
+  return true;
+};
+
+const isShort = (number: bigint): boolean => BigInt.asIntN(64, number) === number || BigInt.asUintN(64, number) === number;
+
+/** Builds the lossless tree of `data`, which must be a copy made by `copied`. */
+export const treeOf = (data: unknown): Tree => {
+  const treeBuilder = new TreeBuilder();
+  const root = treeBuilder.tree(data);
+  const { isPlain, size, expanded } = treeBuilder;
+  return { root, isPlain, size, expanded };
+};
+
+/** Turns each `Buffer` in decoded data back into a `Uint8Array`, in place. Used for data whose tree was plain `'but for bytes'`. */
+export const withPlainBytes = (data: unknown): unknown => {
+  if (typeof data !== 'object' || data === null) return data;
+  if (data instanceof Uint8Array) return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
+  if (ArrayBuffer.isView(data)) return data;
+  const parts = data as Record<string, unknown>;
+  for (const key in parts) if (typeof parts[key] === 'object') parts[key] = withPlainBytes(parts[key]);
+  return parts;
+};
+
+/** Converts a lossless tree back to data. The result reuses the tree's objects. */
+export const dataOf = (root: unknown): unknown => new TreeReader().value(root);
+
+class TreeBuilder {
+  size = 0;
+  expanded = 0;
+  readonly #numbers = new Map<object, number>();
+  /** Each object's contribution to `expanded`, by object index. Infinite while the object is still being traversed. */
+  readonly #expanded: number[] = [];
+  #specials = 0;
+  #plainBytes = 0;
+  #hasNativeBytes = false;
+
+  get isPlain(): Tree['isPlain'] {
+    if (this.#specials > 0) return this.#specials === this.#plainBytes && !this.#hasNativeBytes && 'but for bytes';
+    return true;
+  }
+
+  tree(data: unknown): unknown {
+    this.size++;
+    this.expanded++;
+    switch (typeof data) {
+      case 'object':
+        return data === null ? null : this.#object(data);
+      case 'string':
+        return data.isWellFormed() ? data : this.#special(Kind.Text, [encodeUtf16(data)]);
+      case 'number':
+        return data === 0 && Object.is(data, -0) ? this.#special(Kind.NegativeZero) : data;
+      case 'bigint':
+        return isShort(data) ? data : this.#special(Kind.BigInt, [String(data)]);
+      default:
+        return data;
+    }
+  }
+
+  #special(kind: Kind, parts: readonly unknown[] = []): unknown[] {
+    this.#specials++;
+    return [SPECIAL, kind, ...parts];
+  }
+
+  #object(data: object): unknown {
+    const met = this.#numbers.get(data);
+    if (met !== undefined) {
+      this.expanded += this.#expanded[met] as number;
+      return this.#special(Kind.Again, [met]);
+    }
+    const before = this.expanded;
+    const number = this.#expanded.push(Number.POSITIVE_INFINITY) - 1;
+    this.#numbers.set(data, number);
+    const tree = Array.isArray(data) ? this.#array(data) : this.#contents(data);
+    this.#expanded[number] = this.expanded - before;
+    return tree;
+  }
+
+  #contents(data: object): unknown {
+    switch (kindOf(data)) {
+      case 'Object':
+        return this.#plain(data);
+      case 'Map':
+        return this.#special(Kind.Map, this.#trees([...(data as ReadonlyMap<unknown, unknown>)].flat(1)));
+      case 'Set':
+        return this.#special(Kind.Set, this.#trees([...(data as ReadonlySet<unknown>)]));
+      case 'ArrayBuffer':
+        return this.#special(Kind.ArrayBuffer, [new Uint8Array(data as ArrayBuffer)]);
+      case 'Uint8Array':
+        if (!areNative(data as Uint8Array)) {
+          this.#plainBytes++;
+          return this.#special(Kind.Bytes, [data]);
+        }
+        this.#hasNativeBytes = true;
+        return data;
+      default:
+        return data;
+    }
+  }
+
+  #array(items: readonly unknown[]): unknown {
+    // The result of `match` has `index` and other properties that are not elements.
+    if (Object.hasOwn(items, 'index') || hasHole(items)) return this.#special(Kind.Sparse, [items.length, ...this.#entries(items)]);
+    const trees = this.#trees(items);
+    return items[0] === SPECIAL ? this.#special(Kind.Array, trees) : trees;
+  }
+
+  #trees(items: readonly unknown[]): unknown[] {
+    const trees: unknown[] = [];
+    for (const item of items) trees.push(this.tree(item));
+    return trees;
+  }
+
+  #plain(data: object): unknown {
+    if (Object.getPrototypeOf(data) === null) return this.#special(Kind.Bare, this.#entries(data));
+    const keys = Object.keys(data);
+    if (keys.some(isOdd)) return this.#special(Kind.Object, this.#entries(data));
+    const tree: Record<string, unknown> = {};
+    for (const key of keys) tree[key] = this.tree((data as Readonly<Record<string, unknown>>)[key]);
+    return tree;
+  }
+
+  /** Returns the trees of an object's keys and values, alternating. */
+  #entries(data: object): unknown[] {
+    return Object.entries(data).flatMap(([key, part]) => [this.tree(key), this.tree(part)]);
+  }
+}
+
+class TreeReader {
+  /** The objects read so far, in the order in which `TreeBuilder` visited them. */
+  readonly #objects: unknown[] = [];
+
+  value(tree: unknown): unknown {
+    if (typeof tree !== 'object' || tree === null) return tree;
+    if (Array.isArray(tree)) {
+      if (tree[0] === SPECIAL) return this.#special(tree);
+      this.#objects.push(tree);
+      for (let i = 0; i < tree.length; i++) tree[i] = this.value(tree[i]);
+      return tree;
+    }
+    this.#objects.push(tree);
+    if (tree instanceof Date || ArrayBuffer.isView(tree)) return tree;
+    const parts = tree as Record<string, unknown>;
+    for (const key in parts) {
+      const part = parts[key];
+      if (typeof part === 'object' && part !== null) parts[key] = this.value(part);
+    }
+    return parts;
+  }
+
+  #special([, kind, ...parts]: readonly unknown[]): unknown {
+    switch (kind as Kind) {
+      case Kind.Again:
+        return this.#objects[parts[0] as number];
+      case Kind.NegativeZero:
+        return -0;
+      case Kind.BigInt:
+        return BigInt(parts[0] as string);
+      case Kind.Text:
+        return decodeUtf16(parts[0] as Uint8Array);
+      case Kind.Bytes:
+        return this.#met(new Uint8Array(parts[0] as Uint8Array));
+      case Kind.ArrayBuffer:
+        return this.#met(bufferOf(parts[0] as Uint8Array));
+      default:
+        return this.#collection(kind as Kind, parts);
+    }
+  }
+
+  /** Reads a collection. It is registered before its elements are read, because it may contain itself. */
+  #collection(kind: Kind, parts: readonly unknown[]): unknown {
+    switch (kind) {
+      case Kind.Array: {
+        const items = this.#met<unknown[]>([]);
+        for (const part of parts) items.push(this.value(part));
+        return items;
+      }
+      case Kind.Set: {
+        const set = this.#met(new Set());
+        for (const part of parts) set.add(this.value(part));
+        return set;
+      }
+      case Kind.Map: {
+        const map = this.#met(new Map());
+        this.#pairs(parts, (key, value) => map.set(key, value));
+        return map;
+      }
+      case Kind.Sparse: {
+        const items = this.#met(new Array<unknown>(parts[0] as number));
+        this.#pairs(parts.slice(1), (key, value) => define(items, key as string, value));
+        return items;
+      }
+      case Kind.Object:
+      case Kind.Bare: {
+        const object = this.#met<object>(kind === Kind.Bare ? Object.create(null) : {});
+        this.#pairs(parts, (key, value) => define(object, key as string, value));
+        return object;
+      }
+      default:
+        throw new TypeError(`data of an unknown kind, ${kind}: a newer version wrote them`);
+    }
+  }
+
+  #met<VisitedSet>(object: VisitedSet): VisitedSet {
+    this.#objects.push(object);
+    return object;
+  }
+
+  #pairs(parts: readonly unknown[], take: (key: unknown, value: unknown) => void): void {
+    for (let i = 0; i < parts.length; i += 2) {
+      const key = this.value(parts[i]);
+      take(key, this.value(parts[i + 1]));
+    }
+  }
+}
+
+/** Sets a property like an assignment, but treats `__proto__` as an ordinary key. */
+const define = (object: object, key: string, value: unknown): void => {
+  Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
+};
+
+const isOdd = (key: string): boolean => key === '__proto__' || !key.isWellFormed();
+
+const hasHole = (items: readonly unknown[]): boolean => {
+  for (let i = 0; i < items.length; i++) if (items[i] === undefined && !(i in items)) return true;
+  return false;
+};
+
+/** Encodes a string as its UTF-16 code units, which preserves lone surrogates. */
+export const encodeUtf16 = (text: string): Uint8Array => {
+  const units = new DataView(new ArrayBuffer(2 * text.length));
+  for (let i = 0; i < text.length; i++) units.setUint16(2 * i, text.charCodeAt(i));
+  return native(new Uint8Array(units.buffer));
+};
+
+/** Decodes a string encoded by `encodeUtf16`. */
+export const decodeUtf16 = ({ buffer, byteOffset, byteLength }: Uint8Array): string => {
+  const units = new DataView(buffer, byteOffset, byteLength);
+  let text = '';
+  for (let at = 0; at < byteLength; at += 2) text += String.fromCharCode(units.getUint16(at));
+  return text;
+};
+
+const bufferOf = ({ buffer, byteOffset, byteLength }: Uint8Array): ArrayBuffer =>
+  buffer.slice(byteOffset, byteOffset + byteLength) as ArrayBuffer;

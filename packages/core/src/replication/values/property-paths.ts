@@ -1,0 +1,35 @@
+/** One step of a property path, in JavaScript notation: `.name`, `["odd name"]`, `[3]`, or `.get("key")`. */
+export type PathStep = string;
+
+/** Returns the path step to an object's property. */
+export const stepTo = (key: string): PathStep => (/^[\p{L}_$][\p{L}\d_$]*$/u.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`);
+
+/** Returns the path step to the value under `key` in a `Map` or `entries()`. */
+export const stepToKey = (key: unknown): PathStep => `.get(${typeof key === 'string' ? JSON.stringify(key) : String(key)})`;
+
+/** Yields the direct children of a value in order, each with its path step. */
+export function* childrenOf(value: unknown): Generator<readonly [step: PathStep, part: unknown], void, undefined> {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return;
+  if (hasKeys(value)) for (const [key, part] of value) yield [stepToKey(key), part];
+  else if (value instanceof Set) for (const part of value) yield ['[…]', part];
+  else
+    for (const [key, { value: part }] of Object.entries(Object.getOwnPropertyDescriptors(value)))
+      if (!Array.isArray(value)) yield [stepTo(key), part];
+      else if (key !== 'length') yield [/^\d+$/.test(key) ? `[${key}]` : stepTo(key), part];
+}
+
+/** Returns true if the value is map-like, such as a `Map` or `entries()`. */
+export const hasKeys = (value: object): value is Iterable<readonly [unknown, unknown]> =>
+  'get' in value && 'keys' in value && Symbol.iterator in value && typeof value.keys === 'function';
+
+/** Returns the path from `value` to `sought`, which is matched by identity, or undefined if `value` does not contain it. */
+export const pathTo = (value: unknown, sought: unknown, met = new Set<unknown>()): string | undefined => {
+  if (value === sought) return '';
+  if (typeof value !== 'object' || value === null || met.has(value)) return undefined;
+  met.add(value);
+  for (const [step, part] of childrenOf(value)) {
+    const rest = pathTo(part, sought, met);
+    if (rest !== undefined) return `${step}${rest}`;
+  }
+  return undefined;
+};
