@@ -2,7 +2,7 @@ import type { NodeEvent } from '@synod/core';
 import type { Redis } from 'ioredis';
 import { Subject, VirtualTimeScheduler } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { whyNoVote } from '../../packages/core/src/consensus/membership/no-vote.js';
+import { noVoteReason } from '../../packages/core/src/consensus/membership/no-vote.js';
 import { changeMembers, doneText, lossAfter, strangersAmong } from '../../packages/redis-store/src/operator/change-members.js';
 import { commandText } from '../../packages/redis-store/src/operator/command-text.js';
 import { eventText } from '../../packages/redis-store/src/operator/event-text.js';
@@ -29,7 +29,7 @@ test('whoever runs the store is told the command, where programs are told the ca
   const newest = { version: 1, era: 1, members: [{ node: 'c', data: 'lost', roles: ['acceptor'], at: '' }] };
   const why = (node: string, hasOperators = true): string =>
     withCommands(
-      whyNoVote({ newest, settled: { era: 1, floor: 1 } }, { self: { node, group: 'kv', role: 'acceptor' }, generation: 'new' }, false),
+      noVoteReason({ newest, settled: { era: 1, floor: 1 } }, { self: { node, group: 'kv', role: 'acceptor' }, generation: 'new' }, false),
       hasOperators,
     );
   expect(why('c')).toContain(': "synod members replace c" takes it in with these');

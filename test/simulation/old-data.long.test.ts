@@ -3,7 +3,7 @@ import type { Actor, Envelope, Message } from '@synod/core/consensus';
 import { between, crashes, InvariantViolation, Nemesis, planFaults, rough } from '@synod/core/simulation';
 import { map, tap } from 'rxjs';
 import { describe, expect, test } from 'vitest';
-import { type Epoch, lastOf } from '../../packages/core/src/consensus/enrolment/epochs.js';
+import { type DataEpoch, lastEpochOf } from '../../packages/core/src/consensus/enrolment/data-epochs.js';
 import type { AcceptorMessage } from '../../packages/core/src/consensus/multi-paxos/messages.js';
 import { type ClusterSetting, cluster } from './cluster.js';
 
@@ -13,12 +13,12 @@ const EPOCH = 30_000;
 /** An acceptor that takes whatever others have on record of it for what its data knows: an old copy votes, too. */
 const trustsItsData = () =>
   decorate('acceptor', (actor: Actor) => (mailbox$, context) => {
-    let recorded: Epoch;
+    let recorded: DataEpoch;
     const agreed = (said: Envelope): Envelope => ({ ...said, message: { ...said.message, recorded } as Message });
     return actor(mailbox$.pipe(map((said) => (said.message.kind === 'enrolled' ? agreed(said) : said))), context).pipe(
       tap((effect) => {
         const said = effect.effect === 'send' ? (effect.message as AcceptorMessage) : undefined;
-        if (said?.kind === 'enrol') recorded = lastOf(said.epochs);
+        if (said?.kind === 'enrol') recorded = lastEpochOf(said.epochs);
       }),
     );
   });

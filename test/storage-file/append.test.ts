@@ -1,6 +1,6 @@
 import { StoppedError, StorageError } from '@synod/core';
 import { expect, test } from 'vitest';
-import { withPieces } from '../../packages/core/src/actor/pieces.js';
+import { withChunks } from '../../packages/core/src/actor/chunks.js';
 import { MemoryDisk } from './memory-disk.js';
 import { checkpointOf, contents, failure, follow, IDENTITY, now, pieces, record, segment, storageOn } from './support.js';
 
@@ -25,7 +25,7 @@ test('a batch is one durable write, however many records and roles it has', () =
 
 test('a record in pieces is found again as one in one piece', () => {
   const { disk, storage } = opened();
-  const inPieces = withPieces({ role: 'counters/acceptor' }, 'bytes', [new Uint8Array([0x61, 0x62]), new Uint8Array([0x63])]);
+  const inPieces = withChunks({ role: 'counters/acceptor' }, 'bytes', [new Uint8Array([0x61, 0x62]), new Uint8Array([0x63])]);
   now(storage.append([inPieces, record('d')]));
   now(storage.close());
   expect(contents(storageOn(disk).open())).toEqual(['abc', 'd']);

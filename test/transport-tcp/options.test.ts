@@ -3,7 +3,7 @@ import { certificatesOf } from '@synod/core/transport';
 import { type TcpOptions, TcpTransport } from '@synod/transport-tcp';
 import { generate } from 'selfsigned';
 import { expect, test } from 'vitest';
-import { UNKNOWN } from '../../packages/core/src/wiring/topology.js';
+import { UNKNOWN_TOPOLOGY } from '../../packages/core/src/wiring/topology.js';
 import { NODES } from './support.js';
 
 const peers = { a: '10.0.0.1:7101', b: '10.0.0.2:7101', c: '[::1]:7101' };
@@ -12,8 +12,8 @@ const listen = '0.0.0.0:7101';
 const make = (self: string, options: object, identity: Partial<NodeIdentity> = {}) =>
   new TcpTransport({ self, cluster: 'test', topology: colocated(NODES), ...identity }, options as TcpOptions);
 
-const joinsAsNode = { topology: UNKNOWN, join: ['10.0.0.1:7101'], joins: true };
-const joinsAsClient = { topology: UNKNOWN, join: ['10.0.0.1:7101'], joins: false };
+const joinsAsNode = { topology: UNKNOWN_TOPOLOGY, join: ['10.0.0.1:7101'], joins: true };
+const joinsAsClient = { topology: UNKNOWN_TOPOLOGY, join: ['10.0.0.1:7101'], joins: false };
 
 test.each<[string, object, Partial<NodeIdentity>, string | undefined]>([
   ['a', { listen, peers }, {}, '10.0.0.1:7101'],

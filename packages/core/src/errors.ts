@@ -1,4 +1,4 @@
-import { knowCopies } from './copies.js';
+import { knowCopies } from './package-copies.js';
 
 /** Base class of every error that Synod throws deliberately. `code` is stable across versions; the message is human-readable. */
 export class SynodError extends Error {

@@ -36,9 +36,9 @@ export type { GroupLike } from './wiring/group-like.js';
 export type { MachinePlace } from './wiring/machine-source.js';
 export { parentContainer } from './wiring/parent-container.js';
 export type { Part } from './wiring/part.js';
+export { clock, logger, meter, random, tracing } from './wiring/platform-parts.js';
 export type { GroupStatus } from './wiring/protocol.js';
 export type { QuarantinedBatch } from './wiring/skip.js';
-export { clock, logger, meter, random, tracing } from './wiring/surroundings.js';
 export {
   CERTIFICATES,
   LOGGER,

@@ -12,7 +12,7 @@ import {
 } from '@synod/core/consensus';
 import { SeededRandom, VirtualScheduler } from '@synod/core/simulation';
 import { EMPTY, type Observable, Subject } from 'rxjs';
-import type { Journal, JournalRecord } from '../../../packages/core/src/actor/gate.js';
+import type { Journal, JournalRecord } from '../../../packages/core/src/actor/durability-gate.js';
 import { ActorSystem } from '../../../packages/core/src/actor/system.js';
 import { Tracer, type Tracing } from '../../../packages/core/src/actor/tracer.js';
 

@@ -1,8 +1,8 @@
 import type { Address } from '@synod/core/consensus';
 import { Subject } from 'rxjs';
 import { describe, expect, test } from 'vitest';
-import { Gate, type JournalRecord, Persistence } from '../../../packages/core/src/actor/gate.js';
-import { piecesOf } from '../../../packages/core/src/actor/pieces.js';
+import { piecesOf } from '../../../packages/core/src/actor/chunks.js';
+import { DurabilityGate, type JournalRecord, PendingWrites } from '../../../packages/core/src/actor/durability-gate.js';
 import { Bench, bytes, handling, say } from './bench.js';
 
 /** An actor that persists on `p…`, sends to the other node on `s…`, and does both, in that order, on `b…`. */
@@ -55,7 +55,7 @@ describe('the gate', () => {
       return [];
     };
     const journal = { append, checkpoint: () => [] };
-    const gate = new Gate(
+    const gate = new DurabilityGate(
       journal,
       0,
       () => {},
@@ -63,7 +63,7 @@ describe('the gate', () => {
       () => {},
     );
     const pieces = [bytes('one'), bytes('two')];
-    gate.persist(new Persistence('g/one'), pieces);
+    gate.persist(new PendingWrites('g/one'), pieces);
     gate.flush();
     const [record] = appended as [JournalRecord];
     expect([piecesOf(record), record.bytes, { ...record }]).toEqual([pieces, bytes('onetwo'), { role: 'g/one', bytes: bytes('onetwo') }]);

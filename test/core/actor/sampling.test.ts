@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { Sampling } from '../../../packages/core/src/actor/sampling.js';
+import { TraceSampler } from '../../../packages/core/src/actor/trace-sampler.js';
 
 /** Which of the numbers of a second a node chooses that comes to so many in a second, once it has seen how busy it is. */
 const chosenAt = (inSecond: number): ReadonlySet<number> => {
   let now = 0;
-  const sampling = new Sampling(() => now);
+  const sampling = new TraceSampler(() => now);
   const chosen = new Set<number>();
   for (let number = 0; number < 2 * inSecond; number++) {
     now = (1000 * number) / inSecond;
@@ -24,7 +24,7 @@ test('while little happens all of it is chosen, and of more at most about 300 a 
 test('a busier node chooses nothing that one with less to do leaves out', () => {
   const [busy, busier] = [5_000, 10_000].map((inSecond) => {
     let now = 0;
-    const sampling = new Sampling(() => now);
+    const sampling = new TraceSampler(() => now);
     for (let i = 0; i < inSecond; i++) {
       now = (1000 * i) / inSecond;
       sampling.has(i);

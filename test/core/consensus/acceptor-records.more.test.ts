@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { type Epoch, type Epochs, lastOf, NO_EPOCHS } from '../../../packages/core/src/consensus/enrolment/epochs.js';
+import { type DataEpoch, type DataEpochs, lastEpochOf, NO_EPOCHS } from '../../../packages/core/src/consensus/enrolment/data-epochs.js';
 import type { Enrol } from '../../../packages/core/src/consensus/enrolment/messages.js';
 import { recoverAcceptor } from '../../../packages/core/src/consensus/multi-paxos/acceptor/acceptor-log.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/options.js';
@@ -96,22 +96,22 @@ describe('what an acceptor persisted', () => {
 
   test('holds its epochs back to the last that every acceptor has on record, in a checkpoint too', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2'], 'without a learner', options);
-    const epochs = (): Epochs => (acceptor.start().find(({ kind }) => kind === 'enrol') as Enrol).epochs;
-    const answer = (recorded: Epoch, ...nodes: string[]): void => {
+    const epochs = (): DataEpochs => (acceptor.start().find(({ kind }) => kind === 'enrol') as Enrol).epochs;
+    const answer = (recorded: DataEpoch, ...nodes: string[]): void => {
       for (const node of nodes)
         acceptor.tell({ kind: 'enrolled', generation: 'first', recorded, formed: true, admitted: true }, addressOf(node, 'acceptor'));
     };
     const two = epochs();
-    answer(lastOf(two), 'a1');
+    answer(lastEpochOf(two), 'a1');
     const three = epochs();
     expect(three).toEqual({ first: 1, nonces: [...two.nonces, expect.any(Number)] });
-    answer(lastOf(three), 'a1', 'a2');
+    answer(lastEpochOf(three), 'a1', 'a2');
     const four = epochs();
-    expect(four).toEqual({ first: 3, nonces: [lastOf(three).nonce, expect.any(Number)] });
-    answer(lastOf(four), 'a1', 'a2');
+    expect(four).toEqual({ first: 3, nonces: [lastEpochOf(three).nonce, expect.any(Number)] });
+    answer(lastEpochOf(four), 'a1', 'a2');
     for (let slot = 0; acceptor.checkpoint === undefined; slot++) acceptor.accept('1.A', slot, ['x'], { commit: slot, truncate: slot });
     const five = epochs();
-    expect(five).toEqual({ first: 4, nonces: [lastOf(four).nonce, expect.any(Number)] });
+    expect(five).toEqual({ first: 4, nonces: [lastEpochOf(four).nonce, expect.any(Number)] });
     expect(epochs()).toEqual({ first: 4, nonces: [...five.nonces, expect.any(Number)] });
   });
 
@@ -147,7 +147,7 @@ describe('what an acceptor persisted', () => {
     const acceptor = new AcceptorBench('a1', ['a1', 'a2', 'a3']);
     acceptor.start();
     const { epochs } = acceptor.start().find(({ kind }) => kind === 'enrol') as Enrol;
-    const answer = { kind: 'enrolled', generation: 'first', recorded: lastOf(epochs), formed: true } as const;
+    const answer = { kind: 'enrolled', generation: 'first', recorded: lastEpochOf(epochs), formed: true } as const;
     const told = (node: string, admitted: boolean): unknown => {
       acceptor.tell({ ...answer, admitted }, addressOf(node, 'acceptor'));
       return acceptor.gauges.onRecord;
@@ -166,7 +166,7 @@ describe('what an acceptor persisted', () => {
     expect(epochs.nonces.length).toBe(1024);
     for (const node of ['a1', 'a2'])
       acceptor.tell(
-        { kind: 'enrolled', generation: 'first', recorded: lastOf(epochs), formed: true, admitted: true },
+        { kind: 'enrolled', generation: 'first', recorded: lastEpochOf(epochs), formed: true, admitted: true },
         addressOf(node, 'acceptor'),
       );
     expect(acceptor.prepare('2.B')).toMatchObject([{ kind: 'promise' }]);

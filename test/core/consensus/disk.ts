@@ -1,6 +1,6 @@
 import type { RecoveredRole } from '@synod/core/consensus';
 import { EMPTY, NEVER, type Observable, Subject } from 'rxjs';
-import type { Journal, JournalRecord } from '../../../packages/core/src/actor/gate.js';
+import type { Journal, JournalRecord } from '../../../packages/core/src/actor/durability-gate.js';
 import { recoveredOf } from '../../../packages/core/src/actor/system.js';
 
 /** What a node of a transcript persisted. `stuck`: appends go on, but nothing becomes durable until `sync`. */

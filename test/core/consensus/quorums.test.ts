@@ -10,7 +10,7 @@ import type { MultiPaxosMessage } from '../../../packages/core/src/consensus/mul
 import { DEFAULTS } from '../../../packages/core/src/consensus/multi-paxos/options.js';
 import { placementOf } from '../../../packages/core/src/consensus/multi-paxos/placement.js';
 import { meetsEveryPhase1 } from '../../../packages/core/src/consensus/quorum.js';
-import { gapOf } from '../../../packages/core/src/consensus/quorums/gap.js';
+import { findDisjointQuorums } from '../../../packages/core/src/consensus/quorums/intersection.js';
 import { quorumsOf } from '../../../packages/core/src/consensus/quorums/part.js';
 import { Cluster, follow } from '../node/cluster.js';
 
@@ -32,7 +32,7 @@ const subsets = (members: readonly string[]): Set<string>[] =>
 
 describe('quorums that a rule makes all meet, and others are refused', () => {
   test('majorities', () => {
-    for (let size = 1; size <= 7; size++) expect(gapOf(majority(nodes(size)))).toBeUndefined();
+    for (let size = 1; size <= 7; size++) expect(findDisjointQuorums(majority(nodes(size)))).toBeUndefined();
   });
 
   test('counts, exactly if together they are more than there are acceptors', () => {
@@ -43,7 +43,7 @@ describe('quorums that a rule makes all meet, and others are refused', () => {
     fc.assert(
       fc.property(sized, ({ size, ...given }) => {
         const make = () => counts(given)(nodes(size));
-        if (given.phase1 + given.phase2 > size) expect(gapOf(make())).toBeUndefined();
+        if (given.phase1 + given.phase2 > size) expect(findDisjointQuorums(make())).toBeUndefined();
         else expect(refusal(make)).toContain('does not meet the phase-2 quorum');
       }),
     );
@@ -63,7 +63,7 @@ describe('quorums that a rule makes all meet, and others are refused', () => {
         const make = () =>
           weighted({ weights: Object.fromEntries(members.map((node, i) => [node, weights[i]!])), phase1, phase2 })(members);
         if (misses) expect(refusal(make)).toContain('does not meet');
-        else expect(gapOf(make())).toBeUndefined();
+        else expect(findDisjointQuorums(make())).toBeUndefined();
       }),
     );
   });
@@ -91,7 +91,7 @@ describe('quorums that a rule makes all meet, and others are refused', () => {
     })(nodes(3));
     expect(system.isPhase1(new Set(['c', 'a']))).toBe(true);
     expect(system.isPhase2(new Set(['a', 'b']))).toBe(false);
-    expect(gapOf(system)).toBeUndefined();
+    expect(findDisjointQuorums(system)).toBeUndefined();
     expect(
       sets({
         phase1: [['c'], ['b', 'a']],

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ByteWriter, sizeOfAscii, sizeOfBlob } from '../../../packages/core/src/encoding/bytes.js';
-import { LARGE, PieceWriter } from '../../../packages/core/src/encoding/piece-writer.js';
+import { ChunkWriter, MIN_ZERO_COPY_BYTES } from '../../../packages/core/src/encoding/chunk-writer.js';
 
 type Part = { readonly size: number; write(writer: ByteWriter): void };
 
@@ -13,7 +13,7 @@ const parts = fc.array(
     fc.double().map((value): Part => ({ size: 8, write: (writer) => writer.f64(value) })),
     fc.stringMatching(/^[a-z]{0,200}$/).map((text): Part => ({ size: sizeOfAscii(text), write: (writer) => writer.ascii(text) })),
     fc
-      .constantFrom(0, 3, 900, 5_000, LARGE - 1, LARGE, LARGE + 7)
+      .constantFrom(0, 3, 900, 5_000, MIN_ZERO_COPY_BYTES - 1, MIN_ZERO_COPY_BYTES, MIN_ZERO_COPY_BYTES + 7)
       .map(blobOf)
       .map((bytes): Part => ({ size: sizeOfBlob(bytes), write: (writer) => writer.blob(bytes) })),
   ),
@@ -23,7 +23,7 @@ const parts = fc.array(
 test('pieces are what a writer of one array writes, and large blobs are among them as they were', () => {
   fc.assert(
     fc.property(parts, (written) => {
-      const [whole, inPieces] = [new ByteWriter(written.reduce((sum, { size }) => sum + size, 0)), new PieceWriter()];
+      const [whole, inPieces] = [new ByteWriter(written.reduce((sum, { size }) => sum + size, 0)), new ChunkWriter()];
       for (const part of written) {
         part.write(whole);
         part.write(inPieces);
@@ -33,8 +33,8 @@ test('pieces are what a writer of one array writes, and large blobs are among th
     }),
     { numRuns: 50 },
   );
-  const large = blobOf(LARGE);
-  const writer = new PieceWriter();
+  const large = blobOf(MIN_ZERO_COPY_BYTES);
+  const writer = new ChunkWriter();
   writer.u8(1);
   writer.blob(large);
   expect(writer.pieces[1]).toBe(large);

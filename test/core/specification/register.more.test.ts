@@ -1,7 +1,7 @@
 import { explore, registerSpecification, registerWorld, rulesOf, without } from '@synod/core/specification';
 import { describe, expect, test } from 'vitest';
 import type { Ballot } from '../../../packages/core/src/consensus/ballot.js';
-import { beginOf } from '../../../packages/core/src/consensus/membership/term.js';
+import { baseRoundOfPhase } from '../../../packages/core/src/consensus/membership/config-phase.js';
 import { isLong } from '../../support/histories.js';
 
 const membersOf = (members: readonly string[], reads: number, writes: number) => {
@@ -16,7 +16,7 @@ const membersOf = (members: readonly string[], reads: number, writes: number) =>
 
 /** Ballots in ascending order, of these proposers and terms. */
 const ballots = (...of: readonly (readonly [node: string, term: number])[]): readonly Ballot[] =>
-  of.map(([node, term], i) => Object.freeze({ round: beginOf(term) + i + 1, node }));
+  of.map(([node, term], i) => Object.freeze({ round: baseRoundOfPhase(term) + i + 1, node }));
 
 /** One vote is enough to write, and both acceptors are needed to read: so one of them may have missed what was written. */
 const two = registerSpecification(() => membersOf(['a', 'b'], 2, 1));

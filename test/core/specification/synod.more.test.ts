@@ -8,7 +8,7 @@ import {
   without,
 } from '@synod/core/specification';
 import { expect, test } from 'vitest';
-import { beginOf } from '../../../packages/core/src/consensus/membership/term.js';
+import { baseRoundOfPhase } from '../../../packages/core/src/consensus/membership/config-phase.js';
 import { isLong } from '../../support/histories.js';
 
 const isMajority = ({ size }: ReadonlySet<string>): boolean => size >= 2;
@@ -47,7 +47,7 @@ const exchange = changingSynodSpecification((era) => quorumOf([['a'], ['b']][era
 const exchanged = (...terms: readonly number[]) =>
   changingSynodWorld({
     acceptors: ['a', 'b'],
-    ballots: terms.map((term, i) => Object.freeze({ round: beginOf(term) + i + 1, node: `proposer ${i}` })),
+    ballots: terms.map((term, i) => Object.freeze({ round: baseRoundOfPhase(term) + i + 1, node: `proposer ${i}` })),
     values: ['x', 'y'],
   });
 

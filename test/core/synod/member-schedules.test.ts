@@ -9,7 +9,7 @@ import { Learner } from '../../../packages/core/src/consensus/synod/learner/lear
 import type { AcceptorMessage, Propose } from '../../../packages/core/src/consensus/synod/messages.js';
 import { DEFAULTS } from '../../../packages/core/src/consensus/synod/options.js';
 import { placementOf } from '../../../packages/core/src/consensus/synod/placement.js';
-import { recordedProposer } from '../../../packages/core/src/consensus/synod/proposer/recorded.js';
+import { enrolledProposer } from '../../../packages/core/src/consensus/synod/proposer/enrolled-proposer.js';
 import type { Membership } from '../../../packages/core/src/replication/log/membership.js';
 import { ScriptedRoles, utf8 } from './scripted-roles.js';
 
@@ -28,7 +28,7 @@ class Following extends ScriptedRoles {
       make: (role, context, effects) => {
         const first = placement(context.self.node.startsWith('b'));
         if (role === 'acceptor') return admitted<AcceptorMessage>(new Acceptor(context, effects, first, DEFAULTS));
-        if (role === 'proposer') return recordedProposer(context, effects, first, DEFAULTS);
+        if (role === 'proposer') return enrolledProposer(context, effects, first, DEFAULTS);
         return new Learner(context, effects, first, DEFAULTS);
       },
       traced: () => {},

@@ -9,7 +9,7 @@ import { Learner } from '../../../packages/core/src/consensus/synod/learner/lear
 import type { AcceptorMessage, Propose } from '../../../packages/core/src/consensus/synod/messages.js';
 import { DEFAULTS, type Learning } from '../../../packages/core/src/consensus/synod/options.js';
 import { type Placement, placementOf } from '../../../packages/core/src/consensus/synod/placement.js';
-import { recordedProposer } from '../../../packages/core/src/consensus/synod/proposer/recorded.js';
+import { enrolledProposer } from '../../../packages/core/src/consensus/synod/proposer/enrolled-proposer.js';
 import { Checker } from '../consensus/checker.js';
 import { observersOf } from '../consensus/observers-of.js';
 import { ScriptedRoles, utf8 } from './scripted-roles.js';
@@ -70,6 +70,6 @@ export class Schedule extends ScriptedRoles {
 
 const make = (role: string, placement: Placement, context: ActorContext, effects: Effects): Role<never> => {
   if (role === 'acceptor') return admitted<AcceptorMessage>(new Acceptor(context, effects, placement, DEFAULTS));
-  if (role === 'proposer') return recordedProposer(context, effects, placement, DEFAULTS);
+  if (role === 'proposer') return enrolledProposer(context, effects, placement, DEFAULTS);
   return new Learner(context, effects, placement, DEFAULTS);
 };

@@ -1,7 +1,7 @@
 import { MemoryStorage } from '@synod/core';
 import { firstValueFrom, from, lastValueFrom, Subject } from 'rxjs';
 import { expect, test } from 'vitest';
-import type { Journal, JournalRecord } from '../../../packages/core/src/actor/gate.js';
+import type { Journal, JournalRecord } from '../../../packages/core/src/actor/durability-gate.js';
 import { SharedJournal } from '../../../packages/core/src/node/threads/shared-journal.js';
 
 const identity = { node: 'a', cluster: 'test', newGeneration: 'g' };

@@ -1,5 +1,5 @@
-import { knowCopies } from '../copies.js';
 import { errorFrom, SynodError } from '../errors.js';
+import { knowCopies } from '../package-copies.js';
 import type { Address } from './address.js';
 
 /** The stream of an actor emitted an error (`ACTOR_FAILED`, with the error as `cause`) or completed (`ACTOR_COMPLETED`). */

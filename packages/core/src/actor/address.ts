@@ -21,7 +21,7 @@ export class AddressBook {
     if (address === undefined) {
       // Clients keep arriving under new names, so evict old entries. That is harmless, because existing references to an address stay
       // valid.
-      if (nodes.size >= MAX_NODES) for (const key of nodes.keys()) if (!this.#kept.has(key)) nodes.delete(key);
+      if (nodes.size >= MAX_INTERNED_NODES) for (const key of nodes.keys()) if (!this.#kept.has(key)) nodes.delete(key);
       nodes.set(node, (address = Object.freeze({ node, group, role })));
     }
     return address;
@@ -35,7 +35,7 @@ export class AddressBook {
   }
 }
 
-const MAX_NODES = 10_000;
+const MAX_INTERNED_NODES = 10_000;
 
 /** Formats an address as `NODE/GROUP/ROLE`. */
 export const formatAddress = ({ node, group, role }: Address): string => `${node}/${group}/${role}`;

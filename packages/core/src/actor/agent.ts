@@ -5,7 +5,7 @@ import type { Effect } from './effect.js';
 import type { Envelope, Message } from './envelope.js';
 import { silentLogger } from './logger.js';
 import { type Random, systemRandom } from './random.js';
-import { type RoleOf, react } from './react.js';
+import { type RoleFactory, react } from './react.js';
 
 /** Options of `agent`, which runs a role outside a node. */
 export interface AgentOptions {
@@ -27,7 +27,7 @@ export interface AgentOptions {
 export const agent = <In extends Message>(
   role: string,
   scene: AgentOptions,
-  create: RoleOf<In>,
+  create: RoleFactory<In>,
   network$: Observable<Envelope>,
 ): Observable<Envelope> =>
   new Observable((subscriber) => {

@@ -5,43 +5,48 @@ import { type Address, EVERY_NODE } from './address.js';
 import type { SystemParts } from './system.js';
 
 /** Holds an actor's persisted data until it is released. */
-export interface Memory {
+export interface RecoveredDataHolder {
   recovered: RecoveredRole | undefined;
 }
 
-const MEMORY = Symbol('memory');
+const RECOVERED_DATA = Symbol('memory');
 
 /** The `recovered` getter, shared by all contexts. Objects with their own getter are slow and use several times as much memory. */
-const RECOVERED: PropertyDescriptor = {
+const RECOVERED_GETTER: PropertyDescriptor = {
   configurable: true,
   enumerable: true,
-  get(this: ActorContext & { readonly [MEMORY]: Memory }): RecoveredRole {
-    const { recovered } = this[MEMORY];
+  get(this: ActorContext & { readonly [RECOVERED_DATA]: RecoveredDataHolder }): RecoveredRole {
+    const { recovered } = this[RECOVERED_DATA];
     if (recovered === undefined) throw subscribedLate(this.self);
     return recovered;
   },
 };
 
-const SHARED = new WeakMap<SystemParts, Map<unknown, unknown>>();
+const SHARED_INSTANCES = new WeakMap<SystemParts, Map<unknown, unknown>>();
 
 const sharedIn = <T>(parts: SystemParts, type: new () => T): T => {
-  const instances = SHARED.get(parts) ?? new Map<unknown, unknown>();
-  SHARED.set(parts, instances);
+  const instances = SHARED_INSTANCES.get(parts) ?? new Map<unknown, unknown>();
+  SHARED_INSTANCES.set(parts, instances);
   if (!instances.has(type)) instances.set(type, new type());
   return instances.get(type) as T;
 };
 
 /** Builds the `ActorContext` for the actor at `self`. */
-export const contextOf = (parts: SystemParts, self: Address, memory: Memory, scheduler: SchedulerLike): ActorContext => {
+export const contextOf = (
+  parts: SystemParts,
+  self: Address,
+  recoveredDataHolder: RecoveredDataHolder,
+  scheduler: SchedulerLike,
+): ActorContext => {
   const { sampling } = parts.tracer;
-  const context: Omit<ActorContext, 'recovered'> & { readonly [MEMORY]: Memory } = {
+  const context: Omit<ActorContext, 'recovered'> & { readonly [RECOVERED_DATA]: RecoveredDataHolder } = {
     self,
     generation: parts.generation,
     random: parts.random,
     logger: parts.logger,
     tracing: parts.tracer.rules,
     ...(sampling !== undefined && { samples: (number) => sampling.has(number) }),
-    [MEMORY]: memory,
+    [RECOVERED_DATA]: recoveredDataHolder,
     gauges: {},
     ...(parts.meterOf !== undefined && { meter: parts.meterOf(self.group) }),
     scheduler,
@@ -56,7 +61,7 @@ export const contextOf = (parts: SystemParts, self: Address, memory: Memory, sch
     shared: (type) => sharedIn(parts, type),
     address: (role: string, node = parts.node, group = self.group) => parts.addresses.of(node, group, role),
   };
-  Object.defineProperty(context, 'recovered', RECOVERED);
+  Object.defineProperty(context, 'recovered', RECOVERED_GETTER);
   return context as typeof context & Pick<ActorContext, 'recovered'>;
 };
 

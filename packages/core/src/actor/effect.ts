@@ -1,7 +1,7 @@
 import type { ObservableInput } from 'rxjs';
 import type { Address } from './address.js';
+import { type BytesOrChunks, withChunks } from './chunks.js';
 import type { Message } from './envelope.js';
-import { type MaybeInPieces, withPieces } from './pieces.js';
 
 /**
  * Something that a role did or learned, for debugging and for checkers. `event` names it; the other fields are plain data. `node.trace$`
@@ -13,7 +13,7 @@ export interface TraceEvent {
 }
 
 /** Reserved fields that `node.trace$` sets on every event. Roles must not use them. */
-type Untold = { readonly [Field in 'at' | 'node' | 'group' | 'role']?: undefined };
+type ReservedTraceFields = { readonly [Field in 'at' | 'node' | 'group' | 'role']?: undefined };
 
 /** An infrequent event for operators, such as a leader change, a catch-up, or a refusal with its reason. */
 export interface Notice {
@@ -72,9 +72,9 @@ export class Effects<Out extends Message = Message> {
    * Persists a record, and delivers `then` to the role once it is durable. An ordinary message from the role to itself does not wait for
    * that. A large record may be given as chunks, which are not copied and must not be modified.
    */
-  persist(record: MaybeInPieces, then?: Out): void {
+  persist(record: BytesOrChunks, then?: Out): void {
     if (record instanceof Uint8Array) this.emit({ effect: 'persist', record, ...(then && { then }) });
-    else this.emit(withPieces({ effect: 'persist', ...(then && { then }) }, 'record', record));
+    else this.emit(withChunks({ effect: 'persist', ...(then && { then }) }, 'record', record));
   }
 
   /** Writes a checkpoint. A protocol role must wait for `then` before its next checkpoint. A user actor may omit it. */
@@ -109,7 +109,7 @@ export class Effects<Out extends Message = Message> {
   }
 
   /** Emits a trace event. Call it only if `context.tracing` is true, so that unused events are not built. */
-  trace(event: TraceEvent & Untold): void;
+  trace(event: TraceEvent & ReservedTraceFields): void;
   /** @deprecated Rename the fields `at`, `node`, `group` and `role`: `node.trace$` overwrites them. */
   trace(event: TraceEvent): void;
   trace(event: TraceEvent): void {

@@ -28,16 +28,16 @@ export const consoleLogger = (node: string): Logger => {
 };
 
 /** A pino logger, which takes the details first. It is recognized by its extra methods. */
-interface DetailsFirst extends Record<keyof Logger, (details: object, message: string) => void> {
+interface PinoLogger extends Record<keyof Logger, (details: object, message: string) => void> {
   bindings(): object;
   child(bindings: object): unknown;
 }
 
-const wantsDetailsFirst = (logger: object): logger is DetailsFirst =>
-  typeof (logger as DetailsFirst).bindings === 'function' && typeof (logger as DetailsFirst).child === 'function';
+const wantsDetailsFirst = (logger: object): logger is PinoLogger =>
+  typeof (logger as PinoLogger).bindings === 'function' && typeof (logger as PinoLogger).child === 'function';
 
 /** Adapts the application's logger to Synod's calling convention. Keeps each message on one line, since it may contain caller input. */
-export const adapted = (logger: Logger | DetailsFirst): Logger => {
+export const adaptLogger = (logger: Logger | PinoLogger): Logger => {
   if (logger === silentLogger) return logger;
   if (wantsDetailsFirst(logger))
     return levels(

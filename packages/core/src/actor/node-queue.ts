@@ -3,9 +3,9 @@ import type { Envelope } from './envelope.js';
 import { EnvelopeQueue } from './envelope-queue.js';
 
 /** Max number of queued messages. Beyond it, incoming frames are dropped, as a network may drop them. */
-const MOST = 262_144;
+const MAX_QUEUED_MESSAGES = 262_144;
 /** Queue length above which urgent messages get priority. */
-const LONG = 256;
+const PRIORITY_THRESHOLD_MESSAGES = 256;
 
 /** A node's message queue, with a priority lane for one address. Also measures the queueing delay. */
 export class NodeQueue {
@@ -25,11 +25,11 @@ export class NodeQueue {
   }
 
   get isFull(): boolean {
-    return this.length >= MOST;
+    return this.length >= MAX_QUEUED_MESSAGES;
   }
 
   push(envelope: Envelope): void {
-    (envelope.to === this.first && this.#others.length > LONG ? this.#urgent : this.#others).push(envelope);
+    (envelope.to === this.first && this.#others.length > PRIORITY_THRESHOLD_MESSAGES ? this.#urgent : this.#others).push(envelope);
   }
 
   shift(): Envelope | undefined {

@@ -30,26 +30,26 @@ export const extended = <In extends Message, More extends Message>(role: Role<In
 
 /** Symbol keys, because a string key could shadow the handler of a message with that `kind`. */
 const ROLE = Symbol('role');
-const MORE = Symbol('more');
+const EXTENSION = Symbol('more');
 
 /** A role together with its extension. Subclasses provide the handler methods. */
-class Extended {
+class ExtendedRole {
   readonly [ROLE]: object;
-  readonly [MORE]: object;
+  readonly [EXTENSION]: object;
 
   constructor(role: object, more: object) {
     this[ROLE] = role;
-    this[MORE] = more;
+    this[EXTENSION] = more;
   }
 
   start(): void {
     (this[ROLE] as Role<Message>).start?.();
-    (this[MORE] as Role<Message>).start?.();
+    (this[EXTENSION] as Role<Message>).start?.();
   }
 }
 
 /** Cache of generated classes, one per pair of classes: a node may have thousands of extended roles with the same methods. */
-const classes = new WeakMap<object, WeakMap<object, typeof Extended>>();
+const classes = new WeakMap<object, WeakMap<object, typeof ExtendedRole>>();
 
 /**
  * Returns the cache key shared by roles with the same methods: the prototype of a class instance, or the role itself for a plain object.
@@ -59,16 +59,16 @@ const ownerOfMethods = (role: object): object => {
   return prototype === Object.prototype ? role : prototype;
 };
 
-const classOf = (role: object, more: object): typeof Extended => {
-  class Both extends Extended {}
+const classOf = (role: object, more: object): typeof ExtendedRole => {
+  class Both extends ExtendedRole {}
   const methods = Both.prototype as unknown as Methods;
   for (const [name, method] of methodsOf(role))
     methods[name] = function (this: unknown, message, from) {
-      method.call((this as Extended)[ROLE], message, from);
+      method.call((this as ExtendedRole)[ROLE], message, from);
     };
   for (const [name, method] of methodsOf(more))
     methods[name] = function (this: unknown, message, from) {
-      method.call((this as Extended)[MORE], message, from);
+      method.call((this as ExtendedRole)[EXTENSION], message, from);
     };
   return Both;
 };
@@ -89,14 +89,14 @@ const ownMethod = (name: string): Handler =>
   };
 
 /** Factory that creates the rules of a role. */
-export type RoleOf<In extends Message, Out extends Message = Message> = (context: ActorContext, effects: Effects<Out>) => Role<In>;
+export type RoleFactory<In extends Message, Out extends Message = Message> = (context: ActorContext, effects: Effects<Out>) => Role<In>;
 
 /**
  * Turns a role's rules into an actor. RxJS swallows an error thrown by a `next` handler and rethrows it later from a timer. Here it becomes
  * the error of the effect stream immediately, so that the node halts before another message is handled.
  */
 export const react =
-  <In extends Message, Out extends Message = Message>(create: RoleOf<In, Out>): Actor<In, Out> =>
+  <In extends Message, Out extends Message = Message>(create: RoleFactory<In, Out>): Actor<In, Out> =>
   (mailbox$, context) =>
     new Observable((subscriber) => {
       const role = create(context, new Effects<Out>((effect) => subscriber.next(effect as Effect<Out>)));

@@ -3,18 +3,18 @@ import { errorFrom } from '../errors.js';
 import type { Actor, Pulse, RecoveredRole, RoleGauges } from './actor.js';
 import { ActorRun } from './actor-run.js';
 import type { Address, AddressBook } from './address.js';
-import { contextOf, type Memory } from './context.js';
+import { piecesOf } from './chunks.js';
+import { contextOf, type RecoveredDataHolder } from './context.js';
+import { DurabilityGate, type Journal, PendingWrites } from './durability-gate.js';
 import type { Effect, Notice } from './effect.js';
-import type { Elsewhere } from './elsewhere.js';
 import type { Envelope, Message } from './envelope.js';
-import { Gate, type Journal, Persistence } from './gate.js';
 import type { Logger } from './logger.js';
 import type { Meter } from './meter.js';
 import { NodeQueue } from './node-queue.js';
-import { piecesOf } from './pieces.js';
 import type { Random } from './random.js';
 import { Timers } from './timers.js';
 import type { Tracer } from './tracer.js';
+import type { WorkerActors } from './worker-actors.js';
 
 /** Buffers the messages for other nodes. */
 export interface Outbox {
@@ -52,21 +52,21 @@ export interface SystemParts {
   /** True if the outbox accepts messages for `EVERY_NODE`. */
   readonly broadcasts?: boolean;
   /** The node's actors in worker threads. Absent if all of its actors are in this system. */
-  readonly elsewhere?: Elsewhere | undefined;
+  readonly elsewhere?: WorkerActors | undefined;
 }
 
 /**
  * Max length of a turn, in messages and in ms. The turn then yields to the event loop, so that a flood of messages does not starve sockets
  * and timers.
  */
-const MAX_MESSAGES_A_TURN = 8192;
-const LONGEST_TURN = 10;
+const MAX_MESSAGES_PER_TURN = 8192;
+const MAX_TURN_MS = 10;
 
-interface Cell {
+interface ActorCell {
   readonly address: Address;
   readonly run: ActorRun;
-  readonly persistence: Persistence;
-  readonly aside: Persistence;
+  readonly persistence: PendingWrites;
+  readonly aside: PendingWrites;
   readonly timers: Timers;
   readonly gauges: RoleGauges;
 }
@@ -95,10 +95,10 @@ export const recoveredOf = (roles: ReadonlyMap<string, RecoveredRole>, role: str
  * outgoing messages as one frame per peer, then writes all persisted records as one append. It does not interpret messages.
  */
 export class ActorSystem {
-  readonly #cells = new Map<Address, Cell>();
+  readonly #cells = new Map<Address, ActorCell>();
   readonly #callers = new Map<Address, (message: Message) => void>();
   readonly #queue = new NodeQueue();
-  readonly #gate: Gate;
+  readonly #durabilityGate: DurabilityGate;
   readonly #deadLetters$ = new Subject<Envelope>();
   readonly #notices$ = new Subject<{ readonly from: Address; readonly notice: Notice }>();
   /** True if messages and records are traced. Checked for each of them. */
@@ -118,7 +118,7 @@ export class ActorSystem {
   ) {
     const { tracer } = parts;
     this.#tracing = tracer.messages;
-    this.#gate = new Gate(
+    this.#durabilityGate = new DurabilityGate(
       parts.journal,
       parts.position,
       (envelope, awaited) => this.#route(envelope, awaited),
@@ -145,7 +145,7 @@ export class ActorSystem {
 
   /** Number of records that are not durable yet. */
   get unsynced(): number {
-    return this.#gate.pending;
+    return this.#durabilityGate.pending;
   }
 
   /**
@@ -157,13 +157,13 @@ export class ActorSystem {
     if (urgent) this.#queue.first = address;
     const { parts } = this;
     const run = new ActorRun(address, parts.scheduler, parts.logger, (error) => this.#fail(error));
-    const memory: Memory = { recovered };
-    const context = contextOf(parts, address, memory, run.scheduler);
-    const cell: Cell = {
+    const recoveredDataHolder: RecoveredDataHolder = { recovered };
+    const context = contextOf(parts, address, recoveredDataHolder, run.scheduler);
+    const cell: ActorCell = {
       address,
       run,
-      persistence: new Persistence(`${address.group}/${address.role}`),
-      aside: new Persistence(asideOf(`${address.group}/${address.role}`)),
+      persistence: new PendingWrites(`${address.group}/${address.role}`),
+      aside: new PendingWrites(asideOf(`${address.group}/${address.role}`)),
       // Enqueue even if the queue is full, because a lost timer message is never repeated.
       timers: new Timers(parts.scheduler, (message) => this.#enqueue({ from: address, to: address, message })),
       gauges: context.gauges,
@@ -175,7 +175,7 @@ export class ActorSystem {
       this.#wake();
     });
     // Roles retain their context, so release the recovered log from it.
-    memory.recovered = undefined;
+    recoveredDataHolder.recovered = undefined;
   }
 
   /** Adds a caller that is not an actor, before `start`. `take` receives the messages that actors send to this address. */
@@ -194,7 +194,7 @@ export class ActorSystem {
    * Queues an external message, from a frame or a client. Returns false if the queue or the disk backlog is full, or the node has halted.
    */
   deliver(envelope: Envelope): boolean {
-    if (this.#state === 'halted' || this.#queue.isFull || (this.#gate.isFull && this.#addsToDisk(envelope))) return false;
+    if (this.#state === 'halted' || this.#queue.isFull || (this.#durabilityGate.isFull && this.#addsToDisk(envelope))) return false;
     if (this.parts.elsewhere?.isFull(envelope.to)) return false;
     this.#enqueue(envelope);
     return true;
@@ -245,7 +245,7 @@ export class ActorSystem {
    */
   #addsToDisk({ from, to }: Envelope): boolean {
     const cell = this.#cells.get(to);
-    return cell !== undefined && from.node !== this.parts.node && this.#gate.holds(cell.persistence);
+    return cell !== undefined && from.node !== this.parts.node && this.#durabilityGate.holds(cell.persistence);
   }
 
   #enqueue(envelope: Envelope): void {
@@ -271,9 +271,9 @@ export class ActorSystem {
     this.#flushOutgoing();
     const { scheduler } = this.parts;
     const begun = scheduler.now();
-    let budget = MAX_MESSAGES_A_TURN;
+    let budget = MAX_MESSAGES_PER_TURN;
     this.#queue.follow(begun);
-    const mayGoOn = (): boolean => budget > 0 && scheduler.now() < begun + LONGEST_TURN;
+    const mayGoOn = (): boolean => budget > 0 && scheduler.now() < begun + MAX_TURN_MS;
     do {
       for (; mayGoOn(); budget--) {
         const envelope = this.#queue.shift();
@@ -283,7 +283,7 @@ export class ActorSystem {
       if (this.#state === 'halted') return;
       this.#flushOutgoing();
       // The append may complete synchronously. This turn then also handles the messages that it releases.
-      this.#gate.flush();
+      this.#durabilityGate.flush();
     } while (mayGoOn() && (this.#queue.length > 0 || this.#outgoing));
     this.#awake = false;
     this.#queue.measure(scheduler.now());
@@ -310,29 +310,30 @@ export class ActorSystem {
     this.parts.outbox.flush();
   }
 
-  #perform(cell: Cell, effect: Effect): void {
+  #perform(cell: ActorCell, effect: Effect): void {
     if (this.#state === 'halted') return;
     switch (effect.effect) {
       case 'send':
         this.#send(cell, effect.to, effect.message);
         break;
       case 'persist':
-        this.#gate.persist(cell.persistence, piecesOf(effect) ?? effect.record);
+        this.#durabilityGate.persist(cell.persistence, piecesOf(effect) ?? effect.record);
         if (this.#tracing) this.parts.tracer.persist(cell.address, cell.persistence.end - 1, effect.record);
-        if (effect.then !== undefined) this.#gate.send(cell.persistence, { from: cell.address, to: cell.address, message: effect.then });
+        if (effect.then !== undefined)
+          this.#durabilityGate.send(cell.persistence, { from: cell.address, to: cell.address, message: effect.then });
         break;
       case 'checkpoint':
-        this.#gate.checkpoint(cell.persistence, cell.address, effect.state, effect.then, effect.after);
+        this.#durabilityGate.checkpoint(cell.persistence, cell.address, effect.state, effect.then, effect.after);
         break;
       case 'setAside':
-        this.#gate.persist(cell.aside, effect.record);
-        this.#gate.send(cell.aside, { from: cell.address, to: cell.address, message: effect.then });
+        this.#durabilityGate.persist(cell.aside, effect.record);
+        this.#durabilityGate.send(cell.aside, { from: cell.address, to: cell.address, message: effect.then });
         break;
       case 'setAsideLazily':
-        this.#gate.persistLazily(cell.aside, effect.record);
+        this.#durabilityGate.persistLazily(cell.aside, effect.record);
         break;
       case 'clearAside':
-        this.#gate.clear(cell.aside, cell.address, effect.retain);
+        this.#durabilityGate.clear(cell.aside, cell.address, effect.retain);
         break;
       case 'startTimer':
         cell.timers.start(effect.name, effect.delay, effect.message);
@@ -349,10 +350,10 @@ export class ActorSystem {
     }
   }
 
-  #send(cell: Cell, to: Address, message: Message): void {
+  #send(cell: ActorCell, to: Address, message: Message): void {
     const envelope = { from: cell.address, to, message };
     if (to === cell.address) this.#queue.push(envelope);
-    else this.#gate.send(cell.persistence, envelope);
+    else this.#durabilityGate.send(cell.persistence, envelope);
   }
 
   /**

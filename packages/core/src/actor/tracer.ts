@@ -2,7 +2,7 @@ import { type Observable, Subject } from 'rxjs';
 import type { Address } from './address.js';
 import type { TraceEvent } from './effect.js';
 import type { Envelope } from './envelope.js';
-import { Sampling } from './sampling.js';
+import { TraceSampler } from './trace-sampler.js';
 
 /**
  * The level of detail of `node.trace$`.
@@ -47,7 +47,7 @@ export class Tracer {
   readonly rules: boolean;
   readonly messages: boolean;
   /** The sampler at the level `samples`. Undefined at other levels. */
-  readonly sampling: Sampling | undefined;
+  readonly sampling: TraceSampler | undefined;
   readonly #events$ = new Subject<TracedEvent>();
   readonly events$: Observable<TracedEvent> = this.#events$;
 
@@ -58,7 +58,7 @@ export class Tracer {
   ) {
     this.rules = level !== 'off';
     this.messages = level === 'messages';
-    this.sampling = level === 'samples' ? new Sampling(now) : undefined;
+    this.sampling = level === 'samples' ? new TraceSampler(now) : undefined;
   }
 
   /** Emits an event that a role traced. */

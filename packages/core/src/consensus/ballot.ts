@@ -22,13 +22,13 @@ export interface Step extends Ballot {
 }
 
 /** Max number of rounds in an era. */
-const ROUNDS = 2 ** 36;
+const ROUNDS_PER_ERA = 2 ** 36;
 
 /** Returns a ballot's era, which determines the acceptors whose votes count. Always 0 if the acceptors never change. (`RULES.md` §4.5) */
-export const eraOf = ({ round }: Pick<Ballot, 'round'>): number => Math.floor(round / ROUNDS);
+export const eraOf = ({ round }: Pick<Ballot, 'round'>): number => Math.floor(round / ROUNDS_PER_ERA);
 
 /** Returns the base round of an era. All of the era's ballots have higher rounds. */
-export const beginOf = (era: number): number => era * ROUNDS;
+export const beginOf = (era: number): number => era * ROUNDS_PER_ERA;
 
 /** The null ballot, which is lower than every real ballot. */
 export const NO_BALLOT: Ballot = Object.freeze({ round: 0, node: '' });
@@ -69,14 +69,14 @@ export const ballotName = ({ round, node }: Ballot): string => `${round}.${node}
 export const ballotNamed = (name: string): Ballot => ({ round: Number.parseInt(name, 10), node: name.slice(name.indexOf('.') + 1) });
 
 /** Max number of rounds that a correct node skips at once. Without this bound, one bad message could exhaust all rounds. */
-const LARGEST_LEAP = 2 ** 32;
+const MAX_SKIPPED_ROUNDS = 2 ** 32;
 
 /**
  * Returns true if `ballot` is at most 2^32 rounds ahead of `known`, the highest ballot seen, and its era is not after `newest`, the latest
  * existing era. For a ballot of a later era, the distance is counted from the start of that era.
  */
 export const isPlausible = (ballot: Ballot, known: Ballot, newest = eraOf(known)): boolean =>
-  eraOf(ballot) <= newest && ballot.round - Math.max(known.round, beginOf(eraOf(ballot))) <= LARGEST_LEAP;
+  eraOf(ballot) <= newest && ballot.round - Math.max(known.round, beginOf(eraOf(ballot))) <= MAX_SKIPPED_ROUNDS;
 
 // Binary encoding of ballots and steps. The `read…` functions throw `MalformedError`.
 

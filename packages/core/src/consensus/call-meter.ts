@@ -4,7 +4,7 @@ import { UnknownOutcomeError } from '../replication/client.js';
 import type { Settle } from './calls/settle.js';
 
 /** The kind of a call, for metrics. */
-export type Asked = 'command' | 'read';
+export type CallKind = 'command' | 'read';
 
 /**
  * How a call ended:
@@ -16,26 +16,26 @@ export type Asked = 'command' | 'read';
 export type CallEnd = 'done' | 'refused' | 'unknown' | 'failed';
 
 /** Counter names by kind of call and outcome, precomputed because every call needs one. */
-const COUNTS: Readonly<Record<Asked, Readonly<Record<CallEnd, string>>>> = {
+const COUNTER_NAMES: Readonly<Record<CallKind, Readonly<Record<CallEnd, string>>>> = {
   command: { done: 'commands.done', refused: 'commands.refused', unknown: 'commands.unknown', failed: 'commands.failed' },
   read: { done: 'reads.done', refused: 'reads.refused', unknown: 'reads.unknown', failed: 'reads.failed' },
 };
 
 /** Adds `calls` to the counter for this kind of call and outcome. */
-export const countCalls = (meter: Meter | undefined, asked: Asked, end: CallEnd, calls = 1): void =>
-  meter?.count(COUNTS[asked][end], calls);
+export const countCalls = (meter: Meter | undefined, callKind: CallKind, end: CallEnd, calls = 1): void =>
+  meter?.count(COUNTER_NAMES[callKind][end], calls);
 
 /** Wraps `settle` so that the call's outcome is counted and its latency is recorded. */
-export const measured = <Value>(
+export const withCallMetrics = <Value>(
   settle: Settle<Value>,
   { meter, now }: { readonly meter?: Meter | undefined; now(): number },
-  asked: Asked,
+  callKind: CallKind,
 ): Settle<Value> => {
   if (meter === undefined) return settle;
   const begun = now();
   const ended = (end: CallEnd): void => {
-    countCalls(meter, asked, end);
-    meter.duration(asked, now() - begun);
+    countCalls(meter, callKind, end);
+    meter.duration(callKind, now() - begun);
   };
   return {
     resolve(value) {

@@ -9,7 +9,7 @@ const refuse = (option: string, found: unknown, allowed: string): never => {
  * Returns the time at which a call made at `now` times out: after `deadline` ms, by default 5,000. Throws `ConfigurationError`
  * (`BAD_OPTION`) if `deadline` is not a number, because the call would never end.
  */
-export const endOfCall = (now: number, deadline = 5000): number =>
+export const callDeadline = (now: number, deadline = 5000): number =>
   typeof deadline === 'number' && !Number.isNaN(deadline) ? now + deadline : refuse('deadline', deadline, 'a number of ms');
 
 /** Validates the log position given as `atLeast`. Throws `ConfigurationError` (`BAD_OPTION`). */

@@ -9,7 +9,7 @@ import { recordOf } from './record.js';
 export type DigestMessage = { readonly kind: 'digestTimer' } | { readonly kind: 'digestsSynced' };
 
 /** The recorded digest of one executed batch. */
-interface Recorded extends BatchDigest {
+interface RecordedDigest extends BatchDigest {
   /** The batch's slot or instance. */
   readonly position: number;
   /** Distinguishes the logs that may have been executed up to `position`. 0 if only decided batches are executed. */
@@ -17,12 +17,12 @@ interface Recorded extends BatchDigest {
 }
 
 /** The only kind of record that the role sets aside. */
-const DIGESTS = 1;
+const DIGESTS_RECORD_KIND = 1;
 const DIGEST_BYTES = 24;
 const MAX_DIGESTS_PER_RECORD = 2048;
 const IDLE_MS = 250;
 
-const digestsField = list(structure<Recorded>({ position: index, history: index, results: u32, writes: u32 }), DIGEST_BYTES);
+const digestsField = list(structure<RecordedDigest>({ position: index, history: index, results: u32, writes: u32 }), DIGEST_BYTES);
 
 /** Settings for comparing a replay with the recorded digests. */
 export interface DigestRules {
@@ -37,7 +37,7 @@ export interface DigestRules {
  */
 export class ExecutionDigests {
   /** The recorded digests by position. */
-  readonly #digests = new Map<number, Recorded>();
+  readonly #digests = new Map<number, RecordedDigest>();
   /** The positions whose digests come from before this start and have not been compared yet. */
   readonly #unverified: Set<number>;
   #sync: 'done' | 'busy' | 'idle' = 'done';
@@ -50,7 +50,7 @@ export class ExecutionDigests {
   ) {
     for (const record of context.recovered.aside ?? []) {
       const reader = new ByteReader(record);
-      if (reader.u8() === DIGESTS) for (const digest of digestsField.read(reader)) this.#digests.set(digest.position, digest);
+      if (reader.u8() === DIGESTS_RECORD_KIND) for (const digest of digestsField.read(reader)) this.#digests.set(digest.position, digest);
     }
     this.#unverified = new Set(this.#digests.keys());
   }
@@ -72,7 +72,7 @@ export class ExecutionDigests {
         );
     }
     this.#digests.set(position, digest);
-    this.effects.setAsideLazily(recordOf(DIGESTS, digestsField, [digest]));
+    this.effects.setAsideLazily(recordOf(DIGESTS_RECORD_KIND, digestsField, [digest]));
     if (this.#sync === 'done') this.#startTimer();
     this.#sync = 'busy';
   }
@@ -84,7 +84,7 @@ export class ExecutionDigests {
       return this.#startTimer();
     }
     this.#sync = 'done';
-    this.effects.setAside(recordOf(DIGESTS, digestsField, []), { kind: 'digestsSynced' });
+    this.effects.setAside(recordOf(DIGESTS_RECORD_KIND, digestsField, []), { kind: 'digestsSynced' });
   }
 
   /** Releases the digests of the positions that a durable snapshot covers. */
@@ -116,7 +116,7 @@ export class ExecutionDigests {
   }
 }
 
-function* recordsOf(digests: readonly Recorded[]): Generator<Uint8Array> {
+function* recordsOf(digests: readonly RecordedDigest[]): Generator<Uint8Array> {
   for (let i = 0; i < digests.length; i += MAX_DIGESTS_PER_RECORD)
-    yield recordOf(DIGESTS, digestsField, digests.slice(i, i + MAX_DIGESTS_PER_RECORD));
+    yield recordOf(DIGESTS_RECORD_KIND, digestsField, digests.slice(i, i + MAX_DIGESTS_PER_RECORD));
 }

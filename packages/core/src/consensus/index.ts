@@ -11,11 +11,11 @@ export { type AgentOptions, agent } from '../actor/agent.js';
 export { type Effect, Effects, type Notice, type TraceEvent } from '../actor/effect.js';
 export type { Envelope, Message } from '../actor/envelope.js';
 export { extended, type Role, react } from '../actor/react.js';
-export { knowCopies } from '../copies.js';
 export { ByteReader, ByteWriter, MalformedError } from '../encoding/bytes.js';
 /** Codecs for message fields. */
 export * as fields from '../encoding/fields.js';
 export type { MessageCodec, WireMessages } from '../encoding/message-codec.js';
+export { knowCopies } from '../package-copies.js';
 export type { GivesState, StateFragment } from '../wiring/gives-state.js';
 export { type ClientPort, type Gauges, PROTOCOL, type Protocol, type RoleDefinition } from '../wiring/protocol.js';
 export type { Extract, Purpose, Remains, Salvage, Salvaged } from '../wiring/salvage.js';
@@ -99,7 +99,7 @@ export {
 } from './calls/call.js';
 export { CallClient, type CallDoor, type CallRules } from './calls/call-client.js';
 export { CallSessions, type LoggedCalls } from './calls/call-sessions.js';
-export { clockNow, isFresh, lastMoment, type ToldClock } from './calls/last-moment.js';
+export { clockNow, isFresh, lastMoment, type ToldClock } from './calls/remote-deadline.js';
 export { Contact } from './election/contact.js';
 export { ElectionTimeout, type Patience } from './election/election-timeout.js';
 export {

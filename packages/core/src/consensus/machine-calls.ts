@@ -13,7 +13,7 @@ import { unwrapManagedState } from '../replication/versions.js';
 import type { ClientPort } from '../wiring/protocol.js';
 import { because, type CallOutcome, withinBytes } from './calls/call.js';
 import type { LoggedCalls } from './calls/call-sessions.js';
-import { exactCallOutcome } from './calls/exact-outcome.js';
+import { losslessCallOutcome } from './calls/lossless-outcome.js';
 
 /** Returns the state machine's codecs, with defaults for the missing ones: MessagePack, which rejects values that cannot be sent. */
 export const codecsOf = ({ codecs }: StateMachine): StateMachineCodecs => {
@@ -234,7 +234,7 @@ export class CalledMachine {
   }
 
   #outcomeOf(type: 'command' | 'query', codec: Codec<unknown>, result: unknown): CallOutcome {
-    return this.#isUpgraded ? exactCallOutcome(type, codec, result) : { outcome: 'done', value: codec.encode(result).slice() };
+    return this.#isUpgraded ? losslessCallOutcome(type, codec, result) : { outcome: 'done', value: codec.encode(result).slice() };
   }
 
   /**

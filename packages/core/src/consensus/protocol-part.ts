@@ -6,7 +6,7 @@ import { type Role, react } from '../actor/react.js';
 import { ConfigurationError } from '../errors.js';
 import type { ReplicatedClient } from '../replication/client.js';
 import type { StateMachine } from '../replication/state-machine.js';
-import { MEMBERS_OF } from '../wiring/following.js';
+import { MEMBERSHIP_SOURCES } from '../wiring/dependent-group.js';
 import { ProtocolPart, type StateMachinePart } from '../wiring/group.js';
 import { PROTOCOL, type Protocol } from '../wiring/protocol.js';
 import { LIMITS, NODE_IDENTITY, STATE_MACHINE } from '../wiring/tokens.js';
@@ -24,7 +24,7 @@ export interface ProtocolParts<Name extends string, Placement, Options, Client, 
   placement(topology: Topology, quorums?: Quorums, joins?: boolean): Placement;
   /** Returns the options, fitted to a transport with frames of at most `maxFrameBytes`. Throws `ConfigurationError` (`BAD_OPTION`). */
   options(maxFrameBytes: number, placement: Placement): Options;
-  /** Returns the placement to use if the group inherits its membership from another group, which notifies each role (`MembersTold`). */
+  /** Returns the placement to use if the group inherits its membership from another group, which notifies each role (`MembershipUpdate`). */
   following?(placement: Placement): Placement;
   /** A factory for each role. */
   readonly roles: Readonly<
@@ -89,7 +89,7 @@ const binding = <Name extends string, Placement, Options, Client, More extends r
     for (const name of names)
       bind(actors[name]).toDynamicValue((node) => {
         const [first, options] = [node.get(PLACEMENT), node.get(OPTIONS)];
-        const follows = node.get(MEMBERS_OF, { optional: true }) !== undefined;
+        const follows = node.get(MEMBERSHIP_SOURCES, { optional: true }) !== undefined;
         const placement = (follows ? parts.following?.(first) : undefined) ?? first;
         const more = moreOf(node);
         return react<Message>((context, effects) => parts.roles[name](context, effects, placement, options, ...more) as Role<Message>);

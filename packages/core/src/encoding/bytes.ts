@@ -8,7 +8,7 @@ const SLAB_BYTES = 64 * 1024;
  * Max size in bytes of a message that is allocated from a shared slab, which is cheaper than its own allocation. A larger message gets its
  * own buffer, so that it keeps no other data alive.
  */
-const MAX_IN_SLAB = 1024;
+const MAX_SLAB_MESSAGE_BYTES = 1024;
 let slab = new DataView(new ArrayBuffer(SLAB_BYTES));
 let slabUsed = 0;
 
@@ -22,7 +22,7 @@ export class ByteWriter {
 
   /** Set `lasting` if the bytes will be long-lived, so that they do not keep a whole slab alive. */
   constructor(size: number, lasting = false) {
-    if (lasting || size > MAX_IN_SLAB) {
+    if (lasting || size > MAX_SLAB_MESSAGE_BYTES) {
       this.bytes = new Uint8Array(size);
       this.#view = new DataView(this.bytes.buffer);
       this.#start = 0;

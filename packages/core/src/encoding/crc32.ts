@@ -52,8 +52,8 @@ interface NodeProcess {
 const native = (globalThis as { readonly process?: NodeProcess }).process?.getBuiltinModule?.('node:zlib')?.crc32;
 
 /** Min size in bytes for using zlib. Below it, the native call costs more than it saves. */
-const NATIVE_BYTES = 128;
+const MIN_NATIVE_CRC_BYTES = 128;
 
 /** Returns the CRC-32 of `bytes[start, end)`, continuing from `seed`. */
 export const crc32 = (bytes: Uint8Array, seed = 0, start = 0, end = bytes.length): number =>
-  native && end - start >= NATIVE_BYTES ? native(bytes.subarray(start, end), seed) : bySlicing(bytes, start, end, seed);
+  native && end - start >= MIN_NATIVE_CRC_BYTES ? native(bytes.subarray(start, end), seed) : bySlicing(bytes, start, end, seed);

@@ -3,7 +3,7 @@ import { ConfigurationError } from '../errors.js';
 import { isPlainName, PLAIN_NAME } from '../wiring/names.js';
 import type { Scope } from '../wiring/scope.js';
 import { type Mode, runSync, type Steps } from '../wiring/steps.js';
-import { type Topology, UNKNOWN } from '../wiring/topology.js';
+import { type Topology, UNKNOWN_TOPOLOGY } from '../wiring/topology.js';
 import { ComposedNode } from './composed-node.js';
 import type { Node } from './node.js';
 import { deploymentOf, groupsOf, nodeScopeOf } from './startup/parts.js';
@@ -72,7 +72,12 @@ export function* compose(
     throw new ConfigurationError('BAD_OPTION', `"remark" is no text of up to ${MAX_REMARK_CHARACTERS} characters`);
   if (join !== undefined) {
     checkJoin(join, cluster);
-    const deployment = yield* deploymentOf(scope, mode, { self, topology: UNKNOWN, cluster: name, joins: true, join, remark }, parts);
+    const deployment = yield* deploymentOf(
+      scope,
+      mode,
+      { self, topology: UNKNOWN_TOPOLOGY, cluster: name, joins: true, join, remark },
+      parts,
+    );
     return new ComposedNode(deployment.identity, deployment);
   }
   if (typeof cluster?.playing !== 'function')

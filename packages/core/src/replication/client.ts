@@ -1,6 +1,6 @@
 import { firstValueFrom, type Observable } from 'rxjs';
-import { knowCopies } from '../copies.js';
 import { SynodError } from '../errors.js';
+import { knowCopies } from '../package-copies.js';
 import type { Change, ChangedState, Changes, ChangesOptions } from './changes.js';
 
 /** Options of `submit` and of commands. */

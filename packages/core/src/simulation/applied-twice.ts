@@ -4,7 +4,7 @@ import { deepCopy } from '../replication/values/deep-copy.js';
 import { oneLine } from '../text/one-line.js';
 import { STATE_MACHINE, STATE_MACHINES } from '../wiring/tokens.js';
 import { contentsOf, textOf } from './contents.js';
-import { onAnotherDay } from './on-another-day.js';
+import { withShiftedClock } from './shifted-clock.js';
 
 /**
  * Determinism check for tests, installed as a part of a group. Each command is executed a second time, with a shifted clock, on a copy of
@@ -26,10 +26,10 @@ export const appliedTwice = (): ContainerModule =>
       const restart = (): void => copy.restore(Array.from(machine.snapshot(), (piece) => piece.slice()));
       machine.apply = (command, at) => {
         restart();
-        const again = onAnotherDay(() => copy.apply(deepCopy(command).copy, at));
+        const again = withShiftedClock(() => copy.apply(deepCopy(command).copy, at));
         const result = apply(command, at);
-        compare('answers', command, textOf(result), textOf(again), AGAIN);
-        compare('leaves', command, contentsOf(machine), contentsOf(copy), AGAIN);
+        compare('answers', command, textOf(result), textOf(again), REEXECUTION_PHRASE);
+        compare('leaves', command, contentsOf(machine), contentsOf(copy), REEXECUTION_PHRASE);
         restart();
         compare('leaves', command, contentsOf(machine), contentsOf(copy), 'after a restart');
         return result;
@@ -39,14 +39,14 @@ export const appliedTwice = (): ContainerModule =>
   });
 
 /** Max number of characters shown for a command or a difference in the error message. */
-const MOST = 200;
+const MAX_SHOWN_CHARACTERS = 200;
 
-const AGAIN = 'when it is executed again on a copy of the state';
+const REEXECUTION_PHRASE = 'when it is executed again on a copy of the state';
 
 const compare = (does: string, command: unknown, one: string, two: string, where: string): void => {
   if (one === two) return;
   let at = 0;
   while (one[at] === two[at]) at++;
-  const [mine, other] = [one, two].map((text) => oneLine(text.slice(Math.max(0, at - 20), at + MOST)));
-  throw new Error(`the command ${oneLine(textOf(command).slice(0, MOST))} ${does} ${mine}, and ${other} ${where}`);
+  const [mine, other] = [one, two].map((text) => oneLine(text.slice(Math.max(0, at - 20), at + MAX_SHOWN_CHARACTERS)));
+  throw new Error(`the command ${oneLine(textOf(command).slice(0, MAX_SHOWN_CHARACTERS))} ${does} ${mine}, and ${other} ${where}`);
 };

@@ -4,9 +4,9 @@ import type { SeededRandom } from './seeded-random.js';
 import type { World } from './world.js';
 
 /** Delay in ms between changing the program of one node and the next. */
-const PAUSE = between(50, 500);
+const NODE_UPGRADE_DELAY_MS = between(50, 500);
 /** Duration in ms of the initial phase, in which nodes may also be rolled back to the old program. */
-const UNDECIDED = between(0, 2500);
+const ROLLBACK_PHASE_MS = between(0, 2500);
 
 /**
  * Simulates a rolling upgrade from one program to the next, node by node. At first nodes may also be rolled back, as long as at least one
@@ -25,15 +25,15 @@ export class ChangingPrograms {
   /** The operator to pass as `Subject.operate`. Nodes that still run the old program when the faults end are upgraded then. */
   readonly operate = (world: World): (() => void) => {
     const random = world.random.split('programs');
-    const goOnAt = world.now() + UNDECIDED(random);
+    const goOnAt = world.now() + ROLLBACK_PHASE_MS(random);
     let ended = false;
     const change = (): void => {
       if (ended) return;
       const node = world.now() < goOnAt ? this.#anyOf(world, random) : this.#oldIn(world)[0];
       if (node !== undefined) this.#replace(world, node);
-      world.scheduler.schedule(change, PAUSE(random));
+      world.scheduler.schedule(change, NODE_UPGRADE_DELAY_MS(random));
     };
-    world.scheduler.schedule(change, PAUSE(random));
+    world.scheduler.schedule(change, NODE_UPGRADE_DELAY_MS(random));
     return () => {
       ended = true;
       for (const node of this.#oldIn(world)) this.#replace(world, node);

@@ -14,7 +14,7 @@ import type { VirtualScheduler } from './virtual-scheduler.js';
 import type { Workload } from './workload.js';
 
 /** The subset of `World` that clients use. */
-interface Surroundings {
+interface ClientEnvironment {
   readonly clients: Clients[];
   readonly random: SeededRandom;
   readonly scheduler: VirtualScheduler;
@@ -51,7 +51,7 @@ export interface Asking {
   readonly pause?: number;
 }
 
-interface Patience {
+interface ClientTiming {
   /** Timeout of an operation in ms. */
   readonly deadline: number;
   /** Delay between a response and the next operation, regardless of the outcome. */
@@ -64,7 +64,7 @@ const MAX_RETRIES = 2;
 /**
  * Backoff in ms for a client that was refused or found no node. Without it, a client could retry forever without virtual time advancing.
  */
-const BACK_OFF = between(5, 50);
+const BACKOFF_MS = between(5, 50);
 
 /**
  * Simulated clients, each of which runs one operation at a time and records its outcome. If a client's node dies, the outcome is unknown,
@@ -73,15 +73,15 @@ const BACK_OFF = between(5, 50);
 export class Clients<Client = unknown> {
   readonly operations: Operation[] = [];
   readonly #random: SeededRandom;
-  readonly #patience: Layers<Patience>;
-  #now: Patience;
+  readonly #patience: Layers<ClientTiming>;
+  #now: ClientTiming;
   #running = true;
   #pending = 0;
   /** The `settledIn` most recently reported to any client: the time in ms after which an unknown outcome is final. */
   #settledIn: number | undefined;
 
   constructor(
-    private readonly world: Surroundings,
+    private readonly world: ClientEnvironment,
     private readonly options: ClientsOptions<Client>,
   ) {
     this.#now = { deadline: options.deadline ?? 2000, pace: undefined };
@@ -139,13 +139,13 @@ export class Clients<Client = unknown> {
       const { think = between(0, 20), workload, nodes, acceptsRequests = () => true } = this.options;
       const hosts = nodes.map((id) => this.world.host(id)).filter(({ id, up, paused }) => up && !paused && acceptsRequests(id));
       if (hosts.length === 0) {
-        this.#next(client, random, number, BACK_OFF);
+        this.#next(client, random, number, BACKOFF_MS);
         return;
       }
       const id = `${client}:${number}`;
       const invocation = workload.next(random, id);
       const host = random.pick(hosts);
-      this.#ask(id, invocation, host, {}, (done) => this.#next(client, random, number + 1, this.#now.pace ?? (done ? think : BACK_OFF)));
+      this.#ask(id, invocation, host, {}, (done) => this.#next(client, random, number + 1, this.#now.pace ?? (done ? think : BACKOFF_MS)));
     }, wait(random));
   }
 

@@ -1,7 +1,7 @@
 /** A scheduled event. Owned by one scheduler. */
 export interface Entry {
   /**
-   * The sequence number under which the event is scheduled, or `NOT_DUE`. A heap item with an older number is stale, and is skipped when
+   * The sequence number under which the event is scheduled, or `NOT_SCHEDULED`. A heap item with an older number is stale, and is skipped when
    * its time comes.
    */
   sequence: number;
@@ -9,7 +9,7 @@ export interface Entry {
 }
 
 /** The `sequence` of an entry that is not scheduled. */
-export const NOT_DUE = -1;
+export const NOT_SCHEDULED = -1;
 
 /**
  * The event queue: a binary min-heap ordered by (time, sequence), so that simultaneous events run in the order in which they were

@@ -1,11 +1,11 @@
 import type { TracedEvent } from '../actor/tracer.js';
-import { NOT_DUE } from './event-heap.js';
+import { NOT_SCHEDULED } from './event-heap.js';
 import type { Link, SimulatedNetwork } from './network.js';
 import type { ChildScheduler, VirtualEvent } from './virtual-scheduler.js';
 
 /** A frame in flight between two nodes, scheduled as the event of its arrival. */
 export class FrameInFlight implements VirtualEvent {
-  sequence = NOT_DUE;
+  sequence = NOT_SCHEDULED;
   owner: ChildScheduler | undefined = undefined;
 
   constructor(

@@ -14,7 +14,7 @@ import type { Transport } from '../transport/transport.js';
 import type { WallClock } from '../wiring/tokens.js';
 import { contentsOf } from './contents.js';
 import type { SimulatedDisk } from './disk.js';
-import { MachineClock, TRUE_RATE } from './machine-clock.js';
+import { MachineClock, TRUE_RATE_PER_MILLE } from './machine-clock.js';
 import type { SimulatedNetwork } from './network.js';
 import type { Observers } from './observers.js';
 import type { ReplicaRecorder } from './recording-machine.js';
@@ -37,7 +37,7 @@ export interface NodeParts {
   /** The recorder to which the state machine reports the commands it executes. */
   readonly recorder: ReplicaRecorder;
   /** Registers a state machine, so that its state is compared with that of other replicas. Returns the machine. */
-  watch<Machine extends Snapshotting>(machine: Machine): Machine;
+  watch<Machine extends SnapshotSource>(machine: Machine): Machine;
   /** Returns true if this node's queue currently rejects callers. */
   isFull(): boolean;
   /** The observer to which parts report the state that this node's actors recover, the messages they receive, and the node's log lines. */
@@ -45,12 +45,12 @@ export interface NodeParts {
 }
 
 /** A machine whose state can be compared. Replicas that executed the same commands must produce the same bytes, in the same chunks. */
-export type Snapshotting = Pick<StateMachine, 'snapshot'>;
+export type SnapshotSource = Pick<StateMachine, 'snapshot'>;
 
 /** Builds a node from its parts, without starting it. */
 export type NodeFactory = (parts: NodeParts) => Node;
 
-interface Life {
+interface Incarnation {
   readonly node: Node;
   readonly scheduler: ChildScheduler;
   readonly subscriptions: Subscription;
@@ -65,7 +65,7 @@ export interface ReplicaState {
 const EMPTY_STATE: ReplicaState = { count: 0, digest: 0 };
 
 /** The wall-clock time at which simulations start, 2024-01-01, in ms. */
-const EPOCH = 1_704_067_200_000;
+const START_WALL_CLOCK_MS = 1_704_067_200_000;
 
 /** A simulated machine, with its disk, clock and network address. It runs the successive incarnations of one node. */
 export class Host {
@@ -75,7 +75,7 @@ export class Host {
   full = false;
   /** The state of the replica in the current incarnation. */
   replica = EMPTY_STATE;
-  #machine: Snapshotting | undefined;
+  #machine: SnapshotSource | undefined;
   /** The number of messages that actors handled in previous incarnations. */
   #handled = 0;
   readonly #ended = new Subject<void>();
@@ -83,7 +83,7 @@ export class Host {
   /** The requested clock rates. The last one applies. */
   #rates: readonly { readonly rate: number }[] = [];
   #lives = 0;
-  #life: Life | undefined;
+  #incarnation: Incarnation | undefined;
 
   constructor(
     readonly id: string,
@@ -103,20 +103,20 @@ export class Host {
   /** The current readings of this machine's monotonic and wall clocks. */
   get clocks(): Clocks {
     const steady = this.#clock.micros / 1000;
-    return { steady, day: EPOCH + Math.floor(steady) + this.clockOffset };
+    return { steady, day: START_WALL_CLOCK_MS + Math.floor(steady) + this.clockOffset };
   }
 
   get up(): boolean {
-    return this.#life !== undefined;
+    return this.#incarnation !== undefined;
   }
 
   get paused(): boolean {
-    return this.#life?.scheduler.paused === true;
+    return this.#incarnation?.scheduler.paused === true;
   }
 
   /** The node's current incarnation, or undefined while the node is down. */
   get node(): Node | undefined {
-    return this.#life?.node;
+    return this.#incarnation?.node;
   }
 
   /** The number of messages that actors on this machine have handled, over all incarnations. */
@@ -150,7 +150,7 @@ export class Host {
 
   /** Starts a new incarnation of the node, unless one is running. */
   boot(): void {
-    if (this.#life !== undefined) return;
+    if (this.#incarnation !== undefined) return;
     const life = ++this.#lives;
     const { id, observers } = this;
     const random = this.random.split(`life ${life}`);
@@ -177,7 +177,7 @@ export class Host {
       observer: this.#observer(scheduler),
     });
     const subscriptions = new Subscription();
-    this.#life = { node, scheduler, subscriptions };
+    this.#incarnation = { node, scheduler, subscriptions };
     const fail = (error: unknown): void => this.#fail(scheduler, errorFrom(error));
     subscriptions.add(
       node.trace$.subscribe((event) => {
@@ -192,7 +192,7 @@ export class Host {
 
   /** Crashes the node immediately. */
   crash(how: Crash): void {
-    if (this.#life === undefined) return;
+    if (this.#incarnation === undefined) return;
     this.trace.record('crash', this.id, how, undefined, { how });
     this.observers.crashed(this.id, how);
     this.#end();
@@ -205,7 +205,7 @@ export class Host {
    * effect. Returns a function that cancels the crash.
    */
   crashAfter(n: number, how: Crash): () => void {
-    const scheduler = this.#life?.scheduler;
+    const scheduler = this.#incarnation?.scheduler;
     scheduler?.dieAfter(n, () => this.crash(how));
     return () => scheduler?.dieAfter(0, () => {});
   }
@@ -227,11 +227,11 @@ export class Host {
   /** Pauses the node for `ms`, without its noticing. */
   pause(ms: number): void {
     this.trace.record('pause', this.id, undefined, undefined, { ms });
-    this.#life?.scheduler.pause(ms);
+    this.#incarnation?.scheduler.pause(ms);
   }
 
   #fail(scheduler: ChildScheduler, error: Error): void {
-    if (this.#life?.scheduler !== scheduler) return;
+    if (this.#incarnation?.scheduler !== scheduler) return;
     this.trace.record('failure', this.id, undefined, digestText(error.message), { reason: error.message });
     this.#end();
     this.disk.crash('kill');
@@ -239,8 +239,8 @@ export class Host {
   }
 
   #end(): void {
-    const life = this.#life;
-    this.#life = undefined;
+    const life = this.#incarnation;
+    this.#incarnation = undefined;
     this.#handled += life?.node.status().handled ?? 0;
     // Kill the scheduler first, because unsubscribing may schedule work in the dead node, which must never run.
     life?.scheduler.kill();
@@ -250,10 +250,10 @@ export class Host {
   }
 
   #setRate(): void {
-    const rate = this.#rates.at(-1)?.rate ?? TRUE_RATE;
+    const rate = this.#rates.at(-1)?.rate ?? TRUE_RATE_PER_MILLE;
     if (rate === this.#clock.rate) return;
     this.trace.record('clock rate', this.id, undefined, rate, { rate });
-    if (this.#life !== undefined) this.#life.scheduler.setRate(rate);
+    if (this.#incarnation !== undefined) this.#incarnation.scheduler.setRate(rate);
     else this.#clock.rate = rate;
   }
 

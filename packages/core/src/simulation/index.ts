@@ -146,6 +146,11 @@ export {
 export { historyOf } from './operation-history.js';
 export { interruptible, overhear, simulated, watched } from './parts.js';
 export { PlatformTimerError } from './platform-timers.js';
+export { slotsIn, tellCommand } from './playground-adapters/entries.js';
+export { logStage, multiPaxosStage, stagedLog, textLog } from './playground-adapters/log.js';
+export { registerStage } from './playground-adapters/register.js';
+export type { Cell, FixedQuorums, OwnStep, Reading, Stage, Staged } from './playground-adapters/stage.js';
+export { synodStage } from './playground-adapters/synod.js';
 export { type Append, RecordingMachine, type ReplicaRecorder } from './recording-machine.js';
 export { type Definition, type Rehearsal, type Rehearsed, rehearse } from './rehearse.js';
 export { Scene } from './scene.js';
@@ -161,11 +166,6 @@ export {
   simulate,
   type Verdict,
 } from './simulate.js';
-export { slotsIn, tellCommand } from './stages/entries.js';
-export { logStage, multiPaxosStage, stagedLog, textLog } from './stages/log.js';
-export { registerStage } from './stages/register.js';
-export type { Cell, FixedQuorums, OwnStep, Reading, Stage, Staged } from './stages/stage.js';
-export { synodStage } from './stages/synod.js';
 export { simulatedThreads } from './threads.js';
 export { type Flight, Trace } from './trace.js';
 export { type ChildScheduler, VirtualScheduler } from './virtual-scheduler.js';

@@ -1,5 +1,5 @@
 /** The rate of an accurate clock. A rate is the number of a clock's ticks per 1000 true ticks. */
-export const TRUE_RATE = 1000;
+export const TRUE_RATE_PER_MILLE = 1000;
 
 /** A source of true time, in µs since the simulation started. */
 interface TrueTime {
@@ -8,8 +8,8 @@ interface TrueTime {
 
 /** A machine's monotonic clock, by which its processes measure time. It may drift fast or slow, but never runs backwards. */
 export class MachineClock {
-  #rate = TRUE_RATE;
-  /** The clock's reading at the last rate change, in units of 1/`TRUE_RATE` µs. `#since` is the true time of that change in µs. */
+  #rate = TRUE_RATE_PER_MILLE;
+  /** The clock's reading at the last rate change, in units of 1/`TRUE_RATE_PER_MILLE` µs. `#since` is the true time of that change in µs. */
   #base = 0;
   #since = 0;
 
@@ -27,7 +27,7 @@ export class MachineClock {
 
   /** The time since the simulation started, in µs by this machine's clock. */
   get micros(): number {
-    return Math.floor(this.#parts / TRUE_RATE);
+    return Math.floor(this.#parts / TRUE_RATE_PER_MILLE);
   }
 
   get #parts(): number {
@@ -36,6 +36,6 @@ export class MachineClock {
 
   /** Converts a duration of `micros` on this clock to true µs, rounding up so that no timer fires early. */
   trueMicros(micros: number): number {
-    return this.#rate === TRUE_RATE ? micros : Math.ceil((micros * TRUE_RATE) / this.#rate);
+    return this.#rate === TRUE_RATE_PER_MILLE ? micros : Math.ceil((micros * TRUE_RATE_PER_MILLE) / this.#rate);
   }
 }

@@ -8,7 +8,7 @@ import type { SeededRandom } from './seeded-random.js';
 import type { ChildScheduler } from './virtual-scheduler.js';
 
 /** Describes a disk operation: its latency, its effect, and the partial effect that a crash during it may leave. */
-interface Doing<T> {
+interface OperationSpec<T> {
   readonly latency: Delay;
   /** Performs the operation after its latency has elapsed. A thrown error becomes the operation's error. */
   readonly act: () => T;
@@ -93,7 +93,7 @@ export class MountedDisk implements Disk {
   }
 
   /** Starts an operation. The returned observable emits the result of `act`, and completes. */
-  perform<T>(operation: DiskOperation, name: string, { latency, act, tear, contents, fail }: Doing<T>): Observable<T> {
+  perform<T>(operation: DiskOperation, name: string, { latency, act, tear, contents, fail }: OperationSpec<T>): Observable<T> {
     const { disk, life } = this;
     const answer = new AsyncSubject<T>();
     life.boundary();
@@ -127,7 +127,7 @@ export class MountedDisk implements Disk {
     return answer;
   }
 
-  #onName<T>(act: () => T): Doing<T> {
+  #onName<T>(act: () => T): OperationSpec<T> {
     return { latency: this.disk.latency.name, act };
   }
 

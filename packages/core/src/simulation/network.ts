@@ -67,7 +67,7 @@ export interface Link {
   /** The arrival time in µs of the last in-order frame. */
   lastArrival: number;
   /** The link's gates: at most one for all frames, and one per message kind and role. */
-  gates: readonly Gate[];
+  gates: readonly FrameLimit[];
 }
 
 /** The policy for a link's frames once the allowed number has passed: they are lost or held. */
@@ -80,7 +80,7 @@ export interface Which {
 }
 
 /** Limits the frames that contain a matching message. With an empty filter, it applies to all frames. */
-interface Gate extends Which {
+interface FrameLimit extends Which {
   /** The number of frames that may still pass. */
   passes: number;
   readonly beyond: Beyond;
@@ -405,7 +405,7 @@ const newLink = (conditions: NetworkConditions): Link => {
   return link;
 };
 
-const isBefore = ({ kind, role }: Gate, messages: readonly TracedEvent[] = []): boolean => {
+const isBefore = ({ kind, role }: FrameLimit, messages: readonly TracedEvent[] = []): boolean => {
   if (kind === undefined && role === undefined) return true;
   return messages.some(
     ({ message, role: speaker, to }) =>

@@ -4,15 +4,15 @@ import type { TraceEvent } from '../actor/effect.js';
 import type { Envelope } from '../actor/envelope.js';
 import type { Applied, Crash, LogLevel, Observer, Operation, Restored, Sample } from '../consensus/invariants/observer.js';
 
-type Having<Method extends keyof Observer> = readonly Required<Pick<Observer, Method>>[];
+type ObserversWith<Method extends keyof Observer> = readonly Required<Pick<Observer, Method>>[];
 
 /** Dispatches simulation events to all observers. Each is called only for the events and messages that it subscribes to. */
 export class Observers implements Required<Omit<Observer, 'traces' | 'hears'>> {
-  readonly #applied: Having<'applied'>;
-  readonly #sampled: Having<'sampled'>;
+  readonly #applied: ObserversWith<'applied'>;
+  readonly #sampled: ObserversWith<'sampled'>;
   /** The interested observers by trace event name. `#received` holds them by message kind. */
-  readonly #traced = new Map<string, Having<'traced'>>();
-  readonly #received = new Map<string, Having<'received'>>();
+  readonly #traced = new Map<string, ObserversWith<'traced'>>();
+  readonly #received = new Map<string, ObserversWith<'received'>>();
 
   constructor(private readonly observers: readonly Observer[]) {
     this.#applied = having(observers, 'applied');
@@ -97,8 +97,8 @@ export class Observers implements Required<Omit<Observer, 'traces' | 'hears'>> {
   }
 }
 
-const having = <Method extends keyof Observer>(observers: readonly Observer[], method: Method): Having<Method> =>
-  observers.filter((observer) => observer[method] !== undefined) as unknown as Having<Method>;
+const having = <Method extends keyof Observer>(observers: readonly Observer[], method: Method): ObserversWith<Method> =>
+  observers.filter((observer) => observer[method] !== undefined) as unknown as ObserversWith<Method>;
 
 const wanting = (observers: readonly Observer[], list: 'traces' | 'hears', name: string): readonly Observer[] =>
   observers.filter((observer) => observer[list]?.includes(name) ?? true);

@@ -5,14 +5,14 @@ import type { HistoryOperation } from './linearizability/history.js';
  * Margin in ms added to the bound reported to clients, which assumes nearly accurate clocks. A fault can run a leader's clock at a fifth of
  * its rate for 2.5 s.
  */
-const WRONG_CLOCK = 2000;
+const CLOCK_ERROR_MARGIN_MS = 2000;
 
 /**
  * Returns the time in ms from which an operation with an unknown outcome has either happened or never will, based on the bound reported to
  * its caller.
  */
-export const settledOf = ({ answeredAt, settledIn }: Operation): number | undefined =>
-  answeredAt === undefined || settledIn === undefined ? undefined : answeredAt + settledIn + (settledIn > 0 ? WRONG_CLOCK : 0);
+export const settledTimeOf = ({ answeredAt, settledIn }: Operation): number | undefined =>
+  answeredAt === undefined || settledIn === undefined ? undefined : answeredAt + settledIn + (settledIn > 0 ? CLOCK_ERROR_MARGIN_MS : 0);
 
 /**
  * Converts the operations that clients observed to a history for a linearizability checker. Refused operations are dropped, and unknown
@@ -24,7 +24,7 @@ export const historyOf = (operations: readonly Operation[]): HistoryOperation[] 
     .filter(({ outcome }) => outcome !== 'refused')
     .map((operation) => {
       const { client, key, op, arg, invokedAt, answeredAt, outcome, result } = operation;
-      const settledAt = operation.settledBy === 'read' ? settledOf(operation) : undefined;
+      const settledAt = operation.settledBy === 'read' ? settledTimeOf(operation) : undefined;
       return {
         client,
         op,

@@ -40,7 +40,7 @@ export const watched = <Client>(life: NodeParts, part: GroupLike<Client>): Group
   ]);
 
 /** Wraps a group so that callers are refused while the node's queue is flagged as full. Actually filling the queue would take too long. */
-export const overloaded = <Client>({ id, isFull }: NodeParts, { name, parts }: Group<Client>): Group<Client> =>
+export const withSimulatedOverload = <Client>({ id, isFull }: NodeParts, { name, parts }: Group<Client>): Group<Client> =>
   new Group(name, [
     ...parts,
     new ContainerModule(({ onActivation }) =>

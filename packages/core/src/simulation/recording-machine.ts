@@ -71,10 +71,10 @@ export class RecordingMachine implements StateMachine<Append, number, 'count', n
   }
 }
 
-const OPS_A_PIECE = 64;
+const OPS_PER_CHUNK = 64;
 
 function* pieces(ops: readonly string[], length: number): Iterable<Uint8Array> {
   const encoder = new TextEncoder();
-  for (let at = 0; at < length; at += OPS_A_PIECE)
-    yield encoder.encode(`${ops.slice(at, Math.min(length, at + OPS_A_PIECE)).join('\n')}\n`);
+  for (let at = 0; at < length; at += OPS_PER_CHUNK)
+    yield encoder.encode(`${ops.slice(at, Math.min(length, at + OPS_PER_CHUNK)).join('\n')}\n`);
 }

@@ -38,7 +38,7 @@ export interface Rehearsal {
 export type Rehearsed = Verdict & { readonly seed: number };
 
 /** Protocol options that make elections, snapshots and restarts happen within seconds. */
-const QUICK = { election: { least: 150, most: 1500 }, snapshot: { slots: 40, bytes: 4096 }, tail: 10 };
+const FAST_PROTOCOL_OPTIONS = { election: { least: 150, most: 1500 }, snapshot: { slots: 40, bytes: 4096 }, tail: 10 };
 const TOPOLOGY = colocated(['a', 'b', 'c']);
 
 /**
@@ -69,7 +69,7 @@ const subjectOf = (old: Definition, now: Definition, { command, storage }: Rehea
     group: (life) => {
       const isNew = programs.runsNext(life);
       const program = `${life.id}, with the ${isNew ? 'new' : 'old'} program,`;
-      return group('rehearsal', multiPaxos(QUICK), machineOf(isNew ? now : old), heard(life, program, answers));
+      return group('rehearsal', multiPaxos(FAST_PROTOCOL_OPTIONS), machineOf(isNew ? now : old), heard(life, program, answers));
     },
     storage,
     workload: {
@@ -91,7 +91,7 @@ const machineOf = (definition: Definition): StateMachinePart<unknown, unknown, u
  * The node whose state is restored from a snapshot before each slot, as if it had just restarted. Its results then expose any data that
  * snapshots lose, or that the program keeps outside the state.
  */
-const STARTS_ALWAYS = 'c';
+const ALWAYS_RESTORED_NODE = 'c';
 
 /** Returns a part that reports a state machine's results and migration errors to `answers`. */
 const heard = ({ id, scheduler }: NodeParts, program: string, answers: SameAnswers): ContainerModule =>
@@ -106,7 +106,7 @@ const heard = ({ id, scheduler }: NodeParts, program: string, answers: SameAnswe
       };
       let slot = -1;
       machine.apply = (command, at) => {
-        if (id === STARTS_ALWAYS && at.index !== slot) restore(Array.from(machine.snapshot(), (piece) => piece.slice()));
+        if (id === ALWAYS_RESTORED_NODE && at.index !== slot) restore(Array.from(machine.snapshot(), (piece) => piece.slice()));
         slot = at.index;
         try {
           const answer = apply(command, at);

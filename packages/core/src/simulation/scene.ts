@@ -15,7 +15,7 @@ import { checkLinearizability } from './linearizability/check.js';
 import type { Model } from './linearizability/model.js';
 import { calm } from './network.js';
 import { historyOf } from './operation-history.js';
-import { overhear, overloaded, simulated, watched } from './parts.js';
+import { overhear, simulated, watched, withSimulatedOverload } from './parts.js';
 import { PlatformTimerError } from './platform-timers.js';
 import { RoleLayout } from './role-layout.js';
 import { HISTORY_DEFAULTS, type History, type HistoryResult, type PartSimulationOptions, type Verdict } from './simulate.js';
@@ -24,10 +24,10 @@ import type { Flight } from './trace.js';
 import { HistoryTooLong, InvariantViolation, World } from './world.js';
 
 /** Max number of events per node, client and second before a history is abandoned. This is about fifty times the normal rate. */
-const MAX_EVENTS = 10_000;
+const MAX_EVENTS_PER_SECOND = 10_000;
 
 /** The outcomes after which a node is probed again. `undefined` means that it has not been probed yet. */
-const ASKED_AGAIN: readonly (Operation['outcome'] | undefined)[] = [undefined, 'unknown', 'refused'];
+const REPROBED_OUTCOMES: readonly (Operation['outcome'] | undefined)[] = [undefined, 'unknown', 'refused'];
 
 /** The client nodes that are added if no other node accepts requests. */
 const DEFAULT_CLIENT_NODES = ['outside-1', 'outside-2'];
@@ -59,7 +59,7 @@ export class Scene<Client> {
     this.world = new World({
       ...{ seed, nodes, cluster: topology, network, disk, invariants: observing, broker, mayLose },
       create: (life) => this.#create(life, observing),
-      mostEvents: MAX_EVENTS * (nodes.length + clients) * ((duration + recovery) / 1000),
+      mostEvents: MAX_EVENTS_PER_SECOND * (nodes.length + clients) * ((duration + recovery) / 1000),
       ...(mayFail && { mayFail }),
       ...(restart && { restart }),
       ...(mostDrift !== undefined && { mostDrift }),
@@ -113,7 +113,7 @@ export class Scene<Client> {
     const answers = (): readonly Operation[] => clients.operations.filter(({ node, id }) => probes.get(node) === id);
     const settled = world.runUntil(() => {
       const told = new Map(answers().map(({ node, outcome }) => [node, outcome]));
-      const toAsk = probed.filter((node) => ASKED_AGAIN.includes(told.get(node)));
+      const toAsk = probed.filter((node) => REPROBED_OUTCOMES.includes(told.get(node)));
       for (const node of toAsk) if (world.host(node).up) probes.set(node, clients.ask(node));
       return toAsk.length === 0 && clients.pending === 0 && world.agrees(nodes);
     }, recovery);
@@ -156,7 +156,7 @@ export class Scene<Client> {
   #create(life: NodeParts, observing: readonly Invariant[]): Node {
     const { topology, group: partOf, storage, newcomers = [], faults = [], besides, threads = 0 } = this.options;
     const part = partOf(life);
-    const group = 'actorDefinition' in part ? part : overloaded(life, watched(life, this.#layout.inspect(groupOf(part))));
+    const group = 'actorDefinition' in part ? part : withSimulatedOverload(life, watched(life, this.#layout.inspect(groupOf(part))));
     const looking = [...overhear(life, observing), ...faults.flatMap(({ parts }) => parts?.(life) ?? [])];
     const { wiped } = this.world;
     const node = createNode(

@@ -49,14 +49,18 @@ const sameFailure = ({ verdict }: Run, { verdict: wanted }: Run): boolean =>
   verdict.verdict === 'violated' && wanted.verdict === 'violated' && verdict.invariant === wanted.invariant;
 
 /** Max duration of a shortened history, as a fraction of the current duration. Smaller gains are not tried. */
-const WORTH_WHILE = 0.9;
+const MAX_SHRUNK_DURATION_RATIO = 0.9;
 
 /** Tries to end the history at the violation, or else at half or three quarters of its duration. */
 const shorten = async ({ history, run }: Shrunk, attempt: Attempt): Promise<void> => {
   const { duration, plan = [] } = { ...HISTORY_DEFAULTS, ...history };
   const end = run.verdict.verdict === 'violated' ? Math.ceil(run.verdict.at) : duration;
   for (const shorter of [end, Math.ceil(duration / 2), Math.ceil((duration * 3) / 4)])
-    if (shorter <= duration * WORTH_WHILE && (await attempt({ duration: shorter, plan: plan.filter(({ at }) => at < shorter) }))) return;
+    if (
+      shorter <= duration * MAX_SHRUNK_DURATION_RATIO &&
+      (await attempt({ duration: shorter, plan: plan.filter(({ at }) => at < shorter) }))
+    )
+      return;
 };
 
 /** Removes halves of the fault plan, then quarters, down to single faults, keeping each removal with which the history still fails. */

@@ -146,7 +146,7 @@ export interface Run extends HistoryResult {
 }
 
 /** Time in ms for which the load continues after the faults end, so that recovery must happen under load. */
-const LOAD_IN_PEACE = 2500;
+const LOAD_AFTER_FAULTS_MS = 2500;
 
 /**
  * Deterministic simulation: runs a cluster of real nodes through one history. `duration` ms of load and faults are followed by a fault-free
@@ -172,7 +172,7 @@ export const simulate = <Client>(
     nemesis.stop();
     endOperation?.();
     world.heal();
-    world.runFor(LOAD_IN_PEACE);
+    world.runFor(LOAD_AFTER_FAULTS_MS);
     clients.stop();
   });
   return { ...outcome, plan, faults: nemesis?.counts ?? {} };

@@ -1,6 +1,6 @@
 import { type SchedulerAction, type SchedulerLike, Subscription } from 'rxjs';
-import { type Entry, EventHeap, NOT_DUE } from './event-heap.js';
-import { type MachineClock, TRUE_RATE } from './machine-clock.js';
+import { type Entry, EventHeap, NOT_SCHEDULED } from './event-heap.js';
+import { type MachineClock, TRUE_RATE_PER_MILLE } from './machine-clock.js';
 
 type Work<T> = (this: SchedulerAction<T>, state: T) => void;
 
@@ -65,15 +65,15 @@ export class VirtualScheduler implements SchedulerLike {
 
   /** Schedules `event` at time `micros`, or immediately if that time has passed. */
   postAt(event: VirtualEvent, micros: number): void {
-    if (event.sequence !== NOT_DUE) this.cancel(event);
+    if (event.sequence !== NOT_SCHEDULED) this.cancel(event);
     event.sequence = ++this.#sequence;
     this.#heap.push(Math.max(micros, this.#now), event.sequence, event);
   }
 
   /** Cancels an event. It stays in the heap, ignored, until its time comes or half of the heap is cancelled events. */
   cancel(event: VirtualEvent): void {
-    if (event.sequence === NOT_DUE) return;
-    event.sequence = NOT_DUE;
+    if (event.sequence === NOT_SCHEDULED) return;
+    event.sequence = NOT_SCHEDULED;
     this.#stale++;
     if (this.#stale > 64 && this.#stale * 2 > this.#heap.size) this.#sweep();
   }
@@ -130,7 +130,7 @@ export class VirtualScheduler implements SchedulerLike {
           this.#stale--;
           continue;
         }
-        event.sequence = NOT_DUE;
+        event.sequence = NOT_SCHEDULED;
         const { owner } = event;
         if (owner !== undefined && owner.resumesAt > time) {
           this.postAt(event, owner.resumesAt);
@@ -193,7 +193,7 @@ export class ChildScheduler implements SchedulerLike {
   /** Converts `delay` ms on this process's clock to true ms. */
   trueDelay(delay: number): number {
     const { clock } = this;
-    return clock === undefined || clock.rate === TRUE_RATE ? delay : clock.trueMicros(ticks(delay)) / 1000;
+    return clock === undefined || clock.rate === TRUE_RATE_PER_MILLE ? delay : clock.trueMicros(ticks(delay)) / 1000;
   }
 
   /** Pauses this process for `ms`. Events that become due in the meantime run afterwards, in order. */
@@ -232,7 +232,7 @@ export class ChildScheduler implements SchedulerLike {
 
 /** An RxJS scheduler action. It may reschedule itself, and is cancelled by unsubscribing. */
 class VirtualAction<T> extends Subscription implements SchedulerAction<T>, VirtualEvent {
-  sequence = NOT_DUE;
+  sequence = NOT_SCHEDULED;
   private state: T | undefined;
 
   constructor(

@@ -14,7 +14,7 @@ import { Trace } from './trace.js';
 import { VirtualScheduler } from './virtual-scheduler.js';
 
 /** Interval in ms between samples of the nodes' status. */
-const SAMPLE_EVERY = 500;
+const SAMPLE_INTERVAL_MS = 500;
 
 /** Options of a simulated world. */
 export interface WorldOptions {
@@ -47,7 +47,7 @@ export interface WorldOptions {
   readonly mostEvents?: number;
 }
 
-const RESTART = between(20, 1000);
+const RESTART_DELAY_MS = between(20, 1000);
 
 /** A history violated an invariant. `code` is the invariant's name. */
 export class InvariantViolation extends SynodError {
@@ -171,7 +171,7 @@ export class World {
 
   /** Boots a machine after a random delay, as its supervisor would. */
   restartSoon(id: string): void {
-    const { restart = RESTART } = this.options;
+    const { restart = RESTART_DELAY_MS } = this.options;
     this.scheduler.schedule(() => this.restart(id), restart(this.#restarts));
   }
 
@@ -253,7 +253,7 @@ export class World {
   #sample(): void {
     this.#sampling = true;
     for (const { id, node } of this.hosts.values()) if (node !== undefined) this.observers.sampled(id, node.status());
-    this.scheduler.schedule(() => this.#sample(), SAMPLE_EVERY);
+    this.scheduler.schedule(() => this.#sample(), SAMPLE_INTERVAL_MS);
   }
 
   /** Handles a node failure. Stopping on a disk fault is correct behaviour, so such a node is restarted. */

@@ -15,10 +15,10 @@ export const copyOf = <Data>(data: Data): Data => {
 let known = new WeakMap<object, number>();
 let knownBefore = known;
 let count = 0;
-const MOST_KNOWN = 2 ** 18;
+const MAX_CACHED_FINGERPRINTS = 2 ** 18;
 
 const know = (data: object, print: number): void => {
-  if (++count > MOST_KNOWN) {
+  if (++count > MAX_CACHED_FINGERPRINTS) {
     knownBefore = known;
     known = new WeakMap();
     count = 0;
@@ -38,7 +38,7 @@ export const fingerprint = (data: unknown): number => {
   return print;
 };
 
-const HIGH = 2 ** 32;
+const UINT32_RANGE = 2 ** 32;
 
 const ofObject = (data: object): number => {
   if (Array.isArray(data)) return data.reduce<number>((print, each) => mixed(print, fingerprint(each)), 3);
@@ -48,18 +48,18 @@ const ofObject = (data: object): number => {
     const value = (data as Record<string, unknown>)[name];
     if (value === undefined) continue;
     const print = mixed(textPrint(name), fingerprint(value));
-    high += Math.floor(print / HIGH);
-    low += print % HIGH;
+    high += Math.floor(print / UINT32_RANGE);
+    low += print % UINT32_RANGE;
   }
-  return mixed((high & 0xfffff) * HIGH + (low >>> 0), 13);
+  return mixed((high & 0xfffff) * UINT32_RANGE + (low >>> 0), 13);
 };
 
 const mixed = (one: number, other: number): number => {
-  let low = Math.imul((one % HIGH) ^ 0x9e3779b1, 0x85ebca6b) ^ (other % HIGH);
-  let high = Math.imul((one / HIGH) ^ (low >>> 15), 0xc2b2ae35) ^ (other / HIGH);
+  let low = Math.imul((one % UINT32_RANGE) ^ 0x9e3779b1, 0x85ebca6b) ^ (other % UINT32_RANGE);
+  let high = Math.imul((one / UINT32_RANGE) ^ (low >>> 15), 0xc2b2ae35) ^ (other / UINT32_RANGE);
   low = Math.imul(low ^ (high >>> 13) ^ (low >>> 16), 0x27d4eb2f);
   high = Math.imul(high ^ (low >>> 11), 0x165667b1);
-  return ((high ^ (high >>> 15)) & 0xfffff) * HIGH + ((low ^ (low >>> 14)) >>> 0);
+  return ((high ^ (high >>> 15)) & 0xfffff) * UINT32_RANGE + ((low ^ (low >>> 14)) >>> 0);
 };
 
 const texts = new Map<string, number>();

@@ -46,13 +46,13 @@ export interface Bounds {
 }
 
 /** A state, linked to its predecessor on a shortest path from the initial state. */
-interface Reached<State> {
+interface SearchNode<State> {
   readonly state: State;
-  readonly before?: Reached<State>;
+  readonly before?: SearchNode<State>;
 }
 
 /** The number of states between two checks of the clock. */
-const LOOK_EVERY = 1000;
+const STATES_PER_CLOCK_CHECK = 1000;
 
 /**
  * Model checker: tries every interleaving of the steps that a specification allows. The search is breadth-first, so it finds a shortest
@@ -72,9 +72,9 @@ export const explore = <State, Steps extends object>(
   const first = representative(begin());
   const seen = new Set([fingerprint(first)]);
   const until = now() + time;
-  let level: Reached<State>[] = [{ state: first }];
+  let level: SearchNode<State>[] = [{ state: first }];
   while (level.length > 0) {
-    const next: Reached<State>[] = [];
+    const next: SearchNode<State>[] = [];
     for (const [i, before] of level.entries()) {
       for (const [what, is] of open)
         if (is(before.state)) {
@@ -97,7 +97,7 @@ export const explore = <State, Steps extends object>(
           };
         next.push(one);
       }
-      if (seen.size > most || (i % LOOK_EVERY === 0 && now() > until)) return { states: seen.size, exhaustive: false, dangers };
+      if (seen.size > most || (i % STATES_PER_CLOCK_CHECK === 0 && now() > until)) return { states: seen.size, exhaustive: false, dangers };
     }
     level = next;
   }
@@ -105,7 +105,7 @@ export const explore = <State, Steps extends object>(
 };
 
 /** Max number of steps in one random walk. */
-const LONGEST = 200;
+const MAX_WALK_STEPS = 200;
 
 /** Explores a specification by random walks, for models too large for `explore`. `below(n)` draws an integer in [0, n). */
 export const wander = <State, Steps extends object>(
@@ -120,7 +120,7 @@ export const wander = <State, Steps extends object>(
   while (states < most && now() < until) {
     let at = specification.begin();
     const taken: StepOf<Steps>[] = [];
-    for (let length = 0; length < LONGEST; length++) {
+    for (let length = 0; length < MAX_WALK_STEPS; length++) {
       const ways = [...steps(at)];
       if (ways.length === 0) break;
       // Pick the action first, or actions with many possible steps would dominate.
@@ -138,7 +138,7 @@ export const wander = <State, Steps extends object>(
   return { states, exhaustive: false, dangers: [] };
 };
 
-interface Way<State, Steps extends object> {
+interface Transition<State, Steps extends object> {
   readonly by: StepOf<Steps>;
   readonly state: State;
 }
@@ -147,7 +147,7 @@ interface Way<State, Steps extends object> {
 const stepsOf = <State, Steps extends object>({ actions }: Specification<State, Steps>, { tries, atOnce = [] }: World<State, Steps>) => {
   const names = (Object.keys(actions) as (keyof Steps & string)[]).filter((name) => tries[name] !== undefined);
   const ordered = [...atOnce, ...names.filter((name) => !atOnce.includes(name))];
-  return function* (state: State): Iterable<Way<State, Steps>> {
+  return function* (state: State): Iterable<Transition<State, Steps>> {
     for (const name of ordered)
       for (const step of tries[name]?.(state) ?? []) {
         if (brokenRule(actions[name], state, step) !== undefined) continue;
@@ -164,9 +164,9 @@ const stepsOf = <State, Steps extends object>({ actions }: Specification<State, 
  * the stored steps need not form one consistent history.
  */
 const stepsTo = <State, Steps extends object>(
-  last: Reached<State>,
+  last: SearchNode<State>,
   first: State,
-  next: (state: State) => Iterable<Way<State, Steps>>,
+  next: (state: State) => Iterable<Transition<State, Steps>>,
   representative: (state: State) => State,
 ): readonly StepOf<Steps>[] => {
   const prints: number[] = [];

@@ -40,10 +40,10 @@ export const describeStep = (action: string, step: unknown): string =>
   );
 
 /** Matches a generation, the id of a node's data directory. A short prefix is enough to compare generations. */
-const DATA = /^[\da-f]{32}$/;
+const GENERATION_PATTERN = /^[\da-f]{32}$/;
 
 const describe = (value: unknown): string => {
-  if (typeof value === 'string') return DATA.test(value) ? `${value.slice(0, 4)}…` : value;
+  if (typeof value === 'string') return GENERATION_PATTERN.test(value) ? `${value.slice(0, 4)}…` : value;
   if (typeof value !== 'object' || value === null) return String(value);
   if (value instanceof Uint8Array) return `${value.length} bytes`;
   if (Array.isArray(value)) return value.map(describe).join(',');

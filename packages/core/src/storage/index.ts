@@ -4,7 +4,7 @@
  */
 
 export type { RecoveredRole } from '../actor/actor.js';
-export { piecesOf } from '../actor/pieces.js';
+export { piecesOf } from '../actor/chunks.js';
 export { crc32 } from '../encoding/crc32.js';
 export { STORAGE } from '../wiring/tokens.js';
 export type { DataCopy, LeftData } from './data-copy.js';

@@ -2,7 +2,7 @@ import { defer, EMPTY, type Observable, of, throwError } from 'rxjs';
 import { errorFrom, StorageError } from '../errors.js';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from './storage.js';
 
-interface Kept {
+interface StoredRole {
   checkpoint?: Uint8Array[];
   /** The position below which `checkpoint` replaces records. */
   covers: number;
@@ -15,7 +15,7 @@ interface Kept {
  */
 export class MemoryStorage implements Storage {
   readonly capabilities: StorageCapabilities = { durable: false };
-  readonly #roles = new Map<string, Kept>();
+  readonly #roles = new Map<string, StoredRole>();
   #identity: StorageIdentity | undefined;
   #position = 0;
   #open = false;
@@ -80,7 +80,7 @@ export class MemoryStorage implements Storage {
     return this.#failure;
   }
 
-  #kept(role: string): Kept {
+  #kept(role: string): StoredRole {
     let kept = this.#roles.get(role);
     if (kept === undefined) this.#roles.set(role, (kept = { covers: 0, records: [] }));
     return kept;

@@ -6,7 +6,7 @@ export const bytesOf = (content: string): Uint8Array => utf8.encode(content);
 export const textOf = (bytes: Uint8Array): string => text.decode(bytes);
 
 /** Returns `length` deterministic pseudo-random bytes, which differ for each `seed`. */
-export const noise = (length: number, seed: number): Uint8Array => {
+export const pseudoRandomBytes = (length: number, seed: number): Uint8Array => {
   const bytes = new Uint8Array(length);
   let state = (Math.imul(seed + 1, 0x9e3779b1) ^ length) | 1;
   for (let i = 0; i < length; i++) {
@@ -25,7 +25,7 @@ export const same = (a: Uint8Array, b: Uint8Array): boolean => {
 };
 
 /** Formats bytes for a message: their length and the first few bytes. */
-export const shown = (bytes: Uint8Array): string => {
+export const formatBytes = (bytes: Uint8Array): string => {
   const first = [...bytes.subarray(0, 8)].map((byte) => byte.toString(16).padStart(2, '0')).join(' ');
   return `${bytes.length} bytes (${first}${bytes.length > 8 ? ' …' : ''})`;
 };

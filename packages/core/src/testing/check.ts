@@ -4,8 +4,8 @@ export function check(holds: boolean, what: string | (() => string)): asserts ho
 }
 
 /** Formats an error for a message. */
-export const tell = (thrown: unknown): string => (thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown));
+export const formatError = (thrown: unknown): string => (thrown instanceof Error ? `${thrown.name}: ${thrown.message}` : String(thrown));
 
 /** Throws unless `error` is an instance of `type`, one of the typed errors that a port guarantees. */
-export const mustBe = (type: new (...given: never[]) => Error, error: unknown, what: string): void =>
-  check(error instanceof type, `${what} fails with a ${type.name} that says what to do; it failed with ${tell(error)}`);
+export const checkErrorType = (type: new (...given: never[]) => Error, error: unknown, what: string): void =>
+  check(error instanceof type, `${what} fails with a ${type.name} that says what to do; it failed with ${formatError(error)}`);

@@ -11,11 +11,11 @@ import type { StateMachinePlace, StateMachineUnderTest } from './state-machine-u
 /** Log time of the first slot in ms since 1970, and the increment per slot. */
 const [BEGINS, STEP] = [1_800_000_000_000, 137];
 /** Max number of commands per slot, so that some commands share a slot. */
-const TOGETHER = 3;
+const MAX_COMMANDS_PER_SLOT = 3;
 
 /** Number of steps in the randomized test, and the kinds of step that it draws from. */
-const STEPS = 60;
-const KINDS = ['execute', 'execute', 'checkpoint', 'lost checkpoint', 'kill', 'power cut', 'install'] as const;
+const RANDOM_TEST_STEPS = 60;
+const STEP_KINDS = ['execute', 'execute', 'checkpoint', 'lost checkpoint', 'kill', 'power cut', 'install'] as const;
 
 const atSlot = (index: number): At => ({ index, time: BEGINS + index * STEP });
 
@@ -53,8 +53,8 @@ class Node<Command, Result, Query, Answer> {
     const { commands } = this.subject;
     for (const end = this.next + slots; this.next < end; this.next++) {
       const batch = Array.from(
-        { length: 1 + (this.next % TOGETHER) },
-        (_, i) => commands[(this.next * TOGETHER + i) % commands.length] as Command,
+        { length: 1 + (this.next % MAX_COMMANDS_PER_SLOT) },
+        (_, i) => commands[(this.next * MAX_COMMANDS_PER_SLOT + i) % commands.length] as Command,
       );
       const results = JSON.stringify(batch.map((command) => this.#result(command)));
       const before = this.results[this.next];
@@ -234,7 +234,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       const random = new Sfc32(1, 0);
       const step = async (depth: number): Promise<void> => {
         const [node, another] = randomBelow(random, 2) === 0 ? [one, other] : [other, one];
-        const what = KINDS[randomBelow(random, KINDS.length)] as (typeof KINDS)[number];
+        const what = STEP_KINDS[randomBelow(random, STEP_KINDS.length)] as (typeof STEP_KINDS)[number];
         if (what === 'execute') node.execute(1 + randomBelow(random, 8));
         else if (what === 'checkpoint' || what === 'lost checkpoint') await node.checkpoint(what === 'lost checkpoint');
         else if (what !== 'install') await node.crash(what, depth < 2 ? () => steps(3, depth + 1) : undefined);
@@ -243,7 +243,7 @@ export const stateMachineSuite = <Command, Result, Query, Answer>(
       const steps = async (count: number, depth: number): Promise<void> => {
         for (let i = 0; i < count; i++) await step(depth);
       };
-      await steps(STEPS, 0);
+      await steps(RANDOM_TEST_STEPS, 0);
       const end = Math.max(one.results.length, other.results.length) + 1;
       for (const node of [one, other]) node.execute(end - node.next);
       same(one, other, 'after all that');

@@ -3,7 +3,7 @@ import { checkpointCases } from './storage/checkpoints.js';
 import { crashCases } from './storage/crashes.js';
 import { recordCases } from './storage/records.js';
 import { refusalCases } from './storage/refusals.js';
-import { Cases } from './storage/trial.js';
+import { StorageCases } from './storage/storage-fixture.js';
 import type { StorageUnderTest } from './storage-under-test.js';
 
 /**
@@ -19,10 +19,10 @@ import type { StorageUnderTest } from './storage-under-test.js';
  */
 export const storageSuite = (runner: TestRunner, subject: StorageUnderTest): void => {
   runner.describe(`the storage ${subject.name}`, () => {
-    const cases = new Cases(runner, subject);
-    recordCases(cases);
-    checkpointCases(cases);
-    refusalCases(cases);
-    crashCases(cases);
+    const storageCases = new StorageCases(runner, subject);
+    recordCases(storageCases);
+    checkpointCases(storageCases);
+    refusalCases(storageCases);
+    crashCases(storageCases);
   });
 };

@@ -7,7 +7,7 @@ import { deploymentCases } from './transport/deployment.js';
 import { lifecycleCases } from './transport/lifecycle.js';
 import { memberCases } from './transport/members.js';
 import { peerCases } from './transport/peers.js';
-import { Cases } from './transport/trial.js';
+import { TransportCases } from './transport/transport-fixture.js';
 import type { TransportUnderTest } from './transport-under-test.js';
 
 /**
@@ -24,14 +24,14 @@ import type { TransportUnderTest } from './transport-under-test.js';
  */
 export const transportSuite = (runner: TestRunner, subject: TransportUnderTest): void => {
   runner.describe(`the transport ${subject.name}`, () => {
-    const cases = new Cases(runner, subject);
-    deliveryCases(cases);
-    lifecycleCases(cases);
-    peerCases(cases);
-    clientCases(cases);
-    memberCases(cases);
-    brokerCases(cases);
-    broadcastCases(cases);
-    deploymentCases(cases);
+    const transportCases = new TransportCases(runner, subject);
+    deliveryCases(transportCases);
+    lifecycleCases(transportCases);
+    peerCases(transportCases);
+    clientCases(transportCases);
+    memberCases(transportCases);
+    brokerCases(transportCases);
+    broadcastCases(transportCases);
+    deploymentCases(transportCases);
   });
 };

@@ -18,20 +18,20 @@ export interface Phrasebook {
 export const phrase = (phrases: Readonly<Record<string, Phrase>> | undefined, name: string, fields: Fields): string => {
   const known = phrases !== undefined && Object.hasOwn(phrases, name) ? phrases[name] : undefined;
   if (known === undefined) return [words(name), ...tellFields(fields)].join(' ');
-  return typeof known === 'function' ? known(fields) : known.replace(/\{(\w+)\}/g, (_, field: string) => say(fields[field]));
+  return typeof known === 'function' ? known(fields) : known.replace(/\{(\w+)\}/g, (_, field: string) => formatValue(fields[field]));
 };
 
 /** Formats a value briefly. A ballot, whether given as a string or as an object, appears as `3.a`, and a step of that ballot as `3.a-1`. */
-export const say = (value: unknown): string => {
+export const formatValue = (value: unknown): string => {
   if (isBallot(value)) return value.round === 0 ? '⊥' : `${value.round}.${value.node}${value.step || ''}`;
   if (value instanceof Uint8Array) return `${value.length} bytes`;
-  if (Array.isArray(value)) return isShort(value) ? value.map(say).join(', ') : `[${value.length}]`;
+  if (Array.isArray(value)) return isShort(value) ? value.map(formatValue).join(', ') : `[${value.length}]`;
   if (typeof value === 'object' && value !== null) return short(JSON.stringify(value));
   return short(String(value));
 };
 
 /** Formats the slot range of a message or an event: `slot 17`, or `slots 17-18`. */
-export const slots = ({ first, count, entries }: Fields): string => {
+export const formatSlots = ({ first, count, entries }: Fields): string => {
   const many = Array.isArray(entries) ? entries.length : Number(count);
   return many === 1 ? `slot ${first}` : `slots ${first}-${Number(first) + many - 1}`;
 };
@@ -53,17 +53,17 @@ const isBallot = (value: unknown): value is { readonly round: number; readonly n
 const tellFields = (fields: Fields): string[] => {
   const { kind: _kind, ballot, ...rest } = fields;
   const others: Record<string, unknown> = rest;
-  const told: string[] = ballot === undefined ? [] : [say(ballot)];
+  const told: string[] = ballot === undefined ? [] : [formatValue(ballot)];
   if (others.first !== undefined && (Array.isArray(others.entries) || typeof others.count === 'number')) {
-    told.push(slots(others));
+    told.push(formatSlots(others));
     for (const field of ['first', 'entries', 'count']) delete others[field];
   }
   for (const [name, value] of Object.entries(others)) {
     if (value === undefined || value === '') continue;
     if (value === true) told.push(words(name));
     else if (value === false) told.push(`not ${words(name)}`);
-    else if (Array.isArray(value)) told.push(isShort(value) ? `${words(name)} ${say(value)}` : `${value.length} ${words(name)}`);
-    else if (typeof value !== 'object' || isBallot(value) || value instanceof Uint8Array) told.push(`${words(name)} ${say(value)}`);
+    else if (Array.isArray(value)) told.push(isShort(value) ? `${words(name)} ${formatValue(value)}` : `${value.length} ${words(name)}`);
+    else if (typeof value !== 'object' || isBallot(value) || value instanceof Uint8Array) told.push(`${words(name)} ${formatValue(value)}`);
   }
   return told;
 };
@@ -71,6 +71,6 @@ const tellFields = (fields: Fields): string[] => {
 /** Splits a camelCase name into words: `catchUp` becomes `catch up`. */
 const words = (name: string): string => name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
-const MAX_LETTERS = 60;
+const MAX_VALUE_CHARACTERS = 60;
 
-const short = (text: string): string => (text.length > MAX_LETTERS ? `${text.slice(0, MAX_LETTERS - 1)}…` : text);
+const short = (text: string): string => (text.length > MAX_VALUE_CHARACTERS ? `${text.slice(0, MAX_VALUE_CHARACTERS - 1)}…` : text);

@@ -2,7 +2,7 @@ import type { TracedEvent } from '../actor/tracer.js';
 import { digestBytes } from '../encoding/digest.js';
 
 /** The keys that come first in every line, if the event has them. The remaining keys follow in alphabetical order. */
-const FIRST = ['at', 'node', 'event', 'group', 'role', 'kind', 'from', 'to', 'message'];
+const LEADING_KEYS = ['at', 'node', 'event', 'group', 'role', 'kind', 'from', 'to', 'message'];
 
 /**
  * Serializes an event as one line of JSON, without the line break. Key order is fixed, so equal events produce equal lines. Bytes are
@@ -29,6 +29,6 @@ const plain = (value: unknown): unknown => {
 };
 
 const rank = (key: string): number => {
-  const at = FIRST.indexOf(key);
-  return at === -1 ? FIRST.length : at;
+  const at = LEADING_KEYS.indexOf(key);
+  return at === -1 ? LEADING_KEYS.length : at;
 };

@@ -1,6 +1,6 @@
 import { isMessageEvent, type TracedEvent } from '../actor/tracer.js';
+import { formatEvent, type TranscriptLine } from './format-event.js';
 import type { Phrasebook } from './phrases.js';
-import { type Told, tellEvent } from './wording.js';
 
 /** Options of a `Transcript`. */
 export interface TranscriptOptions {
@@ -39,7 +39,7 @@ export const story =
 export class Transcript {
   readonly #phrasebook: Phrasebook;
   readonly #shows: (event: TracedEvent) => boolean;
-  #last: Told | undefined;
+  #last: TranscriptLine | undefined;
   /** The recipients shown in the pending line. */
   #others: string[] = [];
   #times = 0;
@@ -56,7 +56,7 @@ export class Transcript {
   /** Adds an event. Its line may be held back until a different event arrives, so that repeats can be merged. */
   readonly tell = (event: TracedEvent): void => {
     if (!this.#shows(event)) return;
-    const told = tellEvent(event, this.#phrasebook);
+    const told = formatEvent(event, this.#phrasebook);
     if (this.#last === undefined || !isLike(told, this.#last)) {
       this.end();
       this.#last = told;
@@ -80,14 +80,15 @@ export class Transcript {
     const { at, left, arrow, what } = last;
     const who = arrow === '' ? left : `${left} ${arrow} ${this.#others.join(', ')}`;
     const times = this.#times > 1 ? ` (${this.#times} times)` : '';
-    this.write(`${at.toFixed(3).padStart(TIME_COLUMN)}  ${who.padEnd(WHO_COLUMN)}  ${what}${times}`);
+    this.write(`${at.toFixed(3).padStart(TIME_COLUMN_WIDTH)}  ${who.padEnd(NODE_COLUMN_WIDTH)}  ${what}${times}`);
   }
 }
 
-const TIME_COLUMN = 10;
-const WHO_COLUMN = 10;
+const TIME_COLUMN_WIDTH = 10;
+const NODE_COLUMN_WIDTH = 10;
 
-const isLike = (a: Told, b: Told): boolean => a.at === b.at && a.left === b.left && a.arrow === b.arrow && a.what === b.what;
+const isLike = (a: TranscriptLine, b: TranscriptLine): boolean =>
+  a.at === b.at && a.left === b.left && a.arrow === b.arrow && a.what === b.what;
 
 /** Returns the transcript lines for the given events. */
 export const transcriptOf = (events: Iterable<TracedEvent>, options?: TranscriptOptions): readonly string[] => {

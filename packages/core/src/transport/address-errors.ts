@@ -1,14 +1,14 @@
 import { SynodError } from '../errors.js';
 
 /** Max number of characters of an invalid address to quote in an error. */
-const SHOWN = 200;
+const MAX_QUOTED_CHARACTERS = 200;
 
 /** For transports: creates the error that `reach` and `whoIs` throw for an invalid address. `expected` describes a valid one. */
 export const badAddress = (found: unknown, expected: string): SynodError => {
   const shown = String(JSON.stringify(found));
   return new SynodError(
     'BAD_ADDRESS',
-    `${shown.length > SHOWN ? `${shown.slice(0, SHOWN)}…` : shown} is no address of a node; expected ${expected}`,
+    `${shown.length > MAX_QUOTED_CHARACTERS ? `${shown.slice(0, MAX_QUOTED_CHARACTERS)}…` : shown} is no address of a node; expected ${expected}`,
   );
 };
 

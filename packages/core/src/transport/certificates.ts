@@ -3,17 +3,17 @@ import type { Certificate } from './transport.js';
 const PEM = /-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----([^-]+)-----END/g;
 
 /** ASN.1 tags. */
-const VERSION = 0xa0;
-const UTC_TIME = 0x17;
+const VERSION_TAG = 0xa0;
+const UTC_TIME_TAG = 0x17;
 
-interface Value {
+interface Asn1Value {
   readonly tag: number;
   readonly begin: number;
   readonly end: number;
 }
 
 /** Parses the tag and the bounds of the DER value at offset `at`. */
-const valueAt = (bytes: Uint8Array, at: number): Value => {
+const valueAt = (bytes: Uint8Array, at: number): Asn1Value => {
   let [begin, length] = [at + 2, bytes[at + 1] ?? 0];
   if (length >= 0x80) {
     const count = length - 0x80;
@@ -24,9 +24,9 @@ const valueAt = (bytes: Uint8Array, at: number): Value => {
 };
 
 /** Parses an ASN.1 time into ms since 1970. Two-digit years of 50 and above are in the 1900s. (RFC 5280 §4.1.2.5) */
-const timeIn = (bytes: Uint8Array, { tag, begin, end }: Value): number => {
+const timeIn = (bytes: Uint8Array, { tag, begin, end }: Asn1Value): number => {
   const text = String.fromCharCode(...bytes.subarray(begin, end));
-  const whole = tag === UTC_TIME ? `${Number(text.slice(0, 2)) < 50 ? 20 : 19}${text}` : text;
+  const whole = tag === UTC_TIME_TAG ? `${Number(text.slice(0, 2)) < 50 ? 20 : 19}${text}` : text;
   return Date.parse(whole.replace(/^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/, '$1-$2-$3T$4:$5:$6Z'));
 };
 
@@ -38,7 +38,7 @@ const validityIn = (base64: string): Omit<Certificate, 'name'> => {
   const bytes = Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
   let { begin: at } = valueAt(bytes, valueAt(bytes, 0).begin);
   const first = valueAt(bytes, at);
-  if (first.tag === VERSION) at = first.end;
+  if (first.tag === VERSION_TAG) at = first.end;
   for (let i = 0; i < 3; i++) at = valueAt(bytes, at).end;
   const from = valueAt(bytes, valueAt(bytes, at).begin);
   return { from: timeIn(bytes, from), until: timeIn(bytes, valueAt(bytes, from.end)) };

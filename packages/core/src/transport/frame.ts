@@ -1,12 +1,12 @@
 import { type AddressBook, EVERY_NODE } from '../actor/address.js';
 import type { Envelope, Message } from '../actor/envelope.js';
 import { ByteReader, ByteWriter, sizeOfAscii } from '../encoding/bytes.js';
+import { ChunkWriter, MIN_ZERO_COPY_BYTES } from '../encoding/chunk-writer.js';
 import { hash32 } from '../encoding/hash32.js';
 import type { MessageCodec } from '../encoding/message-codec.js';
-import { LARGE, PieceWriter } from '../encoding/piece-writer.js';
 import { errorFrom } from '../errors.js';
-import { type Numbers, numbersOf } from './group-numbers.js';
-import { type Introductions, NO_INTRODUCTIONS, type Opening, type Unwelcome } from './introductions.js';
+import { type ClusterIdHandshake, type HandshakeMessage, type HandshakeRejection, NO_HANDSHAKE } from './cluster-id-handshake.js';
+import { type GroupNumbers, numbersOf } from './group-numbers.js';
 
 /**
  * Wire format. One frame carries all messages that a node sends to one peer in a turn:
@@ -14,7 +14,7 @@ import { type Introductions, NO_INTRODUCTIONS, type Opening, type Unwelcome } fr
  *   u8 magic, u8 version, u32 cluster, ascii from, ascii to,
  *   then messages to the end: u32 group, u8 role (to), u8 role (from), u8 kind, u32 length, body
  *
- * `to` is `*` in a broadcast frame. The first message identifies the sender's cluster (`Introductions`).
+ * `to` is `*` in a broadcast frame. The first message identifies the sender's cluster (`ClusterIdHandshake`).
  *
  * Message kinds that were added to a protocol after its release use a separate group number. A node that does not know that number drops
  * these messages and accepts the rest of the frame.
@@ -24,10 +24,10 @@ import { type Introductions, NO_INTRODUCTIONS, type Opening, type Unwelcome } fr
 const MAGIC = 0x53;
 const VERSION = 1;
 /** Size in bytes of the header fields before the two node names. */
-export const FIXED_HEADER = 6;
-const MESSAGE_HEADER = 11;
+export const FIXED_HEADER_BYTES = 6;
+const MESSAGE_HEADER_BYTES = 11;
 /** Size in bytes at which a frame is closed, so that the receiver can process it while the next frame is still being written. */
-const FULL = 64 * 1024;
+const TARGET_FRAME_BYTES = 64 * 1024;
 
 /** The wire description of a group. Frames identify roles and message kinds by their positions in these lists. */
 export interface GroupWire {
@@ -49,9 +49,10 @@ type Kinds = readonly (readonly [kind: string, codec: MessageCodec])[];
 /** The reason why a frame, or a message in it, was dropped. `introduction` means that the sender does not yet know its cluster id. */
 export type FrameRefusal = 'malformed' | 'version' | 'cluster' | 'destination' | 'group' | 'introduction';
 
-const sizeOfOpening = (opening: Opening | undefined): number => (opening === undefined ? 0 : MESSAGE_HEADER + opening.bytes.length);
+const sizeOfOpening = (opening: HandshakeMessage | undefined): number =>
+  opening === undefined ? 0 : MESSAGE_HEADER_BYTES + opening.bytes.length;
 
-export const headerSize = (from: string, to: string): number => FIXED_HEADER + sizeOfAscii(from) + sizeOfAscii(to);
+export const headerSize = (from: string, to: string): number => FIXED_HEADER_BYTES + sizeOfAscii(from) + sizeOfAscii(to);
 
 export const writeHeader = (writer: ByteWriter, cluster: number, from: string, to: string): void => {
   writer.u8(MAGIC);
@@ -63,32 +64,32 @@ export const writeHeader = (writer: ByteWriter, cluster: number, from: string, t
 
 /** For transports: returns the sender named in a frame's header, or undefined if the frame has no valid header. */
 export const senderOf = (frame: Uint8Array): string | undefined => {
-  const begin = FIXED_HEADER + 1;
-  const end = begin + (frame[FIXED_HEADER] ?? 0);
+  const begin = FIXED_HEADER_BYTES + 1;
+  const end = begin + (frame[FIXED_HEADER_BYTES] ?? 0);
   return frame[0] === MAGIC && frame[1] === VERSION && end < frame.length ? String.fromCharCode(...frame.subarray(begin, end)) : undefined;
 };
 
 /** The wire number and the codec of one message kind. */
-interface Told {
+interface KindEncoding {
   readonly id: number;
   readonly codec: MessageCodec;
 }
 
 interface Target {
   readonly role: number;
-  readonly kinds: ReadonlyMap<string, Told>;
-  readonly later: ReadonlyMap<string, Told>;
+  readonly kinds: ReadonlyMap<string, KindEncoding>;
+  readonly later: ReadonlyMap<string, KindEncoding>;
 }
 
 /** Encoding tables by role name, shared by all groups that have the same roles. */
 type Targets = ReadonlyMap<string, Target>;
 
-interface Receivers extends Numbers {
+interface Receivers extends GroupNumbers {
   readonly targets: Targets;
 }
 
 /** A message that is ready to be written into a frame. */
-interface Part extends Told {
+interface PreparedMessage extends KindEncoding {
   readonly group: number;
   readonly role: number;
   readonly from: number;
@@ -105,20 +106,20 @@ const readMessage = (codec: MessageCodec, body: Uint8Array): Message | Error => 
   }
 };
 
-const toldOf = (kinds: Kinds): ReadonlyMap<string, Told> => new Map(kinds.map(([kind, codec], id) => [kind, { id, codec }]));
+const toldOf = (kinds: Kinds): ReadonlyMap<string, KindEncoding> => new Map(kinds.map(([kind, codec], id) => [kind, { id, codec }]));
 
 const targetsOf = (roles: readonly RoleWire[]): Targets =>
   new Map(roles.map(({ name, kinds, later = [] }, role) => [name, { role, kinds: toldOf(kinds), later: toldOf(later) }]));
 
 /** Lookup tables derived from a list of roles. */
-interface Made {
+interface RoleTables {
   readonly targets: Targets;
   readonly laterRoles: readonly RoleWire[];
   /** The distinct `MessageCodec.since` values of the kinds added after release. */
   readonly versions: readonly number[];
 }
 
-const madeOf = (roles: readonly RoleWire[]): Made => {
+const madeOf = (roles: readonly RoleWire[]): RoleTables => {
   const laterRoles = roles.map(({ name, later = [] }) => ({ name, kinds: later }));
   const versions = new Set(laterRoles.flatMap(({ kinds }) => kinds.map(([, { since = 1 }]) => since)));
   return { targets: targetsOf(roles), laterRoles, versions: [...versions] };
@@ -128,7 +129,7 @@ const madeOf = (roles: readonly RoleWire[]): Made => {
  * Forwards an encoded message, including its header, from node `from` to a role that runs in another thread. Returns false if the role runs
  * in this thread.
  */
-export type HandOn = (from: string, group: string, role: string, message: Uint8Array) => boolean;
+export type ForwardToThread = (from: string, group: string, role: string, message: Uint8Array) => boolean;
 
 /** Encodes messages into wire frames and decodes incoming frames. */
 export class FrameCodec {
@@ -145,17 +146,17 @@ export class FrameCodec {
     cluster: string,
     private readonly addresses: AddressBook,
     groups: readonly GroupWire[],
-    private readonly introductions: Introductions = NO_INTRODUCTIONS,
-    private readonly handOn?: HandOn,
+    private readonly introductions: ClusterIdHandshake = NO_HANDSHAKE,
+    private readonly forwardToThread?: ForwardToThread,
   ) {
     this.#cluster = hash32(cluster);
-    const made = new Map<readonly RoleWire[], Made>();
+    const made = new Map<readonly RoleWire[], RoleTables>();
     for (const { roles } of groups) if (!made.has(roles)) made.set(roles, madeOf(roles));
-    const madeFor = ({ roles }: GroupWire): Made => made.get(roles) as Made;
+    const madeFor = ({ roles }: GroupWire): RoleTables => made.get(roles) as RoleTables;
     const numbers = numbersOf(groups.map((group) => ({ ...group, versions: madeFor(group).versions })));
     for (const group of groups) {
       const { name, roles } = group;
-      const { id, later } = numbers.get(name) as Numbers;
+      const { id, later } = numbers.get(name) as GroupNumbers;
       const { targets, laterRoles } = madeFor(group);
       this.#groups.set(id, { name, roles });
       const laterGroup = { name, roles: laterRoles };
@@ -180,25 +181,25 @@ export class FrameCodec {
   ): void {
     const opening = this.introductions.to(to);
     const header = headerSize(this.self, to) + sizeOfOpening(opening);
-    let parts: Part[] = [];
+    let parts: PreparedMessage[] = [];
     let size = header;
     for (const envelope of envelopes) {
       const part = this.#part(envelope);
-      const whole = MESSAGE_HEADER + part.size;
+      const whole = MESSAGE_HEADER_BYTES + part.size;
       if (header + whole > maxBytes) {
         tooLarge(envelope);
         continue;
       }
-      if (whole > LARGE && sendPieces !== undefined) {
+      if (whole > MIN_ZERO_COPY_BYTES && sendPieces !== undefined) {
         if (parts.length > 0) send(this.#frame(to, opening, parts, size), parts);
         parts = [];
         size = header;
-        const writer = new PieceWriter();
+        const writer = new ChunkWriter();
         this.#write(writer, to, opening, [part]);
         sendPieces(writer.pieces, [part]);
         continue;
       }
-      if (size + whole > maxBytes || size > FULL) {
+      if (size + whole > maxBytes || size > TARGET_FRAME_BYTES) {
         send(this.#frame(to, opening, parts, size), parts);
         parts = [];
         size = header;
@@ -225,7 +226,7 @@ export class FrameCodec {
     return whole;
   }
 
-  /** Builds a frame from messages that were passed to `handOn`, for the thread that runs their roles. */
+  /** Builds a frame from messages that were passed to `forwardToThread`, for the thread that runs their roles. */
   handedOn(from: string, messages: readonly Uint8Array[]): Uint8Array {
     const header = headerSize(from, this.self);
     const writer = new ByteWriter(messages.reduce((size, { length }) => size + length, header));
@@ -264,7 +265,7 @@ export class FrameCodec {
       const to = reader.ascii();
       if (to !== this.self && to !== EVERY_NODE)
         return refuse('destination', `a frame from ${from} for node ${to} came to ${this.self}: check the addresses`);
-      let unwelcome: Unwelcome | undefined;
+      let handshakeRejection: HandshakeRejection | undefined;
       for (let isFirst = true; reader.remaining > 0; isFirst = false) {
         const begin = frame.length - reader.remaining;
         const number = reader.u32();
@@ -277,14 +278,16 @@ export class FrameCodec {
         const bytes = reader.blob();
         if (isFirst) {
           const introduction = toId + fromId + kind === 0 ? this.introductions.in({ group: number, bytes }) : undefined;
-          unwelcome = this.introductions.heard(from, introduction);
+          handshakeRejection = this.introductions.heard(from, introduction);
           if (introduction !== undefined) {
             // Do not answer a frame that holds only an introduction, or nodes of two clusters would answer each other forever.
-            if (unwelcome !== undefined) refuse(unwelcome.why, unwelcome.detail, reader.remaining === 0 ? undefined : from);
+            if (handshakeRejection !== undefined)
+              refuse(handshakeRejection.why, handshakeRejection.detail, reader.remaining === 0 ? undefined : from);
             continue;
           }
           // A node that only asks where it can join sends no introduction, and must still get an answer.
-          if (unwelcome !== undefined && toRole?.kinds[kind]?.[1].forStrangers !== true) refuse(unwelcome.why, unwelcome.detail, from);
+          if (handshakeRejection !== undefined && toRole?.kinds[kind]?.[1].forStrangers !== true)
+            refuse(handshakeRejection.why, handshakeRejection.detail, from);
         }
         if (group === undefined) {
           refuse(
@@ -298,8 +301,8 @@ export class FrameCodec {
           refuse('malformed', 'no such role or message');
           continue;
         }
-        if (unwelcome !== undefined && !codec.forStrangers) continue;
-        if (this.handOn?.(from, group.name, toRole.name, frame.subarray(begin, frame.length - reader.remaining))) continue;
+        if (handshakeRejection !== undefined && !codec.forStrangers) continue;
+        if (this.forwardToThread?.(from, group.name, toRole.name, frame.subarray(begin, frame.length - reader.remaining))) continue;
         const message = readMessage(codec, bytes);
         if (message instanceof Error) {
           refuse('malformed', message.message);
@@ -316,13 +319,13 @@ export class FrameCodec {
     }
   }
 
-  #frame(to: string, opening: Opening | undefined, parts: readonly Part[], size: number): Uint8Array {
+  #frame(to: string, opening: HandshakeMessage | undefined, parts: readonly PreparedMessage[], size: number): Uint8Array {
     const writer = new ByteWriter(size);
     this.#write(writer, to, opening, parts);
     return writer.bytes;
   }
 
-  #write(writer: ByteWriter, to: string, opening: Opening | undefined, parts: readonly Part[]): void {
+  #write(writer: ByteWriter, to: string, opening: HandshakeMessage | undefined, parts: readonly PreparedMessage[]): void {
     writeHeader(writer, this.#cluster, this.self, to);
     if (opening !== undefined) {
       writer.u32(opening.group);
@@ -343,7 +346,7 @@ export class FrameCodec {
     }
   }
 
-  #part(envelope: Envelope): Part {
+  #part(envelope: Envelope): PreparedMessage {
     const { from, to, message } = envelope;
     const receivers = this.#receivers.get(to.group);
     const target = receivers?.targets.get(to.role);

@@ -2,14 +2,14 @@ import { hash32 } from '../encoding/hash32.js';
 import { ConfigurationError } from '../errors.js';
 
 /** A group, and the `MessageCodec.since` values of the message kinds added after its protocol's release. */
-export interface Numbered {
+export interface GroupVersions {
   readonly name: string;
   readonly fingerprint: string;
   readonly versions: readonly number[];
 }
 
 /** The wire numbers of a group: its main number, and one per version for the message kinds added after release. */
-export interface Numbers {
+export interface GroupNumbers {
   readonly id: number;
   readonly later: ReadonlyMap<number, number>;
 }
@@ -19,7 +19,7 @@ export interface Numbers {
  * hash collision is plausible, and throws `ConfigurationError` (`SAME_GROUP_NUMBER`). On a collision, kinds added after release take the
  * next free number instead, because the groups may hold data from before these kinds existed.
  */
-export const numbersOf = (groups: readonly Numbered[]): ReadonlyMap<string, Numbers> => {
+export const numbersOf = (groups: readonly GroupVersions[]): ReadonlyMap<string, GroupNumbers> => {
   const taken = new Map<number, string>();
   const ids = groups.map(({ name, fingerprint }) => {
     const id = hash32(`${name} ${fingerprint}`);
@@ -28,7 +28,7 @@ export const numbersOf = (groups: readonly Numbered[]): ReadonlyMap<string, Numb
     taken.set(id, name);
     return id;
   });
-  const numbers = new Map<string, Numbers>();
+  const numbers = new Map<string, GroupNumbers>();
   const byName = groups.map((group, i) => ({ ...group, id: ids[i] as number })).sort((a, b) => (a.name < b.name ? -1 : 1));
   for (const { name, fingerprint, versions, id } of byName) {
     const later = new Map<number, number>();

@@ -1,5 +1,5 @@
 /** Time in ms after which a DNS lookup counts as slow: the name server is unresponsive or distant. */
-const LATE = 1_000;
+const SLOW_LOOKUP_MS = 1_000;
 
 /**
  * For transports: a DNS resolver that keeps an unresponsive name from delaying the others. Concurrent requests for one name share a lookup.
@@ -34,7 +34,7 @@ export class HostNames {
 
   async #ask(host: string): Promise<readonly string[]> {
     this.#late.delete(host);
-    const late = setTimeout(() => this.#late.add(host), LATE);
+    const late = setTimeout(() => this.#late.add(host), SLOW_LOOKUP_MS);
     try {
       return await this.#lookup(host);
     } finally {

@@ -1,20 +1,20 @@
 /** The limits that every transport has, in bytes: the max frame size, and the max size of the queue for one slow peer. */
-type Common = 'maxFrameBytes' | 'queueBytes';
+type CommonLimits = 'maxFrameBytes' | 'queueBytes';
 
 /** The min value, max value and unit of each option. The unit appears in error messages. */
-export type LimitBounds<Name extends string> = Readonly<Record<Name | Common, readonly [least: number, most: number, unit: string]>>;
+export type LimitBounds<Name extends string> = Readonly<Record<Name | CommonLimits, readonly [least: number, most: number, unit: string]>>;
 
 /**
  * Validates a transport's limits and fills in the defaults. A queue must hold at least the largest frame. `refuse` must throw the given
  * message as a `ConfigurationError` that names the transport.
  */
 export const checkLimits = <Name extends string>(
-  given: Readonly<Partial<Record<Name | Common, number>>>,
-  defaults: Readonly<Record<Name | Common, number>>,
+  given: Readonly<Partial<Record<Name | CommonLimits, number>>>,
+  defaults: Readonly<Record<Name | CommonLimits, number>>,
   bounds: LimitBounds<Name>,
   refuse: (message: string) => never,
-): Record<Name | Common, number> => {
-  const limits: Record<Name | Common, number> = { ...defaults };
+): Record<Name | CommonLimits, number> => {
+  const limits: Record<Name | CommonLimits, number> = { ...defaults };
   for (const name of Object.keys(bounds) as Name[]) {
     const [least, most, unit] = bounds[name];
     const value = given[name] ?? defaults[name];

@@ -5,8 +5,8 @@ import { badAddress, nobodyAnswers } from './address-errors.js';
 import type { Transport, TransportCapabilities, TransportStatus } from './transport.js';
 
 /** Max size of a node's inbound queue, in frames and in bytes. Further frames are dropped. */
-const MAX_WAITING = 65_536;
-const MAX_BYTES_WAITING = 64 * 1024 * 1024;
+const MAX_QUEUED_FRAMES = 65_536;
+const MAX_QUEUED_BYTES = 64 * 1024 * 1024;
 
 /**
  * An in-memory network that connects nodes within one process. All nodes of a deployment share one instance. A node's address is normally
@@ -61,7 +61,7 @@ export class MemoryTransport implements Transport {
 
   readonly inbound$: Observable<Uint8Array> = this.#inbound$;
   readonly status$: Observable<TransportStatus> = this.#status$;
-  readonly capabilities: TransportCapabilities = { maxFrameBytes: MAX_BYTES_WAITING, clients: true };
+  readonly capabilities: TransportCapabilities = { maxFrameBytes: MAX_QUEUED_BYTES, clients: true };
 
   /** `reachedAt` must be unique on the network. */
   constructor(
@@ -139,7 +139,7 @@ export class MemoryTransport implements Transport {
   receive(frame: Uint8Array, sender: MemoryTransport): boolean {
     const { self: from, reachedAt: at } = sender;
     if (this.#unlessTold(from) !== at) this.#heard.set(from, at);
-    if (this.#waiting.length >= MAX_WAITING || this.#bytesWaiting + frame.length > MAX_BYTES_WAITING) return false;
+    if (this.#waiting.length >= MAX_QUEUED_FRAMES || this.#bytesWaiting + frame.length > MAX_QUEUED_BYTES) return false;
     this.#bytesWaiting += frame.length;
     if (this.#waiting.push({ frame, sender }) === 1) this.scheduler.schedule(() => this.#deliver());
     return true;

@@ -1,6 +1,6 @@
 import { ByteWriter, sameBytes, sizeOfAscii } from '../encoding/bytes.js';
 import { hash32 } from '../encoding/hash32.js';
-import { FIXED_HEADER, headerSize, writeHeader } from './frame.js';
+import { FIXED_HEADER_BYTES, headerSize, writeHeader } from './frame.js';
 
 /** A decoded control frame, sent by one transport to another. */
 export interface Signal {
@@ -30,8 +30,8 @@ export class Signals {
 
   /** Decodes a signal. Returns undefined if the frame is not a signal for this node. Cheap enough to call for every frame. */
   read(frame: Uint8Array): Signal | undefined {
-    const begin = FIXED_HEADER + 1;
-    const end = begin + (frame[FIXED_HEADER] ?? 0);
+    const begin = FIXED_HEADER_BYTES + 1;
+    const end = begin + (frame[FIXED_HEADER_BYTES] ?? 0);
     const to = frame.length === end + sizeOfAscii('') ? '' : this.#self;
     if (frame.length !== end + sizeOfAscii(to)) return undefined;
     const sender = String.fromCharCode(...frame.subarray(begin, end));

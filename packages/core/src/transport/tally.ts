@@ -2,7 +2,7 @@ import { asyncScheduler, type SchedulerLike, type Subscription } from 'rxjs';
 import type { TransportStatus } from './transport.js';
 
 /** Min interval in ms between two reports. */
-const PERIOD = 1_000;
+const REPORT_INTERVAL_MS = 1_000;
 
 /** For transports: counts dropped frames, and reports them at most once a second per node and reason. */
 export class Tally {
@@ -44,7 +44,7 @@ export class Tally {
   }
 
   #wake(): void {
-    if (!this.#closed) this.#timer ??= this.#scheduler.schedule(() => this.#flush(), PERIOD);
+    if (!this.#closed) this.#timer ??= this.#scheduler.schedule(() => this.#flush(), REPORT_INTERVAL_MS);
   }
 
   #flush(): void {

@@ -3,7 +3,7 @@ import type { NodeIdentity } from './tokens.js';
 import { ALL_ROLES, colocated, type Topology, topologyOf } from './topology.js';
 
 /** Token for the initial members of a group, if they differ from the initial members of the cluster. */
-export const BEGINS_WITH = Symbol.for('@synod/core/begins-with') as ServiceIdentifier<readonly string[]>;
+export const INITIAL_MEMBERS = Symbol.for('@synod/core/begins-with') as ServiceIdentifier<readonly string[]>;
 
 /**
  * A group part that sets the group's initial members, for a group that is added after the cluster's membership has changed:
@@ -13,7 +13,7 @@ export const BEGINS_WITH = Symbol.for('@synod/core/begins-with') as ServiceIdent
 export const beginsWith = (nodes: readonly string[]): ContainerModule => {
   const names = colocated(nodes).nodes;
   return new ContainerModule(({ bind }) => {
-    bind(BEGINS_WITH).toConstantValue(names);
+    bind(INITIAL_MEMBERS).toConstantValue(names);
   });
 };
 

@@ -2,7 +2,7 @@ import { type Random, randomHex, systemRandom } from '../actor/random.js';
 import type { NodeIdentity } from './tokens.js';
 
 /** Max length of a node name. */
-const MOST = 64;
+const MAX_NODE_NAME_LENGTH = 64;
 
 /**
  * Returns the node's identity on the network (`Transport.self`). Several clients may have the same name, such as replicas of a program that
@@ -13,5 +13,5 @@ export const onNetwork = (identity: NodeIdentity, random: Random = systemRandom(
   const { self, topology, joins = false } = identity;
   if (joins || topology.nodes.includes(self)) return identity;
   const digits = randomHex(random, 4);
-  return { ...identity, self: `${self.slice(0, MOST - digits.length - 1)}-${digits}` };
+  return { ...identity, self: `${self.slice(0, MAX_NODE_NAME_LENGTH - digits.length - 1)}-${digits}` };
 };

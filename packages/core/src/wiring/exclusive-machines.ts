@@ -1,5 +1,5 @@
-import { sharedByCopies } from '../copies.js';
 import { ConfigurationError } from '../errors.js';
+import { sharedByCopies } from '../package-copies.js';
 
 /** The purpose for which each state machine instance has been claimed. */
 const PURPOSES = sharedByCopies<string>('machine-purposes');

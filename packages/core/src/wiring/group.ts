@@ -1,6 +1,6 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
-import { sharedByCopies } from '../copies.js';
 import { ConfigurationError } from '../errors.js';
+import { sharedByCopies } from '../package-copies.js';
 import type { LogClient } from '../replication/client.js';
 import type { StateMachine } from '../replication/state-machine.js';
 import { type ApiStyle, checkInitialValue } from '../replication/values/initial-value.js';
@@ -12,7 +12,7 @@ import { bindMachines, type MachineChain, type MachineDefinition } from './machi
 import type { MachineSource } from './machine-source.js';
 import { isPlainName, PLAIN_NAME } from './names.js';
 import { noPromise, refuseAsync } from './no-promises.js';
-import { type Immediate, type NextReadableValue, type ReadableValue, readerOf } from './readable-value.js';
+import { type NextReadableValue, type ReadableValue, readerOf, type SyncFunctions } from './readable-value.js';
 
 declare const CLIENT: unique symbol;
 declare const MACHINE: unique symbol;
@@ -37,7 +37,7 @@ export class StateMachinePart<Command, Result, Query, Answer> extends ContainerM
 }
 
 /** Logs a warning for the operator. */
-type Tell = (message: string) => void;
+type LogWarning = (message: string) => void;
 
 /** The version chain of each part created by `state` or `stateMachine`. */
 const VERSIONS = sharedByCopies<MachineChain>('machine-chains');
@@ -123,7 +123,7 @@ export interface NextValue<Before, State, Command, Result, Query, Answer>
  */
 export function state<State, Command, Result, Query, Answer, Before = unknown, Apply = unknown, Read = unknown>(
   machine: (ReadableValue<State, Command, Result, Query, Answer> | NextReadableValue<Before, State, Command, Result, Query, Answer>) &
-    Immediate<Apply, Read>,
+    SyncFunctions<Apply, Read>,
 ): StatePart<State, Command, Result, Query, OwnCopy<Answer>>;
 /** @deprecated Use `read` instead of `query`, which can modify the state by mistake, on one replica only. */
 export function state<State, Command, Result, Query, Answer>(
@@ -137,7 +137,7 @@ export function state<Before, State, Command, Result, Query, Answer>(
 // This overload also accepts a first version, because compilers report errors only against the last overload.
 export function state<Before, State, Command, Result, Query, Answer, Apply = unknown, Read = unknown>(
   machine: (ReadableValue<State, Command, Result, Query, Answer> | NextReadableValue<Before, State, Command, Result, Query, Answer>) &
-    Immediate<Apply, Read>,
+    SyncFunctions<Apply, Read>,
 ): StatePart<State, Command, Result, Query, OwnCopy<Answer>>;
 export function state(given: object): StatePart<unknown, unknown, unknown, unknown, unknown> {
   return valuePart(given, 'state');
@@ -173,9 +173,9 @@ export const valuePart = (
   const remark =
     next === undefined && machine.stateCodec === undefined ? checkInitialValue(`${maker}({ … }): initial`, machine.initial, written) : '';
   const codecs = { ...VALUE_CODECS[written], ...machine.codecs };
-  const create = (tell: Tell | undefined) => (before: StateMachine | undefined) => {
+  const create = (logWarning: LogWarning | undefined) => (before: StateMachine | undefined) => {
     const initial = before === undefined || next === undefined ? machine.initial : migrated(next, managedStateOf(before)?.copy());
-    const warn = (message: string): void => tell?.(`${maker}({ … }): ${message}`);
+    const warn = (message: string): void => logWarning?.(`${maker}({ … }): ${message}`);
     const made = valueMachine({ ...machine, query, initial, codecs }, warn, {
       before: before && managedStateOf(before),
       written,

@@ -126,7 +126,7 @@ const refuseSingleton = (source: MachineSource, owner: MachineOwner, replica: St
  * Closes a copy of a state machine once it has been garbage-collected, since callers may keep it indefinitely. Remaining copies are closed
  * when the node stops.
  */
-const UNREACHABLE = new FinalizationRegistry<() => void>((close) => close());
+const COPY_FINALIZER = new FinalizationRegistry<() => void>((close) => close());
 
 const closing = (owner: MachineOwner, instances: MachineInstances) => (): void => inBackground(owner, () => instances.close());
 
@@ -136,7 +136,7 @@ const copiesOf = (chain: MachineChain, owner: MachineOwner, replica: StateMachin
     const machine = build(chain, owner, instances);
     if (!instances.needsCleanup) return machine;
     const copy = machine instanceof VersionedMachine ? machine : wrapMachine(() => machine);
-    UNREACHABLE.register(copy, closing(owner, instances));
+    COPY_FINALIZER.register(copy, closing(owner, instances));
     return copy;
   },
 });

@@ -8,21 +8,25 @@ export type NoAsyncCommand =
 export type NoAsyncRead = 'a read must not be async: nobody waits for it. Answer from the value alone, and await the rest at the caller';
 
 /** The return types of async functions and async generators. */
-type Later = PromiseLike<unknown> | AsyncIterable<unknown>;
+type AsyncResult = PromiseLike<unknown> | AsyncIterable<unknown>;
 
 /** Resolves to `never` if `Result` is or may be a promise. */
-type Settled<Result, Promises = Extract<Result, Later>> = [Promises] extends [never] ? unknown : Promises extends Later ? never : unknown;
+type SyncResult<Result, Promises = Extract<Result, AsyncResult>> = [Promises] extends [never]
+  ? unknown
+  : Promises extends AsyncResult
+    ? never
+    : unknown;
 
 /**
  * A function type that returns `never` if `Run` returns a promise. The compiler evaluates a check on a function's return type eagerly,
  * treating a type parameter as `any`. It would defer a check on the result type itself, and so reject definitions inside generic functions.
  */
-type Settling<Run> = Run extends (...given: never) => infer Result ? () => Settled<Result> : unknown;
+type SyncFunction<Run> = Run extends (...given: never) => infer Result ? () => SyncResult<Result> : unknown;
 
 type IfNever<Returning, Then> = Returning extends () => never ? Then : unknown;
 
 /** When intersected with `Run`, rejects a function that returns a promise, with `Why` as the compiler message. */
-export type NoPromise<Run, Why> = IfNever<Settling<Run>, Why>;
+export type NoPromise<Run, Why> = IfNever<SyncFunction<Run>, Why>;
 
 /**
  * Applies `NoPromise` to each of `Functions`. `Extract` leaves the keys unchanged, but keeps the compiler from inferring `Functions` from
@@ -32,7 +36,7 @@ export type NoPromises<Functions, Why> = {
   readonly [Name in Extract<keyof Functions, PropertyKey>]: NoPromise<Functions[Name], Why>;
 };
 
-const INSTEAD = {
+const ASYNC_ADVICE = {
   command:
     'nobody waits for it, and each replica would do what follows its first await at another time. Take "async" away, await what it needs before you submit it, and give it the outcome',
   read: 'nobody waits for it, so its caller would get no answer. Take "async" away, answer from the value alone, and await the rest at the caller',
@@ -45,7 +49,7 @@ const INSTEAD = {
 export const refuseAsync = (name: string, run: unknown, kind: 'command' | 'read'): void => {
   // Compare the string tag, because the function may come from another realm, as in Jest.
   const type = typeof run === 'function' ? Object.prototype.toString.call(run) : '';
-  if (type.startsWith('[object Async')) throw new ConfigurationError('BAD_STATE_MACHINE', `${name} is async: ${INSTEAD[kind]}`);
+  if (type.startsWith('[object Async')) throw new ConfigurationError('BAD_STATE_MACHINE', `${name} is async: ${ASYNC_ADVICE[kind]}`);
   if (type === '[object GeneratorFunction]')
     throw new ConfigurationError('BAD_STATE_MACHINE', `${name} is a generator, which does nothing when it is called. Write it without "*"`);
 };

@@ -1,8 +1,8 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import { defer, type Observable } from 'rxjs';
-import { knowCopies } from '../copies.js';
 import { hash32 } from '../encoding/hash32.js';
 import { ConfigurationError, RefusedError } from '../errors.js';
+import { knowCopies } from '../package-copies.js';
 import type { LogClient, QueryOptions, SubmitOptions } from '../replication/client.js';
 import { GROUP, type Group, group, type ProtocolPart, type ReplicatesStateMachine, type StateMachinePart } from './group.js';
 
@@ -75,15 +75,15 @@ export const partitioned = <Command, Result, Query, Answer>(
   machine: StateMachinePart<Command, Result, Query, Answer>,
   ...parts: ContainerModule[]
 ): Partitioned<PartitionedClient<Command, Result, Query, Answer>> => {
-  if (!Number.isInteger(groups) || groups < 1 || groups > MOST_GROUPS)
-    throw new ConfigurationError('BAD_OPTION', `partitioned(${JSON.stringify(name)}, ${groups}, …): give 1 to ${MOST_GROUPS} groups`);
+  if (!Number.isInteger(groups) || groups < 1 || groups > MAX_GROUPS)
+    throw new ConfigurationError('BAD_OPTION', `partitioned(${JSON.stringify(name)}, ${groups}, …): give 1 to ${MAX_GROUPS} groups`);
   return new Partitioned(
     name,
     Array.from({ length: groups }, (_, i) => group(`${name}-${groups}-${i}`, protocol, machine, ...parts) as Group<LogClient>),
   );
 };
 
-const MOST_GROUPS = 10_000;
+const MAX_GROUPS = 10_000;
 
 /** Creates a client that routes each call by the hash of its key. `clients` holds the clients of the groups, in order. */
 export const partitionedClient = (clients: readonly LogClient[]): PartitionedClient => {

@@ -5,7 +5,7 @@ import type { Notice } from '../actor/effect.js';
 import type { Message } from '../actor/envelope.js';
 import type { Meter } from '../actor/meter.js';
 import type { MessageCodec } from '../encoding/message-codec.js';
-import type { Refuses } from './following.js';
+import type { AcceptorChangeCheck } from './dependent-group.js';
 import type { Purpose, Salvage } from './salvage.js';
 import type { QuarantinedBatch } from './skip.js';
 import type { Topology } from './topology.js';
@@ -78,9 +78,9 @@ export interface RoleDefinition {
   readonly withCallers?: boolean;
   /** True if the role accepts the local failure detector messages `NodeSilent` and `NodeLost`. */
   readonly hearsOfNodes?: boolean;
-  /** True if the role can lead its group, and accepts the local leadership transfer message `HandOver`. */
+  /** True if the role can lead its group, and accepts the local leadership transfer message `TransferLeadership`. */
   readonly handsOver?: boolean;
-  /** True if the role maintains log time while it leads, and accepts the local message `BelieveClocks`. */
+  /** True if the role maintains log time while it leads, and accepts the local message `ResyncLogTime`. */
   readonly keepsLogTime?: boolean;
   /**
    * True if the role accepts the local message `SaveState`. The node stops once the role's gauge `saving` is not true, so that gauge should
@@ -120,10 +120,10 @@ export interface NodeLost {
 
 /**
  * Local message that requests a leadership transfer. If the role is the leader, it transfers leadership to `to`, or to a node of its
- * choice, once that node has caught up. It keeps leading until then. Its gauge `whyStays`, a `WhyStays`, reports whether it has abandoned
+ * choice, once that node has caught up. It keeps leading until then. Its gauge `whyStays`, a `TransferBlockedReason`, reports whether it has abandoned
  * the transfer. A role without that gauge transfers immediately or not at all.
  */
-export interface HandOver {
+export interface TransferLeadership {
   readonly kind: 'handOver';
   readonly to: string | undefined;
   /** Max time in ms for the successor to catch up. */
@@ -136,21 +136,21 @@ export interface HandOver {
 }
 
 /**
- * Returns a human-readable reason why the role keeps leading despite the `HandOver`, or undefined while it waits for a successor to catch
+ * Returns a human-readable reason why the role keeps leading despite the `TransferLeadership`, or undefined while it waits for a successor to catch
  * up.
  */
-export type WhyStays = (asked: HandOver) => string | undefined;
+export type TransferBlockedReason = (asked: TransferLeadership) => string | undefined;
 
 /**
  * Local message to roles that maintain log time: the wall clocks are correct. If the role is the leader and log time lags the clocks, it
- * steps log time forward to them immediately. It then emits `ClocksBelieved`.
+ * steps log time forward to them immediately. It then emits `LogTimeResynced`.
  */
-export interface BelieveClocks {
+export interface ResyncLogTime {
   readonly kind: 'believeClocks';
 }
 
 /** Event: log time was resynchronized with the wall clocks. `by` is the step forward in ms. */
-export interface ClocksBelieved extends Notice {
+export interface LogTimeResynced extends Notice {
   readonly event: 'clocks believed';
   readonly by: number;
 }
@@ -228,7 +228,7 @@ export interface Protocol<Client = unknown> {
    * Set if the group has no log to decide its membership, but can inherit the members of a log on the same nodes: the named `group`, or the
    * only log if none is named. Its `changesMembers` is then `with another group`.
    */
-  readonly follows?: { readonly group: string | undefined; readonly refuses: Refuses };
+  readonly follows?: { readonly group: string | undefined; readonly refuses: AcceptorChangeCheck };
   /** Derives a group's status from the gauges of its roles. */
   status(gauges: Gauges): Readonly<Record<string, unknown>>;
   /** Returns a few status fields, if they are cheaper to compute than the full status. */

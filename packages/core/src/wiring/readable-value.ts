@@ -6,7 +6,7 @@ import type { NextValue } from './group.js';
 import type { NoAsyncCommand, NoAsyncRead, NoPromise } from './no-promises.js';
 
 /** The functions of a state machine whose reads cannot modify the state. */
-interface Reading<State, Command, Result, Query, Answer> {
+interface ReadOnlyFunctions<State, Command, Result, Query, Answer> {
   /** Modifies `state` in place, deterministically. Returns the result for the caller, not the next state. */
   readonly apply: (state: State, command: Command, at: At) => Result;
   /** Answers a query without modifying the state. */
@@ -15,7 +15,7 @@ interface Reading<State, Command, Result, Query, Answer> {
 }
 
 /** Rejects `apply` and `read` functions that return a promise, at compile time. */
-export interface Immediate<Apply, Read> {
+export interface SyncFunctions<Apply, Read> {
   readonly apply: Apply & NoPromise<Apply, NoAsyncCommand>;
   readonly read: Read & NoPromise<Read, NoAsyncRead>;
 }
@@ -23,12 +23,12 @@ export interface Immediate<Apply, Read> {
 /** A state machine whose whole state is one small plain-data value, which only `apply` can modify. */
 export interface ReadableValue<State, Command, Result, Query, Answer>
   extends Omit<ValueMachine<State, Command, Result, Query, Answer>, 'apply' | 'query'>,
-    Reading<State, Command, Result, Query, Answer> {}
+    ReadOnlyFunctions<State, Command, Result, Query, Answer> {}
 
 /** A later version of a `ReadableValue`. Its initial state is migrated from the previous version. */
 export interface NextReadableValue<Before, State, Command, Result, Query, Answer>
   extends Omit<NextValue<Before, State, Command, Result, Query, Answer>, 'apply' | 'query'>,
-    Reading<State, Command, Result, Query, Answer> {
+    ReadOnlyFunctions<State, Command, Result, Query, Answer> {
   readonly initial?: never;
 }
 

@@ -34,7 +34,7 @@ const make = (roles: ReadonlyMap<string, readonly string[]>): Topology => {
 };
 
 /** The empty topology of a node that has not yet learned its cluster's initial topology. */
-export const UNKNOWN: Topology = make(new Map());
+export const UNKNOWN_TOPOLOGY: Topology = make(new Map());
 
 /** Builds a topology from a list that was received or persisted, preserving its order. Throws `ConfigurationError`. */
 export const topologyOf = (nodes: readonly { readonly node: string; readonly roles: readonly string[] }[]): Topology => {

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { type Ballot, compareBallots } from '../../../../packages/core/src/consensus/ballot.js';
-import { beginOf } from '../../../../packages/core/src/consensus/membership/term.js';
+import { baseRoundOfPhase } from '../../../../packages/core/src/consensus/membership/config-phase.js';
 import {
   acceptorCheckpoint,
   eraseRecord,
-  keepMembers,
   recoverAcceptor,
   registerOf,
   registerRecord,
+  storeMembers,
 } from '../../../../packages/core/src/consensus/register/acceptor/acceptor-log.js';
 import { Bench } from './bench.js';
 
@@ -115,17 +115,17 @@ describe('an acceptor of registers', () => {
   });
 
   test('forgets keys of terms that count no more, but no promise of a later one', () => {
-    const promised = [beginOf(1) + 5, 5].map((round) => ({ promised: at(round), accepted: at(5), state: bytes(1) }));
+    const promised = [baseRoundOfPhase(1) + 5, 5].map((round) => ({ promised: at(round), accepted: at(5), state: bytes(1) }));
     const state = recoverAcceptor({ records: promised.map((register, i) => registerRecord(`k${i}`, register)) });
-    const removed = keepMembers(state, { membership: new Bench().membership, least: 2 });
+    const removed = storeMembers(state, { membership: new Bench().membership, least: 2 });
     expect(removed.map(([key]) => key)).toEqual(['k1']);
   });
 });
 
 describe('while members change, an acceptor of registers', () => {
   const list = (term: number, more: object = {}) => ({ kind: 'list', nonce: 1, term, list: 0, from: 0, ...more });
-  const inTerm = (term: number) => prepare(beginOf(term) + 1);
-  const ended = [{ kind: 'members' }, { kind: 'nack', promised: { round: beginOf(1) } }];
+  const inTerm = (term: number) => prepare(baseRoundOfPhase(term) + 1);
+  const ended = [{ kind: 'members' }, { kind: 'nack', promised: { round: baseRoundOfPhase(1) } }];
 
   test('that has told its keys answers at no ballot before, whatever it hears of members later', () => {
     const bench = new Bench().change('a1', 'b2', 'b3');
@@ -139,7 +139,7 @@ describe('while members change, an acceptor of registers', () => {
 
   test('tells a proposer whose term has ended who the members are, and no other, and begins no earlier term again', () => {
     const bench = new Bench().change('a1', 'b2', 'b3').settle();
-    const now = beginOf(2);
+    const now = baseRoundOfPhase(2);
     answer(bench, list(1));
     expect(answer(bench, inTerm(1))).toMatchObject([{ kind: 'members' }, { kind: 'nack', promised: { round: now } }]);
     const survey = (term: number) => answer(bench, { kind: 'survey', nonce: 1, term }).map((said) => (said as { kind: string }).kind);

@@ -1,12 +1,12 @@
 import { majority, msgpack, type Quorums, silentLogger, topology } from '@synod/core';
 import { type ActorContext, type Address, AddressBook, type Effect, Effects, type Message } from '@synod/core/consensus';
 import { admitted } from '../../../../packages/core/src/consensus/enrolment/admission.js';
-import { lastOf } from '../../../../packages/core/src/consensus/enrolment/epochs.js';
+import { lastEpochOf } from '../../../../packages/core/src/consensus/enrolment/data-epochs.js';
 import type { Enrol } from '../../../../packages/core/src/consensus/enrolment/messages.js';
 import { genesis } from '../../../../packages/core/src/consensus/membership/configuration.js';
-import type { StatesTaken } from '../../../../packages/core/src/consensus/membership/followers.js';
+import type { MigrateStateResponse } from '../../../../packages/core/src/consensus/membership/dependent-groups.js';
 import { Acceptor } from '../../../../packages/core/src/consensus/register/acceptor/acceptor.js';
-import { Call, type Closures, type Named } from '../../../../packages/core/src/consensus/register/client/calls.js';
+import { Call, type Closures, type NamedFunctions } from '../../../../packages/core/src/consensus/register/client/calls.js';
 import type { AcceptorMessage, Settled, Settlement } from '../../../../packages/core/src/consensus/register/messages.js';
 import { DELETE, versionedValue } from '../../../../packages/core/src/consensus/register/named-changes.js';
 import type { Operation } from '../../../../packages/core/src/consensus/register/operation.js';
@@ -72,7 +72,7 @@ export class Bench {
     const [asked] = this.wire.take(`${node}→*`, ['enrol']).map(({ message }) => message as Enrol);
     this.wire.take(`${node}→*`);
     if (asked === undefined) throw new Error(`${node} did not ask to be enrolled`);
-    const answer = { kind: 'enrolled', generation: 'first', recorded: lastOf(asked.epochs), formed: true } as const;
+    const answer = { kind: 'enrolled', generation: 'first', recorded: lastEpochOf(asked.epochs), formed: true } as const;
     for (const other of this.acceptors) seat.tell(answer, addressOf(other, 'acceptor'));
   }
 
@@ -149,7 +149,7 @@ export class Bench {
   takeOver(proposer: string): string | undefined {
     this.tell(proposer, { kind: 'takeStates', membership: this.#membership }, proposer);
     const [answer] = this.wire.take(`${proposer}→${proposer}`, ['statesTaken']);
-    return (answer as { readonly message: Message } as { readonly message: StatesTaken }).message.waitsFor;
+    return (answer as { readonly message: Message } as { readonly message: MigrateStateResponse }).message.waitsFor;
   }
 
   /** Hands a change to a proposer. */
@@ -222,7 +222,7 @@ export class Bench {
     return this;
   }
 
-  #operate(node: string, work: Closures | Named, operation?: Operation, deadline = 5000): Told {
+  #operate(node: string, work: Closures | NamedFunctions, operation?: Operation, deadline = 5000): Told {
     const call = new Call('k', work, this.now + deadline, { resolve: () => {}, reject: () => {} }, operation);
     const told: Told = {};
     this.#told.set(call, told);

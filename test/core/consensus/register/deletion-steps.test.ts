@@ -1,15 +1,15 @@
 import { type ActorContext, AddressBook, Effects } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
-import type { Term } from '../../../../packages/core/src/consensus/membership/term-members.js';
-import { Deletion, type Sweep } from '../../../../packages/core/src/consensus/register/proposer/deletion.js';
+import type { ConfigPhase } from '../../../../packages/core/src/consensus/membership/phase-members.js';
 import { ProposerLog } from '../../../../packages/core/src/consensus/register/proposer/proposer-log.js';
+import { type Sweep, TombstoneCollector } from '../../../../packages/core/src/consensus/register/proposer/tombstone-collector.js';
 
 const at = (round: number) => ({ round, node: 'P' });
 
 /** The deletions of proposer P, among P and Q; the acceptors are a and b. A test says what comes of each sweep. */
 class Deletions {
   readonly sweeps: { readonly key: string; readonly done: Parameters<Sweep>[2] }[] = [];
-  readonly deletion: Deletion;
+  readonly deletion: TombstoneCollector;
   now = 0;
   isReady = true;
   readonly #log: ProposerLog;
@@ -21,9 +21,9 @@ class Deletions {
     const effects = new Effects((effect) => {
       if (effect.effect === 'send') this.#said.push(`${effect.message.kind} → ${effect.to.node}`);
     });
-    const term = { number: 0, proposers: ['P', 'Q'], quorum: { members: ['a', 'b'] } } as unknown as Term;
+    const term = { number: 0, proposers: ['P', 'Q'], quorum: { members: ['a', 'b'] } } as unknown as ConfigPhase;
     this.#log = new ProposerLog(effects as Effects<never>, { records: [] });
-    this.deletion = new Deletion(
+    this.deletion = new TombstoneCollector(
       context as unknown as ActorContext,
       effects as Effects<never>,
       () => (this.isReady ? term : undefined),

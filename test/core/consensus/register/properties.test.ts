@@ -2,20 +2,25 @@ import { counts, msgpack, sets } from '@synod/core';
 import { MalformedError } from '@synod/core/consensus';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { erase, keep, recoverAcceptor, registerRecord } from '../../../../packages/core/src/consensus/register/acceptor/acceptor-log.js';
+import {
+  erase,
+  recoverAcceptor,
+  registerRecord,
+  storeRegister,
+} from '../../../../packages/core/src/consensus/register/acceptor/acceptor-log.js';
 import { Operation } from '../../../../packages/core/src/consensus/register/operation.js';
 import { Phase1, Phase2 } from '../../../../packages/core/src/consensus/register/proposer/round.js';
 import {
   decodeState,
   encodeState,
   NO_STATE,
-  REMEMBERED,
+  RECENT_CHANGES_PER_PROPOSER,
   type RegisterState,
-  Versions,
+  VersionAllocator,
 } from '../../../../packages/core/src/consensus/register/state.js';
 
 const PROPOSERS = ['a', 'b', 'c'];
-const versions = new Versions({ termOf: () => 0, in: () => ({ proposers: PROPOSERS }) });
+const versions = new VersionAllocator({ termOf: () => 0, in: () => ({ proposers: PROPOSERS }) });
 const round = fc.integer({ min: 1, max: 2 ** 40 });
 const ballot = fc.record({ round, node: fc.constantFrom(...PROPOSERS) });
 const bytes = fc.uint8Array({ maxLength: 50 });
@@ -63,7 +68,7 @@ test('a state remembers the last changes of each proposer, and no more', () => {
   fc.assert(
     fc.property(state, ({ applied }) => {
       for (let i = 0; i < PROPOSERS.length; i++)
-        expect(applied.filter((version) => version % PROPOSERS.length === i).length).toBeLessThanOrEqual(REMEMBERED);
+        expect(applied.filter((version) => version % PROPOSERS.length === i).length).toBeLessThanOrEqual(RECENT_CHANGES_PER_PROPOSER);
       expect(applied).toEqual(applied.toSorted((one, other) => one - other));
     }),
   );
@@ -158,7 +163,7 @@ test('only the very tombstone is erased', () => {
   fc.assert(
     fc.property(ballot, ballot, ballot, (promised, accepted, tombstone) => {
       const state = recoverAcceptor({ records: [] });
-      keep(state, 'k', { promised, accepted, state: new Uint8Array() });
+      storeRegister(state, 'k', { promised, accepted, state: new Uint8Array() });
       const same = versions.at(promised) === versions.at(tombstone) && versions.at(accepted) === versions.at(tombstone);
       expect(erase(state, 'k', tombstone, [{ node: 'a', age: 2 }])).toBe(same);
       expect(state.ages.get('a')).toBe(2);

@@ -47,7 +47,7 @@ const filesAt = (option: string, path: string): readonly string[] => {
 /** In a folder of sources, they do nothing that a node does. */
 const ONLY_JUDGES = /\/(invariants|specification|simulation)\/|\/(specification|worlds)\.ts$/;
 
-/** The folder of tests that is named as the closest folder of a source: `test/core/synod` for `packages/core/src/consensus/synod/learner/votes.ts`. */
+/** The folder of tests that is named as the closest folder of a source: `test/core/synod` for `packages/core/src/consensus/synod/learner/vote-tally.ts`. */
 const testsOf = (source: string): string => {
   const [, name = '', , ...path] = source.split('/');
   const folders = path.slice(0, -1).map((folder) => join('test', name, folder));

@@ -14,7 +14,7 @@ const uncoordinated = 'fast-synod-uncoordinated';
 const pick = 'packages/fast-paxos/src/pick.ts';
 const acceptor = 'packages/fast-paxos/src/synod/acceptor.ts';
 const tally = 'packages/fast-paxos/src/tally.ts';
-const votes = 'packages/core/src/consensus/synod/learner/votes.ts';
+const votes = 'packages/core/src/consensus/synod/learner/vote-tally.ts';
 
 /** A pick that is free to be anything is, for safety, as good as the most popular value; without that, what is wrong with the rest shows. */
 const anything = { file: pick, find: '{ forced: false, value: most.value }', replace: 'FREE' };

@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.js';
 /*
  * No mutants, since no rule breaks without them:
  * - That a candidate is formed: its round is above the promises of a quorum, which it asks for before it stands.
- * - MAX_EPOCHS, `onlyLast`, `met`, the pauses between questions: they save memory and time.
+ * - MAX_EPOCHS, `trimEpochs`, `met`, the pauses between questions: they save memory and time.
  * - That no start pushes an epoch out: no history has a thousand starts; test/core has that.
  */
 
@@ -36,7 +36,7 @@ export const formationMutants: readonly Mutant[] = [
   {
     name: 'old-copy-not-refused',
     file: enrolment,
-    find: 'if (!wasIn(this.epochs, recorded))',
+    find: 'if (!includesEpoch(this.epochs, recorded))',
     replace: 'if (false)',
     also: { file: enrolment, find: 'if (recorded.epoch < last.epoch)', replace: 'if (false)' },
     breaks: 'data that does not know of an epoch on record is an old copy, and does not vote',
@@ -44,7 +44,7 @@ export const formationMutants: readonly Mutant[] = [
   {
     name: 'epoch-of-an-old-copy-recorded',
     file: admission,
-    find: 'known.generation === generation && known.epoch.epoch < epoch.epoch && wasIn(epochs, known.epoch)',
+    find: 'known.generation === generation && known.epoch.epoch < epoch.epoch && includesEpoch(epochs, known.epoch)',
     replace: 'known.generation === generation && known.epoch.epoch < epoch.epoch',
     breaks: 'an epoch on record gives way only to data that knows of it',
   },

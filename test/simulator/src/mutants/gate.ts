@@ -9,7 +9,7 @@ import type { Mutant } from './mutant.js';
  * - A checkpoint that does not wait for a state elsewhere: if that is lost, the node fetches it from another (test/core/actor/gate.test.ts).
  */
 
-const file = 'packages/core/src/actor/gate.ts';
+const file = 'packages/core/src/actor/durability-gate.ts';
 
 export const gateMutants: readonly Mutant[] = [
   {

@@ -81,7 +81,7 @@ export const lateCommandMutants: readonly Mutant[] = [
   {
     name: 'log-time-jumps-with-the-clocks',
     file: 'packages/core/src/consensus/log-clock.ts',
-    find: 'Math.min(wall, this.#time + elapsed * FASTEST)',
+    find: 'Math.min(wall, this.#time + elapsed * MAX_LOG_TIME_RATE)',
     replace: 'wall',
     breaks: 'log time gains only an eighth on the clock of the leader, so that clocks that jump end nothing at once',
   },

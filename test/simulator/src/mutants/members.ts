@@ -19,7 +19,7 @@ const flexible = 'multi-paxos-members-flexible';
 const roster = 'packages/core/src/consensus/multi-paxos/members/roster.ts';
 const electorate = 'packages/core/src/consensus/membership/electorate.ts';
 const voting = 'packages/core/src/consensus/multi-paxos/acceptor/voting.ts';
-const standing = 'packages/core/src/consensus/membership/rights.ts';
+const standing = 'packages/core/src/consensus/membership/voting-eligibility.ts';
 const settling = 'packages/core/src/consensus/multi-paxos/members/reconfiguration-finalizer.ts';
 const memberChanges = 'packages/core/src/consensus/multi-paxos/members/member-changes.ts';
 const state = 'packages/core/src/consensus/multi-paxos/leader/state.ts';
@@ -39,7 +39,7 @@ export const memberMutants: readonly Mutant[] = [
     protocol,
     file: 'packages/core/src/consensus/ballot.ts',
     find: 'export const compareBallots = (a, b) => a.round - b.round || ',
-    replace: 'export const compareBallots = (a, b) => (a.round % ROUNDS) - (b.round % ROUNDS) || ',
+    replace: 'export const compareBallots = (a, b) => (a.round % ROUNDS_PER_ERA) - (b.round % ROUNDS_PER_ERA) || ',
     breaks: 'ballots compare by era first',
   },
   {

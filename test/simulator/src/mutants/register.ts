@@ -22,7 +22,7 @@ export const registerMutants: readonly Mutant[] = [
   {
     name: 'register-rejection-told-from-phase-1',
     protocol,
-    file: `${dir}/proposer/key-work.ts`,
+    file: `${dir}/proposer/key-queue.ts`,
     find: 'const state = decision.state === found ? bytes',
     replace:
       "if (decision.outcome.status === 'rejected') return this.#settle(decision.outcome);\n        const state = decision.state === found ? bytes",
@@ -31,7 +31,7 @@ export const registerMutants: readonly Mutant[] = [
   {
     name: 'register-read-told-from-phase-1',
     protocol,
-    file: `${dir}/proposer/key-work.ts`,
+    file: `${dir}/proposer/key-queue.ts`,
     find: 'const state = decision.state === found ? bytes',
     replace:
       'if (decision.state === found && !task.unanimous) return this.#settle(decision.outcome);\n        const state = decision.state === found ? bytes',
@@ -48,7 +48,7 @@ export const registerMutants: readonly Mutant[] = [
   {
     name: 'register-erased-early',
     protocol,
-    file: `${dir}/proposer/deletion.ts`,
+    file: `${dir}/proposer/tombstone-collector.ts`,
     find: "this.#take({ step: 'forget', ballot: result.ballot, ages: new Map() });",
     replace: "this.#take({ step: 'erase', ballot: result.ballot, ages: new Map(), gone: new Map() });",
     breaks: 'a key is erased only after all proposers have forgotten it',
@@ -56,7 +56,7 @@ export const registerMutants: readonly Mutant[] = [
   {
     name: 'register-tombstone-by-a-quorum',
     protocol,
-    file: `${dir}/proposer/key-work.ts`,
+    file: `${dir}/proposer/key-queue.ts`,
     find: 'this.#task?.unanimous ? round.tally.unanimous : round.tally.chosen',
     replace: 'round.tally.chosen',
     breaks: 'a key is erased only after all acceptors have voted for its tombstone (S3.3)',
@@ -80,7 +80,7 @@ export const registerMutants: readonly Mutant[] = [
   {
     name: 'register-cache-used-twice',
     protocol,
-    file: `${dir}/proposer/cache.ts`,
+    file: `${dir}/proposer/prepared-ballot-cache.ts`,
     find: 'const prepared = this.#prepared.get(key);\n        this.drop(key);',
     replace: 'const prepared = this.#prepared.get(key);',
     breaks: 'a ballot is for one proposal',
@@ -121,7 +121,7 @@ export const registerMutants: readonly Mutant[] = [
     name: 'register-proposer-does-not-forget',
     protocol,
     file: `${dir}/proposer/proposer.ts`,
-    find: 'this.#cache.drop(key);\n            this.#log.growOlder(ballot.round);',
+    find: 'this.#preparedBallotCache.drop(key);\n            this.#log.growOlder(ballot.round);',
     replace: 'this.#log.growOlder(ballot.round);',
     also: [
       {
@@ -145,7 +145,7 @@ export const registerMutants: readonly Mutant[] = [
   {
     name: 'register-request-run-twice',
     protocol,
-    file: `${dir}/proposer/requests.ts`,
+    file: `${dir}/proposer/request-deduplicator.ts`,
     find: 'if (origin.answers.has(id))\n            return origin.answers.get(id);',
     replace: '',
     breaks: 'a request that comes again is not run again',
@@ -154,14 +154,14 @@ export const registerMutants: readonly Mutant[] = [
     name: 'register-other-life-asked',
     protocol,
     file: `${dir}/client/caller.ts`,
-    find: 'if (pending.life !== UNKNOWN_LIFE && pending.work.change !== READ)',
+    find: 'if (pending.life !== UNKNOWN_INCARNATION && pending.work.change !== READ)',
     replace: 'if (false)',
     breaks: 'a request that an earlier life of a proposer may have run is not run by another',
   },
   {
     name: 'late-register-promise',
     protocol: 'register-members',
-    file: `${dir}/proposer/key-work.ts`,
+    file: `${dir}/proposer/key-queue.ts`,
     find: 'if (round.term !== this.shared.term())',
     replace: 'if (false)',
     breaks: 'a proposer goes on with a ballot only in the term that it belongs to',
@@ -169,7 +169,7 @@ export const registerMutants: readonly Mutant[] = [
   {
     name: 'register-keys-left-behind',
     protocol: 'register-members',
-    file: `${dir}/proposer/taking-over.ts`,
+    file: `${dir}/proposer/key-migration.ts`,
     find: 'if (settled.era >= newest.era)',
     replace: 'if (true)',
     breaks: 'acceptors are turned off once every key that they hold is written again',
@@ -177,7 +177,7 @@ export const registerMutants: readonly Mutant[] = [
   {
     name: 'register-old-members-not-asked',
     protocol: 'register-members',
-    file: 'packages/core/src/consensus/membership/term-members.ts',
+    file: 'packages/core/src/consensus/membership/phase-members.ts',
     find: 'votersBefore === undefined ? [voters] : [voters, votersBefore]',
     replace: '[voters]',
     breaks: 'while states are taken over, phase 1 needs a quorum of the members before, too',

@@ -14,7 +14,7 @@ const protocol = 'synod';
 const rules = 'packages/core/src/consensus/synod/acceptor/rules.ts';
 const log = 'packages/core/src/consensus/synod/acceptor/acceptor-log.ts';
 const proposer = 'packages/core/src/consensus/synod/proposer/proposer.ts';
-const votes = 'packages/core/src/consensus/synod/learner/votes.ts';
+const votes = 'packages/core/src/consensus/synod/learner/vote-tally.ts';
 
 export const synodMutants: readonly Mutant[] = [
   {

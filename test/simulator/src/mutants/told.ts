@@ -7,14 +7,14 @@ export const toldMutants: readonly Mutant[] = [
   {
     name: 'refused-question-told-as-refusal',
     file: outcome,
-    find: "return this.door.soon(() => this.#tell((settle) => settle.reject(this.unknown('nobody could be asked what came of it', error))));",
-    replace: 'return this.door.soon(() => this.#tell((settle) => settle.reject(error)));',
+    find: "return this.resolverPort.soon(() => this.#tell((settle) => settle.reject(this.unknown('nobody could be asked what came of it', error))));",
+    replace: 'return this.resolverPort.soon(() => this.#tell((settle) => settle.reject(error)));',
     breaks: 'that a question is refused says nothing of what it asks about',
     protocol: 'register',
   },
   {
     name: 'register-begun-after-its-last-moment',
-    file: 'packages/core/src/consensus/register/proposer/requests.ts',
+    file: 'packages/core/src/consensus/register/proposer/request-deduplicator.ts',
     find: 'if (until <= now)',
     replace: 'if (false)',
     also: {

@@ -40,7 +40,7 @@ export interface CallTaker<Details, Type extends string> {
 }
 
 /** A call that is in flight. */
-interface Asked<Details> {
+interface InFlightCall<Details> {
   readonly batch: CallBatch;
   /** The waiting call. Undefined once its caller has been given an unknown outcome. */
   call: Call<Details> | undefined;
@@ -54,7 +54,7 @@ interface Asked<Details> {
  * unknown outcome and may ask again: late outcomes are retained, up to a limit.
  */
 export class BatchedCalls<Details = unknown, Type extends string = Call['type']> {
-  readonly #asked = new Map<number, Asked<Details>>();
+  readonly #asked = new Map<number, InFlightCall<Details>>();
   /** Late outcomes that no caller has collected yet, oldest first. */
   readonly #unclaimed = new Map<number, CallOutcome>();
   #gathered: Call<Details>[] = [];
@@ -200,7 +200,7 @@ export class BatchedCalls<Details = unknown, Type extends string = Call['type']>
     this.taker.begin(type, batch, calls);
   }
 
-  #giveUp(number: number, asked: Asked<Details>, call: Call<Details>): void {
+  #giveUp(number: number, asked: InFlightCall<Details>, call: Call<Details>): void {
     // A query has no effect, so it can be refused regardless of its outcome.
     if (call.type === 'query') return this.ended(number, [TOO_LATE]);
     const { batch } = asked;

@@ -3,18 +3,18 @@ import { errorFrom } from '../../errors.js';
 import type { QueryOptions, ReplicatedClient, SubmitOptions } from '../../replication/client.js';
 import type { StateMachineCodecs } from '../../replication/state-machine.js';
 import type { ClientPort } from '../../wiring/protocol.js';
-import { measured } from '../call-meter.js';
-import { consistencyOf, endOfCall, positionOf } from '../call-options.js';
+import { withCallMetrics } from '../call-meter.js';
+import { callDeadline, consistencyOf, positionOf } from '../call-options.js';
 import { StopErrors } from '../stop-errors.js';
 import type { AskAgain, Call, CallAnswer, CallSettled, Look, SubmitCall } from './call.js';
-import { exactResultOf } from './exact-outcome.js';
-import { encodedWithin, errorOf, outcome$, resolveAs, resolveWith, type Settle } from './settle.js';
-import { type Doubtful, unknownOutcome } from './unknown-outcome.js';
+import { losslessResultOf } from './lossless-outcome.js';
+import { encodeWithinLimit, errorOf, outcome$, resolveAs, resolveWith, type Settle } from './settle.js';
+import { type InDoubtOperation, unknownOutcome } from './unknown-outcome.js';
 
 const utf8 = new TextDecoder();
 
 /** The call number used for a call whose outcome is no longer recorded anywhere. */
-const FORGOTTEN = 0;
+const EVICTED_CALL_NUMBER = 0;
 
 /** The node interface that a `CallClient` needs. */
 export interface CallDoor<Details> extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
@@ -34,7 +34,7 @@ export interface CallRules<Details> {
 }
 
 /** The content of a call, without the caller-specific fields. */
-type Asked<Details> = Pick<Call<Details>, 'type' | 'details' | 'payload'>;
+type CallContent<Details> = Pick<Call<Details>, 'type' | 'details' | 'payload'>;
 type Message<Details> = SubmitCall<Details> | AskAgain<Details> | Look<Details>;
 
 /** A client that passes each call individually to the entry role, and turns the answers into results and typed errors. */
@@ -83,30 +83,35 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
     for (const call of calls) call.stopped();
   }
 
-  #asked(type: Call['type'], value: unknown): Asked<Details> {
-    const bytes = encodedWithin(this.codecs[type], value, this.rules.commandBytes, type);
+  #asked(type: Call['type'], value: unknown): CallContent<Details> {
+    const bytes = encodeWithinLimit(this.codecs[type], value, this.rules.commandBytes, type);
     // Copy the bytes, because the caller could modify them before the call is executed.
     return { type, details: this.rules.details(type, value), payload: bytes.slice() };
   }
 
   #ask(
-    asked: Asked<Details>,
+    callContent: CallContent<Details>,
     waiting: Settle,
     { deadline }: SubmitOptions = {},
     message: (call: Call<Details>) => Message<Details>,
   ): () => void {
-    const settle = measured(waiting, this.door, asked.type === 'query' ? 'read' : 'command');
-    return this.#send(asked, settle, endOfCall(this.door.now(), deadline), message);
+    const settle = withCallMetrics(waiting, this.door, callContent.type === 'query' ? 'read' : 'command');
+    return this.#send(callContent, settle, callDeadline(this.door.now(), deadline), message);
   }
 
-  #send(asked: Asked<Details>, settle: Settle, deadline: number, message: (call: Call<Details>) => Message<Details>): () => void {
-    const isQuery = asked.type === 'query';
+  #send(
+    callContent: CallContent<Details>,
+    settle: Settle,
+    deadline: number,
+    message: (call: Call<Details>) => Message<Details>,
+  ): () => void {
+    const isQuery = callContent.type === 'query';
     const call: Call<Details> = {
-      ...asked,
+      ...callContent,
       deadline,
       settle: (answer) => {
-        if (this.#isTooNew(asked, answer)) this.#sendAsReleased(asked, settle, deadline);
-        else this.#settle(asked, answer, settle);
+        if (this.#isTooNew(callContent, answer)) this.#sendAsReleased(callContent, settle, deadline);
+        else this.#settle(callContent, answer, settle);
       },
       stopped: () => {
         const errors = new StopErrors(this.door);
@@ -124,38 +129,44 @@ export class CallClient<Details = undefined> implements ReplicatedClient {
   /**
    * Returns true if the replicas could not decode the argument, because their value is not in format 8 yet. The call then had no effect.
    */
-  #isTooNew({ type, payload }: Asked<Details>, { outcome }: CallAnswer): boolean {
+  #isTooNew({ type, payload }: CallContent<Details>, { outcome }: CallAnswer): boolean {
     return outcome === (type === 'query' ? 'failed' : 'invalid') && this.codecs[type].olderLogs?.cannotHold(payload) === true;
   }
 
   /** Resends the argument in the encoding of earlier releases, or rejects it as they did. */
-  #sendAsReleased(asked: Asked<Details>, settle: Settle, deadline: number): void {
-    const codec = this.codecs[asked.type];
+  #sendAsReleased(callContent: CallContent<Details>, settle: Settle, deadline: number): void {
+    const codec = this.codecs[callContent.type];
     try {
-      const bytes = encodedWithin(codec.olderLogs?.codec ?? codec, codec.decode(asked.payload), this.rules.commandBytes, asked.type);
-      this.#send({ ...asked, payload: bytes.slice() }, settle, deadline, (call) => ({ kind: 'submit', call }));
+      const bytes = encodeWithinLimit(
+        codec.olderLogs?.codec ?? codec,
+        codec.decode(callContent.payload),
+        this.rules.commandBytes,
+        callContent.type,
+      );
+      this.#send({ ...callContent, payload: bytes.slice() }, settle, deadline, (call) => ({ kind: 'submit', call }));
     } catch (error) {
       settle.reject(errorFrom(error));
     }
   }
 
-  #settle(asked: Asked<Details>, answer: CallAnswer, settle: Settle): void {
+  #settle(callContent: CallContent<Details>, answer: CallAnswer, settle: Settle): void {
     if (answer.outcome === 'overloaded') return settle.reject(errorOf('overloaded', 'too many callers wait on this node', this.door));
-    if (answer.outcome === 'unknown') return settle.reject(this.#unknown(asked, answer.number));
+    if (answer.outcome === 'unknown') return settle.reject(this.#unknown(callContent, answer.number));
     const { outcome, value } = answer;
     // Only a command can be in doubt: a query has no effect either way.
-    if (outcome === 'lost' && asked.type === 'command') return settle.reject(this.#unknown(asked, FORGOTTEN, utf8.decode(value)));
+    if (outcome === 'lost' && callContent.type === 'command')
+      return settle.reject(this.#unknown(callContent, EVICTED_CALL_NUMBER, utf8.decode(value)));
     // tell: it is done only if it happened
-    if (outcome === 'done') return resolveWith(settle, asked.type === 'query' ? this.codecs.answer : this.codecs.result, value);
-    if (outcome === 'exact') return resolveAs(settle, () => exactResultOf(value));
-    const why = outcome === 'lost' ? 'refused' : outcome === 'threw' && asked.type === 'query' ? 'failed' : outcome;
+    if (outcome === 'done') return resolveWith(settle, callContent.type === 'query' ? this.codecs.answer : this.codecs.result, value);
+    if (outcome === 'exact') return resolveAs(settle, () => losslessResultOf(value));
+    const why = outcome === 'lost' ? 'refused' : outcome === 'threw' && callContent.type === 'query' ? 'failed' : outcome;
     settle.reject(errorOf(why, utf8.decode(value), this.door));
   }
 
-  #unknown(asked: Asked<Details>, number: number, reason = 'no outcome in time'): Error {
-    const operation: Doubtful<unknown> = {
+  #unknown(callContent: CallContent<Details>, number: number, reason = 'no outcome in time'): Error {
+    const operation: InDoubtOperation<unknown> = {
       mayBe: 'it may have happened, or may still happen',
-      ask: (settle, options) => this.#ask(asked, settle, options, (call) => ({ kind: 'again', call, number })),
+      ask: (settle, options) => this.#ask(callContent, settle, options, (call) => ({ kind: 'again', call, number })),
     };
     return unknownOutcome(reason, operation, this.door);
   }

@@ -19,10 +19,10 @@ export interface LoggedCalls {
   readonly payloads: readonly Uint8Array[];
 }
 
-type Numbered = Omit<LoggedCalls, 'type'>;
+type NumberedBatch = Omit<LoggedCalls, 'type'>;
 
 /** Max number of proposer incarnations with a session. Beyond it, the least recently used session is evicted. */
-const MOST_LIVES = 10_000;
+const MAX_SESSIONS = 10_000;
 
 /** The session of one proposer incarnation. Immutable, so that a snapshot taken by `freeze` can share it. */
 interface Session {
@@ -34,7 +34,7 @@ interface Session {
   readonly outcomes: ReadonlyMap<number, readonly CallOutcome[]>;
 }
 
-const NOTHING: readonly CallOutcome[] = [];
+const NO_OUTCOMES: readonly CallOutcome[] = [];
 const LOST: readonly CallOutcome[] = [
   because('lost', 'this node was silent for too long, and it is no longer known whether this happened'),
 ];
@@ -54,27 +54,27 @@ export class CallSessions {
   }
 
   /** Returns the reply to the proposer of an executed command, or undefined if the proposer no longer asks for it. */
-  answerTo(command: Numbered): readonly CallOutcome[] | undefined {
+  answerTo(command: NumberedBatch): readonly CallOutcome[] | undefined {
     return this.outcomesOf(command) ?? (this.#isLost(command) ? LOST : undefined);
   }
 
   /** Returns true if the command is a late duplicate that its proposer no longer waits for. */
-  isStale({ life, number }: Numbered): boolean {
+  isStale({ life, number }: NumberedBatch): boolean {
     return number < (this.#sessions.get(life)?.floor ?? 0);
   }
 
   /** Returns the outcomes of the command in `slot`. Executes it unless it was executed before, or that can no longer be determined. */
-  run(command: Numbered, slot: number, execute: () => readonly CallOutcome[]): readonly CallOutcome[] {
+  run(command: NumberedBatch, slot: number, execute: () => readonly CallOutcome[]): readonly CallOutcome[] {
     const { life, number, floor } = command;
     const before = this.#sessions.get(life);
-    if (number < (before?.floor ?? 0)) return NOTHING;
+    if (number < (before?.floor ?? 0)) return NO_OUTCOMES;
     if (this.#isLost(command)) return LOST;
     const outcomes = before?.outcomes.get(number) ?? execute();
     const least = Math.max(before?.floor ?? 0, floor);
     const known = new Map([...(before?.outcomes ?? [])].filter(([other]) => other >= least)).set(number, outcomes);
     this.#sessions.delete(life);
     this.#sessions.set(life, { used: slot, floor: least, outcomes: known });
-    if (this.#sessions.size > MOST_LIVES) this.#forgetOldest();
+    if (this.#sessions.size > MAX_SESSIONS) this.#forgetOldest();
     return outcomes;
   }
 
@@ -82,7 +82,7 @@ export class CallSessions {
    * Returns a function that rolls back the `run` of this command. Call `undo` before `run`. Roll back in reverse order, and then call
    * `order`.
    */
-  undo({ life }: Numbered): () => void {
+  undo({ life }: NumberedBatch): () => void {
     const [forgotten, before, [oldest]] = [this.#forgotten, this.#sessions.get(life), this.#sessions];
     return () => {
       this.#forgotten = forgotten;
@@ -120,7 +120,7 @@ export class CallSessions {
   }
 
   /** Returns true if the proposer's session was evicted, so that it is unknown whether the command was executed before. */
-  #isLost({ life, since }: Numbered): boolean {
+  #isLost({ life, since }: NumberedBatch): boolean {
     return !this.#sessions.has(life) && since < this.#forgotten;
   }
 
@@ -131,7 +131,7 @@ export class CallSessions {
   }
 }
 
-const plainOf = (forgotten: number, sessions: ReadonlyMap<number, Session>): Plain => ({
+const plainOf = (forgotten: number, sessions: ReadonlyMap<number, Session>): StoredSessionTable => ({
   forgotten,
   lives: Array.from(sessions, ([life, { used, floor, outcomes }]) => ({
     life,
@@ -143,29 +143,29 @@ const plainOf = (forgotten: number, sessions: ReadonlyMap<number, Session>): Pla
 
 const ownBytes = ({ outcome, value }: CallOutcome): CallOutcome => ({ outcome, value: value.slice() });
 
-interface Known {
+interface StoredOutcomes {
   readonly number: number;
   readonly outcomes: readonly CallOutcome[];
 }
-interface Life {
+interface StoredSession {
   readonly life: number;
   readonly used: number;
   readonly floor: number;
-  readonly known: readonly Known[];
+  readonly known: readonly StoredOutcomes[];
 }
-interface Plain {
+interface StoredSessionTable {
   readonly forgotten: number;
-  readonly lives: readonly Life[];
+  readonly lives: readonly StoredSession[];
 }
 
-const sessionsField = fields.structure<Plain>({
+const sessionsField = fields.structure<StoredSessionTable>({
   forgotten: fields.index,
   lives: fields.list(
-    fields.structure<Life>({
+    fields.structure<StoredSession>({
       life: fields.index,
       used: fields.index,
       floor: fields.index,
-      known: fields.list(fields.structure<Known>({ number: fields.index, outcomes: outcomesField }), 12),
+      known: fields.list(fields.structure<StoredOutcomes>({ number: fields.index, outcomes: outcomesField }), 12),
     }),
     28,
   ),

@@ -1,7 +1,7 @@
 import type { Specification } from '../../specification/specification.js';
 
 /** A clock reading reported by the host. Its clock restarts with each incarnation. */
-export interface ToldClock {
+export interface RemoteClock {
   readonly life: number;
   readonly clock: number;
   /** When the guest received the reading, on the guest's clock. */
@@ -13,18 +13,18 @@ export interface State {
   now: number;
   /** The node that does work for another node, its guest. */
   host: { readonly life: number; readonly clock: number };
-  told: ToldClock | undefined;
+  told: RemoteClock | undefined;
   /** The latest start time that any request permits, by host incarnation. Requests may arrive at any time, or never. */
   sent: Readonly<Record<number, number>>;
   /** When the host last started the work. */
   began: number | undefined;
 }
 
-type Nothing = Readonly<Record<string, never>>;
+type NoArguments = Readonly<Record<string, never>>;
 
 export interface Steps {
-  readonly pass: Nothing;
-  readonly restart: Nothing;
+  readonly pass: NoArguments;
+  readonly restart: NoArguments;
   readonly hear: { readonly life: number; readonly clock: number };
   /** The guest requests work that may start no later than `until` on the host's clock. */
   readonly send: { readonly life: number; readonly until: number };

@@ -19,14 +19,14 @@ export interface State {
   told: readonly Told[];
 }
 
-type Nothing = Readonly<Record<never, never>>;
+type NoArguments = Readonly<Record<never, never>>;
 
 /** The steps that the specification allows, with their arguments. */
 export interface Steps {
-  readonly send: Nothing;
-  readonly execute: Nothing;
-  readonly end: Nothing;
-  readonly forget: Nothing;
+  readonly send: NoArguments;
+  readonly execute: NoArguments;
+  readonly end: NoArguments;
+  readonly forget: NoArguments;
   /** An outcome is reported for any reason: a reply, a deadline, a full queue, a stopping node, or a retry by the caller. */
   readonly tell: { readonly outcome: Told };
 }

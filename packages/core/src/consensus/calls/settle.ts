@@ -27,7 +27,7 @@ export const settleOf = <Value>(subscriber: Subscriber<Value>): Settle<Value> =>
 });
 
 /** Encodes a command or query. Throws `RefusedError` (`TOO_LARGE`) if it exceeds `most` bytes. */
-export const encodedWithin = (codec: Codec<unknown>, value: unknown, most: number, what: string): Uint8Array => {
+export const encodeWithinLimit = (codec: Codec<unknown>, value: unknown, most: number, what: string): Uint8Array => {
   const bytes = codec.encode(value, most);
   if (bytes.length <= most) return bytes;
   throw new RefusedError('TOO_LARGE', `a ${what} of ${bytes.length} bytes; at most ${most} are allowed. Nothing was sent`);

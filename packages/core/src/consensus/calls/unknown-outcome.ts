@@ -6,7 +6,7 @@ import { StopErrors, withObstacle } from '../stop-errors.js';
 import { outcome$, type Settle } from './settle.js';
 
 /** An in-doubt operation: one that may have taken effect. */
-export interface Doubtful<Result> {
+export interface InDoubtOperation<Result> {
   /** Human-readable description of the possible outcomes. */
   readonly mayBe: string;
   /** See `UnknownOutcomeError`. */
@@ -15,36 +15,39 @@ export interface Doubtful<Result> {
   ask(settle: Settle<Result>, options?: SubmitOptions): unknown;
 }
 
-type Door = Pick<ClientPort, 'soon' | 'obstacle' | 'failure'>;
+type ResolverPort = Pick<ClientPort, 'soon' | 'obstacle' | 'failure'>;
 
 /**
  * Maps an `UnknownOutcomeError` to its operation. A further retry goes through the latest attempt, because earlier ones may have been
  * evicted.
  */
-const doubts = new WeakMap<Error, Doubtful<never>>();
+const doubts = new WeakMap<Error, InDoubtOperation<never>>();
 
 /** Builds the retryable error for the caller of an operation whose outcome is unknown. */
-export const unknownOutcome = <Result>(reason: string, operation: Doubtful<Result>, door: Door): UnknownOutcomeError<Result> =>
-  new Inquiry(operation, door).unknown(reason);
+export const unknownOutcome = <Result>(
+  reason: string,
+  operation: InDoubtOperation<Result>,
+  resolverPort: ResolverPort,
+): UnknownOutcomeError<Result> => new OutcomeResolver(operation, resolverPort).unknown(reason);
 
 /**
  * Resolves the outcome of an in-doubt operation across all retries. Only an answer settles it, and then permanently. A refused retry, for
  * example because of a full queue, reveals nothing about the operation. (`outcome-specification.ts`)
  */
-class Inquiry<Result> {
+class OutcomeResolver<Result> {
   /** Settles a caller with the final outcome. Set once that is known. */
   #known: ((settle: Settle<Result>) => void) | undefined;
   /** The callers that wait for the request in flight. */
   readonly #asking: Settle<Result>[] = [];
 
   constructor(
-    private operation: Doubtful<Result>,
-    private readonly door: Door,
+    private operation: InDoubtOperation<Result>,
+    private readonly resolverPort: ResolverPort,
   ) {}
 
   unknown(reason: string, cause?: Error): UnknownOutcomeError<Result> {
     const { mayBe, settledIn } = this.operation;
-    const error = this.#errorOf({ message: `${withObstacle(reason, this.door)}; ${mayBe}`, settledIn, cause });
+    const error = this.#errorOf({ message: `${withObstacle(reason, this.resolverPort)}; ${mayBe}`, settledIn, cause });
     doubts.set(error, this.operation);
     return error;
   }
@@ -70,8 +73,10 @@ class Inquiry<Result> {
     } catch (error) {
       if (error instanceof RefusedError)
         // Reject asynchronously: a caller that retries immediately must not starve the node, or the queue would stay full.
-        return this.door.soon(() => this.#tell((settle) => settle.reject(this.unknown('nobody could be asked what came of it', error))));
-      const why = error instanceof StoppedError ? new StopErrors(this.door).gone() : errorFrom(error);
+        return this.resolverPort.soon(() =>
+          this.#tell((settle) => settle.reject(this.unknown('nobody could be asked what came of it', error))),
+        );
+      const why = error instanceof StoppedError ? new StopErrors(this.resolverPort).gone() : errorFrom(error);
       this.#tell((settle) => settle.reject(why));
     }
   }

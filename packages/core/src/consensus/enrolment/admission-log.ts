@@ -1,18 +1,18 @@
 import type { ByteReader, ByteWriter } from '../../encoding/bytes.js';
 import { ascii, type Field, flag, list, structure, text, u32 } from '../../encoding/fields.js';
 import { recordOf } from '../record.js';
-import { type Epoch, type Epochs, epochField, epochsField, NO_EPOCHS, onlyLast, withAnother } from './epochs.js';
+import { appendEpoch, type DataEpoch, type DataEpochs, epochField, epochsField, NO_EPOCHS, trimEpochs } from './data-epochs.js';
 
 /** The generation of a node's data, and the last epoch of its acceptor. */
 export interface NodeRecord {
   readonly generation: string;
-  readonly epoch: Epoch;
+  readonly epoch: DataEpoch;
 }
 
 /** The state that an acceptor persists to decide which nodes may vote, including itself. */
 export interface AdmissionState {
   /** This acceptor's own epochs, including the current one. */
-  epochs: Epochs;
+  epochs: DataEpochs;
   /** This acceptor's records of the nodes that may vote or lead. */
   readonly enrolled: Map<string, NodeRecord>;
   /** True once every acceptor has recorded this node's generation. */
@@ -41,7 +41,7 @@ export const enrolledRecord = (node: string, known: NodeRecord): Uint8Array => r
 export const epochRecord = (nonce: number): Uint8Array => recordOf(Kind.Epoch, u32, nonce);
 
 /** Encodes a record that this acceptor's epochs before the last may be dropped. */
-export const onlyLastRecord = (): Uint8Array => Uint8Array.of(Kind.OnlyLast);
+export const trimEpochsRecord = (): Uint8Array => Uint8Array.of(Kind.OnlyLast);
 
 /** Encodes a record that this acceptor was formed under the quorums with this fingerprint. */
 export const formedRecord = (quorums: string): Uint8Array => recordOf(Kind.Formed, text, quorums);
@@ -56,10 +56,10 @@ export const replayAdmission = (state: AdmissionState, kind: number, reader: Byt
       state.enrolled.set(...nodeOf(namedNode.read(reader)));
       return true;
     case Kind.Epoch:
-      state.epochs = withAnother(state.epochs, reader.u32());
+      state.epochs = appendEpoch(state.epochs, reader.u32());
       return true;
     case Kind.OnlyLast:
-      state.epochs = onlyLast(state.epochs);
+      state.epochs = trimEpochs(state.epochs);
       return true;
     case Kind.Formed:
       state.formed = true;

@@ -2,19 +2,19 @@ import type { ActorContext } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
 import type { Message } from '../../actor/envelope.js';
-import { show } from '../../actor/gauges.js';
+import { exposeGauges } from '../../actor/gauges.js';
 import { extended, type Role } from '../../actor/react.js';
 import { ConfigurationError } from '../../errors.js';
 import type { QuorumSystem } from '../quorum.js';
 import type { SmallState } from '../small-state.js';
 import type { RecordEvent } from '../trace-events.js';
-import { type AdmissionState, enrolledRecord, epochRecord, formedRecord, onlyLastRecord } from './admission-log.js';
+import { type AdmissionState, enrolledRecord, epochRecord, formedRecord, trimEpochsRecord } from './admission-log.js';
+import { appendEpoch, includesEpoch, isFull, lastEpochOf, trimEpochs } from './data-epochs.js';
 import { Enrolment } from './enrolment.js';
-import { isFull, lastOf, onlyLast, wasIn, withAnother } from './epochs.js';
 import type { AdmissionMessage, Enrol, Enrolled } from './messages.js';
 
 /** Time in ms from an epoch's first promise or vote to its end. A copy of the data that is older than this can be detected. */
-const EPOCH = 30_000;
+const EPOCH_DURATION_MS = 30_000;
 
 /** The group's acceptors, including this one, and their quorums. */
 export interface AdmittedAmong {
@@ -59,10 +59,10 @@ export interface KnownMembers {
 }
 
 /** The `KnownMembers` of a group with static membership. */
-const ALWAYS_THE_SAME: KnownMembers = { changes: 0, joins: false, isNewcomer: () => false, refused: () => {} };
+const STATIC_MEMBERS: KnownMembers = { changes: 0, joins: false, isNewcomer: () => false, refused: () => {} };
 
 /** The `GroupStatus.noVote` reason of an acceptor whose generation was refused. */
-const OTHER_DATA = 'the others know it by other data, which were lost or replaced';
+const GENERATION_MISMATCH = 'the others know it by other data, which were lost or replaced';
 
 /** The reason why an acceptor that is not admitted ignores a message. */
 export const NOT_ADMITTED = 'not formed, or this life is not on record with a majority yet';
@@ -113,20 +113,20 @@ export class Admission implements Role<AdmissionMessage> {
     private readonly state: AdmissionState,
     private readonly kept?: SmallState,
     private readonly log?: TruncatedLog,
-    private readonly members: KnownMembers = ALWAYS_THE_SAME,
+    private readonly members: KnownMembers = STATIC_MEMBERS,
   ) {
     this.#quorums = fingerprint;
     if (state.formed && state.quorums !== fingerprint) throw changedQuorums(context.self, state.quorums, fingerprint);
     // A joining node is not a founding member. But a node that already has data may have been one, and have since learned of a
     // reconfiguration.
-    const mayBeFirst = acceptors.includes(context.self.node) && (!members.joins || lastOf(state.epochs).epoch > 0);
+    const mayBeFirst = acceptors.includes(context.self.node) && (!members.joins || lastEpochOf(state.epochs).epoch > 0);
     if (state.formed || mayBeFirst)
       this.#enrolments.set(0, new Enrolment(context, effects, acceptors, state.formed ? 'a majority' : 'either', retry));
-    show(context.gauges, {
+    exposeGauges(context.gauges, {
       formed: () => state.formed,
       admitted: () => this.mayVote,
       onRecord: () => this.#isComplete,
-      epoch: () => lastOf(state.epochs).epoch,
+      epoch: () => lastEpochOf(state.epochs).epoch,
       refuses: () => (this.#refuses.size > 0 ? Object.fromEntries(this.#refuses) : undefined),
       // Acceptors that support reconfiguration expose further reasons.
       noVote: () => this.noVote,
@@ -165,7 +165,7 @@ export class Admission implements Role<AdmissionMessage> {
   get noVote(): string | undefined {
     const newest = [...this.#enrolments.values()].at(-1);
     // Ignore a refusal once enrolment is granted: it may come from an acceptor that learned late that this node was replaced.
-    return newest?.refused && !newest.granted ? OTHER_DATA : undefined;
+    return newest?.refused && !newest.granted ? GENERATION_MISMATCH : undefined;
   }
 
   /** Starts an incarnation, and persists its new epoch. */
@@ -181,7 +181,7 @@ export class Admission implements Role<AdmissionMessage> {
   used(): void {
     if (this.#epochEnds) return;
     this.#epochEnds = true;
-    this.effects.startTimer('epoch', EPOCH, { kind: 'epochTimer' });
+    this.effects.startTimer('epoch', EPOCH_DURATION_MS, { kind: 'epochTimer' });
   }
 
   /**
@@ -199,7 +199,7 @@ export class Admission implements Role<AdmissionMessage> {
    */
   enrol({ generation, epochs }: Enrol, asker: Address): void {
     const { enrolled } = this.state;
-    const epoch = lastOf(epochs);
+    const epoch = lastEpochOf(epochs);
     let known = enrolled.get(asker.node);
     const before = known;
     // A record is replaced only by data that contains its epoch. Other data is therefore detected, however often it restarts.
@@ -207,7 +207,7 @@ export class Admission implements Role<AdmissionMessage> {
     if (
       known === undefined ||
       isNewcomer ||
-      (known.generation === generation && known.epoch.epoch < epoch.epoch && wasIn(epochs, known.epoch))
+      (known.generation === generation && known.epoch.epoch < epoch.epoch && includesEpoch(epochs, known.epoch))
     ) {
       known = { generation, epoch };
       enrolled.set(asker.node, known);
@@ -217,7 +217,7 @@ export class Admission implements Role<AdmissionMessage> {
     }
     const { generation: of, epoch: recorded } = known;
     if (of !== generation) this.#refuses.set(asker.node, 'other data');
-    else if (epoch.epoch > 0 && !wasIn(epochs, recorded)) this.#refuses.set(asker.node, 'old data');
+    else if (epoch.epoch > 0 && !includesEpoch(epochs, recorded)) this.#refuses.set(asker.node, 'old data');
     else this.#refuses.delete(asker.node);
     const { log, mayVote: admitted } = this;
     // Send the truncation point only to a node that may be new. Other nodes know it, and older versions cannot decode a reply that has it.
@@ -250,8 +250,8 @@ export class Admission implements Role<AdmissionMessage> {
     }
     const completes = !before && this.#isComplete;
     if (completes) {
-      this.state.epochs = onlyLast(this.state.epochs);
-      this.effects.persist(onlyLastRecord());
+      this.state.epochs = trimEpochs(this.state.epochs);
+      this.effects.persist(trimEpochsRecord());
     }
     if (forms) this.members.formed?.();
     if (forms || completes) this.kept?.persisted();
@@ -273,9 +273,9 @@ export class Admission implements Role<AdmissionMessage> {
   #beginEpoch(): void {
     // The first epoch needs no nonce, because the generation is itself random. Its request may therefore be sent before the record is
     // durable, since it would be identical after a crash.
-    const first = lastOf(this.state.epochs).epoch === 0;
+    const first = lastEpochOf(this.state.epochs).epoch === 0;
     const nonce = first ? 0 : this.context.random.uint32();
-    this.state.epochs = withAnother(this.state.epochs, nonce);
+    this.state.epochs = appendEpoch(this.state.epochs, nonce);
     if (first) this.#begin();
     // From here on the gate holds the request, and everything else sent in this epoch, until the record is durable.
     this.effects.persist(epochRecord(nonce));

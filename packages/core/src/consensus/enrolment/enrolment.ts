@@ -1,18 +1,18 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Effects } from '../../actor/effect.js';
 import { StorageError } from '../../errors.js';
-import { patienceWhileLate } from '../late.js';
-import { type Epoch, type Epochs, lastOf, NO_EPOCHS, wasIn } from './epochs.js';
+import { lagAllowanceMs } from '../lag-allowance.js';
+import { type DataEpoch, type DataEpochs, includesEpoch, lastEpochOf, NO_EPOCHS } from './data-epochs.js';
 import type { Enrol, Enrolled, EnrolTimer } from './messages.js';
 
 /** Max retry interval in ms for requests whose replies nothing waits for. */
-const SLOWEST_QUESTION = 10_000;
+const MAX_RETRY_INTERVAL_MS = 10_000;
 
 /**
  * How many acceptors must have recorded a node. 'a majority' requires a majority of formed acceptors. 'either' also accepts a record at all
  * acceptors, and applies to an acceptor that was never formed and to a ballot owner. (`form` in `./specification.ts`)
  */
-export type Needed = 'a majority' | 'either';
+export type EnrolmentQuorum = 'a majority' | 'either';
 
 /**
  * Obtains a node's right to vote or lead, and detects lost or rolled-back disks. The node asks the acceptors to record durably which data
@@ -50,10 +50,10 @@ export class Enrolment {
     private readonly context: ActorContext,
     private readonly effects: Effects<Enrol | EnrolTimer>,
     private readonly acceptors: readonly string[],
-    private readonly needs: Needed,
+    private readonly needs: EnrolmentQuorum,
     private readonly retry: number,
     /** The acceptor's epochs, including the current one. Empty for a leader. */
-    private epochs: Epochs = NO_EPOCHS,
+    private epochs: DataEpochs = NO_EPOCHS,
     /** The generation of each acceptor that joined after formation. Older data may exist under the same name. */
     private readonly newcomers: ReadonlyMap<string, string> = new Map(),
     private readonly timer = 'enrol',
@@ -82,7 +82,7 @@ export class Enrolment {
     if (this.complete && this.#granted) return;
     const done = this.#granted ? this.#admitted : this.#formed;
     for (const node of this.acceptors) if (!done.has(node)) this.#ask(node);
-    this.#askIn(this.#granted ? Math.min(2 * this.#pause, SLOWEST_QUESTION) : this.retry);
+    this.#askIn(this.#granted ? Math.min(2 * this.#pause, MAX_RETRY_INTERVAL_MS) : this.retry);
   }
 
   /** Treats the enrolment as granted and stops asking, because the replies are no longer needed. */
@@ -93,7 +93,7 @@ export class Enrolment {
   }
 
   /** Restarts the enrolment for a new epoch, the last of `epochs`. */
-  begin(epochs: Epochs): void {
+  begin(epochs: DataEpochs): void {
     this.epochs = epochs;
     if (this.complete) this.#pause = this.retry;
     this.#agreed.clear();
@@ -124,9 +124,9 @@ export class Enrolment {
     // A cluster is formed only once. After a reconfiguration, only formed acceptors know who the founding members were.
     if (changes !== undefined && !formed && node !== this.context.self.node) return;
     if (generation !== this.context.generation) return this.#refuse(node, generation);
-    const last = lastOf(this.epochs);
+    const last = lastEpochOf(this.epochs);
     if (last.epoch > 0) {
-      if (!wasIn(this.epochs, recorded)) {
+      if (!includesEpoch(this.epochs, recorded)) {
         // An acceptor that lost its data may have recorded a delayed request from a stale copy, which the others had refused.
         if (!formed) return;
         throw oldData(this.context, last, node, recorded);
@@ -159,7 +159,7 @@ export class Enrolment {
 
   /** True if this enrolment belongs to an acceptor. Only acceptors have epochs. */
   get #isAcceptor(): boolean {
-    return lastOf(this.epochs).epoch > 0;
+    return lastEpochOf(this.epochs).epoch > 0;
   }
 
   get #silent(): readonly string[] {
@@ -192,7 +192,7 @@ export class Enrolment {
   #askIn(pause: number): void {
     this.#pause = pause;
     // Back off further while the node lags: with a thousand groups, retries would only add to the lag.
-    this.effects.startTimer(this.timer, pause + 2 * patienceWhileLate(this.context), { kind: 'enrolTimer' });
+    this.effects.startTimer(this.timer, pause + 2 * lagAllowanceMs(this.context), { kind: 'enrolTimer' });
   }
 
   #refuse(node: string, generation: string): void {
@@ -208,7 +208,7 @@ export class Enrolment {
 /** Formats names as "a", "a and b" or "a, b and c". */
 const listed = (nodes: readonly string[]): string => [nodes.slice(0, -1).join(', '), ...nodes.slice(-1)].filter(Boolean).join(' and ');
 
-const oldData = ({ self: { node, group } }: ActorContext, last: Epoch, by: string, { epoch }: Epoch): StorageError =>
+const oldData = ({ self: { node, group } }: ActorContext, last: DataEpoch, by: string, { epoch }: DataEpoch): StorageError =>
   new StorageError(
     'OLD_DATA',
     `the data of node ${node} is an old copy: what the node promised and voted after it was made is missing (in group ${group} the data ends in epoch ${last.epoch}, and does not contain the epoch ${epoch} that ${by} has on record). It must not vote, or what was acknowledged might be lost; bring back its newest data. Until then the others serve without it. If the newest are lost, start the node with an empty directory, and replace it (docs/membership.md). Only if a majority of the nodes stops like this, and has nothing newer, make a new cluster of the copies (docs/backup.md)`,

@@ -1,6 +1,6 @@
 import { ascii, flag, index, message, newForm, orNone } from '../../encoding/fields.js';
 import type { WireMessages } from '../../encoding/message-codec.js';
-import { type Epoch, type Epochs, epochField, epochsField } from './epochs.js';
+import { type DataEpoch, type DataEpochs, epochField, epochsField } from './data-epochs.js';
 
 /** The messages that decide which nodes may vote and lead. They are shared by all protocols whose acceptors have the role `acceptor`. */
 
@@ -11,7 +11,7 @@ import { type Epoch, type Epochs, epochField, epochsField } from './epochs.js';
 export interface Enrol {
   readonly kind: 'enrol';
   readonly generation: string;
-  readonly epochs: Epochs;
+  readonly epochs: DataEpochs;
 }
 
 /**
@@ -21,7 +21,7 @@ export interface Enrol {
 export interface Enrolled {
   readonly kind: 'enrolled';
   readonly generation: string;
-  readonly recorded: Epoch;
+  readonly recorded: DataEpoch;
   /** True if the sender's current data was formed, so it may have records that others lack. */
   readonly formed: boolean;
   /** True if the sender may vote. Its data is then not a stale copy, whose records would be lost when it is replaced. */

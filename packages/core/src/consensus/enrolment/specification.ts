@@ -1,7 +1,7 @@
 import type { Specification } from '../../specification/specification.js';
 
 /** The state of one acceptor in the formation specification. */
-export interface Founder {
+export interface AcceptorState {
   /** The acceptor's generation: 1 at first, and a new number after each disk loss. */
   readonly data: number;
   /** True if the acceptor may vote as a founding member of the cluster. */
@@ -16,7 +16,7 @@ export interface Founder {
 
 /** State of the formation specification. All objects in it are frozen, except the records keyed by name. */
 export interface State {
-  readonly founders: Record<string, Founder>;
+  readonly founders: Record<string, AcceptorState>;
   /** The generations that were ever formed under each name. */
   readonly formed: Record<string, readonly number[]>;
   /** The acceptors that lost their data and have not been replaced since. */
@@ -37,7 +37,7 @@ export interface Steps {
 }
 
 const { freeze } = Object;
-const NOTHING = freeze({});
+const NO_RECORDS = freeze({});
 
 /**
  * Specifies cluster bootstrap: how acceptors first gain the right to vote. Every voter must be on record, so that no node with the same
@@ -45,12 +45,12 @@ const NOTHING = freeze({});
  */
 export const formationSpecification = (names: readonly string[]): Specification<State, Steps> => {
   const most = Math.floor(names.length / 2) + 1;
-  const founderOf = ({ founders }: State, at: string): Founder => founders[at] as Founder;
-  const change = (state: State, at: string, changed: Partial<Founder>): void => {
+  const founderOf = ({ founders }: State, at: string): AcceptorState => founders[at] as AcceptorState;
+  const change = (state: State, at: string, changed: Partial<AcceptorState>): void => {
     state.founders[at] = freeze({ ...founderOf(state, at), ...changed });
   };
   /** Returns a fresh acceptor, which has only itself on record. */
-  const empty = (at: string, data: number): Founder =>
+  const empty = (at: string, data: number): AcceptorState =>
     freeze({ data, isFormed: false, cameLater: false, records: freeze({ [at]: data }), told: freeze({ [at]: false }) });
 
   return {
@@ -106,7 +106,7 @@ export const formationSpecification = (names: readonly string[]): Specification<
         when: {},
         does: (state, { at }) => {
           // Discard the acceptor's records, which may describe stale copies that the members had refused.
-          change(state, at, { cameLater: true, records: NOTHING });
+          change(state, at, { cameLater: true, records: NO_RECORDS });
           state.lost = freeze(state.lost.filter((one) => one !== at));
         },
       },

@@ -4,7 +4,7 @@ import type { Entry } from '../../replication/log/entry.js';
 import type { QuorumSystem } from '../quorum.js';
 import type { ConsensusEvent } from '../trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, counting } from './changing-members.js';
+import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
 import { describeEntry, digestOnce, digestsOf } from './entries.js';
 import type { Invariant, Observer, Report } from './observer.js';
 import { VoteHistory } from './vote-history.js';
@@ -17,10 +17,10 @@ import { VoteHistory } from './vote-history.js';
 export const agreement = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'Agreement',
   overhears: evidence.hearers,
-  watch: (report) => counting(quorum, changes, (acceptors) => new Agreement(new VoteHistory(acceptors), evidence, report)),
+  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new Agreement(new VoteHistory(acceptors), evidence, report)),
 });
 
-interface Seen {
+interface ChosenEntry {
   readonly digest: number;
   readonly entry: Entry;
   readonly where: string;
@@ -29,7 +29,7 @@ interface Seen {
 class Agreement implements Observer {
   readonly traces = ['vote', 'choose', 'apply', 'truncate'];
   readonly hears: readonly string[];
-  readonly #chosen = new Map<number, Seen>();
+  readonly #chosen = new Map<number, ChosenEntry>();
   #below = 0;
 
   constructor(

@@ -3,13 +3,13 @@ import { membershipAfter } from '../../replication/log/member-entries.js';
 import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../replication/log/membership.js';
 import type { Topology } from '../../wiring/topology.js';
 import { type Ballot, eraOf, type Step } from '../ballot.js';
-import { genesis, playing } from '../membership/configuration.js';
+import { genesis, membersWithRole } from '../membership/configuration.js';
 import type { QuorumSystem } from '../quorum.js';
 import type { GroupQuorums } from '../quorums/named.js';
 import type { ApplyEvent } from '../trace-events.js';
 import type { Told } from './acceptor-evidence.js';
 import { AcceptorSets } from './acceptor-sets.js';
-import { type Observer, observing } from './observer.js';
+import { type Observer, overrideObserver } from './observer.js';
 import { BY_NAME, type Owners } from './owners.js';
 
 /** Describes a group with reconfiguration: its initial members, and the rule that builds the quorums of later configurations. */
@@ -19,7 +19,7 @@ export interface ChangingMembers {
 }
 
 /** The voters of an era and their quorums. */
-export interface Electorate {
+export interface EraVoters {
   readonly members: readonly string[];
   readonly proposers: readonly string[];
   isPhase1(acceptors: ReadonlySet<string>): boolean;
@@ -32,7 +32,7 @@ export interface Electorate {
  */
 export class MembersInLog implements Owners {
   readonly #eras = new Map<number, { readonly configuration: Configuration; readonly quorum: QuorumSystem }>();
-  readonly #electorates = new Map<number, Electorate>();
+  readonly #electorates = new Map<number, EraVoters>();
   /** Each node's current generation (`#present`) and its first one (`#first`). */
   readonly #present = new Map<string, string>();
   readonly #first = new Map<string, string>();
@@ -51,13 +51,13 @@ export class MembersInLog implements Owners {
   readonly quorums: GroupQuorums;
 
   /** Returns the voters of an era. Acceptors are identified by generation, so a node that lost its data is a different voter. */
-  electorate(era: number): Electorate {
+  electorate(era: number): EraVoters {
     let known = this.#electorates.get(era);
     if (known === undefined) this.#electorates.set(era, (known = this.#electorateIn(era)));
     return known;
   }
 
-  #electorateIn(era: number): Electorate {
+  #electorateIn(era: number): EraVoters {
     const configuration = this.configuration(era);
     const quorum = this.quorum(era);
     if (configuration === undefined || quorum === undefined) throw new Error(`the log has not decided on the members of era ${era}`);
@@ -65,7 +65,7 @@ export class MembersInLog implements Owners {
     const named = (of: ReadonlySet<string>): ReadonlySet<string> => new Set([...of].flatMap((data) => nodes.get(data) ?? []));
     return {
       members: [...nodes.keys()],
-      proposers: playing(configuration, 'proposer').map(({ node }) => node),
+      proposers: membersWithRole(configuration, 'proposer').map(({ node }) => node),
       isPhase1: (of) => quorum.isPhase1(named(of)),
       isPhase2: (of, step) => quorum.isPhase2(named(of), step),
     };
@@ -124,7 +124,7 @@ export class MembersInLog implements Owners {
   /** Returns the generation with which the era's configuration lists the node in this role. */
   dataOf(era: number, role: string, node: string): string | undefined {
     const configuration = this.configuration(era);
-    const member = configuration && playing(configuration, role).find((one) => one.node === node);
+    const member = configuration && membersWithRole(configuration, role).find((one) => one.node === node);
     return member && this.#named(node, member.data);
   }
 
@@ -135,7 +135,7 @@ export class MembersInLog implements Owners {
 
   #begin(configuration: Configuration): void {
     const quorum = this.quorums(
-      playing(configuration, 'acceptor').map(({ node }) => node),
+      membersWithRole(configuration, 'acceptor').map(({ node }) => node),
       configuration.quorums,
     );
     this.#eras.set(configuration.era, { configuration, quorum });
@@ -184,7 +184,7 @@ class SetsByEra extends AcceptorSets {
 }
 
 /** Builds an observer that counts votes, using the acceptors of `quorum` or, with `changes`, the acceptors that the log lists. */
-export const counting = (
+export const voteCountingObserver = (
   quorum: QuorumSystem,
   changes: ChangingMembers | undefined,
   make: (acceptors: AcceptorSets) => Observer,
@@ -195,7 +195,7 @@ export const counting = (
 };
 
 /** Builds an observer that attributes promises to acceptors. */
-export const ascribing = (changes: ChangingMembers | undefined, make: (owners: Owners) => Observer): Observer => {
+export const promiseOwnerObserver = (changes: ChangingMembers | undefined, make: (owners: Owners) => Observer): Observer => {
   if (changes === undefined) return make(BY_NAME);
   const members = new MembersInLog(changes);
   return following(members, make(members));
@@ -204,7 +204,7 @@ export const ascribing = (changes: ChangingMembers | undefined, make: (owners: O
 /** Wraps an observer so that it also keeps `members` up to date. */
 export const following = (members: MembersInLog, observer: Observer): Observer => {
   const { traces } = observer;
-  return observing(observer, {
+  return overrideObserver(observer, {
     ...(traces && { traces: [...new Set([...traces, 'apply'])] }),
     recovered: (actor, recovered, generation) => {
       if (generation !== undefined) members.booted(actor.node, generation);

@@ -6,7 +6,7 @@ import { type Ballot, compareBallots, compareSteps, formatBallot, NO_BALLOT, typ
 import type { QuorumSystem } from '../quorum.js';
 import type { ConsensusEvent } from '../trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, counting } from './changing-members.js';
+import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
 import type { Invariant, Observer, Report } from './observer.js';
 import type { Owners } from './owners.js';
 import { VoteHistory } from './vote-history.js';
@@ -20,11 +20,11 @@ export const durableReply = (quorum: QuorumSystem, evidence: AcceptorEvidence, c
   name: 'DurableReply',
   overhears: evidence.hearers,
   recalls: [evidence.acceptor],
-  watch: (report) => counting(quorum, changes, (acceptors) => new DurableReply(new VoteHistory(acceptors), evidence, report)),
+  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new DurableReply(new VoteHistory(acceptors), evidence, report)),
 });
 
 /** The promises and votes that others have received from an acceptor. */
-interface Said {
+interface ObservedReplies {
   /** The highest ballot at which the acceptor ever promised or voted, across crashes, whether or not others received it. */
   made: Ballot;
   /** The highest ballot of the acceptor's received promises and votes. */
@@ -39,7 +39,7 @@ class DurableReply implements Observer {
   readonly traces = ['promise', 'vote', 'truncate'];
   readonly hears: readonly string[];
   readonly #owners: Owners;
-  readonly #said = new Map<string, Said>();
+  readonly #said = new Map<string, ObservedReplies>();
   readonly #lost = new Set<string>();
   /** By acceptor, a description of the promise or vote that its current incarnation failed to recover. */
   readonly #missing = new Map<string, string>();
@@ -132,7 +132,7 @@ class DurableReply implements Observer {
     if (missing !== undefined) this.report(`${missing}; yet it ${how}`);
   }
 
-  #of(owner: string): Said {
+  #of(owner: string): ObservedReplies {
     let said = this.#said.get(owner);
     if (said === undefined) this.#said.set(owner, (said = { made: NO_BALLOT, promised: NO_BALLOT, votes: [], below: 0 }));
     return said;

@@ -36,7 +36,7 @@ export const digestOnce = (entry: Entry): number => {
   return lastDigest;
 };
 
-const WORDS = {
+const ENTRY_TYPE_LABELS = {
   [EntryType.Noop]: 'a no-op',
   [EntryType.Tick]: 'a tick',
   [EntryType.Open]: 'the opening of a session',
@@ -47,4 +47,4 @@ const WORDS = {
 
 /** Returns a human-readable description of an entry, for violation reports. */
 export const describeEntry = ({ type, session, seq, time }: Entry): string =>
-  `${type === EntryType.Batch ? `batch ${seq} of session ${session}` : WORDS[type]} at log time ${time}`;
+  `${type === EntryType.Batch ? `batch ${seq} of session ${session}` : ENTRY_TYPE_LABELS[type]} at log time ${time}`;

@@ -3,7 +3,7 @@ import type { Envelope } from '../../actor/envelope.js';
 import type { QuorumSystem } from '../quorum.js';
 import type { ConsensusEvent } from '../trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, counting } from './changing-members.js';
+import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
 import { describeEntry, digestOnce } from './entries.js';
 import type { Invariant, Observer, Report } from './observer.js';
 import { VoteHistory } from './vote-history.js';
@@ -15,7 +15,7 @@ import { VoteHistory } from './vote-history.js';
 export const learnSound = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
   name: 'LearnSound',
   overhears: evidence.hearers,
-  watch: (report) => counting(quorum, changes, (acceptors) => new LearnSound(new VoteHistory(acceptors), evidence, report)),
+  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new LearnSound(new VoteHistory(acceptors), evidence, report)),
 });
 
 class LearnSound implements Observer {

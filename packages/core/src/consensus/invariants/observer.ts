@@ -159,7 +159,7 @@ const METHODS = [
 ];
 
 /** Returns a copy of `observer` in which the members of `others` override its own. */
-export const observing = (observer: Observer, others: Observer): Observer => {
+export const overrideObserver = (observer: Observer, others: Observer): Observer => {
   const { traces, hears } = observer;
   const methods = METHODS.flatMap((name) => {
     const method: ((...given: never[]) => unknown) | undefined = observer[name];

@@ -2,7 +2,7 @@ import type { TraceEvent } from '../../actor/effect.js';
 import { formatBallot, sameStep } from '../ballot.js';
 import type { QuorumSystem } from '../quorum.js';
 import type { ConsensusEvent } from '../trace-events.js';
-import { type ChangingMembers, counting } from './changing-members.js';
+import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
 import { describeEntry, digestsOf } from './entries.js';
 import type { Invariant, Observer, Report } from './observer.js';
 import { type Proposal, VoteHistory } from './vote-history.js';
@@ -13,7 +13,7 @@ import { type Proposal, VoteHistory } from './vote-history.js';
  */
 export const oneValuePerBallot = (quorum: QuorumSystem, changes?: ChangingMembers): Invariant => ({
   name: 'OneValuePerBallot',
-  watch: (report) => counting(quorum, changes, (acceptors) => new OneValuePerBallot(new VoteHistory(acceptors), report)),
+  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new OneValuePerBallot(new VoteHistory(acceptors), report)),
 });
 
 class OneValuePerBallot implements Observer {

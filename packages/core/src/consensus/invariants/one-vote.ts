@@ -6,7 +6,7 @@ import { formatBallot, sameStep } from '../ballot.js';
 import type { QuorumSystem } from '../quorum.js';
 import type { ConsensusEvent } from '../trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, counting } from './changing-members.js';
+import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
 import { describeEntry } from './entries.js';
 import type { Invariant, Observer, Report } from './observer.js';
 import { VoteHistory } from './vote-history.js';
@@ -19,7 +19,7 @@ export const oneVote = (quorum: QuorumSystem, evidence: AcceptorEvidence, change
   name: 'OneVote',
   overhears: evidence.hearers,
   recalls: [evidence.acceptor],
-  watch: (report) => counting(quorum, changes, (acceptors) => new OneVote(new VoteHistory(acceptors), evidence, report)),
+  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new OneVote(new VoteHistory(acceptors), evidence, report)),
 });
 
 class OneVote implements Observer {

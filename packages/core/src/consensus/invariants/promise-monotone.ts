@@ -1,9 +1,9 @@
 import { compareBallots, formatBallot } from '../ballot.js';
 import type { PromiseEvent, VoteEvent } from '../trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { ascribing, type ChangingMembers } from './changing-members.js';
+import { type ChangingMembers, promiseOwnerObserver } from './changing-members.js';
 import type { Invariant } from './observer.js';
-import { Promises } from './promises.js';
+import { PromiseTracker } from './promise-tracker.js';
 
 /**
  * PromiseMonotone (Lamport, Paxos Made Simple, §2.2, P1a): an acceptor's promise never decreases, across all its incarnations; a vote is
@@ -16,18 +16,18 @@ export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMe
   overhears: evidence.hearers,
   recalls: [evidence.acceptor],
   watch: (report) =>
-    ascribing(changes, (owners) => {
-      const promises = new Promises(evidence, owners);
+    promiseOwnerObserver(changes, (owners) => {
+      const promiseTracker = new PromiseTracker(evidence, owners);
       /** For each acceptor that restarted with a lower promise than others have received, a description of its recovered state. */
       const less = new Map<string, string>();
       return {
-        ...promises.observer,
+        ...promiseTracker.observer,
         traces: ['promise', 'vote'],
         recovered: (actor, recovered) => {
-          const memory = promises.begin(actor, recovered);
+          const memory = promiseTracker.begin(actor, recovered);
           if (memory === undefined) return;
           less.delete(actor.node);
-          const { told, lost } = promises.of(actor.node);
+          const { told, lost } = promiseTracker.of(actor.node);
           if (lost || compareBallots(memory.promised, told) >= 0) return;
           const began = `begins again having promised ${formatBallot(memory.promised)}`;
           less.set(actor.node, `${actor.node} told of ballot ${formatBallot(told)}, and ${began}`);
@@ -36,9 +36,9 @@ export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMe
           const { event, ballot } = traced as PromiseEvent | VoteEvent;
           const began = less.get(node);
           if (began !== undefined) report(`${began}; yet it ${event}s at ${formatBallot(ballot)}`);
-          const reason = promises.against(node, ballot);
+          const reason = promiseTracker.against(node, ballot);
           if (event === 'promise' && reason !== undefined) report(`${node} promises ${formatBallot(ballot)}, ${reason}`);
-          promises.raise(node, ballot);
+          promiseTracker.raise(node, ballot);
         },
       };
     }),

@@ -1,5 +1,5 @@
 import type { QuorumSystem } from '../quorum.js';
-import { gapOf } from '../quorums/gap.js';
+import { findDisjointQuorums } from '../quorums/intersection.js';
 import { describeGap } from '../quorums/refuse.js';
 import { type ChangingMembers, following, MembersInLog } from './changing-members.js';
 import type { Invariant } from './observer.js';
@@ -12,7 +12,7 @@ export const quorumValid = (quorum: QuorumSystem, changes?: ChangingMembers): In
   name: 'QuorumValid',
   watch: (report) => {
     const check = (one: QuorumSystem): void => {
-      const gap = gapOf(one);
+      const gap = findDisjointQuorums(one);
       if (gap !== undefined) report(describeGap(gap));
     };
     if (changes !== undefined) return following(new MembersInLog(changes, check), { traces: [] });

@@ -6,10 +6,10 @@ import { compareBallots, compareSteps, formatBallot, higherBallot } from '../bal
 import type { QuorumSystem } from '../quorum.js';
 import type { ConsensusEvent, ProposeEvent, VoteEvent } from '../trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { type ChangingMembers, counting } from './changing-members.js';
+import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
 import { describeEntry, digestsOf } from './entries.js';
 import type { Invariant, Observer, Report } from './observer.js';
-import { Promises } from './promises.js';
+import { PromiseTracker } from './promise-tracker.js';
 import { type Proposal, VoteHistory } from './vote-history.js';
 
 /**
@@ -24,13 +24,13 @@ export const safeAt = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes
   name: 'SafeAt',
   overhears: evidence.hearers,
   recalls: [evidence.acceptor],
-  watch: (report) => counting(quorum, changes, (acceptors) => new SafeAt(new VoteHistory(acceptors), evidence, report)),
+  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new SafeAt(new VoteHistory(acceptors), evidence, report)),
 });
 
 class SafeAt implements Observer {
   readonly traces = ['propose', 'vote', 'truncate'];
   readonly hears: readonly string[];
-  readonly #promises: Promises;
+  readonly #promiseTracker: PromiseTracker;
 
   constructor(
     private readonly history: VoteHistory,
@@ -38,21 +38,21 @@ class SafeAt implements Observer {
     private readonly report: Report,
   ) {
     this.hears = evidence.kinds;
-    this.#promises = new Promises(evidence, history.acceptors.owners);
+    this.#promiseTracker = new PromiseTracker(evidence, history.acceptors.owners);
   }
 
   received(envelope: Envelope): void {
-    this.#promises.hear(envelope);
+    this.#promiseTracker.hear(envelope);
     this.history.hear(envelope.from.node, this.evidence.told(envelope.message));
   }
 
   wiped(node: string): void {
-    this.#promises.wipe(node);
+    this.#promiseTracker.wipe(node);
   }
 
   recovered(actor: Address, recovered: RecoveredRole): void {
-    const memory = this.#promises.begin(actor, recovered);
-    const bound = this.#promises.of(actor.node);
+    const memory = this.#promiseTracker.begin(actor, recovered);
+    const bound = this.#promiseTracker.of(actor.node);
     if (memory === undefined || bound.lost) return;
     // A recovered promise is durable, so it is binding whether or not it was received.
     bound.told = higherBallot(bound.told, memory.promised);
@@ -107,7 +107,7 @@ class SafeAt implements Observer {
     let free = 0;
     const { acceptors } = this.history;
     for (const node of acceptors.votersAt(ballot)) {
-      const bound = this.#promises.at(node, ballot);
+      const bound = this.#promiseTracker.at(node, ballot);
       if (!bound.lost && compareBallots(bound.told, ballot) <= 0) free |= acceptors.only(node);
     }
     return free & ~voted;

@@ -1,9 +1,9 @@
 import { formatBallot } from '../ballot.js';
 import type { PromiseEvent, VoteEvent } from '../trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
-import { ascribing, type ChangingMembers } from './changing-members.js';
+import { type ChangingMembers, promiseOwnerObserver } from './changing-members.js';
 import type { Invariant } from './observer.js';
-import { Promises } from './promises.js';
+import { PromiseTracker } from './promise-tracker.js';
 
 /**
  * VoteGuard (Lamport, Paxos Made Simple, §2.2, P1a): an acceptor never votes below a promise of its current incarnation, or below a
@@ -14,16 +14,16 @@ export const voteGuard = (evidence: AcceptorEvidence, changes?: ChangingMembers)
   overhears: evidence.hearers,
   recalls: [evidence.acceptor],
   watch: (report) =>
-    ascribing(changes, (owners) => {
-      const promises = new Promises(evidence, owners);
+    promiseOwnerObserver(changes, (owners) => {
+      const promiseTracker = new PromiseTracker(evidence, owners);
       return {
-        ...promises.observer,
+        ...promiseTracker.observer,
         traces: ['promise', 'vote'],
         traced: (node, traced) => {
           const { event, ballot } = traced as PromiseEvent | VoteEvent;
-          const reason = promises.against(node, ballot);
+          const reason = promiseTracker.against(node, ballot);
           if (event === 'vote' && reason !== undefined) report(`${node} votes at ${formatBallot(ballot)}, ${reason}`);
-          promises.raise(node, ballot);
+          promiseTracker.raise(node, ballot);
         },
       };
     }),

@@ -16,8 +16,8 @@ export const configurationOf = ({ newest, before }: Membership, era: number): Co
   newest.era === era ? newest : before?.era === era ? before : undefined;
 
 /** Returns true if the member has the role. */
-export const plays = ({ roles }: Pick<Member, 'roles'>, role: string): boolean => roles.includes(role) || roles.includes(ALL_ROLES);
+export const hasRole = ({ roles }: Pick<Member, 'roles'>, role: string): boolean => roles.includes(role) || roles.includes(ALL_ROLES);
 
 /** Returns the members that have the role. */
-export const playing = ({ members }: Pick<Configuration, 'members'>, role: string): readonly Member[] =>
-  members.filter((member) => plays(member, role));
+export const membersWithRole = ({ members }: Pick<Configuration, 'members'>, role: string): readonly Member[] =>
+  members.filter((member) => hasRole(member, role));

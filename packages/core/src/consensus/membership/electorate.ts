@@ -1,6 +1,6 @@
 import { type Configuration, FOUNDER_GENERATION } from '../../replication/log/membership.js';
 import { meetsEveryPhase1, type QuorumSystem } from '../quorum.js';
-import { playing } from './configuration.js';
+import { membersWithRole } from './configuration.js';
 
 /** Returns the key under which an acceptor is counted: its name and generation, or only its name for a founding member. */
 export const voterKey = (node: string, data: string = FOUNDER_GENERATION): string =>
@@ -16,7 +16,7 @@ export class Voters {
     readonly quorum: QuorumSystem,
   ) {
     this.era = configuration.era;
-    this.#keys = new Map(playing(configuration, 'acceptor').map(({ node, data }) => [node, voterKey(node, data)]));
+    this.#keys = new Map(membersWithRole(configuration, 'acceptor').map(({ node, data }) => [node, voterKey(node, data)]));
   }
 
   get nodes(): readonly string[] {

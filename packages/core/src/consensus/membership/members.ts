@@ -4,9 +4,9 @@ import type { Topology } from '../../wiring/topology.js';
 import type { QuorumSystem } from '../quorum.js';
 import type { GroupQuorums } from '../quorums/named.js';
 import { UnknownQuorums } from '../quorums/unknown.js';
-import { configurationOf, genesis, playing } from './configuration.js';
+import { configurationOf, genesis, membersWithRole } from './configuration.js';
 import { Voters } from './electorate.js';
-import type { KnownEras } from './rights.js';
+import type { KnownEras } from './voting-eligibility.js';
 
 /** One role's view of the membership. A log decides the membership, and messages distribute it to each role. */
 export class Members implements KnownEras {
@@ -57,11 +57,11 @@ export class Members implements KnownEras {
   /** Returns the nodes that have the role: `now`, plus the nodes of the previous era until the newest one is settled. */
   protected needed(
     role: string,
-    now: readonly string[] = playing(this.#membership.newest, role).map(({ node }) => node),
+    now: readonly string[] = membersWithRole(this.#membership.newest, role).map(({ node }) => node),
   ): readonly string[] {
     const { newest, before, settled } = this.#membership;
     if (settled.era === newest.era || before === undefined) return now;
-    return [...new Set([...now, ...playing(before, role).map(({ node }) => node)])];
+    return [...new Set([...now, ...membersWithRole(before, role).map(({ node }) => node)])];
   }
 
   protected votersIn(configuration: Configuration): Voters {
@@ -72,7 +72,7 @@ export class Members implements KnownEras {
   protected quorumOf(configuration: Configuration): QuorumSystem {
     const quorums = this.#quorums;
     if (configuration.version === 0 || quorums === undefined) return this.#first;
-    const acceptors = playing(configuration, 'acceptor').map(({ node }) => node);
+    const acceptors = membersWithRole(configuration, 'acceptor').map(({ node }) => node);
     try {
       return quorums(acceptors, configuration.quorums);
     } catch (error) {

@@ -5,7 +5,7 @@ import type { Membership } from '../../replication/log/membership.js';
  * Returns the human-readable reason why an acceptor that the newest configuration does not count cannot vote. `hasPromised` is true if it
  * once counted, with its current generation.
  */
-export const whyNoVote = (
+export const noVoteReason = (
   { newest, before, settled }: Membership,
   { self: { node }, generation }: Pick<ActorContext, 'self' | 'generation'>,
   hasPromised: boolean,

@@ -9,7 +9,7 @@ import { batchOf } from '../../replication/codec.js';
 import { ChangeLog } from '../../replication/log/change-log.js';
 import { Replica } from '../../replication/replica.js';
 import type { StateMachine } from '../../replication/state-machine.js';
-import { FOLLOWERS } from '../../wiring/following.js';
+import { DEPENDENT_GROUPS } from '../../wiring/dependent-group.js';
 import { ProtocolPart, type ReplicatesStateMachine } from '../../wiring/group.js';
 import { type ClientPort, PROTOCOL, type Protocol } from '../../wiring/protocol.js';
 import {
@@ -122,7 +122,7 @@ export const replicatedLog = (given: LogVariant, settings: MultiPaxosSettings = 
         const { first, quorums } = initialMembershipOf(topology, named, context.get(QUORUMS_AT_FIRST, { optional: true }));
         // The binding is transient because each role tracks membership changes in its own roster.
         if (!protocol.changesMembers) return first;
-        const followers = context.get(FOLLOWERS, { optional: true });
+        const followers = context.get(DEPENDENT_GROUPS, { optional: true });
         return new Roster(first, topology, quorums, joins, followers, context.get(ONE_OF_MANY, { optional: true }));
       })
       .inTransientScope();

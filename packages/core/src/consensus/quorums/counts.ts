@@ -1,5 +1,5 @@
 import type { Quorums } from '../quorum.js';
-import { named } from './named.js';
+import { namedRule } from './named.js';
 import { describeGap, refuse, wholeNumber } from './refuse.js';
 
 /** The number of acceptors in a quorum of each phase. */
@@ -14,7 +14,7 @@ export interface Counts {
  * elections need more acceptors. (Howard, Malkhi & Spiegelman, Flexible Paxos §3)
  */
 export const counts = (given: Counts): Quorums =>
-  named('counts', given, (members) => {
+  namedRule('counts', given, (members) => {
     const phase1 = wholeNumber('counts: phase1', given.phase1, members.length);
     const phase2 = wholeNumber('counts: phase2', given.phase2, members.length);
     if (phase1 + phase2 <= members.length) {

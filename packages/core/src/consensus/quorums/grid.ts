@@ -1,5 +1,5 @@
 import type { Quorums } from '../quorum.js';
-import { named } from './named.js';
+import { namedRule } from './named.js';
 import { onlyMembers, refuse } from './refuse.js';
 
 /**
@@ -8,7 +8,7 @@ import { onlyMembers, refuse } from './refuse.js';
  * Ahamad, The Grid Protocol, 1992; Howard, Malkhi & Spiegelman, Flexible Paxos §3)
  */
 export const grid = (rows: readonly (readonly string[])[]): Quorums =>
-  named('grid', rows, (members) => {
+  namedRule('grid', rows, (members) => {
     const [width = 0] = rows.map((row) => row.length);
     if (width === 0) refuse('grid: there is no row, or an empty one; give rows of acceptors');
     for (const [i, row] of rows.entries())

@@ -8,7 +8,7 @@ import { refuse } from './refuse.js';
 const NAME = Symbol.for('@synod/core/quorums/name');
 
 /** Tags the quorum rule `make` with a name and arguments from which every node can rebuild it. `given` must be plain JSON. */
-export const named = <Q extends Quorums>(name: string, given: unknown, make: Q): Q =>
+export const namedRule = <Q extends Quorums>(name: string, given: unknown, make: Q): Q =>
   Object.assign(make, { [NAME]: { name, ...(given !== undefined && { given }) } satisfies QuorumRule });
 
 /**

@@ -1,6 +1,6 @@
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { QuorumSystem, Quorums } from '../quorum.js';
-import { gapOf } from './gap.js';
+import { findDisjointQuorums } from './intersection.js';
 import { majority } from './majority.js';
 import { describeGap, refuse } from './refuse.js';
 
@@ -31,7 +31,7 @@ export const quorumsOf = (acceptors: readonly string[], rule: Quorums = majority
       refuse(
         `${system.fingerprint}: all acceptors together (${acceptors.join(', ')}) make no ${phase} quorum, so nothing could ever be decided; a rule must accept at least the set of all`,
       );
-  const gap = gapOf(system);
+  const gap = findDisjointQuorums(system);
   if (gap !== undefined)
     refuse(`${system.fingerprint}: ${describeGap(gap)}; what the second chooses, a leader that asks the first does not see`);
   return system;

@@ -1,5 +1,5 @@
 import { ConfigurationError } from '../../errors.js';
-import type { Gap } from './gap.js';
+import type { DisjointQuorums } from './intersection.js';
 
 const named = (nodes: readonly string[]): string => (nodes.length === 0 ? 'of nobody' : nodes.join(', '));
 
@@ -9,7 +9,7 @@ export const refuse = (message: string): never => {
 };
 
 /** Returns a human-readable description of two disjoint quorums. */
-export const describeGap = ({ phase1, phase2 }: Gap): string =>
+export const describeGap = ({ phase1, phase2 }: DisjointQuorums): string =>
   `the phase-1 quorum ${named(phase1)} does not meet the phase-2 quorum ${named(phase2)}`;
 
 /**

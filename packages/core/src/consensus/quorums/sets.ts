@@ -1,5 +1,5 @@
 import type { Quorums } from '../quorum.js';
-import { named } from './named.js';
+import { namedRule } from './named.js';
 import { describeGap, onlyMembers, refuse } from './refuse.js';
 
 /** An explicit list of the minimal quorums of each phase. Every superset of a quorum is a quorum too. */
@@ -10,7 +10,7 @@ export interface Sets {
 
 /** Explicitly listed quorums. Every phase-1 quorum must intersect every phase-2 quorum. */
 export const sets = ({ phase1, phase2 }: Sets): Quorums =>
-  named('sets', { phase1, phase2 }, (members) => {
+  namedRule('sets', { phase1, phase2 }, (members) => {
     for (const [phase, quorums] of Object.entries({ phase1, phase2 })) {
       if (quorums.length === 0) refuse(`sets: ${phase} is empty; give one quorum at least`);
       for (const [i, quorum] of quorums.entries()) {

@@ -1,6 +1,6 @@
 import type { QuorumSystem, Quorums } from '../quorum.js';
-import { gapOf, MAX_ENUMERATED } from './gap.js';
-import { named } from './named.js';
+import { findDisjointQuorums, MAX_ENUMERATED_ACCEPTORS } from './intersection.js';
+import { namedRule } from './named.js';
 import { describeGap, onlyMembers, refuse, wholeNumber } from './refuse.js';
 
 /** The weight of each acceptor, and the weight that a quorum needs. */
@@ -13,16 +13,16 @@ export interface Weights {
   readonly phase2?: number;
 }
 
-const HEAVIEST = 1_000_000;
+const MAX_WEIGHT = 1_000_000;
 
 /**
  * Weighted quorums: a set of acceptors is a quorum if its total weight reaches the phase's threshold. (Gifford, Weighted Voting for
  * Replicated Data, §2)
  */
 export const weighted = ({ weights, phase1, phase2 }: Weights): Quorums =>
-  named('weighted', { weights, phase1, phase2 }, (members) => {
+  namedRule('weighted', { weights, phase1, phase2 }, (members) => {
     onlyMembers('weighted: weights', Object.keys(weights), members);
-    const own = new Map(members.map((member) => [member, wholeNumber(`weighted: weights.${member}`, weights[member], HEAVIEST)]));
+    const own = new Map(members.map((member) => [member, wholeNumber(`weighted: weights.${member}`, weights[member], MAX_WEIGHT)]));
     const whole = [...own.values()].reduce((sum, weight) => sum + weight, 0);
     const half = Math.floor(whole / 2) + 1;
     const needs = [wholeNumber('weighted: phase1', phase1 ?? half, whole), wholeNumber('weighted: phase2', phase2 ?? half, whole)] as const;
@@ -47,8 +47,9 @@ export const weighted = ({ weights, phase1, phase2 }: Weights): Quorums =>
  * three acceptors of weight 3, thresholds of 4 and 5 both need two acceptors.
  */
 const check = (system: QuorumSystem, [phase1, phase2]: readonly [number, number], whole: number): void => {
-  const gap = gapOf(system);
+  const gap = findDisjointQuorums(system);
   const advice = `phase1 ${phase1} and phase2 ${phase2} should together be more than ${whole}, which all weigh`;
   if (gap !== undefined) refuse(`weighted: ${describeGap(gap)}; ${advice}`);
-  if (system.members.length > MAX_ENUMERATED) refuse(`weighted: quorums may not meet, and there are too many to look at; ${advice}`);
+  if (system.members.length > MAX_ENUMERATED_ACCEPTORS)
+    refuse(`weighted: quorums may not meet, and there are too many to look at; ${advice}`);
 };

@@ -1,6 +1,6 @@
 import { sameBytes } from '../../encoding/bytes.js';
 import type { Codec } from '../../replication/codec.js';
-import type { RegisterState, Versions } from './state.js';
+import type { RegisterState, VersionAllocator } from './state.js';
 
 /** The value that a change returns to leave the state as it is. The state is written back unchanged before the caller is notified. */
 export class Rejected {
@@ -14,7 +14,7 @@ export const reject = (reason: string): Rejected => new Rejected(reason);
 export const UNCHANGED = Symbol('unchanged');
 
 /** The functions of an operation on a register. They must be pure, since they may run several times. */
-export interface Work {
+export interface OperationFunctions {
   /**
    * Returns the new value, or undefined to empty the register. `UNCHANGED`, or a value that encodes to the same bytes as the old one,
    * counts as no change.
@@ -50,7 +50,7 @@ export class Operation {
   age: number | undefined;
 
   constructor(
-    private readonly work: Work,
+    private readonly operationFunctions: OperationFunctions,
     private readonly codec: Codec<unknown>,
   ) {}
 
@@ -63,24 +63,24 @@ export class Operation {
    * Decides which state to propose after phase 1 found `found`. `version` is the version for a new state, above that of all earlier
    * attempts. Returns undefined if it cannot be determined whether the change was already applied.
    */
-  decide(found: RegisterState, version: number, versions: Versions): Decision | undefined {
-    const made = versions.find(found, [...this.#attempts.keys()]);
+  decide(found: RegisterState, version: number, versionAllocator: VersionAllocator): Decision | undefined {
+    const made = versionAllocator.find(found, [...this.#attempts.keys()]);
     if (made === 'unknown') return undefined;
     if (made !== undefined) return { state: found, outcome: this.#attempts.get(made) as Outcome };
     try {
-      return this.#attempt(found, version, versions);
+      return this.#attempt(found, version, versionAllocator);
     } catch (error) {
       return { state: found, outcome: { status: 'rejected', reason: error instanceof Error ? error.message : String(error) } };
     }
   }
 
-  #attempt(found: RegisterState, version: number, versions: Versions): Decision {
-    const result = this.work.change(this.#valueOf(found), found.version);
+  #attempt(found: RegisterState, version: number, versionAllocator: VersionAllocator): Decision {
+    const result = this.operationFunctions.change(this.#valueOf(found), found.version);
     if (result instanceof Rejected) return { state: found, outcome: { status: 'rejected', reason: result.reason } };
     const value = result === UNCHANGED ? found.value : result === undefined ? undefined : this.codec.encode(result).slice();
     const unchanged = this.#isSame(value, found);
-    const state = unchanged ? found : versions.changed(found, value, version);
-    const outcome = { status: 'done', value: this.work.query(this.#valueOf(state), state.version) } as const;
+    const state = unchanged ? found : versionAllocator.changed(found, value, version);
+    const outcome = { status: 'done', value: this.operationFunctions.query(this.#valueOf(state), state.version) } as const;
     if (!unchanged) this.#attempts.set(version, outcome);
     return { state, outcome };
   }

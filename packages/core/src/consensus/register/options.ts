@@ -52,7 +52,7 @@ export const withDefaults = (settings: RegisterSettings): RegisterOptions => {
  * Fits the options to a transport with frames of at most `maxFrameBytes`. Throws `ConfigurationError` (`BAD_OPTION`) if an explicit size
  * does not fit.
  */
-export const fitted = (options: RegisterOptions, settings: RegisterSettings, maxFrameBytes: number): RegisterOptions => {
+export const fitToFrameSize = (options: RegisterOptions, settings: RegisterSettings, maxFrameBytes: number): RegisterOptions => {
   const room = maxFrameBytes - ENVELOPE_BYTES;
   if (options.valueBytes <= room) return options;
   if (settings.valueBytes !== undefined || room < 1)

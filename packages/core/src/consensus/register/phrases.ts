@@ -1,4 +1,4 @@
-import { type Fields, type Phrasebook, say } from '../../tracing/phrases.js';
+import { type Fields, formatValue, type Phrasebook } from '../../tracing/phrases.js';
 import type { Ballot } from '../ballot.js';
 import { decodeState, type RegisterState } from './state.js';
 
@@ -8,15 +8,16 @@ const tellState = ({ state }: Fields): string => {
   return `version ${version}${value === undefined ? ', a tombstone' : ''}`;
 };
 
-const andNext = ({ next }: Fields): string => ((next as Ballot).round === 0 ? '' : `, next ${say(next)}`);
+const andNext = ({ next }: Fields): string => ((next as Ballot).round === 0 ? '' : `, next ${formatValue(next)}`);
 
 /** Human-readable templates for register messages and events in transcripts, using the terms of the paper. `⊥` stands for no ballot. */
 export const registerPhrases: Phrasebook = {
   messages: {
     prepare: 'prepare {ballot} for {key}',
-    promise: (fields) => `promise ${say(fields.ballot)} for ${fields.key}: voted at ${say(fields.accepted)} for ${tellState(fields)}`,
-    accept: (fields) => `accept ${say(fields.ballot)} for ${fields.key}: ${tellState(fields)}${andNext(fields)}`,
-    accepted: (fields) => `accepted ${say(fields.ballot)} for ${fields.key}${andNext(fields)}`,
+    promise: (fields) =>
+      `promise ${formatValue(fields.ballot)} for ${fields.key}: voted at ${formatValue(fields.accepted)} for ${tellState(fields)}`,
+    accept: (fields) => `accept ${formatValue(fields.ballot)} for ${fields.key}: ${tellState(fields)}${andNext(fields)}`,
+    accepted: (fields) => `accepted ${formatValue(fields.ballot)} for ${fields.key}${andNext(fields)}`,
     nack: 'nack {ballot} for {key}: promised {promised}',
     outdated: 'outdated: you are {age}',
     survey: 'which rounds are promised?',
@@ -36,9 +37,9 @@ export const registerPhrases: Phrasebook = {
   },
   events: {
     promise: 'promises {ballot} for {key}',
-    vote: (fields) => `votes at ${say(fields.ballot)} for ${fields.key}: ${tellState(fields)}${andNext(fields)}`,
-    propose: (fields) => `proposes ${fields.key} at ${say(fields.ballot)}: ${tellState(fields)}, made of version ${fields.from}`,
-    choose: (fields) => `knows that ${fields.key} is chosen at ${say(fields.ballot)}: ${tellState(fields)}`,
+    vote: (fields) => `votes at ${formatValue(fields.ballot)} for ${fields.key}: ${tellState(fields)}${andNext(fields)}`,
+    propose: (fields) => `proposes ${fields.key} at ${formatValue(fields.ballot)}: ${tellState(fields)}, made of version ${fields.from}`,
+    choose: (fields) => `knows that ${fields.key} is chosen at ${formatValue(fields.ballot)}: ${tellState(fields)}`,
     erase: 'erases {key}, the tombstone of {ballot}',
     end: 'answers no more in terms before {term}',
     fence: 'forgets what it knew of {key}, whose tombstone has {ballot}',

@@ -1,10 +1,10 @@
 import type { Topology } from '../../wiring/topology.js';
-import type { FirstMembers } from '../membership/term-members.js';
+import type { InitialMembers } from '../membership/phase-members.js';
 import type { QuorumSystem, Quorums } from '../quorum.js';
 import { quorumsOf } from '../quorums/part.js';
 
 /** The initial assignment of roles to nodes in a register group. Identical on every node. */
-export interface Placement extends FirstMembers {
+export interface Placement extends InitialMembers {
   readonly acceptors: readonly string[];
   /** The proposers, sorted by name. All must be listed, since a key is erased only once every proposer has forgotten it. */
   readonly proposers: readonly string[];

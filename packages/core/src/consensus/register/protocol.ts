@@ -4,14 +4,14 @@ import { plainData } from '../../replication/values/plain-data.js';
 import type { ProtocolPart } from '../../wiring/group.js';
 import type { ClientPort, Gauges } from '../../wiring/protocol.js';
 import { admitted } from '../enrolment/admission.js';
-import { refusal } from '../membership/followers.js';
+import { acceptorChangeRefusal } from '../membership/dependent-groups.js';
 import { needRoles, protocolPart } from '../protocol-part.js';
 import { Acceptor } from './acceptor/acceptor.js';
 import { Caller } from './client/caller.js';
 import { RegisterCalls, type RegisterClient } from './client/client.js';
 import type { AcceptorMessage, Settled } from './messages.js';
 import { BUILT_IN, BUILT_IN_CHANGES, type NamedChange, type NamedQuery, versionedValue } from './named-changes.js';
-import { fitted, type RegisterOptions, type RegisterSettings, withDefaults } from './options.js';
+import { fitToFrameSize, type RegisterOptions, type RegisterSettings, withDefaults } from './options.js';
 import { placementOf } from './placement.js';
 import { type Lookup, Proposer } from './proposer/proposer.js';
 import { acceptorWire, callerWire, laterWire, proposerWire } from './wire.js';
@@ -48,7 +48,7 @@ export const register = <State>(parts: RegisterParts<State> = {}): ProtocolPart<
     scope: '@synod/core/register',
     placement: placementOf,
     following: (placement) => ({ ...placement, follows: true }),
-    options: (maxFrameBytes: number) => fitted(options, settings, maxFrameBytes),
+    options: (maxFrameBytes: number) => fitToFrameSize(options, settings, maxFrameBytes),
     roles: {
       caller: (...given) => new Caller(...given),
       proposer: (context, effects, placement, options) =>
@@ -70,7 +70,7 @@ export const register = <State>(parts: RegisterParts<State> = {}): ProtocolPart<
         },
         { name: 'acceptor', messages: acceptorWire, later: laterWire.acceptor, onClients: false, actor: actors.acceptor },
       ],
-      follows: { group: membersOf, refuses: (acceptors, stay) => refusal(quorumsOf, acceptors, stay) },
+      follows: { group: membersOf, refuses: (acceptors, stay) => acceptorChangeRefusal(quorumsOf, acceptors, stay) },
       validate: (topology) => needRoles(topology, ['proposer', 'acceptor'], 'a register'),
       fingerprint: () => `${quorum.fingerprint} proposers(${proposers.join(',')}) ${options.valueBytes}`,
       client: (port) => client<State>(port, options),
@@ -89,14 +89,14 @@ const limited = ({ encode, decode }: Codec<unknown>, { valueBytes }: RegisterOpt
   },
 });
 
-type Registered = Readonly<Record<string, (value: unknown, argument: never, version: number) => unknown>>;
+type FunctionRegistry = Readonly<Record<string, (value: unknown, argument: never, version: number) => unknown>>;
 
-const answerVersionedValue: Registered[string] = (value, _argument, version) => versionedValue(value, version);
+const answerVersionedValue: FunctionRegistry[string] = (value, _argument, version) => versionedValue(value, version);
 
-const lookUpIn = ({ changes, queries }: { readonly changes: Registered; readonly queries: Registered }): Lookup => {
+const lookUpIn = ({ changes, queries }: { readonly changes: FunctionRegistry; readonly queries: FunctionRegistry }): Lookup => {
   const argumentCodec = msgpack<never>();
-  const of = (registered: Registered, name: string): Registered[string] | undefined =>
-    Object.hasOwn(registered, name) ? registered[name] : undefined;
+  const of = (functionRegistry: FunctionRegistry, name: string): FunctionRegistry[string] | undefined =>
+    Object.hasOwn(functionRegistry, name) ? functionRegistry[name] : undefined;
   return ({ change: changeName, query: queryName, argument: bytes }) => {
     const change = of(BUILT_IN_CHANGES, changeName) ?? of(changes, changeName);
     const query = queryName === '' ? answerVersionedValue : of(queries, queryName);
@@ -105,7 +105,7 @@ const lookUpIn = ({ changes, queries }: { readonly changes: Registered; readonly
     const argument = (): never => argumentCodec.decode(bytes.slice());
     return {
       change: (value, version) => change(value, argument(), version),
-      query: (value, version) => (query as Registered[string])(value, argument(), version),
+      query: (value, version) => (query as FunctionRegistry[string])(value, argument(), version),
     };
   };
 };

@@ -1,6 +1,6 @@
 import type { Specification } from '../../specification/specification.js';
 import { type Ballot, ballotName, ballotNamed, compareBallots, NO_BALLOT, sameBallot } from '../ballot.js';
-import { eraOfTerm, firstThatCounts, isTakingOver, termOf } from '../membership/term.js';
+import { configPhaseOf, eraOfPhase, firstCountedPhase, isJointPhase } from '../membership/config-phase.js';
 
 /** The value of a register. Every change produces a distinct value, regardless of its content. */
 export interface Value {
@@ -77,7 +77,7 @@ export interface Steps {
 }
 
 /** The members of an era, and the quorum rules of its acceptors. */
-export interface Electorate {
+export interface EraQuorums {
   readonly members: readonly string[];
   readonly proposers: readonly string[];
   isPhase1(acceptors: ReadonlySet<string>): boolean;
@@ -86,11 +86,11 @@ export interface Electorate {
 
 const { freeze } = Object;
 
-export const NOTHING: Value = freeze({ id: 'nothing', isEmpty: true });
-const NO_VOTE: Vote = freeze({ ballot: NO_BALLOT, value: NOTHING });
-const NEWCOMER: Acceptor = freeze({ promised: NO_BALLOT, voted: NO_VOTE, forgotten: freeze({}), term: 0, had: NO_VOTE });
+export const EMPTY_VALUE: Value = freeze({ id: 'nothing', isEmpty: true });
+const NO_VOTE: Vote = freeze({ ballot: NO_BALLOT, value: EMPTY_VALUE });
+const INITIAL_ACCEPTOR: Acceptor = freeze({ promised: NO_BALLOT, voted: NO_VOTE, forgotten: freeze({}), term: 0, had: NO_VOTE });
 
-export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? NEWCOMER;
+export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? INITIAL_ACCEPTOR;
 export const roundOf = ({ rounds }: State, ballot: Ballot): Round =>
   rounds[ballotName(ballot)] ?? { ballot, promises: freeze({}), votes: freeze([]) };
 
@@ -100,20 +100,20 @@ const isAbove = (ballot: Ballot, other = NO_BALLOT): boolean => compareBallots(b
 /** Returns the highest vote that the acceptors in `by` reported in their promises, among the votes that count in the ballot's term. */
 const lastVote = (state: State, ballot: Ballot, by: readonly string[]): Vote => {
   const { promises } = roundOf(state, ballot);
-  const first = firstThatCounts(termOf(ballot.round));
-  const votes = by.map((at) => promises[at] ?? NO_VOTE).filter((vote) => termOf(vote.ballot.round) >= first);
+  const first = firstCountedPhase(configPhaseOf(ballot.round));
+  const votes = by.map((at) => promises[at] ?? NO_VOTE).filter((vote) => configPhaseOf(vote.ballot.round) >= first);
   return votes.reduce((highest, vote) => (isAbove(vote.ballot, highest.ballot) ? vote : highest), NO_VOTE);
 };
 
 /** Returns the value that phase 1 found, which is the input of the change. */
-export const found = (state: State, ballot: Ballot, by: readonly string[]): Value => lastVote(state, ballot, by).value;
+export const phase1Value = (state: State, ballot: Ballot, by: readonly string[]): Value => lastVote(state, ballot, by).value;
 
 /**
  * Specification of a register that is changed in place (Rystsov, CASPaxos), extended with key deletion and with a membership that follows a
  * log's (`RULES.md` §3).
  */
-export const registerSpecification = (electorate: (era: number) => Electorate): Specification<State, Steps> => {
-  const votersAt = ({ round }: Ballot): Electorate => electorate(eraOfTerm(termOf(round)));
+export const registerSpecification = (electorate: (era: number) => EraQuorums): Specification<State, Steps> => {
+  const votersAt = ({ round }: Ballot): EraQuorums => electorate(eraOfPhase(configPhaseOf(round)));
   const isPhase1 = (by: readonly string[], era: number): boolean => electorate(era).isPhase1(new Set(by));
   const put = ({ rounds }: State, round: Round): void => {
     rounds[ballotName(round.ballot)] = freeze(round);
@@ -137,16 +137,18 @@ export const registerSpecification = (electorate: (era: number) => Electorate): 
       propose: {
         when: {
           'a quorum has promised': (state, { ballot, by }) =>
-            by.every((at) => roundOf(state, ballot).promises[at] !== undefined) && isPhase1(by, eraOfTerm(termOf(ballot.round))),
+            by.every((at) => roundOf(state, ballot).promises[at] !== undefined) && isPhase1(by, eraOfPhase(configPhaseOf(ballot.round))),
           'while states are taken over, one of the acceptors before, too, unless a vote in that term tells what they had': (
             state,
             { ballot, by },
           ) => {
-            const term = termOf(ballot.round);
-            return !isTakingOver(term) || isPhase1(by, eraOfTerm(term) - 1) || termOf(lastVote(state, ballot, by).ballot.round) === term;
+            const term = configPhaseOf(ballot.round);
+            return (
+              !isJointPhase(term) || isPhase1(by, eraOfPhase(term) - 1) || configPhaseOf(lastVote(state, ballot, by).ballot.round) === term
+            );
           },
           'what they voted for last, or one change of it': (state, { ballot, by, value }) => {
-            const { id } = found(state, ballot, by);
+            const { id } = phase1Value(state, ballot, by);
             return id === value.id || (id === value.of?.id && value.id === ballotName(ballot));
           },
           'a ballot is for one proposal': (state, { ballot, value }) => value.id === (roundOf(state, ballot).value ?? value).id,
@@ -158,7 +160,7 @@ export const registerSpecification = (electorate: (era: number) => Electorate): 
         when: {
           'it has promised no higher ballot': hasPromisedNoHigher,
           'that term has begun, and not ended here': (state, { at, ballot }) =>
-            termOf(ballot.round) <= state.term && termOf(ballot.round) >= acceptorOf(state, at).term,
+            configPhaseOf(ballot.round) <= state.term && configPhaseOf(ballot.round) >= acceptorOf(state, at).term,
           'its proposer did not have to forget the key since': (state, { at, ballot }) =>
             isAbove(ballot, acceptorOf(state, at).forgotten[ballot.node]),
           'it is an acceptor of that term': (_, { at, ballot }) => votersAt(ballot).members.includes(at),
@@ -208,11 +210,11 @@ export const registerSpecification = (electorate: (era: number) => Electorate): 
             const { promised, voted } = acceptorOf(state, at);
             return sameBallot(promised, ballot) && sameBallot(voted.ballot, ballot);
           },
-          'no states are taken over in its term': (_, { ballot }) => !isTakingOver(termOf(ballot.round)),
+          'no states are taken over in its term': (_, { ballot }) => !isJointPhase(configPhaseOf(ballot.round)),
         },
         does: (state, { at, forgotten }) => {
           const { term, had } = acceptorOf(state, at);
-          state.acceptors[at] = freeze({ ...NEWCOMER, forgotten: freeze({ ...forgotten }), term, had });
+          state.acceptors[at] = freeze({ ...INITIAL_ACCEPTOR, forgotten: freeze({ ...forgotten }), term, had });
         },
       },
 
@@ -227,15 +229,15 @@ export const registerSpecification = (electorate: (era: number) => Electorate): 
       begin: {
         when: {
           'what was chosen is chosen again, or a quorum of the acceptors before had nothing when it ended its terms': (state, { term }) => {
-            const first = firstThatCounts(term - 1);
+            const first = firstCountedPhase(term - 1);
             const hadNothing = Object.keys(state.acceptors).filter((at) => {
               const { term: ended, had } = acceptorOf(state, at);
-              return ended >= term - 1 && (sameBallot(had.ballot, NO_BALLOT) || termOf(had.ballot.round) < first);
+              return ended >= term - 1 && (sameBallot(had.ballot, NO_BALLOT) || configPhaseOf(had.ballot.round) < first);
             });
             return (
-              isTakingOver(term) ||
-              state.chosen.some(({ ballot }) => termOf(ballot.round) === term - 1) ||
-              isPhase1(hadNothing, eraOfTerm(term) - 1)
+              isJointPhase(term) ||
+              state.chosen.some(({ ballot }) => configPhaseOf(ballot.round) === term - 1) ||
+              isPhase1(hadNothing, eraOfPhase(term) - 1)
             );
           },
         },

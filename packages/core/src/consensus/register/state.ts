@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, sizeOfBlob } from '../../encoding/bytes.js';
 import type { Ballot } from '../ballot.js';
-import { beginOf } from '../membership/term.js';
-import type { Term, TermMembers } from '../membership/term-members.js';
+import { baseRoundOfPhase } from '../membership/config-phase.js';
+import type { ConfigPhase, PhaseMembers } from '../membership/phase-members.js';
 
 /**
  * The state that acceptors vote for: a value, with the versions of the changes that led to it. The proposer encodes it, and acceptors never
@@ -15,7 +15,7 @@ export interface RegisterState {
   readonly version: number;
   /** The encoded value; undefined if the register is empty, as in a tombstone. */
   readonly value: Uint8Array | undefined;
-  /** Versions of the changes that led to this state, in ascending order: the last `REMEMBERED` of each proposer. */
+  /** Versions of the changes that led to this state, in ascending order: the last `RECENT_CHANGES_PER_PROPOSER` of each proposer. */
   readonly applied: readonly number[];
 }
 
@@ -26,29 +26,29 @@ export const NO_STATE: RegisterState = Object.freeze({ version: 0, value: undefi
  * Number of changes per proposer that a state remembers. A proposer makes one change at a time, so it needs only one itself. The others
  * serve callers that retry after an unknown outcome.
  */
-export const REMEMBERED = 4;
+export const RECENT_CHANGES_PER_PROPOSER = 4;
 
 /** The information about terms that is needed to compute versions. */
-export type Terms = Pick<TermMembers, 'termOf'> & { in(term: number): Pick<Term, 'proposers'> | undefined };
+export type PhaseInfo = Pick<PhaseMembers, 'termOf'> & { in(term: number): Pick<ConfigPhase, 'proposers'> | undefined };
 
 /** Number of terms before its own for which a state remembers changes. This covers all terms of one reconfiguration. */
-const REMEMBERED_TERMS = 2;
+const RETAINED_PHASES = 2;
 
 /** Assigns version numbers to changes, identically on every node. */
-export class Versions {
-  constructor(private readonly terms: Terms) {}
+export class VersionAllocator {
+  constructor(private readonly phaseInfo: PhaseInfo) {}
 
   /** Returns the version of a change proposed at `ballot`. It is higher than the version of any lower ballot. */
   at(ballot: Ballot): number {
-    const term = this.terms.termOf(ballot);
-    const { proposers } = this.terms.in(term) as Pick<Term, 'proposers'>;
-    return beginOf(term) + (ballot.round - beginOf(term)) * proposers.length + proposers.indexOf(ballot.node);
+    const term = this.phaseInfo.termOf(ballot);
+    const { proposers } = this.phaseInfo.in(term) as Pick<ConfigPhase, 'proposers'>;
+    return baseRoundOfPhase(term) + (ballot.round - baseRoundOfPhase(term)) * proposers.length + proposers.indexOf(ballot.node);
   }
 
   /** Returns the state after one more change. `version` must be higher than all earlier versions. */
   changed({ applied }: RegisterState, value: Uint8Array | undefined, version: number): RegisterState {
     const own = this.#sameProposer(applied, version) ?? [];
-    const oldest = own.length < REMEMBERED ? undefined : own[0];
+    const oldest = own.length < RECENT_CHANGES_PER_PROPOSER ? undefined : own[0];
     const kept = applied.filter((other) => other !== oldest && !this.#isForgotten(other, version));
     return { version, value, applied: [...kept, version] };
   }
@@ -63,13 +63,17 @@ export class Versions {
     if (found !== undefined) return found;
     const mayBeForgotten = (attempt: number): boolean => {
       const own = this.#sameProposer(applied, attempt);
-      return own === undefined || this.#isForgotten(attempt, version) || (own.length >= REMEMBERED && (own[0] as number) > attempt);
+      return (
+        own === undefined ||
+        this.#isForgotten(attempt, version) ||
+        (own.length >= RECENT_CHANGES_PER_PROPOSER && (own[0] as number) > attempt)
+      );
     };
     return attempts.some(mayBeForgotten) ? 'unknown' : undefined;
   }
 
   #isForgotten(old: number, version: number): boolean {
-    return this.terms.termOf({ round: old }) + REMEMBERED_TERMS < this.terms.termOf({ round: version });
+    return this.phaseInfo.termOf({ round: old }) + RETAINED_PHASES < this.phaseInfo.termOf({ round: version });
   }
 
   /**
@@ -77,11 +81,11 @@ export class Versions {
    * longer known.
    */
   #sameProposer(applied: readonly number[], version: number): readonly number[] | undefined {
-    const term = this.terms.termOf({ round: version });
-    const count = this.terms.in(term)?.proposers.length;
+    const term = this.phaseInfo.termOf({ round: version });
+    const count = this.phaseInfo.in(term)?.proposers.length;
     if (count === undefined) return undefined;
-    const placeOf = (other: number): number => (other - beginOf(term)) % count;
-    return applied.filter((other) => this.terms.termOf({ round: other }) === term && placeOf(other) === placeOf(version));
+    const placeOf = (other: number): number => (other - baseRoundOfPhase(term)) % count;
+    return applied.filter((other) => this.phaseInfo.termOf({ round: other }) === term && placeOf(other) === placeOf(version));
   }
 }
 

@@ -1,8 +1,8 @@
 import { fingerprint } from '../../specification/data.js';
 import type { World } from '../../specification/explore.js';
 import { type Ballot, ballotName, compareBallots } from '../ballot.js';
-import { termOf } from '../membership/term.js';
-import { acceptorOf, found, NOTHING, type Round, roundOf, type State, type Steps, type Value } from './specification.js';
+import { configPhaseOf } from '../membership/config-phase.js';
+import { acceptorOf, EMPTY_VALUE, phase1Value, type Round, roundOf, type State, type Steps, type Value } from './specification.js';
 
 /** Bounds of a finite model of one register, for model checking. */
 export interface RegisterWorld {
@@ -16,11 +16,12 @@ export interface RegisterWorld {
 /** Builds a bounded model of a register with the given acceptors and ballots, for model checking. */
 export const registerWorld = ({ acceptors, ballots, with: also = [] }: RegisterWorld): World<State, Steps> => {
   const proposers = [...new Set(ballots.map(({ node }) => node))];
-  const last = Math.max(...ballots.map(({ round }) => termOf(round)));
+  const last = Math.max(...ballots.map(({ round }) => configPhaseOf(round)));
   const atEach = <Step>(steps: readonly Step[]) => acceptors.flatMap((at) => steps.map((step) => ({ ...step, at })));
   const nextOf = (ballot: Ballot): Ballot | undefined =>
     ballots.find(
-      (other) => other.node === ballot.node && compareBallots(other, ballot) > 0 && termOf(other.round) === termOf(ballot.round),
+      (other) =>
+        other.node === ballot.node && compareBallots(other, ballot) > 0 && configPhaseOf(other.round) === configPhaseOf(ballot.round),
     );
   const tombstones = ({ rounds }: State): readonly Ballot[] =>
     Object.values(rounds).flatMap(({ ballot, value }) => (value?.isEmpty ? [ballot] : []));
@@ -28,7 +29,7 @@ export const registerWorld = ({ acceptors, ballots, with: also = [] }: RegisterW
   return {
     tries: {
       promise: (state) =>
-        atEach(ballots.filter(({ round }) => termOf(round) <= state.term).map((ballot) => ({ ballot }))).filter(
+        atEach(ballots.filter(({ round }) => configPhaseOf(round) <= state.term).map((ballot) => ({ ballot }))).filter(
           ({ at, ballot }) => roundOf(state, ballot).promises[at] === undefined,
         ),
 
@@ -36,10 +37,10 @@ export const registerWorld = ({ acceptors, ballots, with: also = [] }: RegisterW
       propose: (state) =>
         ballots.flatMap((ballot) => {
           const by = Object.keys(roundOf(state, ballot).promises);
-          const of = found(state, ballot, by);
+          const of = phase1Value(state, ballot, by);
           const values: readonly Value[] = [
             { id: ballotName(ballot), of, isEmpty: false },
-            { id: ballotName(ballot), of: NOTHING, isEmpty: false },
+            { id: ballotName(ballot), of: EMPTY_VALUE, isEmpty: false },
             ...(also.includes('reads') ? [of] : []),
             ...(also.includes('deletion') ? [{ id: ballotName(ballot), of, isEmpty: true }] : []),
           ];

@@ -1,4 +1,4 @@
-import { joined } from '../../encoding/joined.js';
+import { concatBytes } from '../../encoding/concat-bytes.js';
 
 /** A slice of a snapshot chunk that fits into one message. */
 export interface Fragment {
@@ -21,14 +21,14 @@ export function* fragmentsOf(pieces: Iterable<Uint8Array>, most: number): Genera
 }
 
 /** Reassembles fragments into chunks, so that the receiver restores exactly the chunks that the sender's state machine produced. */
-export class Pieces {
+export class ChunkAssembler {
   #fragments: Uint8Array[] = [];
 
   /** Adds a fragment. Returns the chunk if this fragment completes it. */
   add({ bytes, ends }: Fragment): Uint8Array | undefined {
     this.#fragments.push(bytes);
     if (!ends) return undefined;
-    const piece = joined(this.#fragments);
+    const piece = concatBytes(this.#fragments);
     this.#fragments = [];
     return piece;
   }

@@ -1,17 +1,17 @@
 import type { ActorContext } from '../../actor/actor.js';
 import type { Address } from '../../actor/address.js';
 import type { Effects } from '../../actor/effect.js';
-import { show } from '../../actor/gauges.js';
-import { fragmentsOf, Pieces } from './fragments.js';
+import { exposeGauges } from '../../actor/gauges.js';
+import { ChunkAssembler, fragmentsOf } from './fragments.js';
 import type { NextStatePart, StatePart } from './messages.js';
 
 /** Max bytes of snapshot data in one part. */
-const PART_BYTES = 48 * 1024;
+const MAX_PART_BYTES = 48 * 1024;
 
 /** Max number of snapshots being sent concurrently. */
-const SENT = 2;
+const MAX_OUTGOING_SNAPSHOTS = 2;
 
-interface Sending {
+interface OutgoingSnapshot {
   readonly to: Address;
   readonly parts: Iterator<StatePart>;
   last: StatePart;
@@ -23,7 +23,7 @@ interface Sending {
 
 function* partsOf(snapshot: number, pieces: Iterable<Uint8Array>): Generator<StatePart, undefined> {
   let part = 0;
-  for (const { bytes, ends } of fragmentsOf(pieces, PART_BYTES))
+  for (const { bytes, ends } of fragmentsOf(pieces, MAX_PART_BYTES))
     yield { kind: 'part', snapshot, part: part++, bytes, ends: ends ? 'piece' : 'nothing' };
   yield { kind: 'part', snapshot, part, bytes: new Uint8Array(0), ends: 'snapshot' };
   return undefined;
@@ -31,7 +31,7 @@ function* partsOf(snapshot: number, pieces: Iterable<Uint8Array>): Generator<Sta
 
 /** Sends snapshots to replicas that lag too far behind. The receiver pulls one part at a time. */
 export class StateSender {
-  readonly #sending = new Map<string, Sending>();
+  readonly #sending = new Map<string, OutgoingSnapshot>();
 
   constructor(private readonly effects: Effects<StatePart | NextStatePart>) {}
 
@@ -39,7 +39,7 @@ export class StateSender {
   help(to: Address, snapshot: () => { readonly name: number; readonly pieces: Iterable<Uint8Array> }): void {
     let sending = this.#sending.get(to.node);
     if (sending === undefined) {
-      if (this.#sending.size >= SENT && !this.#makesRoom()) return;
+      if (this.#sending.size >= MAX_OUTGOING_SNAPSHOTS && !this.#makesRoom()) return;
       const { name, pieces } = snapshot();
       const parts = partsOf(name, pieces);
       sending = { to, parts, last: parts.next().value as StatePart, goesOn: false, isWanted: true };
@@ -81,7 +81,7 @@ export class StateReceiver {
   /** Time in ms at which the last part arrived. */
   #at = 0;
   #pieces: Uint8Array[] = [];
-  #fragments = new Pieces();
+  #fragments = new ChunkAssembler();
   #bytes = 0;
 
   /** `patience` is the time in ms after which a stalled transfer may be abandoned for another snapshot. */
@@ -103,7 +103,7 @@ export class StateReceiver {
       this.#snapshot = snapshot;
       this.#next = 0;
       this.#pieces = [];
-      this.#fragments = new Pieces();
+      this.#fragments = new ChunkAssembler();
       this.#bytes = 0;
     }
     const isKnown = snapshot === this.#snapshot;
@@ -124,7 +124,7 @@ export class StateReceiver {
 }
 
 /** Max time to wait for the next part before accepting a snapshot from another node, as a multiple of the reply timeout. */
-const PATIENCE = 5;
+const PART_TIMEOUT_FACTOR = 5;
 
 /**
  * State transfer: combines a snapshot sender and receiver, for a role that does both. `retry` is the reply timeout in ms. The gauge
@@ -140,8 +140,8 @@ export class StateTransfers {
     retry: number,
   ) {
     this.#sender = new StateSender(effects);
-    this.#receiver = new StateReceiver(effects, context, PATIENCE * retry);
-    if (context.gauges !== undefined) show(context.gauges, { catchingUp: () => this.#lacks });
+    this.#receiver = new StateReceiver(effects, context, PART_TIMEOUT_FACTOR * retry);
+    if (context.gauges !== undefined) exposeGauges(context.gauges, { catchingUp: () => this.#lacks });
   }
 
   get #lacks(): string | undefined {

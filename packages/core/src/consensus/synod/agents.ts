@@ -7,7 +7,7 @@ import { plainData } from '../../replication/values/plain-data.js';
 import { colocated } from '../../wiring/topology.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../ballot.js';
 import type { Quorums } from '../quorum.js';
-import { tellVote } from './acceptor/acceptor.js';
+import { sendVote } from './acceptor/acceptor.js';
 import { AcceptorRules, type Triple } from './acceptor/rules.js';
 import { Inquiry } from './learner/inquiry.js';
 import type {
@@ -26,7 +26,7 @@ import type {
 } from './messages.js';
 import { DEFAULTS, type SynodOptions } from './options.js';
 import { type Placement, placementOf } from './placement.js';
-import { type Ballots, Proposer } from './proposer/proposer.js';
+import { type BallotSource, Proposer } from './proposer/proposer.js';
 
 /** Options of a standalone participant (acceptor, proposer or learner) in a single decision. */
 export interface Agent extends AgentOptions, Partial<Pick<SynodOptions, 'retry' | 'backOff'>> {
@@ -55,7 +55,7 @@ export const acceptor = (who: Agent, network$: Observable<Envelope>): Observable
       return {
         prepare: (message, from) => rules.prepare(message, from),
         accept: (message, from) => {
-          if (rules.accept(message, from)) tellVote(effects, { ballot: message.ballot, value: triple.value }, from, learners);
+          if (rules.accept(message, from)) sendVote(effects, { ballot: message.ballot, value: triple.value }, from, learners);
         },
         ask: (message, from) => rules.ask(message, from),
       };
@@ -71,7 +71,7 @@ export const proposer = ({ value, ...who }: Agent & { readonly value: unknown },
     (context, effects) => {
       const { node } = context.self;
       const options = { ...DEFAULTS, ...who };
-      const role = new Proposer(context, effects as Effects<SynodMessage>, placed(who), options, () => new FreeBallots(node));
+      const role = new Proposer(context, effects as Effects<SynodMessage>, placed(who), options, () => new UnrestrictedBallots(node));
       const start = (): void => role.request({ kind: 'request', origin: node, proposes: true, value: codec.encode(value) });
       return extended<Promise1b | Accepted | Nack | RetryTimer | BackOffTimer, never>(role, { start });
     },
@@ -110,7 +110,7 @@ export const decisions = <Value>(network$: Observable<Envelope>): Observable<{ r
 export const shownValue = (value: unknown): string => JSON.stringify(codec.decode(value as Uint8Array));
 
 /** An unrestricted ballot source: a ballot may always be taken, and each is higher than all ballots seen. */
-class FreeBallots implements Ballots {
+class UnrestrictedBallots implements BallotSource {
   readonly mayTake = true;
   readonly term = undefined;
   highest = NO_BALLOT;

@@ -1,6 +1,6 @@
 import { brokenRule, type Specification } from '../../specification/specification.js';
 import type { Ballot } from '../ballot.js';
-import { eraOfTerm, isTakingOver, termOf } from '../membership/term.js';
+import { configPhaseOf, eraOfPhase, isJointPhase } from '../membership/config-phase.js';
 import { acceptorOf, type State as SynodState, type Steps as SynodSteps, synodSpecification } from './specification.js';
 
 export interface State extends SynodState {
@@ -19,17 +19,17 @@ export interface Quorum {
   isPhase2(acceptors: ReadonlySet<string>): boolean;
 }
 
-const termAt = ({ ballot }: { readonly ballot: Ballot }): number => termOf(ballot.round);
+const termAt = ({ ballot }: { readonly ballot: Ballot }): number => configPhaseOf(ballot.round);
 
 /** Specification of the Synod with reconfiguration: its membership follows a log's. (`RULES.md` §3.6) */
 export const changingSynodSpecification = (quorum: (era: number) => Quorum): Specification<State, Steps> => {
   const synod = synodSpecification({
     isPhase1: (acceptors, ballot) => {
       const term = termAt({ ballot });
-      const era = eraOfTerm(term);
-      return quorum(era).isPhase1(acceptors) && (!isTakingOver(term) || quorum(era - 1).isPhase1(acceptors));
+      const era = eraOfPhase(term);
+      return quorum(era).isPhase1(acceptors) && (!isJointPhase(term) || quorum(era - 1).isPhase1(acceptors));
     },
-    isPhase2: (acceptors, ballot) => quorum(eraOfTerm(termAt({ ballot }))).isPhase2(acceptors),
+    isPhase2: (acceptors, ballot) => quorum(eraOfPhase(termAt({ ballot }))).isPhase2(acceptors),
   });
   const { accepted, learn } = synod.actions;
 
@@ -52,7 +52,7 @@ export const changingSynodSpecification = (quorum: (era: number) => Quorum): Spe
               const { promised, accepted } = acceptorOf(state, at);
               return promised.some((one) => termAt(one) === term - 1) && accepted.every((one) => termAt(one) >= term - 1);
             });
-            return isTakingOver(term) || isChosenAgain || quorum(eraOfTerm(term) - 1).isPhase1(new Set(hadNone));
+            return isJointPhase(term) || isChosenAgain || quorum(eraOfPhase(term) - 1).isPhase1(new Set(hadNone));
           },
         },
         does: (state, { term }) => {

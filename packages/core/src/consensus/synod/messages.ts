@@ -1,6 +1,6 @@
 import type { Ballot } from '../ballot.js';
 import type { AdmissionMessage, Enrolled, EnrolTimer } from '../enrolment/messages.js';
-import type { MembersTold, StatesTaken, TakeStates } from '../membership/followers.js';
+import type { MembershipUpdate, MigrateStateRequest, MigrateStateResponse } from '../membership/dependent-groups.js';
 import type { Checkpointed } from '../small-state.js';
 import type { Call } from './client/calls.js';
 
@@ -157,7 +157,7 @@ export interface Expired {
   readonly calls: readonly Call[];
 }
 
-export type AcceptorMessage = Prepare | Accept | Ask | Probe | MembersTold | Checkpointed | AdmissionMessage;
+export type AcceptorMessage = Prepare | Accept | Ask | Probe | MembershipUpdate | Checkpointed | AdmissionMessage;
 export type ProposerMessage =
   | Promise1b
   | Accepted
@@ -169,11 +169,11 @@ export type ProposerMessage =
   | RetryTimer
   | BackOffTimer
   | ProbeTimer
-  | MembersTold
-  | TakeStates
+  | MembershipUpdate
+  | MigrateStateRequest
   | Checkpointed;
-export type LearnerMessage = Accepted | Chosen | LeaderIs | Propose | Learn | Watch | MembersTold | AskTimer | LookTimer;
+export type LearnerMessage = Accepted | Chosen | LeaderIs | Propose | Learn | Watch | MembershipUpdate | AskTimer | LookTimer;
 /** Messages that a client receives from the roles of its node. */
 export type ClientMessage = Decided | Expired;
 
-export type SynodMessage = AcceptorMessage | ProposerMessage | LearnerMessage | ClientMessage | StatesTaken;
+export type SynodMessage = AcceptorMessage | ProposerMessage | LearnerMessage | ClientMessage | MigrateStateResponse;

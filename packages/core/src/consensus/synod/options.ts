@@ -82,7 +82,7 @@ const ENVELOPE_BYTES = 4096;
  * Min size in bytes to which the default `valueBytes` is lowered. A node that starts and then refuses every value is worse than one that
  * fails to start.
  */
-const MIN_FITTED = 1024;
+const MIN_DEFAULT_VALUE_BYTES = 1024;
 
 /**
  * Adapts the options to a transport whose frames hold `maxFrameBytes`, lowering a default `valueBytes` to fit. Throws `ConfigurationError`
@@ -94,7 +94,7 @@ export const fitted = <Options extends Pick<SynodOptions, 'valueBytes'>>(
   maxFrameBytes: number,
   by = check,
 ): Options => {
-  const largest = valueBytes ?? Math.min(options.valueBytes, Math.max(MIN_FITTED, maxFrameBytes - ENVELOPE_BYTES));
+  const largest = valueBytes ?? Math.min(options.valueBytes, Math.max(MIN_DEFAULT_VALUE_BYTES, maxFrameBytes - ENVELOPE_BYTES));
   if (largest + ENVELOPE_BYTES > maxFrameBytes)
     by.refuse(
       `valueBytes ${largest} makes messages of up to ${largest + ENVELOPE_BYTES} bytes, but the transport carries ${maxFrameBytes}; lower it, or give the transport a larger maxFrameBytes`,

@@ -1,8 +1,8 @@
 import { digestBytes } from '../../encoding/digest.js';
 import type { Entry } from '../../replication/log/entry.js';
-import { type Fields, type Phrasebook, say } from '../../tracing/phrases.js';
+import { type Fields, formatValue, type Phrasebook } from '../../tracing/phrases.js';
 import { type Ballot, NO_BALLOT, sameBallot } from '../ballot.js';
-import { type Epoch, type Epochs, lastOf } from '../enrolment/epochs.js';
+import { type DataEpoch, type DataEpochs, lastEpochOf } from '../enrolment/data-epochs.js';
 
 /** Formats a value for transcripts. Values are opaque, so a digest identifies them. */
 export const tellValue = (value: unknown): string => `value #${(digestBytes(value as Uint8Array) >>> 0).toString(16)}`;
@@ -14,9 +14,9 @@ export const synodPhrasesWith = (tellValue: (value: unknown) => string): Phraseb
     messages: {
       prepare: 'prepare {ballot}',
       promise: ({ ballot, voted, value }) =>
-        `promise ${say(ballot)}: ${sameBallot(voted as Ballot, NO_BALLOT) ? 'no vote' : `voted at ${say(voted)} for ${tellValue(value)}`}`,
-      accept: ({ ballot, value }) => `accept ${say(ballot)} ${tellValue(value)}`,
-      accepted: ({ ballot, value }) => `accepted ${say(ballot)} ${tellValue(value)}`,
+        `promise ${formatValue(ballot)}: ${sameBallot(voted as Ballot, NO_BALLOT) ? 'no vote' : `voted at ${formatValue(voted)} for ${tellValue(value)}`}`,
+      accept: ({ ballot, value }) => `accept ${formatValue(ballot)} ${tellValue(value)}`,
+      accepted: ({ ballot, value }) => `accepted ${formatValue(ballot)} ${tellValue(value)}`,
       nack: 'nack {ballot}: promised {promised}',
       ask: 'what did you vote for?',
       probe: 'what have you promised?',
@@ -25,11 +25,11 @@ export const synodPhrasesWith = (tellValue: (value: unknown) => string): Phraseb
       chosen: ({ value }) => `${tellValue(value)} is chosen`,
       leaderIs: '{node} has a higher ballot',
       enrol: ({ epochs }) => {
-        const { epoch } = lastOf(epochs as Epochs);
+        const { epoch } = lastEpochOf(epochs as DataEpochs);
         return epoch === 0 ? 'enrol me' : `enrol me in epoch ${epoch}`;
       },
       enrolled: ({ recorded }) => {
-        const { epoch } = recorded as Epoch;
+        const { epoch } = recorded as DataEpoch;
         return epoch === 0 ? 'enrolled' : `enrolled in epoch ${epoch}`;
       },
     },
@@ -37,11 +37,11 @@ export const synodPhrasesWith = (tellValue: (value: unknown) => string): Phraseb
       request: ({ payload }) => `wants ${tellValue(payload)}`,
       stand: 'begins ballot {ballot}',
       preempted: 'is preempted: {ballot} by {by}',
-      lead: ({ ballot, adopted }) => `may propose at ${say(ballot)}: ${adopted === 0 ? 'what it wants' : 'what was voted for'}`,
-      propose: (fields) => `proposes ${tellEntry(fields)} at ${say(fields.ballot)}`,
+      lead: ({ ballot, adopted }) => `may propose at ${formatValue(ballot)}: ${adopted === 0 ? 'what it wants' : 'what was voted for'}`,
+      propose: (fields) => `proposes ${tellEntry(fields)} at ${formatValue(fields.ballot)}`,
       promise: 'promises {ballot}',
-      vote: (fields) => `votes at ${say(fields.ballot)} for ${tellEntry(fields)}`,
-      choose: (fields) => `knows that ${tellEntry(fields)} is chosen at ${say(fields.ballot)}`,
+      vote: (fields) => `votes at ${formatValue(fields.ballot)} for ${tellEntry(fields)}`,
+      choose: (fields) => `knows that ${tellEntry(fields)} is chosen at ${formatValue(fields.ballot)}`,
       apply: (fields) => `learns ${tellEntry(fields)}`,
       ignore: 'ignores {message}: {reason}',
     },

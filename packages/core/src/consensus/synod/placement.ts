@@ -1,13 +1,13 @@
 import { ConfigurationError } from '../../errors.js';
 import type { Topology } from '../../wiring/topology.js';
-import type { FirstMembers } from '../membership/term-members.js';
+import type { InitialMembers } from '../membership/phase-members.js';
 import { needRoles } from '../protocol-part.js';
 import type { Quorums } from '../quorum.js';
 import { quorumsOf } from '../quorums/part.js';
 import type { Learning } from './options.js';
 
 /** The nodes that have each role in this group. Identical on every node. */
-export interface Placement extends FirstMembers {
+export interface Placement extends InitialMembers {
   readonly proposers: readonly string[];
   readonly acceptors: readonly string[];
   readonly learners: readonly string[];

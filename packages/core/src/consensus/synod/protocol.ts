@@ -2,7 +2,7 @@ import type { ProtocolPart } from '../../wiring/group.js';
 import type { Gauges } from '../../wiring/protocol.js';
 import type { Topology } from '../../wiring/topology.js';
 import { admitted } from '../enrolment/admission.js';
-import { refusal } from '../membership/followers.js';
+import { acceptorChangeRefusal } from '../membership/dependent-groups.js';
 import { protocolPart } from '../protocol-part.js';
 import type { Quorums } from '../quorum.js';
 import { Acceptor } from './acceptor/acceptor.js';
@@ -11,7 +11,7 @@ import { Learner } from './learner/learner.js';
 import type { AcceptorMessage } from './messages.js';
 import { checkedCodec, checkedLearning, fitted, type SynodSettings, withDefaults } from './options.js';
 import { checkRoles, placementOf } from './placement.js';
-import { recordedProposer } from './proposer/recorded.js';
+import { enrolledProposer } from './proposer/enrolled-proposer.js';
 import { acceptorWire, laterWire, learnerWire, proposerWire } from './wire.js';
 
 /** Options of `synod()`. */
@@ -40,7 +40,7 @@ export const synod = <Value>(parts: SynodParts<Value> = {}): ProtocolPart<SynodC
     following: (placement) => ({ ...placement, follows: true }),
     options: (maxFrameBytes: number) => fitted(options, settings, maxFrameBytes),
     roles: {
-      proposer: recordedProposer,
+      proposer: enrolledProposer,
       acceptor: (...given) => admitted<AcceptorMessage>(new Acceptor(...given)),
       learner: (...given) => new Learner(...given),
     },
@@ -54,7 +54,7 @@ export const synod = <Value>(parts: SynodParts<Value> = {}): ProtocolPart<SynodC
         { name: 'acceptor', messages: acceptorWire, later: laterWire.acceptor, onClients: false, actor: actors.acceptor },
         { name: 'learner', messages: learnerWire, onClients: true, actor: actors.learner },
       ],
-      follows: { group: membersOf, refuses: (acceptors, stay) => refusal(quorumsOf, acceptors, stay) },
+      follows: { group: membersOf, refuses: (acceptors, stay) => acceptorChangeRefusal(quorumsOf, acceptors, stay) },
       validate: (topology) => checkRoles(topology, learning),
       fingerprint: () =>
         `${quorum.fingerprint} ${learning === 'all' ? learning : `distinguished(${[...learning.distinguished].sort().join(',')})`}`,

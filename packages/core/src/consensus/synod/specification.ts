@@ -43,9 +43,9 @@ export interface Majority {
 
 const { freeze } = Object;
 
-const SILENT: Acceptor = freeze({ promised: freeze([]), accepted: freeze([]) });
+const INITIAL_ACCEPTOR: Acceptor = freeze({ promised: freeze([]), accepted: freeze([]) });
 
-export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? SILENT;
+export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? INITIAL_ACCEPTOR;
 
 /**
  * Specification of the single-decree Synod, as Lamport derives it in Paxos Made Simple, §2: P1a is the rule for acceptors, and P2c the rule
@@ -117,12 +117,12 @@ export const synodSpecification = ({ isPhase1, isPhase2 }: Majority): Specificat
   };
 };
 
-type Said = { readonly ballot: Ballot; readonly value?: string };
+type PromiseOrVote = { readonly ballot: Ballot; readonly value?: string };
 
-const inOrder = ({ ballot, value = '' }: Said, { ballot: other, value: another = '' }: Said): number =>
+const inOrder = ({ ballot, value = '' }: PromiseOrVote, { ballot: other, value: another = '' }: PromiseOrVote): number =>
   compareBallots(ballot, other) || (value < another ? -1 : value > another ? 1 : 0);
 
-const includes = (all: readonly Said[], said: Said): boolean => all.some((one) => inOrder(one, said) === 0);
+const includes = (all: readonly PromiseOrVote[], said: PromiseOrVote): boolean => all.some((one) => inOrder(one, said) === 0);
 
-const and = <One extends Said>(all: readonly One[], said: One): readonly One[] =>
+const and = <One extends PromiseOrVote>(all: readonly One[], said: One): readonly One[] =>
   includes(all, said) ? all : freeze([...all, freeze(said)].sort(inOrder));

@@ -3,7 +3,7 @@ import type { WireMessages } from '../../encoding/message-codec.js';
 import { membershipField } from '../../replication/log/membership.js';
 import { ballotField as ballot } from '../ballot.js';
 import { type Enrol, type Enrolled, enrolWire, settledWire } from '../enrolment/messages.js';
-import type { MembersTold } from '../membership/followers.js';
+import type { MembershipUpdate } from '../membership/dependent-groups.js';
 import type * as M from './messages.js';
 
 const accepted = message<M.Accepted>('accepted', { ballot, value: blob });
@@ -48,6 +48,6 @@ export const laterWire = {
     ...settledWire,
     promise: newForm(message<M.Promise1b>('promise', { ...promise, by }), 'by'),
     probed: newForm(message<M.Probed>('probed', { ...probed, by }), 'by'),
-    members: message<MembersTold>('members', { membership: membershipField }),
+    members: message<MembershipUpdate>('members', { membership: membershipField }),
   },
 };

@@ -2,7 +2,7 @@ import { fingerprint } from '../../specification/data.js';
 import type { World } from '../../specification/explore.js';
 import { subsetsOf } from '../../specification/subsets.js';
 import type { Ballot } from '../ballot.js';
-import { termOf } from '../membership/term.js';
+import { configPhaseOf } from '../membership/config-phase.js';
 import type { State as ChangingState, Steps as ChangingSteps } from './changing-specification.js';
 import { acceptorOf, type Proposal, type State, type Steps } from './specification.js';
 
@@ -35,6 +35,6 @@ export const synodWorld = ({ acceptors, ballots, values }: SynodWorld): World<St
  * interchangeable here, so there is no symmetry reduction.
  */
 export const changingSynodWorld = (world: SynodWorld): World<ChangingState, ChangingSteps> => {
-  const last = Math.max(...world.ballots.map(({ round }) => termOf(round)));
+  const last = Math.max(...world.ballots.map(({ round }) => configPhaseOf(round)));
   return { tries: { ...synodWorld(world).tries, begin: ({ term }) => (term < last ? [{ term: term + 1 }] : []) } };
 };

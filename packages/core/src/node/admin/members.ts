@@ -1,5 +1,5 @@
 import { defer, ignoreElements, lastValueFrom, type Observable, type SchedulerLike } from 'rxjs';
-import { endOfCall } from '../../consensus/call-options.js';
+import { callDeadline } from '../../consensus/call-options.js';
 import { RefusedError } from '../../errors.js';
 import type { ChangesMembers, MemberChanges, SubmitOptions } from '../../replication/client.js';
 import type { NodeIdentity } from '../../wiring/tokens.js';
@@ -158,7 +158,7 @@ export class DeploymentMembers implements Members {
       return new ClusterChange(
         this.#context,
         checked,
-        deadline === undefined ? undefined : endOfCall(this.scheduler.now(), deadline),
+        deadline === undefined ? undefined : callDeadline(this.scheduler.now(), deadline),
       ).run$();
     });
   }

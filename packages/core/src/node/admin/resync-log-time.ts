@@ -1,8 +1,8 @@
 import { defer, first, forkJoin, map, merge, Observable, of, timer } from 'rxjs';
 import type { Notice } from '../../actor/effect.js';
-import { endOfCall } from '../../consensus/call-options.js';
+import { callDeadline } from '../../consensus/call-options.js';
 import { RefusedError } from '../../errors.js';
-import type { BelieveClocks, ClocksBelieved } from '../../wiring/protocol.js';
+import type { LogTimeResynced, ResyncLogTime } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../startup/parts.js';
 import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
 
@@ -20,7 +20,7 @@ const OPTION_NAMES: readonly string[] = ['groups', 'deadline'] satisfies readonl
 export const resyncLogTime$ = (node: AdminContext, options: BelieveClocksOptions): Observable<ReadonlyMap<string, number>> =>
   defer(() => {
     checkOptions(options, OPTION_NAMES);
-    const deadline = endOfCall(0, options.deadline);
+    const deadline = callDeadline(0, options.deadline);
     const timed = groupsNamed(node, options.groups).filter(({ protocol }) => protocol.roles.some(({ keepsLogTime }) => keepsLogTime));
     const led = timed.filter((group) => leads(node, group));
     if (led.length < timed.length && (options.groups !== undefined || led.length === 0)) throw leadsNot(node, timed);
@@ -50,11 +50,11 @@ const setForward$ = (node: AdminContext, group: ResolvedGroup): Observable<numbe
         if (roles.includes(from) && isAnswer(notice)) subscriber.next(notice.by);
       }),
     );
-    const message: BelieveClocks = { kind: 'believeClocks' };
+    const message: ResyncLogTime = { kind: 'believeClocks' };
     for (const role of roles) system.deliver({ from: role, to: role, message });
   });
 
-const isAnswer = (notice: Notice): notice is ClocksBelieved => notice.event === ('clocks believed' satisfies ClocksBelieved['event']);
+const isAnswer = (notice: Notice): notice is LogTimeResynced => notice.event === ('clocks believed' satisfies LogTimeResynced['event']);
 
 const leads = (node: AdminContext, group: ResolvedGroup): boolean => node.leaderOf(group) === node.identity.self;
 

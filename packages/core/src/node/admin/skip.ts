@@ -1,7 +1,7 @@
 import { defer, first, map, Observable, throwError, timeout } from 'rxjs';
 import type { Address } from '../../actor/address.js';
 import type { Notice } from '../../actor/effect.js';
-import { endOfCall } from '../../consensus/call-options.js';
+import { callDeadline } from '../../consensus/call-options.js';
 import { ConfigurationError, RefusedError, SynodError } from '../../errors.js';
 import type { SkipBatch, SkipOutcome } from '../../wiring/skip.js';
 import { askEverywhere$ } from '../threads/ask-everywhere.js';
@@ -51,7 +51,7 @@ export const skip$ = (node: AdminContext, threads: GroupThreads | undefined, opt
 export const skipInThread$ = (node: AdminContext, question: object): Observable<ReadonlyMap<string, number>> =>
   defer(() => {
     const { groups, slot, commands, force = false, deadline = DEFAULT_DEADLINE_MS } = question as SkipRequest;
-    const within = endOfCall(0, deadline);
+    const within = callDeadline(0, deadline);
     const [role] = groupsNamed(node, groups).flatMap((group) => matchingRoles(node, group, ({ quarantines }) => quarantines));
     if (role === undefined)
       throw new RefusedError('NOT_QUARANTINED', `node ${node.identity.self} has quarantined nothing in that group; ask a node that has`);

@@ -15,10 +15,10 @@ import {
   timer,
 } from 'rxjs';
 import type { Address } from '../../actor/address.js';
-import { endOfCall } from '../../consensus/call-options.js';
+import { callDeadline } from '../../consensus/call-options.js';
 import { RefusedError } from '../../errors.js';
 import { oneLine } from '../../text/one-line.js';
-import type { HandOver, SaveState, WhyStays } from '../../wiring/protocol.js';
+import type { SaveState, TransferBlockedReason, TransferLeadership } from '../../wiring/protocol.js';
 import type { ResolvedGroup } from '../startup/parts.js';
 import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
 
@@ -54,14 +54,14 @@ export const transferLeadership$ = (node: AdminContext, options: HandOverOptions
   defer(() => {
     checkOptions(options, OPTION_NAMES);
     const { to, groups: names } = options;
-    const deadline = endOfCall(0, options.deadline);
+    const deadline = callDeadline(0, options.deadline);
     const { self } = node.identity;
     const named = groupsNamed(node, names);
     if (to === self) throw new RefusedError('NO_SUCCESSOR', `node ${self} cannot leave the lead to itself; ask the node that leads`);
     const led = ledBy(node, named);
     if (led.length === 0) return of(new Map<string, string>());
     const within = Math.max(deadline / 2, deadline - ELECTION_RESERVE_MS);
-    const asked: HandOver = { kind: 'handOver', to, within, otherwise: 'stay' };
+    const asked: TransferLeadership = { kind: 'handOver', to, within, otherwise: 'stay' };
     ask(node, led, asked);
     return timer(LEADER_POLL_INTERVAL_MS, LEADER_POLL_INTERVAL_MS, node.scheduler).pipe(
       // This node keeps leading while it waits for a successor, so that the successor can catch up.
@@ -106,7 +106,7 @@ const sayFarewell$ = (node: AdminContext): Observable<never> =>
   defer(() => {
     const led = ledBy(node, node.groups);
     if (led.length === 0) return EMPTY;
-    const asked: HandOver = { kind: 'handOver', to: undefined, within: FIND_SUCCESSOR_TIMEOUT_MS, otherwise: 'leave' };
+    const asked: TransferLeadership = { kind: 'handOver', to: undefined, within: FIND_SUCCESSOR_TIMEOUT_MS, otherwise: 'leave' };
     ask(node, led, asked);
     return concat(
       timer(LEADER_POLL_INTERVAL_MS, LEADER_POLL_INTERVAL_MS, node.scheduler).pipe(
@@ -142,18 +142,18 @@ const save$ = (node: AdminContext): Observable<never> =>
 const ledBy = (node: AdminContext, groups: readonly ResolvedGroup[]): readonly ResolvedGroup[] =>
   groups.filter((each) => rolesThatLead(node, each).length > 0 && node.leaderOf(each) === node.identity.self);
 
-const whyStays = (node: AdminContext, group: ResolvedGroup, asked: HandOver): readonly (string | undefined)[] =>
+const whyStays = (node: AdminContext, group: ResolvedGroup, asked: TransferLeadership): readonly (string | undefined)[] =>
   rolesThatLead(node, group).map((role) => {
-    const tells = node.system.gauges(role).whyStays as WhyStays | undefined;
+    const tells = node.system.gauges(role).whyStays as TransferBlockedReason | undefined;
     // Roles of other protocols need not expose this gauge. They step down immediately or not at all.
     return tells === undefined ? 'no other node that may lead answers it' : tells(asked);
   });
 
 /** True if this node still leads the group only because it is waiting for a successor. */
-const awaitsSuccessor = (node: AdminContext, group: ResolvedGroup, asked: HandOver): boolean =>
+const awaitsSuccessor = (node: AdminContext, group: ResolvedGroup, asked: TransferLeadership): boolean =>
   node.leaderOf(group) === node.identity.self && whyStays(node, group, asked).includes(undefined);
 
-const ask = (node: AdminContext, led: readonly ResolvedGroup[], message: HandOver): void => {
+const ask = (node: AdminContext, led: readonly ResolvedGroup[], message: TransferLeadership): void => {
   for (const each of led) for (const role of rolesThatLead(node, each)) node.system.deliver({ from: role, to: role, message });
 };
 
@@ -161,7 +161,7 @@ const rolesThatLead = (node: AdminContext, group: ResolvedGroup): readonly Addre
   matchingRoles(node, group, ({ handsOver }) => handsOver);
 
 /** Returns the `NO_SUCCESSOR` error. `kept` are the groups that this node continues to lead. */
-const noSuccessor = (node: AdminContext, kept: readonly ResolvedGroup[], asked: HandOver): RefusedError => {
+const noSuccessor = (node: AdminContext, kept: readonly ResolvedGroup[], asked: TransferLeadership): RefusedError => {
   const why = new Set(kept.flatMap((each) => whyStays(node, each, asked)));
   return new RefusedError(
     'NO_SUCCESSOR',

@@ -1,6 +1,6 @@
 import { ByteReader, MalformedError, sameBytes } from '../../encoding/bytes.js';
+import { concatBytes } from '../../encoding/concat-bytes.js';
 import { crc32 } from '../../encoding/crc32.js';
-import { joined } from '../../encoding/joined.js';
 import { StorageError } from '../../errors.js';
 import {
   type BackupMetadata,
@@ -130,7 +130,7 @@ export class BackupReader {
         this.#fragments.push(payload);
         return;
       case 'piece':
-        this.#states.at(-1)?.pieces.push(joined([...this.#fragments, payload]));
+        this.#states.at(-1)?.pieces.push(concatBytes([...this.#fragments, payload]));
         this.#fragments = [];
         return;
       case 'end':
@@ -176,6 +176,6 @@ class ByteQueue {
     }
     this.length -= length;
     this.at += length;
-    return joined(taken);
+    return concatBytes(taken);
   }
 }

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
+import { concatBytes } from '../../encoding/concat-bytes.js';
 import { crc32 } from '../../encoding/crc32.js';
 import { type Field, index, list, structure, text } from '../../encoding/fields.js';
-import { joined } from '../../encoding/joined.js';
 
 /**
  * Version of the backup format. A backup is a header followed by parts:
@@ -68,7 +68,7 @@ export class BackupWriter {
     writer.u32(VERSION);
     this.#checksum = crc32(writer.bytes, 0, 0, writer.length);
     writer.u32(this.#checksum);
-    return joined([writer.bytes, this.#part('about', encoded(metadataField, about))]);
+    return concatBytes([writer.bytes, this.#part('about', encoded(metadataField, about))]);
   }
 
   group(state: GroupState): Uint8Array {

@@ -1,5 +1,5 @@
-import { knowCopies } from '../../copies.js';
 import { RefusedError } from '../../errors.js';
+import { knowCopies } from '../../package-copies.js';
 
 /** Progress of a membership change in one group. */
 export interface ChangeProgress {

@@ -1,5 +1,5 @@
 import { sameBytes } from '../../encoding/bytes.js';
-import type { Introductions, Opening, Unwelcome } from '../../transport/introductions.js';
+import type { ClusterIdHandshake, HandshakeMessage, HandshakeRejection } from '../../transport/cluster-id-handshake.js';
 import { type BootstrapSet, formatClusterId, isSameBootstrapSet, isSameCluster } from './bootstrap-set.js';
 import { ClusterIdCheck } from './cluster-id-check.js';
 import { type ClusterIdHeader, decodeClusterIdHeader, encodeClusterIdHeader } from './cluster-id-header.js';
@@ -30,12 +30,12 @@ const openings = (introduction: ClusterIdHeader): EncodedHeaders => {
   return { forAll: compatibleOpeningOf(bytes), short: openingOf(bytes) };
 };
 
-const unknown = (node: string): Unwelcome => ({
+const unknown = (node: string): HandshakeRejection => ({
   why: 'introduction',
   detail: `node ${node} does not know to which cluster it belongs, since it is new, or because of lost data, and waits until most of the others have told it`,
 });
 
-const notYet = (node: string): Unwelcome => ({
+const notYet = (node: string): HandshakeRejection => ({
   why: 'introduction',
   detail: `this node is new, or has lost its data, and ${node} has those of a cluster that was there before: never delete them. This node comes in once most of the others agree with ${node}; if a majority has lost its data, see docs/backup.md`,
 });
@@ -45,9 +45,9 @@ const MAX_TRACKED_NODES = 10_000;
 
 /** The two encodings of an introduction as the first message of a frame. */
 interface EncodedHeaders {
-  readonly forAll: Opening;
+  readonly forAll: HandshakeMessage;
   /** The compact encoding, for nodes that have introduced themselves. */
-  readonly short: Opening;
+  readonly short: HandshakeMessage;
 }
 
 /**
@@ -63,7 +63,7 @@ interface EncodedHeaders {
  * - A node that other members regard as foreign serves no calls until a member confirms its id. A node that reaches no member cannot know,
  *   and serves as far as it can.
  */
-export class ClusterIdentity implements Introductions {
+export class ClusterIdentity implements ClusterIdHandshake {
   /** The last introduction from each node. Needed only until the id is known. */
   readonly #said = new Map<string, ClusterIdHeader>();
   /** Nodes whose last frame had no introduction, as from older versions. Needed only until the id is known. */
@@ -144,16 +144,16 @@ export class ClusterIdentity implements Introductions {
     return waiting;
   }
 
-  to(node: string): Opening {
+  to(node: string): HandshakeMessage {
     const { forAll, short } = this.#unaware.has(node) ? this.#whole : this.#brief;
     return this.#modern.has(node) ? short : forAll;
   }
 
-  in(opening: Opening): Uint8Array | undefined {
-    return clusterIdHeaderIn(opening);
+  in(handshakeMessage: HandshakeMessage): Uint8Array | undefined {
+    return clusterIdHeaderIn(handshakeMessage);
   }
 
-  heard(from: string, introduction: Uint8Array | undefined): Unwelcome | undefined {
+  heard(from: string, introduction: Uint8Array | undefined): HandshakeRejection | undefined {
     if (introduction === undefined) {
       this.#modern.delete(from);
       if (this.founding === undefined) this.#hearOlder(from);
@@ -207,7 +207,7 @@ export class ClusterIdentity implements Introductions {
 
   // ── before the id is known ─────────────────────────────────────────────────────────────────────────────────────────
 
-  #learn(from: string, said: ClusterIdHeader): Unwelcome | undefined {
+  #learn(from: string, said: ClusterIdHeader): HandshakeRejection | undefined {
     const { identity, more } = said;
     // A node that sent only the id will send the full introduction once it receives a frame from this node.
     if (more === undefined) return notYet(from);
@@ -265,7 +265,7 @@ export class ClusterIdentity implements Introductions {
 
   // ── after the id is known ──────────────────────────────────────────────────────────────────────────────────────────
 
-  #judge(from: string, { identity, more }: ClusterIdHeader, founding: BootstrapSet): Unwelcome | undefined {
+  #judge(from: string, { identity, more }: ClusterIdHeader, founding: BootstrapSet): HandshakeRejection | undefined {
     if (this.#unaware.size >= MAX_TRACKED_NODES) this.#unaware.clear();
     this.#unaware.add(from);
     if (more?.isKnown === false) {
@@ -288,13 +288,13 @@ export class ClusterIdentity implements Introductions {
     return openings({ identity: this.text ?? '', more });
   }
 
-  #stranger(from: string, identity: string): Unwelcome {
+  #stranger(from: string, identity: string): HandshakeRejection {
     const detail = `node ${from} is of another cluster, though that is named ${JSON.stringify(this.self.cluster)} too: its identity is ${identity}, and that of this node's cluster ${this.text}. Nothing of it is taken. Either an address leads to the wrong cluster, or one of the two nodes runs on the data of another cluster: give it its own again. A cluster that was restored is a new one: stop all nodes of the old`;
     this.#clusterIdCheck.isStranger(from, detail);
     return { why: 'cluster', detail };
   }
 
-  #old(from: string): Unwelcome {
+  #old(from: string): HandshakeRejection {
     return {
       why: 'cluster',
       detail: `node ${from} does not say to which cluster it belongs: it runs an older version of Synod, which cannot read the log any more; upgrade it, or, if it is of another cluster, correct the address`,

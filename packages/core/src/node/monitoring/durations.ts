@@ -1,5 +1,5 @@
 import { finalize, from } from 'rxjs';
-import type { Journal } from '../../actor/gate.js';
+import type { Journal } from '../../actor/durability-gate.js';
 
 /** Upper bounds in ms of the buckets of duration histograms. One final bucket is unbounded. */
 export const DURATION_BOUNDS: readonly number[] = [0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000];

@@ -3,8 +3,8 @@ import type { AddressBook } from '../../actor/address.js';
 import type { Envelope } from '../../actor/envelope.js';
 import type { ActorSystem, Outbox } from '../../actor/system.js';
 import type { Tracer } from '../../actor/tracer.js';
-import { FrameCodec, type FrameRefusal, type GroupWire, type HandOn } from '../../transport/frame.js';
-import type { Introductions } from '../../transport/introductions.js';
+import type { ClusterIdHandshake } from '../../transport/cluster-id-handshake.js';
+import { type ForwardToThread, FrameCodec, type FrameRefusal, type GroupWire } from '../../transport/frame.js';
 import type { Transport, TransportStatus } from '../../transport/transport.js';
 import type { RoleDefinition } from '../../wiring/protocol.js';
 import type { NodeIdentity } from '../../wiring/tokens.js';
@@ -163,8 +163,8 @@ export const codecOf = (
   addresses: AddressBook,
   groups: readonly ResolvedGroup[],
   builtIn: readonly GroupWire[],
-  introductions: Introductions,
-  handOn?: HandOn,
+  clusterIdHandshake: ClusterIdHandshake,
+  forwardToThread?: ForwardToThread,
 ): FrameCodec => {
   // Thousands of groups may use the same protocol, so they share one list of its roles' messages.
   const known: { readonly definitions: readonly RoleDefinition[]; readonly roles: GroupWire['roles'] }[] = [];
@@ -184,7 +184,7 @@ export const codecOf = (
     fingerprint: `${protocol.name} ${protocol.fingerprint(topology)}`,
     roles: rolesOf(protocol.roles),
   }));
-  return new FrameCodec(self, cluster, addresses, [...builtIn, ...wires], introductions, handOn);
+  return new FrameCodec(self, cluster, addresses, [...builtIn, ...wires], clusterIdHandshake, forwardToThread);
 };
 
 const takeTheSame = (some: readonly RoleDefinition[], others: readonly RoleDefinition[]): boolean =>

@@ -3,8 +3,8 @@ import type { AddressBook } from '../../actor/address.js';
 import { ActorSystem, recoveredOf } from '../../actor/system.js';
 import type { Tracer } from '../../actor/tracer.js';
 import type { Recovered } from '../../storage/storage.js';
+import { NO_HANDSHAKE } from '../../transport/cluster-id-handshake.js';
 import type { FrameCodec } from '../../transport/frame.js';
-import { NO_INTRODUCTIONS } from '../../transport/introductions.js';
 import { PARTITIONED } from '../../wiring/partitioned.js';
 import type { Scope } from '../../wiring/scope.js';
 import { LOGGER, type NodeIdentity, RANDOM, SCHEDULER, STORAGE, TRANSPORT, WALL_CLOCK } from '../../wiring/tokens.js';
@@ -151,7 +151,7 @@ export const assemble = (
   pulses.begin(system);
   traffic.tellLost((node) => pulses.lost(node));
   if (threads !== undefined) {
-    const inner = codecOf(identity, addresses, groups, [NODES_WIRE, HEARTBEAT_WIRE], NO_INTRODUCTIONS);
+    const inner = codecOf(identity, addresses, groups, [NODES_WIRE, HEARTBEAT_WIRE], NO_HANDSHAKE);
     const first = new ResendBuffer<OutboundFrame>(clusterIdentity);
     const node = {
       self,

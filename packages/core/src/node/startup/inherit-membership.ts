@@ -1,5 +1,5 @@
 import { ConfigurationError } from '../../errors.js';
-import { FOLLOWERS, type FollowingGroup, MEMBERS_OF } from '../../wiring/following.js';
+import { DEPENDENT_GROUPS, type DependentGroup, MEMBERSHIP_SOURCES } from '../../wiring/dependent-group.js';
 import type { NodeIdentity } from '../../wiring/tokens.js';
 import { rolesOn, type WiredGroup } from './parts.js';
 
@@ -12,7 +12,7 @@ import { rolesOn, type WiredGroup } from './parts.js';
  */
 export const inheritMembership = (groups: readonly WiredGroup[], identity: NodeIdentity): readonly WiredGroup[] => {
   const logs = groups.filter(({ protocol }) => protocol.changesMembers === 'by call');
-  const followers = new Map<WiredGroup, FollowingGroup[]>();
+  const followers = new Map<WiredGroup, DependentGroup[]>();
   const linked = groups.map((group): WiredGroup => {
     const { follows } = group.protocol;
     if (follows === undefined) return group;
@@ -23,14 +23,14 @@ export const inheritMembership = (groups: readonly WiredGroup[], identity: NodeI
     const onlyIfListed = candidates.length > 1;
     for (const log of candidates)
       followers.set(log, [...(followers.get(log) ?? []), { name: group.group.name, roles, refuses: follows.refuses, onlyIfListed }]);
-    group.container.bind(MEMBERS_OF).toConstantValue(candidates.map((log) => log.group.name));
+    group.container.bind(MEMBERSHIP_SOURCES).toConstantValue(candidates.map((log) => log.group.name));
     if (onlyIfListed) return group;
     return {
       ...group,
       protocol: { ...group.protocol, changesMembers: 'with another group', follows: { ...follows, group: first.group.name } },
     };
   });
-  for (const [{ container }, those] of followers) container.bind(FOLLOWERS).toConstantValue(those);
+  for (const [{ container }, those] of followers) container.bind(DEPENDENT_GROUPS).toConstantValue(those);
   return linked;
 };
 

@@ -1,12 +1,12 @@
 import { Container, type ContainerModule, type ServiceIdentifier } from 'inversify';
 import type { Actor } from '../../actor/actor.js';
-import { adapted, consoleLogger, type Logger } from '../../actor/logger.js';
+import { adaptLogger, consoleLogger, type Logger } from '../../actor/logger.js';
 import { type Random, systemRandom } from '../../actor/random.js';
 import { TRACING_LEVELS, type Tracing } from '../../actor/tracer.js';
 import { ConfigurationError, errorFrom } from '../../errors.js';
 import type { StateMachine } from '../../replication/state-machine.js';
 import type { Transport } from '../../transport/transport.js';
-import { BEGINS_WITH, identityIn } from '../../wiring/begins-with.js';
+import { INITIAL_MEMBERS, identityIn } from '../../wiring/begins-with.js';
 import { ACTOR_DECORATOR, type DecoratedRole } from '../../wiring/decorate.js';
 import { GROUP, type Group } from '../../wiring/group.js';
 import { loadParts } from '../../wiring/load-parts.js';
@@ -82,7 +82,7 @@ function* defaults(container: Container, parent: Container | undefined, { self }
     const logger = yield* one(new Container({ parent }), LOGGER, 'the parent container', 'logger');
     container.bind(LOGGER).toConstantValue(logger);
   }
-  container.onActivation(LOGGER, (_, logger) => adapted(logger));
+  container.onActivation(LOGGER, (_, logger) => adaptLogger(logger));
   const given = SINGLETON_PARTS.filter(([token]) => container.isBound(token));
   const bind = <T>(token: ServiceIdentifier<T>, value: T): void => {
     if (!container.isBound(token)) container.bind(token).toConstantValue(value);
@@ -204,7 +204,7 @@ function* resolvedGroup(node: Scope, group: Group<unknown>, identity: NodeIdenti
   for (const { name } of actorsIn(inner))
     throw new ConfigurationError('BAD_PART', `actor ${name} is a part of ${owner}; pass it to startNode instead`);
   // Bind the identity again for the group, because the node's parts were created before the initial topology was known.
-  const own = identityIn(group.name, identity, inner.isCurrentBound(BEGINS_WITH) ? inner.get(BEGINS_WITH) : undefined);
+  const own = identityIn(group.name, identity, inner.isCurrentBound(INITIAL_MEMBERS) ? inner.get(INITIAL_MEMBERS) : undefined);
   inner.bind(NODE_IDENTITY).toConstantValue(own);
   const prepareMachine = async (): Promise<void> => {
     for (const prepare of inner.getAll(PREPARE_MACHINE)) await prepare();

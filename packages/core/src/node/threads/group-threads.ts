@@ -15,11 +15,11 @@ import {
 } from 'rxjs';
 import type { RecoveredRole, RoleGauges } from '../../actor/actor.js';
 import type { Address, AddressBook } from '../../actor/address.js';
-import type { Elsewhere } from '../../actor/elsewhere.js';
 import type { Envelope } from '../../actor/envelope.js';
 import type { Outbox } from '../../actor/system.js';
+import type { WorkerActors } from '../../actor/worker-actors.js';
 import type { Recovered } from '../../storage/storage.js';
-import type { HandOn } from '../../transport/frame.js';
+import type { ForwardToThread } from '../../transport/frame.js';
 import type { Scope } from '../../wiring/scope.js';
 import { LOGGER, type NodeIdentity } from '../../wiring/tokens.js';
 import { formatGroupNames } from '../admin/admin-context.js';
@@ -44,7 +44,7 @@ const IMPORT_GRACE_MS = 1000;
  * The pool of worker threads that run a node's groups. Callers, sockets and the disk stay in the main thread, and so do the roles that take
  * callers' requests.
  */
-export class GroupThreads implements Elsewhere {
+export class GroupThreads implements WorkerActors {
   readonly #threads: readonly GroupThread[];
   readonly #of = new Map<Address, GroupThread>();
   /** Maps the entry role (in this thread) of each group that a worker runs to that worker. */
@@ -171,7 +171,7 @@ export class GroupThreads implements Elsewhere {
   }
 
   /** Hook for the node's frame codec: forwards a received message to the worker that runs its role, if any. */
-  readonly handOn: HandOn = (from, group, role, message) => {
+  readonly handOn: ForwardToThread = (from, group, role, message) => {
     const thread = this.#addresses && this.#of.get(this.#addresses.of(this.#self, group, role));
     thread?.handOn(from, message);
     return thread !== undefined;

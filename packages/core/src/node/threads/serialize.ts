@@ -3,7 +3,7 @@ import type { Envelope, Message } from '../../actor/envelope.js';
 import { ConfigurationError, RefusedError, StorageError, SynodError } from '../../errors.js';
 import { ApplyError } from '../../replication/apply-errors.js';
 import type { NodeIdentity } from '../../wiring/tokens.js';
-import { topologyOf, UNKNOWN } from '../../wiring/topology.js';
+import { topologyOf, UNKNOWN_TOPOLOGY } from '../../wiring/topology.js';
 import type { LocalMessage, PlainAddress, PlainError, PlainIdentity } from './messages.js';
 
 // Cloneable forms of values that threads cannot pass as they are: addresses (which are compared by identity), errors, and the topology.
@@ -33,7 +33,7 @@ export const plainIdentity = ({ self, cluster, topology, joins = false, quorumsA
 
 export const identityOf = ({ nodes, quorumsAtFirst, changed, ...identity }: PlainIdentity): NodeIdentity => ({
   ...identity,
-  topology: nodes.length === 0 ? UNKNOWN : topologyOf(nodes),
+  topology: nodes.length === 0 ? UNKNOWN_TOPOLOGY : topologyOf(nodes),
   ...(quorumsAtFirst !== undefined && { quorumsAtFirst }),
   ...(changed !== undefined && { changed }),
 });

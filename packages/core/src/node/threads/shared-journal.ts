@@ -1,5 +1,5 @@
 import { from, Observable, type ObservableInput } from 'rxjs';
-import type { Journal, JournalRecord } from '../../actor/gate.js';
+import type { Journal, JournalRecord } from '../../actor/durability-gate.js';
 
 /** One of several writers to a shared log. Each numbers its records with its own positions. */
 export interface JournalWriter {

@@ -1,10 +1,10 @@
 import type { Actor } from '../../actor/actor.js';
 import { type Address, AddressBook, EVERY_NODE } from '../../actor/address.js';
-import type { Elsewhere } from '../../actor/elsewhere.js';
 import type { Envelope } from '../../actor/envelope.js';
 import { ActorSystem, recoveredOf, type SystemParts } from '../../actor/system.js';
+import type { WorkerActors } from '../../actor/worker-actors.js';
+import { NO_HANDSHAKE } from '../../transport/cluster-id-handshake.js';
 import type { FrameCodec } from '../../transport/frame.js';
-import { NO_INTRODUCTIONS } from '../../transport/introductions.js';
 import type { NodeIdentity } from '../../wiring/tokens.js';
 import type { AdminContext } from '../admin/admin-context.js';
 import { NODES_WIRE } from '../directory/messages.js';
@@ -56,7 +56,7 @@ export class ThreadActors {
     this.#self = self;
     const addresses = new AddressBook([...topology.nodes, self]);
     this.addresses = addresses;
-    const codec = codecOf(identity, addresses, withoutContainers(all), [NODES_WIRE, HEARTBEAT_WIRE], NO_INTRODUCTIONS);
+    const codec = codecOf(identity, addresses, withoutContainers(all), [NODES_WIRE, HEARTBEAT_WIRE], NO_HANDSHAKE);
     this.#codec = codec;
     const outboxOf = (maxFrameBytes: number): FrameOutbox =>
       new FrameOutbox(
@@ -109,7 +109,7 @@ export class ThreadActors {
     this.#home.flush();
   }
 
-  #elsewhere(): Elsewhere {
+  #elsewhere(): WorkerActors {
     return {
       handled: 0,
       queued: 0,

@@ -1,5 +1,5 @@
 import { Observable, type SchedulerLike } from 'rxjs';
-import type { Journal, JournalRecord } from '../../actor/gate.js';
+import type { Journal, JournalRecord } from '../../actor/durability-gate.js';
 import type { FromThread, Records } from './messages.js';
 import { pack } from './packed.js';
 import type { PortBatcher } from './port-batcher.js';

@@ -1,5 +1,5 @@
 import { Observable, type SchedulerLike, type Subscriber, throwError, timeout } from 'rxjs';
-import { endOfCall } from '../../consensus/call-options.js';
+import { callDeadline } from '../../consensus/call-options.js';
 import { ConfigurationError, errorFrom, RefusedError, StoppedError, SynodError } from '../../errors.js';
 import type { AdminRequest, AdminResponse } from './messages.js';
 import { errorOf } from './serialize.js';
@@ -26,7 +26,7 @@ export class WorkerRequests {
   /** Sends an admin call to the worker, and emits its answer. `leave` has no deadline. */
   ask$(what: AdminRequest['what'], options: { readonly deadline?: number }): Observable<unknown> {
     if (what === 'leave') return this.#answer$({ what, options });
-    const deadlineMs = endOfCall(0, options.deadline ?? (what === 'skip' ? SKIP_DEADLINE_MS : undefined));
+    const deadlineMs = callDeadline(0, options.deadline ?? (what === 'skip' ? SKIP_DEADLINE_MS : undefined));
     // A skip stays pending after its deadline. The other calls must not take effect later.
     const expiresAt = what === 'skip' ? undefined : this.scheduler.now() + deadlineMs + ANSWER_GRACE_MS;
     const late = `a worker thread has not answered ${what} within ${deadlineMs} ms; the status of the node shows whether it is blocked`;

@@ -1,5 +1,5 @@
 import { from } from 'rxjs';
-import { storageFailure } from '../../actor/gate.js';
+import { storageFailure } from '../../actor/durability-gate.js';
 import type { FromThread, Records, ToThread } from './messages.js';
 import { unpack } from './packed.js';
 import type { PortBatcher } from './port-batcher.js';

@@ -1,8 +1,8 @@
 import { firstValueFrom, Observable, type SchedulerLike, type Subscriber } from 'rxjs';
 import type { Message } from '../../actor/envelope.js';
-import { endOfCall } from '../../consensus/call-options.js';
-import { knowCopies } from '../../copies.js';
+import { callDeadline } from '../../consensus/call-options.js';
 import { ConfigurationError, OverloadedError, RefusedError, SynodError } from '../../errors.js';
+import { knowCopies } from '../../package-copies.js';
 import { isPlainName } from '../../wiring/names.js';
 import { contentOf, type Delivery, deliveryOf, REPLY_PREFIX, type Rejection, type RouterMessage } from './messages.js';
 
@@ -95,7 +95,7 @@ export class Asker {
 
   #ask$(name: string, message: Message, options: AskOptions = {}): Observable<Message> {
     return new Observable((subscriber) => {
-      const timeoutMs = endOfCall(0, options.deadline);
+      const timeoutMs = callDeadline(0, options.deadline);
       if (this.#pending.size >= MAX_PENDING_ASKS) throw new OverloadedError(`${MAX_PENDING_ASKS} requests are waiting for actors`);
       const replyRole = this.#nextReplyRole();
       const target = `actor ${name} on node ${options.node ?? this.port.self}`;

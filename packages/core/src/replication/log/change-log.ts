@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter } from '../../encoding/bytes.js';
-import { joined } from '../../encoding/joined.js';
+import { concatBytes } from '../../encoding/concat-bytes.js';
 import { decodeBatches, encodeBatches } from './executed-batches.js';
 
 /** A batch of commands that was executed. */
@@ -76,7 +76,7 @@ export class ChangeLog {
     if (!this.isLasting) return undefined;
     const first = new ByteWriter(8);
     first.f64(this.#first);
-    return joined([first.bytes, encodeBatches(this.from(this.#first, Number.POSITIVE_INFINITY))]);
+    return concatBytes([first.bytes, encodeBatches(this.from(this.#first, Number.POSITIVE_INFINITY))]);
   }
 
   /**

@@ -1,4 +1,4 @@
-import { joined } from '../../encoding/joined.js';
+import { concatBytes } from '../../encoding/concat-bytes.js';
 
 /** U+FEFF in UTF-8. Some decoders treat it as a byte order mark at the start of a string. */
 const BOM = [0xef, 0xbb, 0xbf] as const;
@@ -35,7 +35,7 @@ export const doubleByteOrderMarks = (bytes: Uint8Array): Uint8Array => {
     }
     at = from + length;
   }
-  return parts.length === 0 ? bytes : joined([...parts, bytes.subarray(copied)]);
+  return parts.length === 0 ? bytes : concatBytes([...parts, bytes.subarray(copied)]);
 };
 
 const hasMark = (bytes: Uint8Array): boolean => {

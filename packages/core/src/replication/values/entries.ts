@@ -1,4 +1,4 @@
-import { knowCopies } from '../../copies.js';
+import { knowCopies } from '../../package-copies.js';
 import type { NotPlainError } from './deep-copy.js';
 import { readPage, writePages } from './entry-pages.js';
 

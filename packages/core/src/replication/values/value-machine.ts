@@ -1,4 +1,4 @@
-import { sharedByCopies } from '../../copies.js';
+import { sharedByCopies } from '../../package-copies.js';
 import { oneLine } from '../../text/one-line.js';
 import { formatThrown } from '../apply-errors.js';
 import type { Codec } from '../codec.js';

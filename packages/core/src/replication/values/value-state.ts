@@ -1,6 +1,6 @@
-import { sharedByCopies } from '../../copies.js';
 import { sameBytes } from '../../encoding/bytes.js';
 import { digestBytes, extendDigest } from '../../encoding/digest.js';
+import { sharedByCopies } from '../../package-copies.js';
 import { formatThrown } from '../apply-errors.js';
 import { resetContexts } from '../command-context.js';
 import { DataState } from '../legacy/data-state.js';

@@ -1,4 +1,4 @@
-import { sharedByCopies } from '../../copies.js';
+import { sharedByCopies } from '../../package-copies.js';
 import type { StateMachine } from '../state-machine.js';
 
 /*

@@ -1,6 +1,6 @@
 import { between, type Delay } from '../delay.js';
 import type { SeededRandom } from '../seeded-random.js';
-import { all, type Fault } from './fault.js';
+import { combineCleanups, type Fault } from './fault.js';
 
 /**
  * Builds a fault that changes the timing of all clients. `draw` returns their timeout in ms and, optionally, their delay between
@@ -12,7 +12,7 @@ const impatience = (name: string, draw: (random: SeededRandom) => readonly [dead
   begin: (world, random) => {
     if (world.clients.length === 0) return undefined;
     const [deadline, pace] = draw(random);
-    return all(world.clients.map((clients) => clients.hurry(deadline, pace)));
+    return combineCleanups(world.clients.map((clients) => clients.hurry(deadline, pace)));
   },
 });
 

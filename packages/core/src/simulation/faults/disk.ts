@@ -4,7 +4,7 @@ import type { DiskFault, DiskOperation } from '../disk-medium.js';
 import { platformError } from '../mounted-disk.js';
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
-import { all, type Fault } from './fault.js';
+import { combineCleanups, type Fault } from './fault.js';
 
 /** The disks of some nodes take up to 200 ms to sync. */
 export const slowDisks: Fault = {
@@ -14,7 +14,7 @@ export const slowDisks: Fault = {
     const { nodes } = world.options;
     const slow = random.shuffle(nodes).slice(0, random.between(1, nodes.length));
     const sync = between(5, random.between(10, 200));
-    return all(slow.map((id) => world.host(id).disk.slow((latency) => ({ ...latency, sync }))));
+    return combineCleanups(slow.map((id) => world.host(id).disk.slow((latency) => ({ ...latency, sync }))));
   },
 };
 
@@ -110,7 +110,7 @@ export const isFormed = (world: World, id: string): boolean => {
 };
 
 /** Time in ms for which a node runs after its disk was copied, so that the other nodes record an incarnation that the copy lacks. */
-const LIVES_ON = 300;
+const RUN_AFTER_COPY_MS = 300;
 
 /**
  * A node's disk is rolled back to a copy made at an earlier crash. The node refuses to run on it until its newest data is restored. The
@@ -133,7 +133,7 @@ export const oldCopies: Fault = {
       if (ended || disk.atFault || world.wiped.size > 0) return;
       // All acceptors record the current incarnation only once all of them may vote, which takes a while.
       if (!isOnRecord(world, id)) {
-        world.scheduler.schedule(exchange, LIVES_ON);
+        world.scheduler.schedule(exchange, RUN_AFTER_COPY_MS);
         return;
       }
       world.crash(id, 'kill');
@@ -150,7 +150,7 @@ export const oldCopies: Fault = {
         world.restart(id);
       };
     };
-    world.scheduler.schedule(exchange, LIVES_ON);
+    world.scheduler.schedule(exchange, RUN_AFTER_COPY_MS);
     return () => {
       ended = true;
       putRight?.();

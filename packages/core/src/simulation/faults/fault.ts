@@ -34,7 +34,7 @@ export const repeatedly = (world: World, random: SeededRandom, pause: Delay, act
 };
 
 /** Combines several cleanup functions into one. */
-export const all =
+export const combineCleanups =
   (ends: readonly (() => void)[]): (() => void) =>
   () => {
     for (const end of ends) end();

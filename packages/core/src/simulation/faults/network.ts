@@ -1,7 +1,7 @@
 import { between, type Delay } from '../delay.js';
 import type { NetworkConditions } from '../network.js';
 import type { SeededRandom } from '../seeded-random.js';
-import { all, type Fault, repeatedly } from './fault.js';
+import { combineCleanups, type Fault, repeatedly } from './fault.js';
 import { linksOf } from './links.js';
 import { bridges, chains, constrained, quorumLosses, rings } from './topologies.js';
 
@@ -35,14 +35,14 @@ export const flappingLinks: Fault = {
   begin: (world, random) => {
     const links = random.shuffle(linksOf(world.options.nodes));
     if (links.length === 0) return undefined;
-    return all(
+    return combineCleanups(
       links.slice(0, random.between(1, Math.ceil(links.length / 2))).map((link) => {
         let mend: (() => void) | undefined;
         const stop = repeatedly(world, random, between(2, 100), () => {
           mend?.();
           mend = mend === undefined ? world.network.sever([link]) : undefined;
         });
-        return all([stop, () => mend?.()]);
+        return combineCleanups([stop, () => mend?.()]);
       }),
     );
   },

@@ -1,4 +1,4 @@
-import { TRUE_RATE } from '../machine-clock.js';
+import { TRUE_RATE_PER_MILLE } from '../machine-clock.js';
 import { interruptible } from '../parts.js';
 import type { Fault } from './fault.js';
 
@@ -84,7 +84,9 @@ export const clockDrifts: Fault = {
   begin: (world, random) => {
     const { mostDrift: most } = world.options;
     if (most !== undefined)
-      return world.host(random.pick(world.options.nodes)).drift(TRUE_RATE + random.pick([-most, random.between(-most, most), most]));
+      return world
+        .host(random.pick(world.options.nodes))
+        .drift(TRUE_RATE_PER_MILLE + random.pick([-most, random.between(-most, most), most]));
     const rate = random.chance(200) ? random.pick([200, 500, 2000, 5000]) : random.between(950, 1050);
     return world.host(random.pick(world.options.nodes)).drift(rate);
   },

@@ -1,9 +1,9 @@
 import type { SeededRandom } from '../seeded-random.js';
 import type { World } from '../world.js';
 import type { Fault } from './fault.js';
-import { allBut } from './links.js';
+import { linksToCut } from './links.js';
 
-type Linked = (i: number, j: number) => boolean;
+type LinkPredicate = (i: number, j: number) => boolean;
 
 /** Returns a member that considers itself the leader, if any. */
 export const leaderOf = (world: World): string | undefined =>
@@ -13,14 +13,14 @@ export const leaderOf = (world: World): string | undefined =>
 const topologyFault = (
   name: string,
   least: number,
-  draw: (members: readonly string[], random: SeededRandom, world: World) => [nodes: readonly string[], linked: Linked] | undefined,
+  draw: (members: readonly string[], random: SeededRandom, world: World) => [nodes: readonly string[], linked: LinkPredicate] | undefined,
 ): Fault => ({
   name,
   kind: 'network',
   begin: (world, random) => {
     if (world.members.length < least) return undefined;
     const drawn = draw(random.shuffle(world.members), random, world);
-    return drawn && world.network.sever(allBut(...drawn));
+    return drawn && world.network.sever(linksToCut(...drawn));
   },
 });
 

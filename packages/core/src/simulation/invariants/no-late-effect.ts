@@ -1,7 +1,7 @@
 import type { TraceEvent } from '../../actor/effect.js';
 import type { Applied, Invariant, Observer, Operation, Report } from '../../consensus/invariants/observer.js';
 import type { ApplyEvent } from '../../consensus/trace-events.js';
-import { settledOf } from '../operation-history.js';
+import { settledTimeOf } from '../operation-history.js';
 
 /**
  * NoLateEffect: a client whose command has an unknown outcome is informed how long it may still take effect. The command must not take
@@ -30,7 +30,7 @@ class NoLateEffect implements Observer {
 
   answered(operation: Operation): void {
     const { id, op, arg, invokedAt, outcome, answeredAt: at = 0 } = operation;
-    const settled = settledOf(operation);
+    const settled = settledTimeOf(operation);
     if (op === 'append' && settled !== undefined) this.#gaveUp.set(arg as string, { at, settledAt: settled });
     // A completed read precedes every command that has not yet taken effect.
     if (op === 'length' && outcome === 'done') this.#precedes(id, invokedAt);

@@ -1,7 +1,7 @@
 import type { Invariant, Observer, Report } from '../../consensus/invariants/observer.js';
 
 /** Records the results of one incarnation of a replica. */
-export interface Answering {
+export interface ResultRecorder {
   /** Called when the replica's state is replaced, after which it may execute earlier commands again. */
   begins(): void;
   answered(slot: number, command: unknown, answer: string): void;
@@ -20,7 +20,7 @@ export class SameAnswers implements Invariant {
   }
 
   /** Returns the recorder for one incarnation of a replica. Its results are ignored once `isAlive` returns false. */
-  replica(by: string, isAlive: () => boolean): Answering {
+  replica(by: string, isAlive: () => boolean): ResultRecorder {
     let at = -1;
     const seen = new Map<string, number>();
     return {

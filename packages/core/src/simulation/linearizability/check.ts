@@ -14,7 +14,7 @@ export interface CheckOptions {
   readonly steps?: number;
 }
 
-const DEFAULT_STEPS = 2_000_000;
+const DEFAULT_MAX_STEPS = 2_000_000;
 
 /**
  * Linearizability checker (Herlihy and Wing, 1990). Checks whether each operation could have taken effect at one instant between its call
@@ -25,7 +25,7 @@ const DEFAULT_STEPS = 2_000_000;
 export const checkLinearizability = <State, I extends Invocation, Result>(
   history: readonly HistoryOperation<I, Result>[],
   model: Model<State, I, Result>,
-  { steps = DEFAULT_STEPS }: CheckOptions = {},
+  { steps = DEFAULT_MAX_STEPS }: CheckOptions = {},
 ): LinearizabilityVerdict<I, Result> => {
   requireHistory(history);
   const budget: Budget = { steps, used: 0 };
@@ -44,7 +44,7 @@ export const checkLinearizability = <State, I extends Invocation, Result>(
 };
 
 /** A part of the history that is checked independently. */
-interface Judged<O> {
+interface HistoryPartition<O> {
   readonly key: string | undefined;
   readonly operations: readonly O[];
 }
@@ -57,7 +57,7 @@ interface Judged<O> {
 const objectsOf = <State, I extends Invocation, Result>(
   history: readonly HistoryOperation<I, Result>[],
   model: Model<State, I, Result>,
-): readonly Judged<HistoryOperation<I, Result>>[] => {
+): readonly HistoryPartition<HistoryOperation<I, Result>>[] => {
   const operations = history.filter((operation) => operation.ret !== null || model.readOnly?.(invocationOf(operation)) !== true);
   const byKey = new Map<string, HistoryOperation<I, Result>[]>();
   for (const operation of operations) {

@@ -5,10 +5,10 @@ import { invocationOf } from './unknown-operations.js';
 import type { Blocked } from './verdict.js';
 
 /** Max number of operations shown from the end of the prefix. */
-const SHOWN = 5;
-const LONGEST_VALUE = 120;
+const MAX_SHOWN_OPERATIONS = 5;
+const MAX_VALUE_CHARACTERS = 120;
 
-interface Explained<O extends HistoryOperation> {
+interface ViolationExplanation<O extends HistoryOperation> {
   readonly prefix: readonly O[];
   readonly blocked: readonly Blocked<O>[];
   readonly explanation: string;
@@ -20,16 +20,16 @@ export const explainBlocked = <State, I extends Invocation, Result>(
   operations: readonly HistoryOperation<I, Result>[],
   { prefix, candidates }: { prefix: readonly HistoryOperation<I, Result>[]; candidates: readonly HistoryOperation<I, Result>[] },
   model: Model<State, I, Result>,
-): Explained<HistoryOperation<I, Result>> => {
+): ViolationExplanation<HistoryOperation<I, Result>> => {
   const state = prefix.reduce((before, operation) => model.step(before, invocationOf(operation)).state, model.initial);
   const blocked = candidates.map((operation) => ({ operation, expected: model.step(state, invocationOf(operation)).result }));
   const known = operations.filter(({ ret }) => ret !== null).length;
   const done = prefix.filter(({ ret }) => ret !== null).length;
   const unknown = operations.length - known;
-  const shown = prefix.slice(-SHOWN).map((operation) => `  ${describe(operation)}`);
+  const shown = prefix.slice(-MAX_SHOWN_OPERATIONS).map((operation) => `  ${describe(operation)}`);
   const explanation = [
     `not linearizable${ofKey(key)}: ${done} of ${known} operations can be put in order, and nothing can follow`,
-    prefix.length > SHOWN ? `the order ends with` : prefix.length > 0 ? `the order is` : `at the beginning`,
+    prefix.length > MAX_SHOWN_OPERATIONS ? `the order ends with` : prefix.length > 0 ? `the order is` : `at the beginning`,
     ...shown,
     'next would have to come',
     ...blocked.map(({ operation, expected }) => `  ${describe(operation)}, where ${shortText(expected)} is right`),
@@ -53,5 +53,5 @@ const describe = ({ client, op, key, arg, result, call, ret }: HistoryOperation)
 
 const shortText = (value: unknown): string => {
   const text = canonicalText(value);
-  return text.length <= LONGEST_VALUE ? text : `${text.slice(0, LONGEST_VALUE - 3)}...`;
+  return text.length <= MAX_VALUE_CHARACTERS ? text : `${text.slice(0, MAX_VALUE_CHARACTERS - 3)}...`;
 };

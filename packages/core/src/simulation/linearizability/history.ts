@@ -40,7 +40,7 @@ export class HistoryError extends SynodError {
 }
 
 const FIELDS = ['client', 'key', 'op', 'arg', 'result', 'call', 'ret', 'settledAt'] as const;
-const ALLOWED =
+const FORMAT_HINT =
   'an operation is {"client": text, "key"?: text, "op": text, "arg"?: any, "result"?: any, "call": ms, "ret": ms not before call, or null if unknown, "settledAt"?: ms}';
 
 /**
@@ -81,10 +81,10 @@ const parseLine = (line: string, number: number): HistoryOperation => {
   try {
     value = JSON.parse(line);
   } catch (error) {
-    throw new HistoryError('BAD_LINE', `line ${number} is no JSON: found ${shortened(line)}; ${ALLOWED}`, { cause: error });
+    throw new HistoryError('BAD_LINE', `line ${number} is no JSON: found ${shortened(line)}; ${FORMAT_HINT}`, { cause: error });
   }
   const bad = faultOf(value);
-  if (bad !== undefined) throw new HistoryError('BAD_LINE', `line ${number}: ${bad}; ${ALLOWED}`);
+  if (bad !== undefined) throw new HistoryError('BAD_LINE', `line ${number}: ${bad}; ${FORMAT_HINT}`);
   return value as HistoryOperation;
 };
 
@@ -105,7 +105,7 @@ const faultOf = (value: unknown): string | undefined => {
 };
 
 const badOperation = (index: number, found: string): HistoryError =>
-  new HistoryError('BAD_OPERATION', `operation ${index} of the history (counted from 0): ${found}; ${ALLOWED}`);
+  new HistoryError('BAD_OPERATION', `operation ${index} of the history (counted from 0): ${found}; ${FORMAT_HINT}`);
 
 const isJson = (value: unknown): boolean => {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return true;

@@ -1,5 +1,5 @@
-const WORD = 16;
-const FULL = 0xffff;
+const WORD_BITS = 16;
+const FULL_WORD_MASK = 0xffff;
 
 /**
  * A bit set of the linearized operations. Operations are numbered in call order, so the set is a full prefix plus a few later operations,
@@ -13,21 +13,21 @@ export class LinearizedSet {
   #high = 0;
 
   constructor(size: number) {
-    this.#words = new Uint16Array(Math.ceil(size / WORD));
+    this.#words = new Uint16Array(Math.ceil(size / WORD_BITS));
   }
 
   add(operation: number): void {
     const words = this.#words;
-    const at = Math.floor(operation / WORD);
-    words[at]! |= 1 << (operation % WORD);
+    const at = Math.floor(operation / WORD_BITS);
+    words[at]! |= 1 << (operation % WORD_BITS);
     this.#high = Math.max(this.#high, at + 1);
-    while (this.#low < words.length && words[this.#low] === FULL) this.#low++;
+    while (this.#low < words.length && words[this.#low] === FULL_WORD_MASK) this.#low++;
   }
 
   delete(operation: number): void {
     const words = this.#words;
-    const at = Math.floor(operation / WORD);
-    words[at]! &= ~(1 << (operation % WORD));
+    const at = Math.floor(operation / WORD_BITS);
+    words[at]! &= ~(1 << (operation % WORD_BITS));
     this.#low = Math.min(this.#low, at);
     while (this.#high > 0 && words[this.#high - 1] === 0) this.#high--;
   }

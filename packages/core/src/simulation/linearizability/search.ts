@@ -4,9 +4,9 @@ import { EventList, type Interval } from './event-list.js';
 import type { HistoryOperation, Invocation } from './history.js';
 import { LinearizedSet } from './linearized-set.js';
 import type { Model } from './model.js';
-import { States } from './states.js';
+import { StateInterner } from './state-interner.js';
 import { invocationOf, UnknownOperations } from './unknown-operations.js';
-import { type Taken, Visited } from './visited.js';
+import { type TakenIndexes, VisitedSet } from './visited-set.js';
 
 /** The search budget: the max number of model steps, and the number used so far. */
 export interface Budget {
@@ -15,22 +15,22 @@ export interface Budget {
 }
 
 /** The result of a linearizability search. */
-export type Found<O extends HistoryOperation> =
+export type SearchResult<O extends HistoryOperation> =
   | { readonly outcome: 'linearizable'; readonly order: readonly O[] }
-  | ({ readonly outcome: 'not linearizable' } & Furthest<O>)
+  | ({ readonly outcome: 'not linearizable' } & LongestPrefix<O>)
   | { readonly outcome: 'undecided' };
 
 /** The longest valid order found, and the candidates for the next operation, none of which can follow it. */
-interface Furthest<O> {
+interface LongestPrefix<O> {
   readonly prefix: readonly O[];
   readonly candidates: readonly O[];
 }
 
 /** A search position: the point at which the next operation takes effect. */
-interface Place<O> {
+interface SearchPosition<O> {
   readonly state: State;
   /** All unknown-outcome operations linearized so far. */
-  readonly taken: Taken;
+  readonly taken: TakenIndexes;
   /** The unknown-outcome operations linearized since the last one with a known outcome, in order. */
   readonly detour: readonly O[];
 }
@@ -59,7 +59,7 @@ interface Frame<O> {
    * The position after this frame's operation, followed by the positions that unknown-outcome operations lead to from there, shortest
    * detour first.
    */
-  readonly places: Place<O>[];
+  readonly places: SearchPosition<O>[];
   /** The index in `places` that is being searched. `leaves` is true if unknown-outcome operations may follow there. */
   at: number;
   leaves: boolean;
@@ -76,7 +76,7 @@ class OutOfSteps extends Error {}
  * one model step per operation. The problem is NP-complete (Gibbons and Korach, 1997), hence the budget.
  *
  * The following rules prune the search without missing any order. An *unknown* operation is one with an unknown outcome. A *position*
- * (`Place`) consists of the linearized known operations, the state, and the unknown operations taken. One position *covers* another with
+ * (`SearchPosition`) consists of the linearized known operations, the state, and the unknown operations taken. One position *covers* another with
  * the same state and known operations if it took no unknown operation that the other did not: everything that can follow the other can then
  * follow it too.
  *
@@ -89,7 +89,7 @@ class OutOfSteps extends Error {}
  *   whole search is repeated with longer runs (iterative deepening), until it finds an order or no run was cut short. This affects only
  *   which order is found first. The search ends when all known operations are ordered, so unnecessary unknown operations are never taken.
  * - Unknown operations with the same effect are taken in call order (see `UnknownOperations`).
- * - A position that is covered by a visited one is not searched (see `Visited`).
+ * - A position that is covered by a visited one is not searched (see `VisitedSet`).
  */
 export class Search<I extends Invocation, Result> {
   readonly #known: readonly HistoryOperation<I, Result>[];
@@ -99,15 +99,15 @@ export class Search<I extends Invocation, Result> {
   readonly #unknown: UnknownOperations<I>;
   readonly #events: EventList;
   readonly #linearized: LinearizedSet;
-  #visited = new Visited();
-  readonly #states: States;
+  #visitedSet = new VisitedSet();
+  readonly #stateInterner: StateInterner;
   readonly #stack: Frame<HistoryOperation<I, Result>>[] = [];
   /** Max number of unknown-outcome operations to take in a row. `#cut` is true if this limit cut off a longer run. */
   #longestDetour = 0;
   #cut = false;
-  /** The greatest stack depth at which the search hit a dead end. `#furthest` holds the order and the blocked candidates there. */
+  /** The greatest stack depth at which the search hit a dead end. `#longestPrefix` holds the order and the blocked candidates there. */
   #depth = -1;
-  #furthest: Furthest<HistoryOperation<I, Result>> = { prefix: [], candidates: [] };
+  #longestPrefix: LongestPrefix<HistoryOperation<I, Result>> = { prefix: [], candidates: [] };
 
   constructor(
     operations: readonly HistoryOperation<I, Result>[],
@@ -124,10 +124,10 @@ export class Search<I extends Invocation, Result> {
     );
     this.#events = new EventList(this.#known as readonly (HistoryOperation<I, Result> & Interval)[]);
     this.#linearized = new LinearizedSet(this.#known.length);
-    this.#states = new States(model);
+    this.#stateInterner = new StateInterner(model);
   }
 
-  run(): Found<HistoryOperation<I, Result>> {
+  run(): SearchResult<HistoryOperation<I, Result>> {
     try {
       return this.#run();
     } catch (error) {
@@ -136,12 +136,12 @@ export class Search<I extends Invocation, Result> {
     }
   }
 
-  #run(): Found<HistoryOperation<I, Result>> {
+  #run(): SearchResult<HistoryOperation<I, Result>> {
     this.#begin();
     while (!this.#events.empty) {
       const frame = this.#stack.at(-1);
       if (frame === undefined) {
-        if (!this.#cut) return { outcome: 'not linearizable', ...this.#furthest };
+        if (!this.#cut) return { outcome: 'not linearizable', ...this.#longestPrefix };
         this.#longestDetour = Math.max(1, 2 * this.#longestDetour);
         this.#begin();
         continue;
@@ -156,14 +156,18 @@ export class Search<I extends Invocation, Result> {
   /** Restarts the search at the root with an empty visited set, so that branches cut off earlier can be searched. */
   #begin(): void {
     this.#cut = false;
-    this.#visited = new Visited();
-    this.#enter(-1, [], { state: this.#states.of(this.model.initial), taken: this.#unknown.none, detour: [] });
+    this.#visitedSet = new VisitedSet();
+    this.#enter(-1, [], { state: this.#stateInterner.of(this.model.initial), taken: this.#unknown.none, detour: [] });
   }
 
-  #enter(operation: number, detour: readonly HistoryOperation<I, Result>[], place: Place<HistoryOperation<I, Result>>): void {
+  #enter(
+    operation: number,
+    detour: readonly HistoryOperation<I, Result>[],
+    searchPosition: SearchPosition<HistoryOperation<I, Result>>,
+  ): void {
     const before = this.#stack.at(-1)?.lastRead ?? Number.NEGATIVE_INFINITY;
     const lastRead = this.#readOnly[operation] ? Math.max(before, this.#known[operation]!.call) : before;
-    const frame = { operation, lastRead, detour, places: [place], at: 0, leaves: true, moves: [] };
+    const frame = { operation, lastRead, detour, places: [searchPosition], at: 0, leaves: true, moves: [] };
     this.#stack.push(frame);
     this.#expand(frame);
   }
@@ -172,7 +176,7 @@ export class Search<I extends Invocation, Result> {
   #follow(frame: Frame<HistoryOperation<I, Result>>, { operation, state }: Move): void {
     const { taken, detour } = frame.places[frame.at]!;
     this.#linearized.add(operation);
-    if (!this.#visited.enter(this.#linearized.text, state.number, taken, 0)) {
+    if (!this.#visitedSet.enter(this.#linearized.text, state.number, taken, 0)) {
       this.#linearized.delete(operation);
       return;
     }
@@ -193,7 +197,7 @@ export class Search<I extends Invocation, Result> {
   #giveUp(frame: Frame<HistoryOperation<I, Result>>): void {
     if (this.#stack.length > this.#depth) {
       this.#depth = this.#stack.length;
-      this.#furthest = { prefix: this.#order(), candidates: this.#events.candidates().map((operation) => this.#known[operation]!) };
+      this.#longestPrefix = { prefix: this.#order(), candidates: this.#events.candidates().map((operation) => this.#known[operation]!) };
     }
     this.#stack.pop();
     if (frame.operation < 0) return;
@@ -240,7 +244,7 @@ export class Search<I extends Invocation, Result> {
       if (after.number === state.number) continue;
       const more = taken.slice();
       more[kind] = next + 1;
-      if (this.#visited.enter(this.#linearized.text, after.number, more, detour.length + 1))
+      if (this.#visitedSet.enter(this.#linearized.text, after.number, more, detour.length + 1))
         frame.places.push({ state: after, taken: more, detour: [...detour, operation] });
     }
   }
@@ -249,7 +253,7 @@ export class Search<I extends Invocation, Result> {
     if (this.budget.used >= this.budget.steps) throw new OutOfSteps();
     this.budget.used++;
     const { state: after, result } = this.model.step(state.value, invocation);
-    return { state: this.#states.of(after), result };
+    return { state: this.#stateInterner.of(after), result };
   }
 
   #order(): HistoryOperation<I, Result>[] {

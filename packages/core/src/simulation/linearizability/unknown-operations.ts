@@ -1,8 +1,8 @@
 import type { HistoryOperation, Invocation } from './history.js';
-import type { Taken } from './visited.js';
+import type { TakenIndexes } from './visited-set.js';
 
 /** A group of unknown-outcome operations with the same effect. */
-export interface Kind<I extends Invocation> {
+export interface EffectGroup<I extends Invocation> {
   /** The invocation of any one of the operations. */
   readonly invocation: I;
   /** The operations, ordered by call time and also by `settledAt`. */
@@ -19,11 +19,11 @@ const settledAt = (operation: HistoryOperation): number => operation.settledAt ?
  * no order. The earlier operation can replace a later one, because it was also already called, leads to the same state, and neither has a
  * return to wait for. The later one can replace the earlier one, because it settles later.
  *
- * For each kind, `Taken` holds the index after the last operation taken.
+ * For each kind, `TakenIndexes` holds the index after the last operation taken.
  */
 export class UnknownOperations<I extends Invocation> {
-  readonly kinds: readonly Kind<I>[];
-  readonly none: Taken;
+  readonly kinds: readonly EffectGroup<I>[];
+  readonly none: TakenIndexes;
   /** True if any operation has a `settledAt`. */
   readonly #settle: boolean;
 
@@ -48,25 +48,25 @@ export class UnknownOperations<I extends Invocation> {
    * Returns the index of the next operation of `kind` that was called by `time`, and is neither taken nor settled by a read called at
    * `lastRead`.
    */
-  next(kind: number, taken: Taken, time: number, lastRead: number): number | undefined {
+  next(kind: number, takenIndexes: TakenIndexes, time: number, lastRead: number): number | undefined {
     const { operations } = this.kinds[kind]!;
-    const next = this.#open(kind, taken, lastRead);
+    const next = this.#open(kind, takenIndexes, lastRead);
     return next < operations.length && operations[next]!.call <= time ? next : undefined;
   }
 
   /** Returns true if a read called at `call` settles any operation that could still take effect. */
-  isSettling(call: number, taken: Taken, lastRead: number): boolean {
+  isSettling(call: number, takenIndexes: TakenIndexes, lastRead: number): boolean {
     if (!this.#settle) return false;
     return this.kinds.some(({ operations }, kind) => {
-      const next = operations[this.#open(kind, taken, lastRead)];
+      const next = operations[this.#open(kind, takenIndexes, lastRead)];
       return next !== undefined && settledAt(next) < call;
     });
   }
 
   /** Returns the index of the first operation of `kind` that is neither taken nor settled. */
-  #open(kind: number, taken: Taken, lastRead: number): number {
+  #open(kind: number, takenIndexes: TakenIndexes, lastRead: number): number {
     const { operations } = this.kinds[kind]!;
-    let next = taken[kind]!;
+    let next = takenIndexes[kind]!;
     while (next < operations.length && settledAt(operations[next]!) < lastRead) next++;
     return next;
   }

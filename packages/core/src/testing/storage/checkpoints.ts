@@ -1,17 +1,17 @@
-import { bytesOf, noise } from '../bytes.js';
+import { bytesOf, pseudoRandomBytes } from '../bytes.js';
 import { check } from '../check.js';
-import { type Life, record } from './life.js';
-import type { Cases, Trial } from './trial.js';
+import type { StorageCases, StorageFixture } from './storage-fixture.js';
+import { record, type StorageIncarnation } from './storage-incarnation.js';
 
 const MEGABYTE = 1 << 20;
 
-const fill = async (life: Life, name: string): Promise<void> => {
+const fill = async (life: StorageIncarnation, name: string): Promise<void> => {
   for (let i = 0; i < 5; i++) await life.append(record('g/acceptor', `${name} ${i}`), record('g/learner', `${name} ${i}`));
 };
 
 /** Registers the storage conformance tests for checkpoints. */
-export const checkpointCases = (cases: Cases): void => {
-  cases.rule('replaces the records that a checkpoint covers, and no others', async (trial) => {
+export const checkpointCases = (storageCases: StorageCases): void => {
+  storageCases.rule('replaces the records that a checkpoint covers, and no others', async (trial) => {
     let life = await trial.open();
     await fill(life, 'first');
     await life.checkpoint('g/acceptor', 7, 'the state below 7, ', 'in two pieces');
@@ -22,7 +22,7 @@ export const checkpointCases = (cases: Cases): void => {
     await trial.reopen();
   });
 
-  cases.rule('finds the newest of several checkpoints of a role, and each role its own', async (trial) => {
+  storageCases.rule('finds the newest of several checkpoints of a role, and each role its own', async (trial) => {
     let life = await trial.open();
     for (const round of ['first', 'second', 'third']) {
       await fill(life, round);
@@ -34,15 +34,15 @@ export const checkpointCases = (cases: Cases): void => {
     await trial.reopen();
   });
 
-  cases.rule('hands a checkpoint back in the pieces in which it was written', async (trial) => {
+  storageCases.rule('hands a checkpoint back in the pieces in which it was written', async (trial) => {
     const life = await trial.open();
     await fill(life, 'records');
-    await life.checkpoint('g/learner', 10, ...Array.from({ length: 300 }, (_, i) => noise(1 + i, i)));
-    await life.checkpoint('g/acceptor', 10, ...Array.from({ length: 20 }, (_, i) => noise(200_000, i)), 'the last');
+    await life.checkpoint('g/learner', 10, ...Array.from({ length: 300 }, (_, i) => pseudoRandomBytes(1 + i, i)));
+    await life.checkpoint('g/acceptor', 10, ...Array.from({ length: 20 }, (_, i) => pseudoRandomBytes(200_000, i)), 'the last');
     await trial.reopen();
   });
 
-  cases.rule('takes a checkpoint of no pieces for a state like any other', async (trial) => {
+  storageCases.rule('takes a checkpoint of no pieces for a state like any other', async (trial) => {
     const life = await trial.open();
     await fill(life, 'before');
     await life.checkpoint('g/acceptor', 10);
@@ -50,10 +50,10 @@ export const checkpointCases = (cases: Cases): void => {
     await trial.reopen();
   });
 
-  cases.rule('appends beside a checkpoint that is being written, and writes those of two roles side by side', async (trial) => {
+  storageCases.rule('appends beside a checkpoint that is being written, and writes those of two roles side by side', async (trial) => {
     const life = await trial.open();
     await fill(life, 'before');
-    const large = Array.from({ length: 64 }, (_, i) => noise(32_768, i));
+    const large = Array.from({ length: 64 }, (_, i) => pseudoRandomBytes(32_768, i));
     const written = Promise.all([life.checkpoint('g/acceptor', 10, ...large), life.checkpoint('g/learner', 8, ...large)]);
     // Prevents an unhandled rejection. The `await` below reports the failure.
     written.catch(() => {});
@@ -62,7 +62,7 @@ export const checkpointCases = (cases: Cases): void => {
     await trial.reopen();
   });
 
-  cases.rule('keeps the older checkpoint when the state of the next cannot be had, and acknowledges nothing more', async (trial) => {
+  storageCases.rule('keeps the older checkpoint when the state of the next cannot be had, and acknowledges nothing more', async (trial) => {
     const life = await trial.open();
     await fill(life, 'before');
     await life.checkpoint('g/acceptor', 6, 'the older');
@@ -75,29 +75,29 @@ export const checkpointCases = (cases: Cases): void => {
     await trial.reopen();
   });
 
-  if (!cases.subject.capabilities.durable) return;
+  if (!storageCases.subject.capabilities.durable) return;
 
-  cases.rule('gives back the space of what checkpoints replaced', async (trial) => {
+  storageCases.rule('gives back the space of what checkpoints replaced', async (trial) => {
     const life = await trial.open();
     const rounds = 32;
     for (let i = 0; i < rounds; i++) {
-      await life.append(record('g/acceptor', noise(MEGABYTE, i)));
+      await life.append(record('g/acceptor', pseudoRandomBytes(MEGABYTE, i)));
       await life.checkpoint('g/acceptor', life.model.position, `all of round ${i}`);
     }
     await givesBackHalf(trial, rounds, 'what checkpoints replaced');
   });
 
-  cases.rule('gives back the space of older checkpoints', async (trial) => {
+  storageCases.rule('gives back the space of older checkpoints', async (trial) => {
     const life = await trial.open();
     await life.append(record('g/acceptor', 'one'));
     const rounds = 12;
-    for (let i = 0; i < rounds; i++) await life.checkpoint('g/acceptor', 1, noise(MEGABYTE, i));
+    for (let i = 0; i < rounds; i++) await life.checkpoint('g/acceptor', 1, pseudoRandomBytes(MEGABYTE, i));
     await givesBackHalf(trial, rounds, 'checkpoints that a newer one replaced');
   });
 };
 
 /** Checks that the storage reclaims more than half of `written` MiB of obsolete data. */
-const givesBackHalf = async (trial: Trial, written: number, what: string): Promise<void> => {
+const givesBackHalf = async (trial: StorageFixture, written: number, what: string): Promise<void> => {
   const { place } = trial;
   if (place.size === undefined) throw new Error('the subject is durable, and its place has no `size`');
   let size = Number.POSITIVE_INFINITY;

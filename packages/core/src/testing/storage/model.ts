@@ -1,16 +1,16 @@
 import type { LogRecord, Recovered } from '../../storage/storage.js';
-import { same, shown } from '../bytes.js';
+import { formatBytes, same } from '../bytes.js';
 import { check } from '../check.js';
 
 /** A checkpoint that was requested from the storage. */
-interface Made {
+interface RequestedCheckpoint {
   readonly covers: number;
   readonly pieces: readonly Uint8Array[];
   acknowledged: boolean;
 }
 
 /** The writes that a storage had acknowledged at a given moment. */
-export interface Acknowledged {
+export interface AcknowledgedWrites {
   /** Number of acknowledged records, counted from the start of the log. */
   readonly records: number;
   /** Index of the newest acknowledged checkpoint, by role. */
@@ -22,7 +22,7 @@ export interface Acknowledged {
 export class Model {
   #appended: LogRecord[] = [];
   #acknowledged = 0;
-  readonly #checkpoints = new Map<string, Made[]>();
+  readonly #checkpoints = new Map<string, RequestedCheckpoint[]>();
   #generation: string | undefined;
 
   /** The position after the last acknowledged record. */
@@ -41,14 +41,14 @@ export class Model {
 
   /** Records that a checkpoint was passed to the storage. Returns a function that marks the checkpoint as acknowledged. */
   checkpoint(role: string, covers: number, pieces: readonly Uint8Array[]): () => void {
-    const made: Made = { covers, pieces, acknowledged: false };
+    const made: RequestedCheckpoint = { covers, pieces, acknowledged: false };
     this.#checkpoints.set(role, [...this.#made(role), made]);
     return () => {
       made.acknowledged = true;
     };
   }
 
-  get acknowledged(): Acknowledged {
+  get acknowledged(): AcknowledgedWrites {
     const checkpoints = [...this.#checkpoints].map(
       ([role, made]) => [role, made.findLastIndex(({ acknowledged }) => acknowledged)] as const,
     );
@@ -81,19 +81,19 @@ export class Model {
     return found;
   }
 
-  #made(role: string): readonly Made[] {
+  #made(role: string): readonly RequestedCheckpoint[] {
     return this.#checkpoints.get(role) ?? [];
   }
 
   /** Identifies the recovered checkpoint. `least` is the index of the oldest acceptable one. */
-  #used(role: string, pieces: readonly Uint8Array[] | undefined, least: number): Made | undefined {
+  #used(role: string, pieces: readonly Uint8Array[] | undefined, least: number): RequestedCheckpoint | undefined {
     const made = this.#made(role);
     if (pieces === undefined) {
       check(least < 0, `a checkpoint of ${role} that was acknowledged is lost`);
       return undefined;
     }
     const at = made.findLastIndex((one) => one.pieces.length === pieces.length && one.pieces.every((piece, i) => same(piece, pieces[i]!)));
-    const what = (): string => pieces.slice(0, 3).map(shown).join(', ');
+    const what = (): string => pieces.slice(0, 3).map(formatBytes).join(', ');
     check(
       at >= 0,
       () => `a checkpoint is found whole, in the pieces in which it was written: of ${role} one is found that was not: ${what()}`,
@@ -109,7 +109,7 @@ export class Model {
     check(
       wrong < 0,
       () =>
-        `${where}: no. ${wrong} of ${expected.length} was ${shown(expected[wrong]!)}, and is ${records[wrong] ? shown(records[wrong]) : 'missing'}`,
+        `${where}: no. ${wrong} of ${expected.length} was ${formatBytes(expected[wrong]!)}, and is ${records[wrong] ? formatBytes(records[wrong]) : 'missing'}`,
     );
     check(records.length === expected.length, `${where}: there are ${expected.length}, and ${records.length} are found`);
   }

@@ -1,13 +1,18 @@
 import { StorageError } from '../../errors.js';
-import { check, mustBe } from '../check.js';
-import { Life, record } from './life.js';
+import { check, checkErrorType } from '../check.js';
 import { Model } from './model.js';
-import { type Cases, IDENTITY } from './trial.js';
+import { IDENTITY, type StorageCases } from './storage-fixture.js';
+import { record, StorageIncarnation } from './storage-incarnation.js';
 
 /** Registers the conformance tests for operations that a storage must reject. */
-export const refusalCases = (cases: Cases): void => {
-  cases.rule('acknowledges nothing before open and after close', async (trial) => {
-    const unopened = new Life(trial.place.storage(), { generation: '', position: 0, roles: new Map() }, new Model(), trial.waiting);
+export const refusalCases = (storageCases: StorageCases): void => {
+  storageCases.rule('acknowledges nothing before open and after close', async (trial) => {
+    const unopened = new StorageIncarnation(
+      trial.place.storage(),
+      { generation: '', position: 0, roles: new Map() },
+      new Model(),
+      trial.waiting,
+    );
     await unopened.refusesAll('before open');
     await trial.waiting.end('close of a storage that was not opened completes', () => unopened.storage.close());
     const life = await trial.open();
@@ -22,7 +27,7 @@ export const refusalCases = (cases: Cases): void => {
     );
   });
 
-  cases.rule('is closed while it appends: what it acknowledged stays', async (trial) => {
+  storageCases.rule('is closed while it appends: what it acknowledged stays', async (trial) => {
     for (let i = 0; i < 5; i++) {
       const life = await trial.open();
       const appended = life.append(record('g/acceptor', `life ${i}`), record('g/learner', `life ${i}`)).catch(() => {});
@@ -31,19 +36,19 @@ export const refusalCases = (cases: Cases): void => {
     await trial.open();
   });
 
-  cases.rule('is opened by one at a time: a second is refused, and the first goes on', async (trial) => {
+  storageCases.rule('is opened by one at a time: a second is refused, and the first goes on', async (trial) => {
     const life = await trial.open();
     await life.append(record('g/acceptor', 'before'));
     const what = 'open of data that are in use';
     for (let i = 0; i < 2; i++) {
       const error = await trial.waiting.failure(`${what} fails`, () => trial.place.storage().open(trial.identity()));
-      mustBe(StorageError, error, what);
+      checkErrorType(StorageError, error, what);
       await life.append(record('g/acceptor', 'after'));
     }
     await trial.reopen();
   });
 
-  cases.rule('is opened by its own node alone: the data of another node or cluster are refused, and stay', async (trial) => {
+  storageCases.rule('is opened by its own node alone: the data of another node or cluster are refused, and stay', async (trial) => {
     const life = await trial.open();
     await life.append(record('g/acceptor', 'mine'));
     await trial.close();
@@ -52,15 +57,15 @@ export const refusalCases = (cases: Cases): void => {
       const what = `open of the data of ${JSON.stringify(IDENTITY)} as ${JSON.stringify({ ...IDENTITY, ...other })}`;
       const storage = trial.place.storage();
       const error = await trial.waiting.failure(`${what} fails`, () => storage.open(identity));
-      mustBe(StorageError, error, what);
+      checkErrorType(StorageError, error, what);
     }
     await trial.open();
   });
 
-  if (!cases.subject.failing) return;
+  if (!storageCases.subject.failing) return;
 
   for (const first of ['append', 'checkpoint'] as const)
-    cases.rule(`acknowledges nothing more after an error of ${first}, and loses nothing`, async (trial) => {
+    storageCases.rule(`acknowledges nothing more after an error of ${first}, and loses nothing`, async (trial) => {
       const life = await trial.open();
       for (let i = 0; i < 3; i++) await life.append(record('g/acceptor', `acknowledged ${i}`));
       await life.checkpoint('g/acceptor', 2, 'acknowledged');
@@ -70,11 +75,11 @@ export const refusalCases = (cases: Cases): void => {
         await life.refuses(first, 'when it cannot be written');
         await life.refusesAll(`after an error of ${first}`);
       };
-      if (cases.subject.capabilities.durable) await trial.crashingIn(work);
+      if (storageCases.subject.capabilities.durable) await trial.crashingIn(work);
       else await work();
     });
 
-  cases.rule('acknowledges nothing more after a write that failed, though the disk works again', async (trial) => {
+  storageCases.rule('acknowledges nothing more after a write that failed, though the disk works again', async (trial) => {
     const { fail, mend } = trial.place;
     if (fail === undefined || mend === undefined) return;
     const life = await trial.open();

@@ -2,11 +2,11 @@ import { bytesOf, textOf } from '../bytes.js';
 import { check } from '../check.js';
 import { brokerOf } from './broker.js';
 import type { Probe } from './probe.js';
-import type { Cases, Trial } from './trial.js';
+import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 /** Number of rounds in which all nodes broadcast at the same moment, and the min number in which all must receive the same order. */
-const ROUNDS = 20;
-const LEAST_ALIKE = 10;
+const BROADCAST_ROUNDS = 20;
+const MIN_SAME_ORDER_ROUNDS = 10;
 
 const broadcast = ({ node, transport }: Probe, text: string): boolean => {
   const taken = transport.broadcast?.(bytesOf(text));
@@ -15,7 +15,7 @@ const broadcast = ({ node, transport }: Probe, text: string): boolean => {
 };
 
 /** Checks that a broadcast by `from` eventually reaches every probe in `to`. */
-const tellAll = async (trial: Trial, from: Probe, to: readonly Probe[], rule: string): Promise<void> => {
+const tellAll = async (trial: TransportFixture, from: Probe, to: readonly Probe[], rule: string): Promise<void> => {
   const text = trial.text(from, 'all');
   await trial.waiting.until(
     `${rule}: ${to.map(({ node }) => node).join(' and ')} hear the broadcasts of ${from.node}`,
@@ -24,7 +24,7 @@ const tellAll = async (trial: Trial, from: Probe, to: readonly Probe[], rule: st
   );
 };
 
-const hearing = async (trial: Trial, ...nodes: readonly string[]): Promise<Probe[]> => {
+const hearing = async (trial: TransportFixture, ...nodes: readonly string[]): Promise<Probe[]> => {
   const probes = await trial.ups(...nodes);
   for (const { transport } of probes) transport.hearBroadcasts?.();
   for (const probe of probes) await tellAll(trial, probe, probes, 'who hears broadcasts hears those of all, and its own');
@@ -32,10 +32,10 @@ const hearing = async (trial: Trial, ...nodes: readonly string[]): Promise<Probe
 };
 
 /** Registers the transport conformance tests for broadcasts. */
-export const broadcastCases = (cases: Cases): void => {
-  if (cases.subject.broadcasts !== true) return;
+export const broadcastCases = (transportCases: TransportCases): void => {
+  if (transportCases.subject.broadcasts !== true) return;
 
-  cases.rule('brings a broadcast to every node that hears them, its sender too, and to no other', {}, async (trial) => {
+  transportCases.rule('brings a broadcast to every node that hears them, its sender too, and to no other', {}, async (trial) => {
     const a = trial.life('a');
     check(!broadcast(a, 'too early'), 'broadcast before start returned true');
     a.transport.hearBroadcasts?.();
@@ -52,10 +52,10 @@ export const broadcastCases = (cases: Cases): void => {
     await tellAll(trial, c, [a], 'who has stopped hinders nobody');
   });
 
-  cases.rule('brings the broadcasts of all nodes to each of them in one order, most of the time', {}, async (trial) => {
+  transportCases.rule('brings the broadcasts of all nodes to each of them in one order, most of the time', {}, async (trial) => {
     const probes = await hearing(trial, 'a', 'b', 'c');
     const orders: string[][] = [];
-    for (let round = 0; round < ROUNDS; round++) {
+    for (let round = 0; round < BROADCAST_ROUNDS; round++) {
       const texts = probes.map((probe) => trial.text(probe, 'all'));
       const heardBy = ({ heard }: Probe): string[] => [...new Set(heard.slice(-100).map(textOf))].filter((text) => texts.includes(text));
       const isOver = (): boolean => probes.every((probe) => heardBy(probe).length === texts.length);
@@ -66,12 +66,15 @@ export const broadcastCases = (cases: Cases): void => {
       orders.push(probes.map((probe) => heardBy(probe).join()));
     }
     const alike = orders.filter((order) => new Set(order).size === 1).length;
-    check(alike >= LEAST_ALIKE, `all nodes should hear broadcasts in one order: they did in ${alike} of ${ROUNDS} rounds`);
+    check(
+      alike >= MIN_SAME_ORDER_ROUNDS,
+      `all nodes should hear broadcasts in one order: they did in ${alike} of ${BROADCAST_ROUNDS} rounds`,
+    );
   });
 
-  if (cases.subject.broker !== true) return;
+  if (transportCases.subject.broker !== true) return;
 
-  cases.rule('hears broadcasts again once its broker is there again', {}, async (trial) => {
+  transportCases.rule('hears broadcasts again once its broker is there again', {}, async (trial) => {
     const probes = await hearing(trial, 'a', 'b');
     const restart = await brokerOf(trial).kill();
     await restart();

@@ -1,15 +1,15 @@
 import { bytesOf } from '../bytes.js';
 import type { Broker } from '../transport-under-test.js';
 import type { Probe } from './probe.js';
-import type { Cases, Trial } from './trial.js';
+import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
-export const brokerOf = ({ network }: Trial): Broker => {
+export const brokerOf = ({ network }: TransportFixture): Broker => {
   if (network.broker === undefined) throw new Error('the subject says `broker`, and its network has no `broker`');
   return network.broker;
 };
 
 /** Waits until the transport reports `unreachable`. Keeps sending in the meantime, as a real node would. */
-const awaitUnreachable = (trial: Trial, node: Probe, to: string, what: string): Promise<void> =>
+const awaitUnreachable = (trial: TransportFixture, node: Probe, to: string, what: string): Promise<void> =>
   trial.waiting.until(
     `${what} is told as \`unreachable\` on status$`,
     () => node.told.some(({ status }) => status === 'unreachable'),
@@ -17,11 +17,11 @@ const awaitUnreachable = (trial: Trial, node: Probe, to: string, what: string): 
   );
 
 /** Registers the transport conformance tests for broker failures. */
-export const brokerCases = (cases: Cases): void => {
-  if (cases.subject.broker !== true) return;
+export const brokerCases = (transportCases: TransportCases): void => {
+  if (transportCases.subject.broker !== true) return;
   const nodes = ['a', 'b'];
 
-  cases.rule('tells that its broker has ended, and goes on once it is there again', { nodes }, async (trial) => {
+  transportCases.rule('tells that its broker has ended, and goes on once it is there again', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     await trial.meet(a, b, 'frames arrive');
     const restart = await brokerOf(trial).kill();
@@ -30,7 +30,7 @@ export const brokerCases = (cases: Cases): void => {
     await trial.meet(a, b, 'once the broker is there again frames arrive');
   });
 
-  cases.rule('tells that its broker stands still, and goes on once it does', { nodes }, async (trial) => {
+  transportCases.rule('tells that its broker stands still, and goes on once it does', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     await trial.meet(a, b, 'frames arrive');
     const resume = await brokerOf(trial).stall();
@@ -39,7 +39,7 @@ export const brokerCases = (cases: Cases): void => {
     await trial.meet(a, b, 'once the broker goes on frames arrive');
   });
 
-  cases.rule('waits with its start for a broker that is absent, and tells so', { nodes }, async (trial) => {
+  transportCases.rule('waits with its start for a broker that is absent, and tells so', { nodes }, async (trial) => {
     const restart = await brokerOf(trial).kill();
     const a = trial.life('a');
     const started = trial.start(a);
@@ -51,7 +51,7 @@ export const brokerCases = (cases: Cases): void => {
     await trial.meet(a, await trial.up('b'), 'once the broker is there frames arrive');
   });
 
-  cases.rule('stops while its broker stands still', { nodes }, async (trial) => {
+  transportCases.rule('stops while its broker stands still', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     await trial.meet(a, b, 'frames arrive');
     const resume = await brokerOf(trial).stall();

@@ -1,10 +1,10 @@
 import { bytesOf } from '../bytes.js';
 import { check } from '../check.js';
 import type { Probe } from './probe.js';
-import type { Cases, Trial } from './trial.js';
+import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 /** Checks that a client's request reaches the node, and that the reply returns over the connection that the client opened. */
-const ask = async (trial: Trial, client: Probe, node: Probe, rule: string): Promise<void> => {
+const ask = async (trial: TransportFixture, client: Probe, node: Probe, rule: string): Promise<void> => {
   const question = trial.text(client, node.node);
   const answer = trial.text(node, client.node);
   const asking = () => void client.transport.send(node.node, bytesOf(question));
@@ -20,11 +20,11 @@ const ask = async (trial: Trial, client: Probe, node: Probe, rule: string): Prom
 };
 
 /** Registers the transport conformance tests for clients, which are nodes outside the topology. */
-export const clientCases = (cases: Cases): void => {
-  if (!cases.subject.capabilities.clients) return;
+export const clientCases = (transportCases: TransportCases): void => {
+  if (!transportCases.subject.capabilities.clients) return;
   const nodes = ['a', 'b'];
 
-  cases.rule('lets a client in without a port, and brings it the replies', { nodes, clients: ['shop', 'till'] }, async (trial) => {
+  transportCases.rule('lets a client in without a port, and brings it the replies', { nodes, clients: ['shop', 'till'] }, async (trial) => {
     const [a, b, shop, till] = (await trial.ups('a', 'b', 'shop', 'till')) as [Probe, Probe, Probe, Probe];
     for (const client of [shop, till]) for (const node of [a, b]) await ask(trial, client, node, 'a client is answered');
     await trial.meet(a, b, 'beside clients, nodes reach each other');
@@ -34,7 +34,7 @@ export const clientCases = (cases: Cases): void => {
     check(foreign === undefined, `${foreign?.node} heard the reply to another client`);
   });
 
-  cases.rule('brings a client the replies of a node that it has asked nothing', { nodes, clients: ['shop'] }, async (trial) => {
+  transportCases.rule('brings a client the replies of a node that it has asked nothing', { nodes, clients: ['shop'] }, async (trial) => {
     const [a, b, shop] = (await trial.ups('a', 'b', 'shop')) as [Probe, Probe, Probe];
     await ask(trial, shop, a, 'a client is answered by whom it asks');
     await trial.reach(b, shop, 'a client is answered by another');
@@ -42,14 +42,14 @@ export const clientCases = (cases: Cases): void => {
     await trial.reach(await trial.up('b'), shop, 'a client is answered by another that has started again');
   });
 
-  cases.rule('lets a client in that came before the nodes', { nodes, clients: ['shop'] }, async (trial) => {
+  transportCases.rule('lets a client in that came before the nodes', { nodes, clients: ['shop'] }, async (trial) => {
     const shop = await trial.up('shop');
     shop.transport.send('a', bytesOf('too early'));
     const a = await trial.up('a');
     await ask(trial, shop, a, 'a client that came first is answered');
   });
 
-  cases.rule('lets a client come again under its name, and goes on without it', { nodes, clients: ['shop'] }, async (trial) => {
+  transportCases.rule('lets a client come again under its name, and goes on without it', { nodes, clients: ['shop'] }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     for (let life = 1; life <= 3; life++) {
       const shop = await trial.up('shop');
@@ -62,7 +62,7 @@ export const clientCases = (cases: Cases): void => {
     }
   });
 
-  cases.rule('lets a client reach a node that starts again', { nodes, clients: ['shop'] }, async (trial) => {
+  transportCases.rule('lets a client reach a node that starts again', { nodes, clients: ['shop'] }, async (trial) => {
     const shop = await trial.up('shop');
     for (let life = 1; life <= 3; life++) {
       const a = await trial.up('a');

@@ -1,24 +1,24 @@
 import { config } from 'rxjs';
-import { bytesOf, noise, same, shown, textOf } from '../bytes.js';
+import { bytesOf, formatBytes, pseudoRandomBytes, same, textOf } from '../bytes.js';
 import { check } from '../check.js';
-import { turn } from '../waiting.js';
+import { yieldToEventLoop } from '../waiter.js';
 import type { Probe } from './probe.js';
-import type { Cases, Trial } from './trial.js';
+import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 /** Resends copies of the frames until all have arrived. Fails if any other frame arrives. */
-const carry = async (trial: Trial, from: Probe, to: Probe, frames: readonly Uint8Array[], rule: string): Promise<void> => {
+const carry = async (trial: TransportFixture, from: Probe, to: Probe, frames: readonly Uint8Array[], rule: string): Promise<void> => {
   const heard = (frame: Uint8Array) => to.heard.some((one) => same(one, frame));
   for (const frame of frames)
     await trial.waiting.until(
-      `${rule}: ${shown(frame)} arrive`,
+      `${rule}: ${formatBytes(frame)} arrive`,
       () => heard(frame),
       () => from.transport.send(to.node, frame.slice()),
-      () => `the last that arrived: ${to.heard.slice(-3).map(shown).join(', ') || 'nothing'}`,
+      () => `the last that arrived: ${to.heard.slice(-3).map(formatBytes).join(', ') || 'nothing'}`,
     );
   for (const one of to.heard)
     check(
       frames.some((frame) => same(one, frame)),
-      `${rule}: ${to.node} heard ${shown(one)}, which nobody sent`,
+      `${rule}: ${to.node} heard ${formatBytes(one)}, which nobody sent`,
     );
 };
 
@@ -40,23 +40,23 @@ const unhandledErrorsIgnored = (): (() => void) => {
 };
 
 /** Registers the transport conformance tests for frame delivery and integrity. */
-export const deliveryCases = (cases: Cases): void => {
+export const deliveryCases = (transportCases: TransportCases): void => {
   const nodes = ['a', 'b'];
 
-  cases.rule('says of itself what its subject says, and a limit of frames', { nodes }, async (trial) => {
+  transportCases.rule('says of itself what its subject says, and a limit of frames', { nodes }, async (trial) => {
     const { clients = false, tellsPeers = false, maxFrameBytes } = trial.life('a').transport.capabilities;
-    const { capabilities } = cases.subject;
+    const { capabilities } = transportCases.subject;
     check(clients === (capabilities.clients ?? false), `capabilities.clients is ${clients}, and the subject says otherwise`);
     check(tellsPeers === (capabilities.tellsPeers ?? false), `capabilities.tellsPeers is ${tellsPeers}, and the subject says otherwise`);
     check(Number.isSafeInteger(maxFrameBytes) && maxFrameBytes > 0, `capabilities.maxFrameBytes is ${maxFrameBytes}, no number of bytes`);
   });
 
-  cases.rule('carries frames between two nodes, both ways', { nodes }, async (trial) => {
+  transportCases.rule('carries frames between two nodes, both ways', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     for (let i = 0; i < 20; i++) await trial.meet(a, b, 'frames arrive');
   });
 
-  cases.rule('never hands a node what it sends itself', { nodes }, async (trial) => {
+  transportCases.rule('never hands a node what it sends itself', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     for (let i = 0; i < 5; i++) {
       a.transport.send('a', bytesOf(trial.text(a, 'a')));
@@ -66,7 +66,7 @@ export const deliveryCases = (cases: Cases): void => {
     check(own === undefined, `a node hears others alone: a heard ${JSON.stringify(own)}, which it sent`);
   });
 
-  cases.rule('carries frames of one byte up to its limit, whole and unchanged', { nodes }, async (trial) => {
+  transportCases.rule('carries frames of one byte up to its limit, whole and unchanged', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     const most = a.transport.capabilities.maxFrameBytes;
     const sizes = [1, 2, 64, 127, 128, 129, 255, 256, 257, 4_096, 65_535, 65_536, 65_537, 1_000_000, most].filter((size) => size <= most);
@@ -74,12 +74,12 @@ export const deliveryCases = (cases: Cases): void => {
       trial,
       a,
       b,
-      sizes.map((size) => noise(size, size)),
+      sizes.map((size) => pseudoRandomBytes(size, size)),
       'a frame arrives whole and unchanged',
     );
   });
 
-  cases.rule('carries any bytes, and of a larger buffer no more than the frame', { nodes }, async (trial) => {
+  transportCases.rule('carries any bytes, and of a larger buffer no more than the frame', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     const every = Uint8Array.from({ length: 1_024 }, (_, i) => (i < 512 ? i : i >> 1));
     const texts = ['\r\n', '\n\n', '\0', '{"json":true}\n', 'GET / HTTP/1.1\r\n\r\n', 'PUB a 5\r\nhello\r\n', 'ünïcödé \u{1F600}'];
@@ -92,17 +92,17 @@ export const deliveryCases = (cases: Cases): void => {
       ...texts.map(bytesOf),
     ];
     await carry(trial, a, b, frames, 'a frame arrives whatever its bytes are');
-    const whole = noise(5_000, 5);
+    const whole = pseudoRandomBytes(5_000, 5);
     for (const part of [whole.subarray(7, 19), whole.subarray(1_000, 4_000)])
       await trial.waiting.until(
-        `of a larger buffer only the frame is sent: ${shown(part)} arrive`,
+        `of a larger buffer only the frame is sent: ${formatBytes(part)} arrive`,
         () => b.heard.some((one) => same(one, part)),
         // The transport takes ownership of the whole buffer, so each attempt needs a new one.
         () => a.transport.send('b', whole.slice().subarray(part.byteOffset, part.byteOffset + part.length)),
       );
   });
 
-  cases.rule('drops a frame over its limit at once, tells so, and carries the next', { nodes }, async (trial) => {
+  transportCases.rule('drops a frame over its limit at once, tells so, and carries the next', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     await trial.meet(a, b, 'frames arrive');
     const most = a.transport.capabilities.maxFrameBytes;
@@ -113,13 +113,13 @@ export const deliveryCases = (cases: Cases): void => {
     check(over === undefined, `a frame over the limit of ${most} bytes arrived`);
   });
 
-  cases.rule('never changes or reuses a frame that it handed over', { nodes }, async (trial) => {
+  transportCases.rule('never changes or reuses a frame that it handed over', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     const kept: { frame: Uint8Array; copy: Uint8Array }[] = [];
     b.transport.inbound$.subscribe((frame) => kept.push({ frame, copy: Uint8Array.from(frame) }));
     const sizes = [10, 100, 1_000, 10_000];
     for (let i = 0; i < 200; i++) {
-      a.transport.send('b', noise(sizes[i % sizes.length] as number, i));
+      a.transport.send('b', pseudoRandomBytes(sizes[i % sizes.length] as number, i));
       if (i % 20 === 0) await trial.reach(a, b, 'frames arrive');
     }
     await trial.reach(a, b, 'frames arrive');
@@ -130,7 +130,7 @@ export const deliveryCases = (cases: Cases): void => {
     );
   });
 
-  cases.rule('goes on when a subscriber of inbound$ throws', { nodes }, async (trial) => {
+  transportCases.rule('goes on when a subscriber of inbound$ throws', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     const listen = unhandledErrorsIgnored();
     const broken = b.transport.inbound$.subscribe(() => {
@@ -140,12 +140,12 @@ export const deliveryCases = (cases: Cases): void => {
       for (let i = 0; i < 5; i++) await trial.meet(a, b, 'frames arrive, whatever a subscriber does');
     } finally {
       broken.unsubscribe();
-      await turn();
+      await yieldToEventLoop();
       listen();
     }
   });
 
-  cases.rule('takes a frame for a name that nobody has, and troubles nobody with it', { nodes }, async (trial) => {
+  transportCases.rule('takes a frame for a name that nobody has, and troubles nobody with it', { nodes }, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     for (const name of ['nobody', 'a-b_C9', 'x'.repeat(64), '__proto__', 'constructor']) {
       try {
@@ -158,7 +158,7 @@ export const deliveryCases = (cases: Cases): void => {
     check(![a, b].some((probe) => probe.hasHeard('lost')), 'a frame for another name arrived');
   });
 
-  cases.rule('joins many nodes, each with each', { nodes: [...'abcdefg'] }, async (trial) => {
+  transportCases.rule('joins many nodes, each with each', { nodes: [...'abcdefg'] }, async (trial) => {
     const probes = await trial.ups(...'abcdefg');
     await Promise.all(
       probes.flatMap((from) => probes.filter((to) => to !== from).map((to) => trial.reach(from, to, 'of seven nodes each reaches each'))),

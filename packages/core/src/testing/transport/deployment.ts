@@ -8,7 +8,7 @@ import { group, state } from '../../wiring/group.js';
 import { TRANSPORT } from '../../wiring/tokens.js';
 import { colocated, type Topology } from '../../wiring/topology.js';
 import { check } from '../check.js';
-import type { Cases, Trial } from './trial.js';
+import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 const counters = () =>
   group(
@@ -31,7 +31,7 @@ class Deployment {
   readonly #running = new Set<RunningNode>();
 
   constructor(
-    readonly trial: Trial,
+    readonly trial: TransportFixture,
     readonly cluster: Topology,
     readonly name: string,
     readonly deadline: number,
@@ -66,12 +66,12 @@ class Deployment {
 }
 
 /** Registers the end-to-end conformance tests, which run a Multi-Paxos cluster over the transport. */
-export const deploymentCases = (cases: Cases): void => {
+export const deploymentCases = (transportCases: TransportCases): void => {
   const cluster = 'conformance';
-  const clients = cases.subject.capabilities.clients ? ['shop'] : [];
+  const clients = transportCases.subject.capabilities.clients ? ['shop'] : [];
 
-  cases.rule('carries a deployment of three nodes, one of which starts again', { cluster, clients }, async (trial) => {
-    const deployment = new Deployment(trial, colocated(['a', 'b', 'c']), cluster, cases.patience);
+  transportCases.rule('carries a deployment of three nodes, one of which starts again', { cluster, clients }, async (trial) => {
+    const deployment = new Deployment(trial, colocated(['a', 'b', 'c']), cluster, transportCases.patience);
     try {
       const storages = [new MemoryStorage(), new MemoryStorage(), new MemoryStorage()] as const;
       const [a, b, c] = (await Promise.all((['a', 'b', 'c'] as const).map((node, i) => deployment.start(node, storages[i])))) as [
@@ -100,8 +100,8 @@ export const deploymentCases = (cases: Cases): void => {
     }
   });
 
-  cases.rule('keeps a deployment unharmed by a node of another', { cluster }, async (trial) => {
-    const ours = new Deployment(trial, colocated(['a', 'b']), cluster, cases.patience);
+  transportCases.rule('keeps a deployment unharmed by a node of another', { cluster }, async (trial) => {
+    const ours = new Deployment(trial, colocated(['a', 'b']), cluster, transportCases.patience);
     const theirs = new Deployment(trial, colocated(['a', 'b', 'c']), cluster, 500);
     try {
       const a = await ours.start('a', new MemoryStorage());

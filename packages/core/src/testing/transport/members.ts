@@ -6,7 +6,7 @@ import type { Transport } from '../../transport/transport.js';
 import { bytesOf, same } from '../bytes.js';
 import { check } from '../check.js';
 import type { Probe } from './probe.js';
-import type { Cases, Trial } from './trial.js';
+import type { TransportCases, TransportFixture } from './transport-fixture.js';
 
 const CLUSTER = 'conformance';
 
@@ -40,7 +40,7 @@ const introduce = (...probes: readonly Probe[]): void => {
 };
 
 /** Checks that `node` can reply to `stranger` without having been given its address. */
-const ask = async (trial: Trial, stranger: Probe, node: Probe, rule: string): Promise<void> => {
+const ask = async (trial: TransportFixture, stranger: Probe, node: Probe, rule: string): Promise<void> => {
   const question = frameOf(stranger, node, trial.text(stranger, node.node));
   const answer = frameOf(node, stranger, trial.text(node, stranger.node));
   const heard = (probe: Probe, frame: Uint8Array) => probe.heard.some((one) => same(one, frame));
@@ -60,12 +60,12 @@ const mustBe = (code: string, error: unknown, what: string): void =>
   check(error instanceof SynodError && error.code === code, () => `${what} fails with SynodError ${code}: it was ${error}`);
 
 /** Registers the transport conformance tests for dynamic membership: `reachedAt`, `reach`, `forget` and `whoIs`. */
-export const memberCases = (cases: Cases): void => {
-  if (!cases.subject.reaches) return;
+export const memberCases = (transportCases: TransportCases): void => {
+  if (!transportCases.subject.reaches) return;
   const nodes = ['a', 'b'];
   const setting = { cluster: CLUSTER, nodes };
 
-  cases.rule('tells where it is reached, and refuses what is no address', setting, async (trial) => {
+  transportCases.rule('tells where it is reached, and refuses what is no address', setting, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     const { length } = bytesOf(at(a));
     check(length > 0 && length <= 1_024, `reachedAt has 1 to 1,024 bytes: it has ${length}`);
@@ -84,7 +84,7 @@ export const memberCases = (cases: Cases): void => {
     await trial.meet(a, b, 'after an address that was refused frames go where they went');
   });
 
-  cases.rule('answers a node that nobody has told it of', setting, async (trial) => {
+  transportCases.rule('answers a node that nobody has told it of', setting, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     const d = trial.newcomer('d');
     await trial.start(d);
@@ -95,7 +95,7 @@ export const memberCases = (cases: Cases): void => {
     await trial.meet(a, b, 'beside a newcomer, nodes reach each other');
   });
 
-  cases.rule('takes addresses before it starts', setting, async (trial) => {
+  transportCases.rule('takes addresses before it starts', setting, async (trial) => {
     const a = await trial.up('a');
     const d = trial.newcomer('d');
     tell(d, a);
@@ -103,7 +103,7 @@ export const memberCases = (cases: Cases): void => {
     await ask(trial, d, a, 'what was told before the start holds after it');
   });
 
-  cases.rule('finds out who is at an address, or why nobody answers', setting, async (trial) => {
+  transportCases.rule('finds out who is at an address, or why nobody answers', setting, async (trial) => {
     const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
     const d = trial.newcomer('d');
     const whoIs = (probe: Probe, address: string) => () => mustHave(probe, 'whoIs')(address);
@@ -124,7 +124,7 @@ export const memberCases = (cases: Cases): void => {
     await ask(trial, d, a, 'after it asked who is there a newcomer is answered');
   });
 
-  cases.rule('reaches nodes that have moved, several at once, with frames under way', setting, async (trial) => {
+  transportCases.rule('reaches nodes that have moved, several at once, with frames under way', setting, async (trial) => {
     const a = await trial.up('a');
     for (let life = 1; life <= 3; life++) {
       const moved = ['b', 'c'].map((node) => trial.newcomer(node));
@@ -139,7 +139,7 @@ export const memberCases = (cases: Cases): void => {
     }
   });
 
-  cases.rule('changes nothing when it is told the same address again', setting, async (trial) => {
+  transportCases.rule('changes nothing when it is told the same address again', setting, async (trial) => {
     const a = await trial.up('a');
     const b = trial.newcomer('b');
     await trial.start(b);
@@ -152,26 +152,30 @@ export const memberCases = (cases: Cases): void => {
     check(a.count('disconnected', 'b') === 0, 'a node that is told the same address again stays connected: it was told as disconnected');
   });
 
-  cases.rule('sends nothing to a node that it forgot, and tells nothing of it', { ...setting, nodes: ['a', 'c'] }, async (trial) => {
-    const [a, c] = (await trial.ups('a', 'c')) as [Probe, Probe];
-    // Node b is given no addresses, so no other node receives anything from it.
-    const b = trial.newcomer('b');
-    await trial.start(b);
-    tell(a, b);
-    await trial.reach(a, b, 'frames arrive');
-    for (let round = 0; round < 3; round++) {
-      const told = a.count('connected', 'b') + a.count('disconnected', 'b');
-      mustHave(a, 'forget')('b');
-      for (let i = 0; i < 20; i++) a.transport.send('b', bytesOf('for nobody'));
-      await trial.meet(a, c, 'beside a node that was forgotten others are reached');
-      check(a.count('connected', 'b') + a.count('disconnected', 'b') === told, 'of a node that was forgotten no status is told');
+  transportCases.rule(
+    'sends nothing to a node that it forgot, and tells nothing of it',
+    { ...setting, nodes: ['a', 'c'] },
+    async (trial) => {
+      const [a, c] = (await trial.ups('a', 'c')) as [Probe, Probe];
+      // Node b is given no addresses, so no other node receives anything from it.
+      const b = trial.newcomer('b');
+      await trial.start(b);
       tell(a, b);
-      await trial.reach(a, b, 'a node that was forgotten is reached once its address is told again');
-      check(!b.hasHeard('for nobody'), 'a node that was forgotten heard a frame that was sent to it meanwhile');
-    }
-  });
+      await trial.reach(a, b, 'frames arrive');
+      for (let round = 0; round < 3; round++) {
+        const told = a.count('connected', 'b') + a.count('disconnected', 'b');
+        mustHave(a, 'forget')('b');
+        for (let i = 0; i < 20; i++) a.transport.send('b', bytesOf('for nobody'));
+        await trial.meet(a, c, 'beside a node that was forgotten others are reached');
+        check(a.count('connected', 'b') + a.count('disconnected', 'b') === told, 'of a node that was forgotten no status is told');
+        tell(a, b);
+        await trial.reach(a, b, 'a node that was forgotten is reached once its address is told again');
+        check(!b.hasHeard('for nobody'), 'a node that was forgotten heard a frame that was sent to it meanwhile');
+      }
+    },
+  );
 
-  cases.rule('keeps nothing for a node that it forgot, and answers it when it comes again', setting, async (trial) => {
+  transportCases.rule('keeps nothing for a node that it forgot, and answers it when it comes again', setting, async (trial) => {
     const a = await trial.up('a');
     for (let i = 0; i < 20; i++) a.transport.send('b', bytesOf('stale'));
     mustHave(a, 'forget')('b');

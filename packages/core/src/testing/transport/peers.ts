@@ -1,12 +1,12 @@
 import { check } from '../check.js';
 import type { Probe } from './probe.js';
-import type { Cases } from './trial.js';
+import type { TransportCases } from './transport-fixture.js';
 
 /** Registers the transport conformance tests for peers that are absent, restart, stall or send invalid input. */
-export const peerCases = (cases: Cases): void => {
+export const peerCases = (transportCases: TransportCases): void => {
   const nodes = ['a', 'b'];
 
-  cases.rule('starts while its peers are absent, and reaches them once they come', { nodes: ['a', 'b', 'c'] }, async (trial) => {
+  transportCases.rule('starts while its peers are absent, and reaches them once they come', { nodes: ['a', 'b', 'c'] }, async (trial) => {
     const a = await trial.up('a');
     for (let i = 0; i < 10; i++) for (const node of ['b', 'c']) a.transport.send(node, new Uint8Array(100));
     const b = await trial.up('b');
@@ -16,7 +16,7 @@ export const peerCases = (cases: Cases): void => {
     await trial.meet(b, c, 'a peer that comes later still is reached');
   });
 
-  cases.rule('reaches every new life of a peer', { nodes }, async (trial) => {
+  transportCases.rule('reaches every new life of a peer', { nodes }, async (trial) => {
     const a = await trial.up('a');
     const lives: Probe[] = [];
     for (let life = 1; life <= 4; life++) {
@@ -35,38 +35,42 @@ export const peerCases = (cases: Cases): void => {
     );
   });
 
-  cases.rule('keeps a bounded queue for a peer that takes nothing, and delays nobody else', { nodes: ['a', 'b', 'c'] }, async (trial) => {
-    const resume = await trial.network.stall('c');
-    const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
-    await trial.meet(a, b, 'frames arrive');
-    const size = Math.min(65_536, a.transport.capabilities.maxFrameBytes);
-    const bound = 256 * 1024 * 1024;
-    let taken = 0;
-    let refused = false;
-    const send = () => {
-      if (a.transport.send('c', new Uint8Array(size))) taken += size;
-      else refused = true;
-    };
-    for (let i = 1; !refused && !a.hasDropped('c') && taken < bound; i++) {
-      send();
-      // Check periodically that other peers are still served.
-      if (i % 256 === 0) await trial.meet(a, b, 'a peer that takes nothing delays no other');
-    }
-    await trial.waiting.until(
-      `what waits for a peer that takes nothing is bounded: send returns false, or a drop is told, before ${bound >> 20} MiB wait`,
-      () => refused || a.hasDropped('c'),
-      send,
-      () => `${taken >> 20} MiB were taken`,
-    );
-    await trial.waiting.until('a drop is told on status$', () => a.hasDropped('c'), send);
-    await trial.meet(a, b, 'a peer that takes nothing, with a full queue, delays no other');
-    await resume();
-    const c = await trial.up('c');
-    await trial.meet(a, c, 'who comes in the place of a peer that took nothing is reached');
-  });
+  transportCases.rule(
+    'keeps a bounded queue for a peer that takes nothing, and delays nobody else',
+    { nodes: ['a', 'b', 'c'] },
+    async (trial) => {
+      const resume = await trial.network.stall('c');
+      const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
+      await trial.meet(a, b, 'frames arrive');
+      const size = Math.min(65_536, a.transport.capabilities.maxFrameBytes);
+      const bound = 256 * 1024 * 1024;
+      let taken = 0;
+      let refused = false;
+      const send = () => {
+        if (a.transport.send('c', new Uint8Array(size))) taken += size;
+        else refused = true;
+      };
+      for (let i = 1; !refused && !a.hasDropped('c') && taken < bound; i++) {
+        send();
+        // Check periodically that other peers are still served.
+        if (i % 256 === 0) await trial.meet(a, b, 'a peer that takes nothing delays no other');
+      }
+      await trial.waiting.until(
+        `what waits for a peer that takes nothing is bounded: send returns false, or a drop is told, before ${bound >> 20} MiB wait`,
+        () => refused || a.hasDropped('c'),
+        send,
+        () => `${taken >> 20} MiB were taken`,
+      );
+      await trial.waiting.until('a drop is told on status$', () => a.hasDropped('c'), send);
+      await trial.meet(a, b, 'a peer that takes nothing, with a full queue, delays no other');
+      await resume();
+      const c = await trial.up('c');
+      await trial.meet(a, c, 'who comes in the place of a peer that took nothing is reached');
+    },
+  );
 
-  if (cases.subject.capabilities.tellsPeers)
-    cases.rule('tells when a peer is connected, and when it is no more', { nodes }, async (trial) => {
+  if (transportCases.subject.capabilities.tellsPeers)
+    transportCases.rule('tells when a peer is connected, and when it is no more', { nodes }, async (trial) => {
       const a = await trial.up('a');
       for (let life = 1; life <= 2; life++) {
         const b = await trial.up('b');
@@ -78,8 +82,8 @@ export const peerCases = (cases: Cases): void => {
       }
     });
 
-  if (cases.subject.strangers)
-    cases.rule('goes on after a stranger sent it what no transport does', { nodes }, async (trial) => {
+  if (transportCases.subject.strangers)
+    transportCases.rule('goes on after a stranger sent it what no transport does', { nodes }, async (trial) => {
       const [a, b] = (await trial.ups('a', 'b')) as [Probe, Probe];
       await trial.meet(a, b, 'frames arrive');
       const { network } = trial;

@@ -6,7 +6,7 @@ import { readEntries } from '../../../replication/log/entry.js';
 import { membershipField } from '../../../replication/log/membership.js';
 import { ballotField, formatBallot, readStep } from '../../ballot.js';
 import { noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
-import { lastOf } from '../../enrolment/epochs.js';
+import { lastEpochOf } from '../../enrolment/data-epochs.js';
 import { head, Kind, recoverAcceptor, TIME_OFFSET_BIAS_MS } from './acceptor-log.js';
 
 /** Human-readable summary of the data that a log's acceptor has persisted. */
@@ -49,7 +49,7 @@ export const readLeftLog = (recovered: RecoveredRole): LeftLog => {
     },
     formed: admission.formed,
     quorums: admission.quorums,
-    epoch: lastOf(admission.epochs).epoch,
+    epoch: lastEpochOf(admission.epochs).epoch,
     ...(membership && { members: membership.newest.members.map(({ node }) => node) }),
     events: function* () {
       for (const record of records) yield told(record);

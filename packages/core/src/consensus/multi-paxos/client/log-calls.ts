@@ -7,9 +7,9 @@ import { isUndecodable } from '../../../replication/undecodable.js';
 import { hasResult, outcomeFor, resultIn } from '../../../replication/values/lossless-results.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
 import { type CallEnd, countCalls } from '../../call-meter.js';
-import { consistencyOf, endOfCall, positionOf } from '../../call-options.js';
-import { encodedWithin, resolveAs, resolveWith, type Settle } from '../../calls/settle.js';
-import { type Doubtful, unknownOutcome } from '../../calls/unknown-outcome.js';
+import { callDeadline, consistencyOf, positionOf } from '../../call-options.js';
+import { encodeWithinLimit, resolveAs, resolveWith, type Settle } from '../../calls/settle.js';
+import { type InDoubtOperation, unknownOutcome } from '../../calls/unknown-outcome.js';
 import type { StopErrors } from '../../stop-errors.js';
 import type { Ask, Retry, Settled, Submit } from '../messages.js';
 import { CommandCall, PendingCalls, QueryCall } from './calls.js';
@@ -70,8 +70,8 @@ export class LogCalls {
     const now = this.logCallsPort.now();
     this.validate(command, now);
     const call = new CommandCall(
-      encodedWithin(this.codecs.command, command, this.commandBytes, 'command'),
-      endOfCall(now, deadline),
+      encodeWithinLimit(this.codecs.command, command, this.commandBytes, 'command'),
+      callDeadline(now, deadline),
       settle,
     );
     call.begun = now;
@@ -84,8 +84,8 @@ export class LogCalls {
   query(query: unknown, { deadline, consistency = 'linearizable', atLeast }: QueryOptions = {}, settle: Settle): Call {
     const now = this.logCallsPort.now();
     const call = new QueryCall(
-      encodedWithin(this.codecs.query, query, this.commandBytes, 'query'),
-      endOfCall(now, deadline),
+      encodeWithinLimit(this.codecs.query, query, this.commandBytes, 'query'),
+      callDeadline(now, deadline),
       settle,
       consistencyOf(consistency),
       positionOf(atLeast),
@@ -99,7 +99,7 @@ export class LogCalls {
    */
   read(bytes: Uint8Array, deadline: number | undefined, slot: number, settle: Settle, codec?: Codec<unknown>): Call {
     const now = this.logCallsPort.now();
-    return this.#ask(new QueryCall(bytes, endOfCall(now, deadline), settle, 'linearizable', slot, codec), now);
+    return this.#ask(new QueryCall(bytes, callDeadline(now, deadline), settle, 'linearizable', slot, codec), now);
   }
 
   /** Discards the call's outcome, without cancelling the command. */
@@ -235,12 +235,12 @@ export class LogCalls {
       settledIn === undefined
         ? ''
         : `, or may within ${Math.ceil(settledIn / 1000)} s; after that it will not, if a majority was up meanwhile`;
-    const command: Doubtful<unknown> = {
+    const command: InDoubtOperation<unknown> = {
       mayBe: `it may have happened${later}`,
       settledIn,
       ask: (settle, { deadline } = {}) => {
         const now = this.logCallsPort.now();
-        const next = new CommandCall(call.bytes, endOfCall(now, deadline), settle);
+        const next = new CommandCall(call.bytes, callDeadline(now, deadline), settle);
         next.begun = now;
         this.logCallsPort.send({ kind: 'retry', call: next, unknown: asked });
         this.#waiting.add(next);

@@ -3,7 +3,7 @@ import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import { type ChangingMembers, following, MembersInLog } from '../../invariants/changing-members.js';
 import type { Invariant, Observer, Report } from '../../invariants/observer.js';
-import { playing } from '../../membership/configuration.js';
+import { membersWithRole } from '../../membership/configuration.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import { type Placement, snapshotsOf } from '../placement.js';
 
@@ -33,7 +33,7 @@ const snapshotsIn = (members: MembersInLog): readonly Placement['snapshots'][] =
   [members.newest, members.newest - 1].flatMap((era) => {
     const configuration = members.configuration(era);
     if (configuration === undefined) return [];
-    const nodesOf = (role: string): readonly string[] => playing(configuration, role).map(({ node }) => node);
+    const nodesOf = (role: string): readonly string[] => membersWithRole(configuration, role).map(({ node }) => node);
     return [snapshotsOf(nodesOf('acceptor'), nodesOf('learner'))];
   });
 

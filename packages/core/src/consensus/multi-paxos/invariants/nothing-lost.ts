@@ -4,7 +4,7 @@ import { settledIn } from '../../../replication/log/member-entries.js';
 import { eraOf } from '../../ballot.js';
 import { type ChangingMembers, following, MembersInLog } from '../../invariants/changing-members.js';
 import type { Invariant, Observer, Report } from '../../invariants/observer.js';
-import { playing } from '../../membership/configuration.js';
+import { membersWithRole } from '../../membership/configuration.js';
 import type { ChooseEvent, ConsensusEvent } from '../../trace-events.js';
 import { placed } from '../placement.js';
 
@@ -67,7 +67,7 @@ class NothingLost implements Observer {
     const { era, floor } = this.#settled;
     const configuration = this.members.configuration(era);
     if (configuration === undefined) return;
-    const nodesOf = (role: string): readonly string[] => playing(configuration, role).map(({ node }) => node);
+    const nodesOf = (role: string): readonly string[] => membersWithRole(configuration, role).map(({ node }) => node);
     const begin = Math.max(floor, ...nodesOf('acceptor').map((node) => this.#most(this.#forgotten, 'acceptor', node)));
     const { learners, needed } = placed({ playing: nodesOf }, this.members.quorums).snapshots;
     const holders = learners.filter((node) => this.#most(this.#held, 'learner', node) >= begin);

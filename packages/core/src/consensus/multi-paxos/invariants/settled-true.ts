@@ -3,7 +3,7 @@ import { settledIn } from '../../../replication/log/member-entries.js';
 import { ballotName, eraOf } from '../../ballot.js';
 import { type ChangingMembers, following, MembersInLog } from '../../invariants/changing-members.js';
 import type { Invariant, Observer, Report } from '../../invariants/observer.js';
-import { playing } from '../../membership/configuration.js';
+import { membersWithRole } from '../../membership/configuration.js';
 import type { ConsensusEvent, ProposeEvent } from '../../trace-events.js';
 import { snapshotsOf } from '../placement.js';
 
@@ -65,7 +65,7 @@ class SettledTrue implements Observer {
   #checkHeld(said: string, era: number, floor: number): void {
     const configuration = this.members.configuration(era);
     if (configuration === undefined) return;
-    const nodesOf = (role: string): readonly string[] => playing(configuration, role).map(({ node }) => node);
+    const nodesOf = (role: string): readonly string[] => membersWithRole(configuration, role).map(({ node }) => node);
     const { learners, needed } = snapshotsOf(nodesOf('acceptor'), nodesOf('learner'));
     const holders = learners.filter((learner) => (this.#held.get(this.members.present(learner)) ?? 0) >= floor);
     if (holders.length < needed)

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Member } from '../../../replication/log/membership.js';
-import { playing } from '../../membership/configuration.js';
+import { membersWithRole } from '../../membership/configuration.js';
 import { voterKey } from '../../membership/electorate.js';
 import type { Peers } from '../leader/peers.js';
 import type { ChangeMembers, MultiPaxosMessage, PreVoteAnswer } from '../messages.js';
@@ -89,7 +89,7 @@ export class ReplacementProbes {
       for (const old of this.#known.keys()) if (this.#known.size > MAX_TRACKED_REQUESTS) this.#known.delete(old);
     }
     const { nonce, present } = question;
-    for (const { node } of playing(newest, 'acceptor'))
+    for (const { node } of membersWithRole(newest, 'acceptor'))
       if (replace.includes(node) && !present.has(node))
         effects.send(context.address('acceptor', node), { kind: 'probe', nonce, silence: 0, era: newest.era || undefined });
     return question;
@@ -97,7 +97,7 @@ export class ReplacementProbes {
 
   answered({ nonce, by }: PreVoteAnswer, node: string): void {
     const question = [...this.#known.values()].find((each) => each.nonce === nonce);
-    const member = playing(this.roster.membership.newest, 'acceptor').find((each) => each.node === node);
+    const member = membersWithRole(this.roster.membership.newest, 'acceptor').find((each) => each.node === node);
     if (member !== undefined && voterKey(node, member.data) === voterKey(node, by)) question?.present.add(node);
   }
 }

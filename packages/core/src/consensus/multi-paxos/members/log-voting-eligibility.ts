@@ -3,17 +3,17 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Membership } from '../../../replication/log/membership.js';
 import type { Admission } from '../../enrolment/admission.js';
-import { EraRights } from '../../membership/rights.js';
+import { VotingEligibility } from '../../membership/voting-eligibility.js';
 import type { MultiPaxosMessage } from '../messages.js';
 import type { Roster } from './roster.js';
 
-export type { Right } from '../../membership/rights.js';
+export type { EraEligibility } from '../../membership/voting-eligibility.js';
 
 /** Interval in ms between announcements of an acceptor that is not a member. */
 const ANNOUNCE_INTERVAL_MS = 1000;
 
 /** Voting eligibility of a log's acceptor during reconfiguration. An acceptor that is not a member announces itself to the leaders. */
-export class LogVotingEligibility extends EraRights {
+export class LogVotingEligibility extends VotingEligibility {
   #isRefused = false;
 
   constructor(

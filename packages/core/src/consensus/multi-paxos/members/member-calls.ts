@@ -3,7 +3,7 @@ import { RefusedError } from '../../../errors.js';
 import type { MemberChanges, MemberRole, SubmitOptions } from '../../../replication/client.js';
 import type { QuorumRule } from '../../../replication/log/membership.js';
 import { isPlainName, PLAIN_NAME } from '../../../wiring/names.js';
-import { endOfCall } from '../../call-options.js';
+import { callDeadline } from '../../call-options.js';
 import type { Quorums } from '../../quorum.js';
 import { nameOf } from '../../quorums/named.js';
 import type { ChangeTold, MembersWish } from '../messages.js';
@@ -28,7 +28,7 @@ export class MemberCalls {
     return new Observable((subscriber) => {
       const checked = checkChanges(changes);
       if (this.#caller !== undefined) throw new RefusedError('BUSY', 'this node is at another change of members; wait until that is done');
-      this.memberCallsPort.send({ kind: 'membersWish', ...checked, deadline: endOfCall(this.memberCallsPort.now(), deadline) });
+      this.memberCallsPort.send({ kind: 'membersWish', ...checked, deadline: callDeadline(this.memberCallsPort.now(), deadline) });
       this.#caller = subscriber;
       return () => {
         if (this.#caller === subscriber) this.#caller = undefined;

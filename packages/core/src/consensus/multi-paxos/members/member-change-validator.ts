@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../actor/actor.js';
 import { errorFrom } from '../../../errors.js';
 import type { Configuration, Member } from '../../../replication/log/membership.js';
 import { ALL_ROLES } from '../../../wiring/topology.js';
-import { playing, plays } from '../../membership/configuration.js';
+import { hasRole, membersWithRole } from '../../membership/configuration.js';
 import { type Voters, voterKey } from '../../membership/electorate.js';
 import type { LearnerTracker } from '../leader/learner-tracker.js';
 import type { NodeInfoPoller } from '../leader/node-info-poller.js';
@@ -40,7 +40,7 @@ export class MemberChangeValidator {
       const generation = this.newcomers.dataOf(node, since);
       // The node is already a member with its current generation: it is being added again, or was already replaced.
       if (known !== undefined && (generation ?? known.data) === known.data) {
-        const votes = playing({ ...newest, members: [known] }, 'acceptor').length > 0;
+        const votes = membersWithRole({ ...newest, members: [known] }, 'acceptor').length > 0;
         if (add.includes(node) || present.has(node) || (generation !== undefined && !votes)) continue;
         if (generation === undefined)
           return `${node} does not answer yet. If its data are lost, start it with an empty data directory; if they are not, there is nothing to replace. To put a node of another name in its place, add that one, and remove ${node}`;
@@ -67,13 +67,13 @@ export class MemberChangeValidator {
   /** Returns why `next` cannot follow `newest`, either yet or at all; undefined if it can. */
   obstacle(newest: Configuration, next: Configuration, { force, quorums }: ChangeMembers): MemberChangeResponse | undefined {
     for (const role of ['acceptor', 'leader', 'learner'])
-      if (playing(next, role).length === 0) return refused(`no node would be left that plays the role ${role}`);
-    const leaders = playing(next, 'leader').map(({ node }) => node);
+      if (membersWithRole(next, role).length === 0) return refused(`no node would be left that plays the role ${role}`);
+    const leaders = membersWithRole(next, 'leader').map(({ node }) => node);
     // Joining nodes show that they are alive by announcing themselves.
     const isThere = (node: string): boolean =>
       node === this.context.self.node || this.facts.answers(node) || this.newcomers.dataOf(node) !== undefined;
     if (!leaders.some(isThere)) return waiting(`nobody could lead: ${leaders.join(', ')} must answer first`);
-    const acceptors = playing(next, 'acceptor');
+    const acceptors = membersWithRole(next, 'acceptor');
     let voters: Voters;
     try {
       voters = this.roster.checked(next);
@@ -84,8 +84,10 @@ export class MemberChangeValidator {
       );
     }
     const isIn = ({ node, data }: Member, role: string): boolean =>
-      playing(newest, role).some((member) => member.node === node && member.data === data);
-    const newcomers = (['acceptor', 'learner'] as const).flatMap((role) => playing(next, role).filter((member) => !isIn(member, role)));
+      membersWithRole(newest, role).some((member) => member.node === node && member.data === data);
+    const newcomers = (['acceptor', 'learner'] as const).flatMap((role) =>
+      membersWithRole(next, role).filter((member) => !isIn(member, role)),
+    );
     for (const member of newcomers) {
       const { node } = member;
       if (!this.roster.runs(node, 'learner')) continue;
@@ -120,13 +122,13 @@ export class MemberChangeValidator {
 
   /** Returns a human-readable reason if unresponsive nodes would prevent the next era from starting or from being settled. */
   #neededToEnd(newest: Configuration, next: Configuration, answers: (member: Member) => boolean): string | undefined {
-    const voting = playing(newest, 'acceptor');
+    const voting = membersWithRole(newest, 'acceptor');
     const promising = new Set(voting.filter(answers).map(({ node, data }) => voterKey(node, data)));
     const silent = voting.filter((member) => !answers(member));
     if (!this.roster.voters(newest.era).isPhase1(promising))
       return `${nodesOf(silent)} must answer first: a leader of the new voting nodes needs the promises of more of the present ones`;
-    const learning = playing(next, 'learner');
-    const { learners, needed } = snapshotsOf(namesOf(playing(next, 'acceptor')), namesOf(learning));
+    const learning = membersWithRole(next, 'learner');
+    const { learners, needed } = snapshotsOf(namesOf(membersWithRole(next, 'acceptor')), namesOf(learning));
     const gone = learning.filter((member) => learners.includes(member.node) && !answers(member));
     if (learners.length - gone.length >= needed) return undefined;
     return `${nodesOf(gone)} must answer first: the change is done once enough nodes hold the state on disk. Is one gone for good, replace or remove that`;
@@ -152,7 +154,7 @@ export const invalidRolesReason = (
     if (!isThere && !add.includes(node) && !replace.includes(node))
       return `${node} is no member, so it plays nothing; to take it in, name it in "add" too`;
     const played = ROLES.filter((role) => roster.runs(node, role));
-    const missing = ROLES.filter((role) => plays({ roles }, role) && !played.includes(role));
+    const missing = ROLES.filter((role) => hasRole({ roles }, role) && !played.includes(role));
     if (missing.length > 0)
       return `${node} cannot play ${missing.join(', ')}: the cluster began with it as ${played.join(', ')}, and it runs nothing else. Start a new node under another name, and add that`;
   }
@@ -173,11 +175,11 @@ export const withRoles = (
   for (const { node, roles } of wished) {
     const at = members.findIndex((member) => member.node === node);
     const member = members[at];
-    if (member === undefined || ROLES.every((role) => plays(member, role) === plays({ roles }, role))) continue;
-    const comesToVote = newest.members.includes(member) && plays({ roles }, 'acceptor') && !plays(member, 'acceptor');
+    if (member === undefined || ROLES.every((role) => hasRole(member, role) === hasRole({ roles }, role))) continue;
+    const comesToVote = newest.members.includes(member) && hasRole({ roles }, 'acceptor') && !hasRole(member, 'acceptor');
     const data = comesToVote ? dataOf(node) : member.data;
     if (data === undefined) return node;
-    changed[at] = { ...member, data, roles: ROLES.every((role) => plays({ roles }, role)) ? [ALL_ROLES] : roles };
+    changed[at] = { ...member, data, roles: ROLES.every((role) => hasRole({ roles }, role)) ? [ALL_ROLES] : roles };
   }
   return changed;
 };
@@ -194,7 +196,9 @@ type QuorumConfiguration = Pick<Configuration, 'members' | 'quorums'>;
 /** Serializes the voters, the quorum rule and the learners whose snapshots count into a string for comparison. */
 const needed = (configuration: QuorumConfiguration): string => {
   const known = new Map(configuration.members.map(({ node, data }) => [node, voterKey(node, data)]));
-  const [acceptors, learners] = (['acceptor', 'learner'] as const).map((role) => playing(configuration, role).map(({ node }) => node));
+  const [acceptors, learners] = (['acceptor', 'learner'] as const).map((role) =>
+    membersWithRole(configuration, role).map(({ node }) => node),
+  );
   const snapshots = snapshotsOf(acceptors ?? [], learners ?? []);
   const keys = [acceptors ?? [], snapshots.learners].map((nodes) => nodes.map((node) => known.get(node)));
   return JSON.stringify([...keys, snapshots.needed, configuration.quorums]);

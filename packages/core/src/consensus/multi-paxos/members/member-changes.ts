@@ -5,7 +5,7 @@ import { formatOfMembers } from '../../../replication/log/entry.js';
 import { membersEntry, settledEntry } from '../../../replication/log/member-entries.js';
 import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership.js';
 import { ballotName } from '../../ballot.js';
-import { playing, plays } from '../../membership/configuration.js';
+import { hasRole, membersWithRole } from '../../membership/configuration.js';
 import { voterKey } from '../../membership/electorate.js';
 import type { ActiveLeader } from '../leader/active-leader.js';
 import type { LearnerTracker } from '../leader/learner-tracker.js';
@@ -72,7 +72,7 @@ export class MemberChanges {
   countable(node: string, progress: Progress): Progress {
     const { by } = progress;
     const member = this.roster.membership.newest.members.find((one) => one.node === node);
-    if (by === undefined || member === undefined || !plays(member, 'acceptor')) return progress;
+    if (by === undefined || member === undefined || !hasRole(member, 'acceptor')) return progress;
     return member.data === FOUNDER_GENERATION || member.data === by ? progress : { ...progress, snapshot: 0 };
   }
 
@@ -128,7 +128,9 @@ export class MemberChanges {
     return [newest, settled.era < newest.era ? before : undefined].some(
       (each) =>
         each &&
-        playing(each, 'leader').some(({ node, data }) => node === self.node && (data === FOUNDER_GENERATION || data === generation)),
+        membersWithRole(each, 'leader').some(
+          ({ node, data }) => node === self.node && (data === FOUNDER_GENERATION || data === generation),
+        ),
     );
   }
 

@@ -1,11 +1,11 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
 import { type Configuration, FOUNDER_GENERATION, type Membership } from '../../../replication/log/membership.js';
-import type { FollowingGroup } from '../../../wiring/following.js';
+import type { DependentGroup } from '../../../wiring/dependent-group.js';
 import type { Topology } from '../../../wiring/topology.js';
-import { configurationOf, playing } from '../../membership/configuration.js';
+import { configurationOf, membersWithRole } from '../../membership/configuration.js';
+import { DependentGroups, type MembershipUpdate } from '../../membership/dependent-groups.js';
 import { Electorate, Voters } from '../../membership/electorate.js';
-import { Followers, type MembersTold } from '../../membership/followers.js';
 import { Members } from '../../membership/members.js';
 import type { QuorumSystem } from '../../quorum.js';
 import type { GroupQuorums } from '../../quorums/named.js';
@@ -21,7 +21,7 @@ import { type Placement, placed } from '../placement.js';
 export class Roster extends Members implements Placement {
   #newest: Placement;
   readonly #placements = new WeakMap<Configuration, Placement>();
-  #followers: Followers | undefined;
+  #dependentGroups: DependentGroups | undefined;
 
   /**
    * `first` is the cluster's initial placement. `quorums` builds the quorums for other acceptor sets; without it the membership is fixed.
@@ -32,7 +32,7 @@ export class Roster extends Members implements Placement {
     began: Pick<Topology, 'nodes' | 'roles'>,
     private readonly quorums?: GroupQuorums,
     joins = false,
-    private readonly following: readonly FollowingGroup[] = [],
+    private readonly following: readonly DependentGroup[] = [],
     /** True if the deployment has many groups, whose leaders should be spread across the nodes. */
     private readonly isOneOfMany = false,
   ) {
@@ -44,10 +44,15 @@ export class Roster extends Members implements Placement {
   static of(placement: Pick<Placement, 'acceptors' | 'quorum'> & Partial<Placement>): Roster {
     if (placement instanceof Roster) return placement;
     const { proposers = [], leaders = [], acceptors, learners = [] } = placement;
-    const playing: Record<string, readonly string[]> = { proposer: proposers, leader: leaders, acceptor: acceptors, learner: learners };
-    const nodes = [...new Set(Object.values(playing).flat())];
-    const roles = (node: string): readonly string[] => Object.keys(playing).filter((role) => playing[role]?.includes(node));
-    const first = placed({ playing: (role) => playing[role] ?? [] }, () => placement.quorum);
+    const membersWithRole: Record<string, readonly string[]> = {
+      proposer: proposers,
+      leader: leaders,
+      acceptor: acceptors,
+      learner: learners,
+    };
+    const nodes = [...new Set(Object.values(membersWithRole).flat())];
+    const roles = (node: string): readonly string[] => Object.keys(membersWithRole).filter((role) => membersWithRole[role]?.includes(node));
+    const first = placed({ playing: (role) => membersWithRole[role] ?? [] }, () => placement.quorum);
     return new Roster({ ...first, ...placement }, { nodes, roles });
   }
 
@@ -93,19 +98,19 @@ export class Roster extends Members implements Placement {
   }
 
   /** This role's link to the dependent groups, which inherit this log's membership. */
-  get followers(): Followers | undefined {
-    return this.#followers;
+  get followers(): DependentGroups | undefined {
+    return this.#dependentGroups;
   }
 
   /** Starts forwarding the membership changes that this role learns to the dependent groups. */
   tellFollowers(context: Pick<ActorContext, 'self' | 'address'>, effects: Effects): void {
-    if (this.following.length > 0) this.#followers = new Followers(context, effects, this.following);
+    if (this.following.length > 0) this.#dependentGroups = new DependentGroups(context, effects, this.following);
   }
 
   override learn(membership: Membership): boolean {
     if (!super.learn(membership)) return false;
     this.#newest = this.#placed(membership.newest);
-    this.#followers?.tell(membership);
+    this.#dependentGroups?.tell(membership);
     return true;
   }
 
@@ -113,7 +118,7 @@ export class Roster extends Members implements Placement {
    * Sends this role's membership to the other roles of this node. Otherwise, until the learner reached the change in the log, they would
    * neither recognize a leader of a later era nor contact the new members.
    */
-  spread(context: Pick<ActorContext, 'self' | 'address'>, effects: Effects<MembersTold>): void {
+  spread(context: Pick<ActorContext, 'self' | 'address'>, effects: Effects<MembershipUpdate>): void {
     const { membership } = this;
     const { self } = context;
     for (const role of ['acceptor', 'leader', 'learner', 'proposer'] as const)
@@ -128,7 +133,7 @@ export class Roster extends Members implements Placement {
     node: string,
     question: Prepare | PreVote,
     context: Pick<ActorContext, 'address'>,
-    effects: Effects<MembersTold | Prepare | PreVote>,
+    effects: Effects<MembershipUpdate | Prepare | PreVote>,
   ): void {
     const { membership } = this;
     const acceptor = context.address('acceptor', node);
@@ -247,7 +252,7 @@ export class Roster extends Members implements Placement {
 
   /** Returns the voters of a configuration. Throws `ConfigurationError` (`BAD_QUORUMS`) if its quorum rule is invalid for its acceptors. */
   checked(configuration: Configuration): Voters {
-    const acceptors = playing(configuration, 'acceptor').map(({ node }) => node);
+    const acceptors = membersWithRole(configuration, 'acceptor').map(({ node }) => node);
     return new Voters(configuration, this.quorums?.(acceptors, configuration.quorums) ?? this.quorum);
   }
 
@@ -255,7 +260,7 @@ export class Roster extends Members implements Placement {
     if (configuration.version === 0 || !this.canChange) return this.first;
     let known = this.#placements.get(configuration);
     if (known === undefined) {
-      const topology = { playing: (role: string) => playing(configuration, role).map(({ node }) => node) };
+      const topology = { playing: (role: string) => membersWithRole(configuration, role).map(({ node }) => node) };
       this.#placements.set(configuration, (known = placed(topology, () => this.quorumOf(configuration))));
     }
     return known;

@@ -1,8 +1,8 @@
 import { describeMembers } from '../../../replication/log/describe-members.js';
 import { type Entry, EntryType } from '../../../replication/log/entry.js';
 import type { Membership } from '../../../replication/log/membership.js';
-import { type Fields, type Phrasebook, say, slots } from '../../../tracing/phrases.js';
-import { type Epoch, type Epochs, lastOf } from '../../enrolment/epochs.js';
+import { type Fields, formatSlots, formatValue, type Phrasebook } from '../../../tracing/phrases.js';
+import { type DataEpoch, type DataEpochs, lastEpochOf } from '../../enrolment/data-epochs.js';
 import type { Changes, MembersAre, Promise1b, Vote } from '../messages.js';
 
 /** Max number of entries or votes to list individually. */
@@ -21,14 +21,14 @@ const tellEntry = (entry: Entry): string => {
 const tellSlots = (fields: Fields): string => {
   const { entries } = fields as { readonly entries?: readonly Entry[] };
   if (entries?.length === 0) return 'nothing';
-  if (entries === undefined || entries.length > MAX_LISTED_ENTRIES) return slots(fields);
-  return `${slots(fields)} = ${entries.map(tellEntry).join(', ')}`;
+  if (entries === undefined || entries.length > MAX_LISTED_ENTRIES) return formatSlots(fields);
+  return `${formatSlots(fields)} = ${entries.map(tellEntry).join(', ')}`;
 };
 
 const tellVotes = (votes: readonly Vote[]): string => {
   if (votes.length === 0) return 'no vote';
   if (votes.length > MAX_LISTED_ENTRIES) return `${votes.length} votes`;
-  return `voted ${votes.map(({ slot, ballot, entry }) => `at ${say(ballot)} for slot ${slot} = ${tellEntry(entry)}`).join(', ')}`;
+  return `voted ${votes.map(({ slot, ballot, entry }) => `at ${formatValue(ballot)} for slot ${slot} = ${tellEntry(entry)}`).join(', ')}`;
 };
 
 const tellChanges = ({ add, remove, replace, roles = [], quorums }: Changes): string =>
@@ -55,19 +55,19 @@ export const multiPaxosPhrases: Phrasebook = {
     promise: (fields) => {
       const { ballot, votes, chosen, chunks, chunk } = fields as unknown as Promise1b;
       const piece = chunks > 1 ? `, piece ${chunk + 1} of ${chunks}` : '';
-      return `promise ${say(ballot)}: ${tellVotes(votes)} (chosen below ${chosen}${piece})`;
+      return `promise ${formatValue(ballot)}: ${tellVotes(votes)} (chosen below ${chosen}${piece})`;
     },
-    accept: (fields) => `accept ${say(fields.ballot)} ${tellSlots(fields)} (commit ${fields.commit})`,
-    accepted: (fields) => `accepted ${say(fields.ballot)} ${slots(fields)}`,
+    accept: (fields) => `accept ${formatValue(fields.ballot)} ${tellSlots(fields)} (commit ${fields.commit})`,
+    accepted: (fields) => `accepted ${formatValue(fields.ballot)} ${formatSlots(fields)}`,
     nack: 'nack {ballot}: promised {promised}',
     probe: 'probe: no leader for {silence} ms?',
     probed: ({ silent }) => `probed: ${silent ? 'no leader' : 'a leader lives'}`,
     enrol: ({ epochs }) => {
-      const { epoch } = lastOf(epochs as Epochs);
+      const { epoch } = lastEpochOf(epochs as DataEpochs);
       return epoch === 0 ? 'enrol me' : `enrol me in epoch ${epoch}`;
     },
     enrolled: ({ recorded }) => {
-      const { epoch } = recorded as Epoch;
+      const { epoch } = recorded as DataEpoch;
       return epoch === 0 ? 'enrolled' : `enrolled in epoch ${epoch}`;
     },
     truncated: 'truncated below {below}',
@@ -136,10 +136,10 @@ export const multiPaxosPhrases: Phrasebook = {
     stand: 'stands with {ballot} from slot {from}',
     preempted: 'is preempted: {ballot} by {by}',
     lead: 'leads with {ballot} from slot {from}: {adopted} adopted, {gaps} gaps',
-    propose: (fields) => `proposes ${tellSlots(fields)} at ${say(fields.ballot)}`,
+    propose: (fields) => `proposes ${tellSlots(fields)} at ${formatValue(fields.ballot)}`,
     rest: 'has nothing to do, and rests at {ballot}',
     wake: 'wakes, and leads on with {ballot}',
-    choose: (fields) => `knows that ${tellSlots(fields)} is chosen at ${say(fields.ballot)}`,
+    choose: (fields) => `knows that ${tellSlots(fields)} is chosen at ${formatValue(fields.ballot)}`,
     ask: 'asks, for reads, whether it still leads at {ballot}',
     read: 'reads, from index {index}',
     'ask quorum': 'asks, for read {round}, how far acceptors have voted',
@@ -147,7 +147,7 @@ export const multiPaxosPhrases: Phrasebook = {
     'read by lease': 'reads by its lease, from index {index}',
     grantLease: 'grants a lease to the leader of {ballot}',
     promise: 'promises {ballot}',
-    vote: (fields) => `votes at ${say(fields.ballot)} for ${tellSlots(fields)}`,
+    vote: (fields) => `votes at ${formatValue(fields.ballot)} for ${tellSlots(fields)}`,
     truncate: 'forgets all below slot {below}',
     apply: (fields) => `executes slot ${fields.slot} = ${tellEntry(fields.entry as Entry)}${tellEffect(fields)}`,
     snapshot: 'begins a snapshot of all below slot {next}',

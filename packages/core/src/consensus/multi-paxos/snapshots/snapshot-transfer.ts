@@ -1,6 +1,6 @@
 import type { Random } from '../../../actor/random.js';
 import type { Restoring } from '../../../replication/state-machine.js';
-import { type Fragment, fragmentsOf, Pieces } from '../../state-transfer/fragments.js';
+import { ChunkAssembler, type Fragment, fragmentsOf } from '../../state-transfer/fragments.js';
 import type { SnapshotAhead, SnapshotFragment } from '../messages.js';
 import { MESSAGE_CHUNK_BYTES } from '../sizes.js';
 
@@ -205,7 +205,7 @@ export class SnapshotSender {
 
 /** The receiver's side of a snapshot transfer. Reassembles fragments into chunks, and passes on each chunk as soon as it is complete. */
 export class SnapshotReceiver {
-  readonly #pieces = new Pieces();
+  readonly #chunkAssembler = new ChunkAssembler();
   #expected = 0;
   /** The `cut` of the first fragment. */
   #cut: number | undefined;
@@ -236,7 +236,7 @@ export class SnapshotReceiver {
     this.#cut = cut;
     this.#expected++;
     this.bytes += found.bytes.length;
-    const piece = this.#pieces.add(found);
+    const piece = this.#chunkAssembler.add(found);
     if (piece !== undefined) this.into.add(piece);
     return true;
   }

@@ -1,6 +1,6 @@
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Effects } from '../../../actor/effect.js';
-import type { ClocksBelieved } from '../../../wiring/protocol.js';
+import type { LogTimeResynced } from '../../../wiring/protocol.js';
 import type { PeerTracker } from '../leader/peer-tracker.js';
 import type { Phase2 } from '../leader/phase-2/phase-2.js';
 import type { LeaderTime } from './log-time.js';
@@ -42,7 +42,7 @@ export class LogTimeResync {
     if (this.#set === undefined || this.phase2.commit < this.#set.end) return;
     const { by } = this.#set;
     this.#set = undefined;
-    this.effects.notify({ event: 'clocks believed', by } satisfies ClocksBelieved);
+    this.effects.notify({ event: 'clocks believed', by } satisfies LogTimeResynced);
   }
 
   #setForward(wall: number | undefined): void {

@@ -1,6 +1,6 @@
 import { RefusedError } from '../../../errors.js';
 import type { SubmitOptions } from '../../../replication/client.js';
-import { endOfCall } from '../../call-options.js';
+import { callDeadline } from '../../call-options.js';
 import type { Settle } from '../../calls/settle.js';
 import type { Upgrade, Upgraded } from '../messages.js';
 
@@ -18,7 +18,7 @@ export class UpgradeCalls {
 
   begin({ deadline }: SubmitOptions = {}): Promise<number> {
     return new Promise((resolve, reject) => {
-      this.upgradeCallsPort.send({ kind: 'upgrade', deadline: endOfCall(this.upgradeCallsPort.now(), deadline) });
+      this.upgradeCallsPort.send({ kind: 'upgrade', deadline: callDeadline(this.upgradeCallsPort.now(), deadline) });
       this.#waiting.push({ resolve: resolve as Settle['resolve'], reject });
     });
   }

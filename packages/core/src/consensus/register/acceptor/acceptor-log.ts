@@ -4,7 +4,7 @@ import { blob, index, structure, text } from '../../../encoding/fields.js';
 import { type Membership, membershipField } from '../../../replication/log/membership.js';
 import { type Ballot, ballotField, NO_BALLOT, sameBallot } from '../../ballot.js';
 import { type AdmissionState, admissionField, noAdmission, replayAdmission } from '../../enrolment/admission-log.js';
-import { beginOf, firstThatCounts } from '../../membership/term.js';
+import { baseRoundOfPhase, firstCountedPhase } from '../../membership/config-phase.js';
 import { recordOf, unknownRecord } from '../../record.js';
 import type { ProposerAge } from '../messages.js';
 import { ages as agesField } from '../wire.js';
@@ -87,7 +87,7 @@ export const registerOf = ({ registers, erased }: AcceptorState, key: string): R
   registers.get(key) ?? { ...NO_REGISTER, promised: { round: erased + 1, node: '' } };
 
 /** Stores a key's register, and raises the highest round to that of its promise. */
-export const keep = (state: AcceptorState, key: string, register: Register): void => {
+export const storeRegister = (state: AcceptorState, key: string, register: Register): void => {
   state.registers.set(key, register);
   state.round = Math.max(state.round, register.promised.round);
 };
@@ -113,9 +113,9 @@ export const membersRecord = (members: KnownMembers): Uint8Array => recordOf(Kin
  * Stores the membership, and removes the keys whose votes no longer count because their chosen values have since been rewritten or deleted.
  * Returns the removed keys.
  */
-export const keepMembers = (state: AcceptorState, members: KnownMembers): readonly [string, Register][] => {
+export const storeMembers = (state: AcceptorState, members: KnownMembers): readonly [string, Register][] => {
   state.members = members;
-  const first = beginOf(firstThatCounts(members.least));
+  const first = baseRoundOfPhase(firstCountedPhase(members.least));
   const old = [...state.registers].filter(([, { promised }]) => promised.round < first);
   for (const [key] of old) state.registers.delete(key);
   return old;
@@ -126,7 +126,7 @@ export const headRecord = ({ round, ages, admission }: AcceptorState): Uint8Arra
   recordOf(Kind.Head, head, { round, ages: Array.from(ages, ([node, age]) => ({ node, age })), admission });
 
 /** Approximate size in bytes of a checkpoint chunk. Chunks are small so that producing one does not stall the node. */
-const CHECKPOINT_PIECE_BYTES = 64 * 1024;
+const CHECKPOINT_CHUNK_BYTES = 64 * 1024;
 
 /** Returns the whole state in chunks, from a point-in-time view that later votes do not affect. */
 export const acceptorCheckpoint = (state: AcceptorState): Iterable<Uint8Array> => {
@@ -139,7 +139,7 @@ export const acceptorCheckpoint = (state: AcceptorState): Iterable<Uint8Array> =
       if (members !== undefined) yield membersRecord(members);
       for (let at = 0; at < registers.length; ) {
         const from = at;
-        for (let bytes = 0; at < registers.length && bytes < CHECKPOINT_PIECE_BYTES; at++) {
+        for (let bytes = 0; at < registers.length && bytes < CHECKPOINT_CHUNK_BYTES; at++) {
           const [key, register] = registers[at] as [string, Register];
           bytes += bytesOf(key, register);
         }
@@ -170,7 +170,7 @@ const replay = (state: AcceptorState, reader: ByteReader): void => {
       const key = text.read(reader);
       const register = registerField.read(reader);
       // Copy the state, so that it does not keep the larger chunk in memory.
-      keep(state, key, { ...register, state: register.state.slice() });
+      storeRegister(state, key, { ...register, state: register.state.slice() });
       break;
     }
     case Kind.Erase: {
@@ -186,7 +186,7 @@ const replay = (state: AcceptorState, reader: ByteReader): void => {
       break;
     }
     case Kind.Members:
-      keepMembers(state, membersField.read(reader));
+      storeMembers(state, membersField.read(reader));
       break;
     default:
       if (!replayAdmission(state.admission, kind, reader)) throw unknownRecord(kind);

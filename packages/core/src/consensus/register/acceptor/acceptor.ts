@@ -4,9 +4,9 @@ import type { Effects } from '../../../actor/effect.js';
 import { sameBytes } from '../../../encoding/bytes.js';
 import { type Ballot, compareBallots, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
 import { Admission, type Admitting } from '../../enrolment/admission.js';
-import type { MembersTold } from '../../membership/followers.js';
-import { beginOf, isPlausible } from '../../membership/term.js';
-import { TermMembers } from '../../membership/term-members.js';
+import { baseRoundOfPhase, isPlausible } from '../../membership/config-phase.js';
+import type { MembershipUpdate } from '../../membership/dependent-groups.js';
+import { PhaseMembers } from '../../membership/phase-members.js';
 import type { RegisterEvent } from '../events.js';
 import type { Accept, AcceptorMessage, Erase, List, Prepare, RegisterMessage, Survey } from '../messages.js';
 import type { RegisterOptions } from '../options.js';
@@ -17,14 +17,14 @@ import {
   bytesOf,
   erase,
   eraseRecord,
-  keep,
   type Register,
   recoverAcceptor,
   registerOf,
   registerRecord,
+  storeRegister,
 } from './acceptor-log.js';
+import { BallotEligibility } from './ballot-eligibility.js';
 import { KeyList } from './key-list.js';
-import { Standing } from './standing.js';
 
 /**
  * The CASPaxos acceptor: keeps a promise and a vote for every key. (Rystsov, CASPaxos §2.2; `RULES.md` §2 and §3) The gate ensures that
@@ -33,8 +33,8 @@ import { Standing } from './standing.js';
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly #state: AcceptorState;
   readonly admission: Admission;
-  readonly #members: TermMembers;
-  readonly #standing: Standing;
+  readonly #members: PhaseMembers;
+  readonly #ballotEligibility: BallotEligibility;
   readonly #keyList: KeyList;
   /** Total size of all keys in bytes. `#loggedBytes` counts the bytes appended to the node's log since the last checkpoint. */
   #bytes = 0;
@@ -48,8 +48,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     private readonly options: Pick<RegisterOptions, 'retry' | 'checkpointBytes'>,
   ) {
     this.#state = recoverAcceptor(context.recovered);
-    this.#members = new TermMembers(placement);
-    this.#standing = new Standing(
+    this.#members = new PhaseMembers(placement);
+    this.#ballotEligibility = new BallotEligibility(
       context,
       effects,
       this.#members,
@@ -58,8 +58,17 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       (old) => this.#removed(old),
     );
     const { admission } = this.#state;
-    this.admission = new Admission(context, effects, placement, options.retry, admission, undefined, undefined, this.#standing.rights);
-    this.#standing.recover();
+    this.admission = new Admission(
+      context,
+      effects,
+      placement,
+      options.retry,
+      admission,
+      undefined,
+      undefined,
+      this.#ballotEligibility.rights,
+    );
+    this.#ballotEligibility.recover();
     this.#keyList = new KeyList(context.random, this.#state);
     for (const [key, register] of this.#state.registers) this.#bytes += bytesOf(key, register);
     this.#loggedBytes = this.#bytes;
@@ -79,7 +88,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       this.#keep(key, { promised: ballot, accepted, state });
       if (this.context.tracing) this.effects.trace({ event: 'promise', key, ballot } satisfies RegisterEvent);
     }
-    this.effects.send(proposer, { kind: 'promise', key, ballot, nonce, accepted, state, by: this.#standing.by });
+    this.effects.send(proposer, { kind: 'promise', key, ballot, nonce, accepted, state, by: this.#ballotEligibility.by });
     this.#checkpointIfDue();
     this.#show();
   }
@@ -108,11 +117,11 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   /** Reports the highest promised round and the proposer's min age. An acceptor that may have lost promises must not respond. */
   survey({ nonce, term = 0 }: Survey, proposer: Address): void {
-    if (term < this.#standing.least) this.#standing.tell(proposer);
-    const obstacle = this.#standing.obstacle(term, 'may promise');
+    if (term < this.#ballotEligibility.least) this.#ballotEligibility.tell(proposer);
+    const obstacle = this.#ballotEligibility.obstacle(term, 'may promise');
     if (obstacle !== undefined) return this.#ignore('survey', obstacle);
     const { ages, round } = this.#state;
-    this.effects.send(proposer, { kind: 'surveyed', nonce, round, age: ages.get(proposer.node) ?? 0, by: this.#standing.by });
+    this.effects.send(proposer, { kind: 'surveyed', nonce, round, age: ages.get(proposer.node) ?? 0, by: this.#ballotEligibility.by });
   }
 
   /**
@@ -120,21 +129,21 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    * meantime.
    */
   list({ nonce, term, list, from }: List, proposer: Address): void {
-    const obstacle = this.#standing.obstacle(term, 'may promise');
+    const obstacle = this.#ballotEligibility.obstacle(term, 'may promise');
     if (obstacle !== undefined) return this.#ignore('list', obstacle);
-    this.#standing.seal(term);
-    this.effects.send(proposer, { kind: 'listed', nonce, ...this.#keyList.page(term, list, from), by: this.#standing.by });
+    this.#ballotEligibility.seal(term);
+    this.effects.send(proposer, { kind: 'listed', nonce, ...this.#keyList.page(term, list, from), by: this.#ballotEligibility.by });
   }
 
-  members({ membership }: MembersTold): void {
-    if (!this.#standing.learn(membership)) return;
+  members({ membership }: MembershipUpdate): void {
+    if (!this.#ballotEligibility.learn(membership)) return;
     this.#keyList.forget();
     this.#show();
   }
 
   erase({ key, ballot, ages }: Erase, proposer: Address): void {
     const term = this.#members.termOf(ballot);
-    const obstacle = term < this.#standing.least ? 'past' : this.#standing.obstacle(term, 'may vote');
+    const obstacle = term < this.#ballotEligibility.least ? 'past' : this.#ballotEligibility.obstacle(term, 'may vote');
     if (obstacle !== undefined) return this.#ignore('erase', obstacle);
     const before = this.#state.registers.get(key);
     const gone = erase(this.#state, key, ballot, ages);
@@ -160,14 +169,14 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    */
   #answers(message: 'prepare' | 'accept', key: string, ballot: Ballot, nonce: number, proposer: Address): boolean {
     const term = this.#members.termOf(ballot);
-    const { least } = this.#standing;
+    const { least } = this.#ballotEligibility;
     if (term < least) {
-      this.#standing.tell(proposer);
-      const promised = { round: beginOf(least), node: this.context.self.node };
+      this.#ballotEligibility.tell(proposer);
+      const promised = { round: baseRoundOfPhase(least), node: this.context.self.node };
       this.effects.send(proposer, { kind: 'nack', key, ballot, nonce, promised });
       return false;
     }
-    const obstacle = this.#standing.obstacle(term, message === 'accept' ? 'may vote' : 'may promise');
+    const obstacle = this.#ballotEligibility.obstacle(term, message === 'accept' ? 'may vote' : 'may promise');
     if (obstacle === undefined) return true;
     this.#ignore(message, obstacle);
     return false;
@@ -203,7 +212,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   #keep(key: string, register: Register): void {
     const before = this.#state.registers.get(key);
     if (before !== undefined) this.#bytes -= bytesOf(key, before);
-    keep(this.#state, key, register);
+    storeRegister(this.#state, key, register);
     this.#bytes += bytesOf(key, register);
     const record = registerRecord(key, register);
     this.#loggedBytes += record.length;

@@ -1,6 +1,6 @@
 import type { Random } from '../../../actor/random.js';
 import { text } from '../../../encoding/fields.js';
-import type { Listed } from '../messages.js';
+import type { ListResponse } from '../messages.js';
 import type { AcceptorState } from './acceptor-log.js';
 
 /** Size in bytes at which a page of keys is closed. */
@@ -19,7 +19,7 @@ export class KeyList {
    * Returns the page at offset `from` of list `id`. Returns the first page if `id` is not the current list, for example one of an earlier
    * incarnation.
    */
-  page(term: number, id: number, from: number): Pick<Listed, 'list' | 'from' | 'keys' | 'all'> {
+  page(term: number, id: number, from: number): Pick<ListResponse, 'list' | 'from' | 'keys' | 'all'> {
     if (this.#list?.term !== term) {
       const keys = [...this.state.registers].filter(([, { accepted }]) => accepted.round > 0).map(([key]) => key);
       this.#list = { term, id: this.random.uint32(), keys };

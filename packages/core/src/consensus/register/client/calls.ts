@@ -17,7 +17,7 @@ export interface Closures {
 }
 
 /** The names of a registered change and query, with the encoded argument. The query '' returns the value and version. */
-export interface Named {
+export interface NamedFunctions {
   readonly change: string;
   readonly query: string;
   readonly argument: Uint8Array;
@@ -27,7 +27,7 @@ export interface Named {
 export class Call {
   constructor(
     readonly key: string,
-    readonly work: Closures | Named,
+    readonly work: Closures | NamedFunctions,
     /** The call's deadline, on this node's clock. */
     readonly deadline: number,
     readonly settle: Settle,
@@ -36,4 +36,4 @@ export class Call {
   ) {}
 }
 
-export const isNamed = (work: Closures | Named): work is Named => typeof work.change === 'string';
+export const isNamed = (work: Closures | NamedFunctions): work is NamedFunctions => typeof work.change === 'string';

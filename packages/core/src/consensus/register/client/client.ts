@@ -3,16 +3,16 @@ import { errorFrom, RefusedError } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
 import { plainData } from '../../../replication/values/plain-data.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
-import { measured } from '../../call-meter.js';
-import { endOfCall } from '../../call-options.js';
+import { withCallMetrics } from '../../call-meter.js';
+import { callDeadline } from '../../call-options.js';
 import { errorOf, outcome$ } from '../../calls/settle.js';
-import { type Doubtful, unknownOutcome } from '../../calls/unknown-outcome.js';
+import { type InDoubtOperation, unknownOutcome } from '../../calls/unknown-outcome.js';
 import { StopErrors } from '../../stop-errors.js';
 import type { Settled, Settlement, Submit } from '../messages.js';
 import { BUILT_IN, COMPARE_AND_SET, DELETE, READ, SET_ONCE, versionedValue } from '../named-changes.js';
 import type { Operation, Rejected } from '../operation.js';
 import { isKey, MAX_KEY_BYTES } from '../text.js';
-import { Call, type Closures, type Named, type Versioned } from './calls.js';
+import { Call, type Closures, type NamedFunctions, type Versioned } from './calls.js';
 
 /** Options for operations on a register. */
 export interface ChangeOptions {
@@ -81,7 +81,7 @@ export interface RegisterClient<State = unknown> {
 }
 
 /** The node functions that the client needs. */
-export interface Door extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
+export interface RegisterClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Submit): void;
 }
 
@@ -95,7 +95,7 @@ export class RegisterCalls implements RegisterClient {
   #unsent: Call[] = [];
 
   constructor(
-    private readonly door: Door,
+    private readonly registerClientPort: RegisterClientPort,
     private readonly valueBytes: number,
   ) {}
 
@@ -159,7 +159,7 @@ export class RegisterCalls implements RegisterClient {
   stop(): void {
     const unsent = new Set(this.#unsent);
     this.#unsent = [];
-    const errors = new StopErrors(this.door);
+    const errors = new StopErrors(this.registerClientPort);
     for (const call of this.#waiting)
       call.settle.reject(
         unsent.has(call)
@@ -175,9 +175,9 @@ export class RegisterCalls implements RegisterClient {
     return this.#call$(key, () => this.#named(change, argument), options) as Observable<Versioned>;
   }
 
-  #named(change: string, argument: unknown, query = ''): Named {
-    const bytes = this.#arguments.encode(argument ?? null, this.valueBytes + MIN_ROOM).slice();
-    if (bytes.length > this.valueBytes + MIN_ROOM)
+  #named(change: string, argument: unknown, query = ''): NamedFunctions {
+    const bytes = this.#arguments.encode(argument ?? null, this.valueBytes + ARGUMENT_OVERHEAD_BYTES).slice();
+    if (bytes.length > this.valueBytes + ARGUMENT_OVERHEAD_BYTES)
       throw new RefusedError('TOO_LARGE', `an argument of ${bytes.length} bytes; at most ${this.valueBytes} are allowed. Nothing was sent`);
     return { change, query, argument: bytes };
   }
@@ -190,8 +190,8 @@ export class RegisterCalls implements RegisterClient {
           `a key must be a well-formed string of at most ${MAX_KEY_BYTES} bytes in UTF-8. Nothing was sent`,
         );
       const asked = work();
-      const settle = measured(waiting, this.door, asked.change === READ ? 'read' : 'command');
-      const call = new Call(key, asked, endOfCall(this.door.now(), deadline), settle);
+      const settle = withCallMetrics(waiting, this.registerClientPort, asked.change === READ ? 'read' : 'command');
+      const call = new Call(key, asked, callDeadline(this.registerClientPort.now(), deadline), settle);
       this.#send(call);
       // Unsubscribing discards the outcome, but does not cancel the change.
       return () => this.#waiting.delete(call);
@@ -200,7 +200,7 @@ export class RegisterCalls implements RegisterClient {
 
   /** Queues a call and sends it after the currently running code, so that all calls of this turn are batched. */
   #send(call: Call): void {
-    if (this.#unsent.length === 0) this.door.soon(() => this.#flush());
+    if (this.#unsent.length === 0) this.registerClientPort.soon(() => this.#flush());
     this.#unsent.push(call);
     this.#waiting.add(call);
   }
@@ -209,7 +209,7 @@ export class RegisterCalls implements RegisterClient {
     const calls = this.#unsent;
     this.#unsent = [];
     try {
-      if (calls.length > 0) this.door.send({ kind: 'submit', calls });
+      if (calls.length > 0) this.registerClientPort.send({ kind: 'submit', calls });
     } catch (error) {
       for (const call of calls) if (this.#waiting.delete(call)) call.settle.reject(errorFrom(error));
     }
@@ -222,7 +222,7 @@ export class RegisterCalls implements RegisterClient {
         return new RefusedError('REJECTED', reason);
       case 'refused':
       case 'overloaded':
-        return errorOf(settlement.status, reason, this.door);
+        return errorOf(settlement.status, reason, this.registerClientPort);
       case 'unknown':
         return this.#unknown(reason, call, settlement.operation);
     }
@@ -230,19 +230,20 @@ export class RegisterCalls implements RegisterClient {
 
   /** Creates the error for an unknown outcome. `operation` is undefined if the outcome can no longer be determined. */
   #unknown(reason: string, { key, work }: Call, operation: Operation | undefined): Error {
-    const change: Doubtful<unknown> = {
+    const change: InDoubtOperation<unknown> = {
       mayBe: 'it may have happened, and may still until the key is read',
       ask: (settle, { deadline } = {}) => {
-        if (operation === undefined) return this.door.soon(() => settle.reject(unknownOutcome(reason, change, this.door)));
-        const again = new Call(key, work, endOfCall(this.door.now(), deadline), settle, operation);
-        this.door.send({ kind: 'submit', calls: [again] });
+        if (operation === undefined)
+          return this.registerClientPort.soon(() => settle.reject(unknownOutcome(reason, change, this.registerClientPort)));
+        const again = new Call(key, work, callDeadline(this.registerClientPort.now(), deadline), settle, operation);
+        this.registerClientPort.send({ kind: 'submit', calls: [again] });
         this.#waiting.add(again);
         return () => this.#waiting.delete(again);
       },
     };
-    return unknownOutcome(reason, change, this.door);
+    return unknownOutcome(reason, change, this.registerClientPort);
   }
 }
 
 /** Extra bytes allowed in an argument in addition to the value that it contains. */
-const MIN_ROOM = 64;
+const ARGUMENT_OVERHEAD_BYTES = 64;

@@ -5,25 +5,25 @@ import type { Envelope } from '../../../actor/envelope.js';
 import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
 import { Follower } from '../../../specification/follow.js';
 import { type Ballot, ballotName, higherBallot, NO_BALLOT } from '../../ballot.js';
-import { type BesideLog, besideLog, type TermObserver } from '../../invariants/beside-log.js';
+import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../../invariants/dependent-group.js';
 import type { Invariant, Report } from '../../invariants/observer.js';
 import { authors, BY_NAME, type Owners } from '../../invariants/owners.js';
 import { NO_REGISTER, recoverAcceptor } from '../acceptor/acceptor-log.js';
 import type { ChooseEvent, EraseEvent, FenceEvent, ProposeEvent, RegisterEvent, VoteEvent } from '../events.js';
 import type { Accepted, Promised } from '../messages.js';
-import { acceptorOf, type Electorate, NOTHING, registerSpecification, type State, type Steps, type Value } from '../specification.js';
+import { acceptorOf, EMPTY_VALUE, type EraQuorums, registerSpecification, type State, type Steps, type Value } from '../specification.js';
 import { decodeState } from '../state.js';
 
 /**
  * The AsSpecified invariant: every step that the roles take is allowed in that state by the register specification (`../specification.ts`).
  */
-export const asSpecified = (members: Electorate | BesideLog): Invariant => ({
+export const asSpecified = (members: EraQuorums | DependentGroupOptions): Invariant => ({
   name: 'AsSpecified',
   overhears: ['proposer'],
   recalls: ['acceptor'],
   watch: (report) =>
     'log' in members
-      ? besideLog(members, (inLog, owners) => new AsSpecified((era) => inLog.electorate(era), owners, report))
+      ? dependentGroupObserver(members, (inLog, owners) => new AsSpecified((era) => inLog.electorate(era), owners, report))
       : new AsSpecified(() => members, BY_NAME, report),
 });
 
@@ -47,7 +47,7 @@ class AsSpecified implements TermObserver {
   readonly #ended = new Map<string, number>();
 
   constructor(
-    private readonly electorate: (era: number) => Electorate,
+    private readonly electorate: (era: number) => EraQuorums,
     private readonly owners: Owners,
     private readonly report: Report,
   ) {}
@@ -71,7 +71,7 @@ class AsSpecified implements TermObserver {
     this.#ended.set(at, term);
     for (const [name, { follower, values, told }] of this.#keys) {
       const { promised, accepted, state } = registers.get(name) ?? NO_REGISTER;
-      const value = values.get(decodeState(state).version) ?? NOTHING;
+      const value = values.get(decodeState(state).version) ?? EMPTY_VALUE;
       follower.state.acceptors[at] = {
         ...acceptorOf(follower.state, at),
         promised: higherBallot(promised, told.get(at) ?? NO_BALLOT),
@@ -113,15 +113,15 @@ class AsSpecified implements TermObserver {
     const { values } = this.#key(key);
     const { version, value: content } = decodeState(state);
     if (version !== from) {
-      const { id, isEmpty } = values.get(from) ?? NOTHING;
+      const { id, isEmpty } = values.get(from) ?? EMPTY_VALUE;
       values.set(version, { id: ballotName(ballot), of: { id, isEmpty }, isEmpty: content === undefined });
     }
-    const value = values.get(version) ?? NOTHING;
+    const value = values.get(version) ?? EMPTY_VALUE;
     this.#take(node, key, 'propose', { ballot, by: authors(this.owners, event), value, next: next.round === 0 ? undefined : next });
   }
 
   #valueIn({ key, state }: VoteEvent | ChooseEvent): Value {
-    return this.#key(key).values.get(decodeState(state).version) ?? NOTHING;
+    return this.#key(key).values.get(decodeState(state).version) ?? EMPTY_VALUE;
   }
 
   #forget(node: string, { key, ballot, age }: FenceEvent): void {

@@ -1,6 +1,6 @@
 import { formatBallot } from '../../ballot.js';
 import type { Invariant } from '../../invariants/observer.js';
-import { termOf } from '../../membership/term.js';
+import { configPhaseOf } from '../../membership/config-phase.js';
 import type { ProposeEvent } from '../events.js';
 
 /**
@@ -13,7 +13,7 @@ export const inTerm: Invariant = {
     traces: ['propose'],
     traced: (node, traced) => {
       const { key, ballot, term } = traced as ProposeEvent;
-      if (termOf(ballot.round) !== term)
+      if (configPhaseOf(ballot.round) !== term)
         report(
           `${node}: ${JSON.stringify(key)} is proposed at ballot ${formatBallot(ballot)}, and its proposer is in ${term === undefined ? 'no term' : `term ${term}`}`,
         );

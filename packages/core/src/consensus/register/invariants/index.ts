@@ -1,10 +1,10 @@
 import type { Topology } from '../../../wiring/topology.js';
-import { type BesideLog, ofGroup } from '../../invariants/beside-log.js';
+import { type DependentGroupOptions, restrictToGroup } from '../../invariants/dependent-group.js';
 import type { Coverage, Invariant } from '../../invariants/observer.js';
 import type { Quorums } from '../../quorum.js';
 import { quorumsOf } from '../../quorums/part.js';
 import type { RegisterEvent } from '../events.js';
-import type { Electorate } from '../specification.js';
+import type { EraQuorums } from '../specification.js';
 import { asSpecified } from './as-specified.js';
 import { inTerm } from './in-term.js';
 import { lineage } from './lineage.js';
@@ -21,12 +21,12 @@ export interface RegisterInvariantsOptions {
  * Returns the invariants that every history of a register group must satisfy, whether or not the group follows a log. Without options,
  * steps are not checked against the specification, since that requires the membership. Throws `ConfigurationError` (`BAD_QUORUMS`).
  */
-export const registerInvariants = (options?: RegisterInvariantsOptions | BesideLog): readonly Invariant[] => {
+export const registerInvariants = (options?: RegisterInvariantsOptions | DependentGroupOptions): readonly Invariant[] => {
   if (options === undefined) return [lineage, oneProposal, inTerm];
-  if ('log' in options) return [...[lineage, oneProposal, inTerm].map((one) => ofGroup(options.group, one)), asSpecified(options)];
+  if ('log' in options) return [...[lineage, oneProposal, inTerm].map((one) => restrictToGroup(options.group, one)), asSpecified(options)];
   const { topology, quorums } = options;
   const quorum = quorumsOf(topology.playing('acceptor'), quorums);
-  const members: Electorate = {
+  const members: EraQuorums = {
     members: quorum.members,
     proposers: topology.playing('proposer'),
     isPhase1: (acceptors) => quorum.isPhase1(acceptors),

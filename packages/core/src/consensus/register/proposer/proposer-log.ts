@@ -5,7 +5,7 @@ import { text } from '../../../encoding/fields.js';
 import { type Checkpointed, SmallState } from '../../small-state.js';
 
 /** Number of rounds reserved at a time, so that most changes need no storage record. */
-const BLOCK = 4096;
+const ROUNDS_PER_RESERVATION = 4096;
 
 /**
  * A register proposer's durable state: the rounds that it may have used, its age (how often it was made to forget a key), and the keys that
@@ -46,7 +46,7 @@ export class ProposerLog {
   /** Allocates an unused round. Its reservation is durable before any later message is sent. */
   take(): number {
     this.#used++;
-    if (this.#used > this.#ceiling) this.#persist(() => (this.#ceiling = this.#used + BLOCK));
+    if (this.#used > this.#ceiling) this.#persist(() => (this.#ceiling = this.#used + ROUNDS_PER_RESERVATION));
     return this.#used;
   }
 

@@ -4,18 +4,18 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Role } from '../../../actor/react.js';
 import { errorFrom } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
-import type { MembersTold, TakeStates } from '../../membership/followers.js';
-import { OwnTerm } from '../../membership/own-term.js';
-import { type Term, TermMembers } from '../../membership/term-members.js';
-import { type Closures, isNamed, type Named } from '../client/calls.js';
+import type { MembershipUpdate, MigrateStateRequest } from '../../membership/dependent-groups.js';
+import { type ConfigPhase, PhaseMembers } from '../../membership/phase-members.js';
+import { ProposerPhase } from '../../membership/proposer-phase.js';
+import { type Closures, isNamed, type NamedFunctions } from '../client/calls.js';
 import type { RegisterEvent } from '../events.js';
 import type {
   Accepted,
-  AgainTimer,
-  Erased,
+  EraseResponse,
   Forget,
-  Forgotten,
-  Listed,
+  ForgetResponse,
+  KeyRetryTimer,
+  ListResponse,
   Nack,
   Operate,
   Outdated,
@@ -24,27 +24,27 @@ import type {
   RegisterMessage,
   Request,
   Settlement,
-  Surveyed,
+  SurveyResponse,
 } from '../messages.js';
 import { DELETE } from '../named-changes.js';
 import { Operation } from '../operation.js';
 import type { RegisterOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { Versions } from '../state.js';
-import { Cache } from './cache.js';
-import { Deletion, SWEEP } from './deletion.js';
-import { ForgottenKeys } from './forgotten-keys.js';
-import { giveUp, KeyWork, type Proposing } from './key-work.js';
+import { VersionAllocator } from '../state.js';
+import { ForgetResponseCache } from './forget-response-cache.js';
+import { KeyMigration } from './key-migration.js';
+import { abandonTask, KeyQueue, type ProposerContext } from './key-queue.js';
+import { PreparedBallotCache } from './prepared-ballot-cache.js';
 import { ProposerLog } from './proposer-log.js';
-import { type Asked, RemoteCallers } from './remote-callers.js';
-import { TakingOver } from './taking-over.js';
+import { RemoteCallers, type RequestedCall } from './remote-callers.js';
 import type { Task } from './task.js';
+import { SWEEP, TombstoneCollector } from './tombstone-collector.js';
 
 /** Interval in ms between checks for expired deadlines and unanswered messages. */
-const LOOK_EVERY = 25;
+const POLL_INTERVAL_MS = 25;
 
 /** Looks up the functions for a registered change and query; undefined if there are none. Throws if the argument cannot be decoded. */
-export type Lookup = (named: Named) => Closures | undefined;
+export type Lookup = (namedFunctions: NamedFunctions) => Closures | undefined;
 
 /**
  * The CASPaxos proposer: changes each register independently, using its own ballots. (Rystsov, CASPaxos §2.2; `RULES.md` §3) Change
@@ -52,15 +52,15 @@ export type Lookup = (named: Named) => Closures | undefined;
  */
 export class Proposer implements Role<ProposerMessage> {
   readonly #log: ProposerLog;
-  readonly #cache: Cache;
-  readonly #shared: Proposing;
-  readonly #deletion: Deletion;
-  readonly #members: TermMembers;
-  readonly #own: OwnTerm;
-  readonly #takingOver: TakingOver;
+  readonly #preparedBallotCache: PreparedBallotCache;
+  readonly #shared: ProposerContext;
+  readonly #tombstoneCollector: TombstoneCollector;
+  readonly #members: PhaseMembers;
+  readonly #own: ProposerPhase;
+  readonly #keyMigration: KeyMigration;
   readonly #remoteCallers: RemoteCallers;
-  readonly #works = new Map<string, KeyWork>();
-  readonly #forgotten = new ForgottenKeys();
+  readonly #works = new Map<string, KeyQueue>();
+  readonly #forgotten = new ForgetResponseCache();
   /** Number of callers' operations that have not settled yet. */
   #size = 0;
   /** Tasks that wait until the proposer has learned which rounds are already used. */
@@ -78,16 +78,24 @@ export class Proposer implements Role<ProposerMessage> {
     private readonly codec: Codec<unknown>,
     private readonly lookUp: Lookup,
   ) {
-    this.#members = new TermMembers(placement);
+    this.#members = new PhaseMembers(placement);
     this.#log = new ProposerLog(effects, context.recovered);
-    this.#cache = new Cache(options.cachedKeys);
+    this.#preparedBallotCache = new PreparedBallotCache(options.cachedKeys);
     this.#remoteCallers = new RemoteCallers(context, effects, (asked, settle) => this.#operate(asked, settle));
     const ask = (node: string, nonce: number, term: number | undefined): void =>
       effects.send(context.address('acceptor', node), { kind: 'survey', nonce, term });
-    this.#own = new OwnTerm(context, this.#members, this.#log, options.retry, ask, (age) => this.#entered(age));
-    const term = (): Term | undefined => this.#own.current;
-    this.#shared = { context, effects, term, options, log: this.#log, cache: this.#cache, versions: new Versions(this.#members) };
-    this.#deletion = new Deletion(context, effects, term, options.retry, this.#log, (key, deadline, done) => {
+    this.#own = new ProposerPhase(context, this.#members, this.#log, options.retry, ask, (age) => this.#entered(age));
+    const term = (): ConfigPhase | undefined => this.#own.current;
+    this.#shared = {
+      context,
+      effects,
+      term,
+      options,
+      log: this.#log,
+      cache: this.#preparedBallotCache,
+      versions: new VersionAllocator(this.#members),
+    };
+    this.#tombstoneCollector = new TombstoneCollector(context, effects, term, options.retry, this.#log, (key, deadline, done) => {
       this.#add(key, {
         operation: new Operation(SWEEP, codec),
         deadline,
@@ -95,7 +103,7 @@ export class Proposer implements Role<ProposerMessage> {
         settle: ({ status }, ballot) => done(status === 'done' && ballot ? { ballot } : status === 'rejected' ? 'in use' : 'not yet'),
       });
     });
-    this.#takingOver = new TakingOver(context, effects, this.#members, options.retry, codec, {
+    this.#keyMigration = new KeyMigration(context, effects, this.#members, options.retry, codec, {
       heard: (round) => this.#heard(round),
       add: (key, task) => this.#add(key, task),
     });
@@ -118,7 +126,7 @@ export class Proposer implements Role<ProposerMessage> {
     this.#remoteCallers.request(request, from);
   }
 
-  #operate({ key, work, deadline, operation }: Asked, settle: (settlement: Settlement) => void): void {
+  #operate({ key, work, deadline, operation }: RequestedCall, settle: (settlement: Settlement) => void): void {
     if (this.#size >= this.options.queue) {
       const reason = `${this.#size} changes wait in the proposer already`;
       // A retried operation may already have taken effect, so its outcome is unknown even if the queue is full.
@@ -129,7 +137,7 @@ export class Proposer implements Role<ProposerMessage> {
     if (typeof change === 'string') return settle({ status: 'refused', reason: change });
     const deletes = work.change === DELETE;
     // Persist the pending removal before writing the tombstone, so that the tombstone is removed even after a crash.
-    if (deletes) this.#deletion.expect(key);
+    if (deletes) this.#tombstoneCollector.expect(key);
     this.#size++;
     this.#add(key, {
       operation: change,
@@ -138,13 +146,13 @@ export class Proposer implements Role<ProposerMessage> {
       settle: (settlement) => {
         this.#size--;
         settle(settlement);
-        if (deletes) this.#deletion.begin();
+        if (deletes) this.#tombstoneCollector.begin();
       },
     });
   }
 
   /** Builds the operation, or returns an error message if the change is unknown or building it throws. */
-  #operationOf(work: Asked['work']): Operation | string {
+  #operationOf(work: RequestedCall['work']): Operation | string {
     try {
       const closures = isNamed(work) ? this.lookUp(work) : work;
       return closures === undefined
@@ -156,7 +164,7 @@ export class Proposer implements Role<ProposerMessage> {
   }
 
   #add(key: string, task: Task): void {
-    if (this.#isOutside) return giveUp(task, this.#whyOutside);
+    if (this.#isOutside) return abandonTask(task, this.#whyOutside);
     if (!this.#ready) {
       this.#early.push({ key, task });
       return this.#lookLater();
@@ -164,30 +172,30 @@ export class Proposer implements Role<ProposerMessage> {
     if (task.operation.age !== undefined && task.operation.age !== this.#log.age)
       return task.settle({ status: 'unknown', reason: 'a key was deleted meanwhile, perhaps this one' });
     let work = this.#works.get(key);
-    if (work === undefined) this.#works.set(key, (work = new KeyWork(key, this.#shared)));
+    if (work === undefined) this.#works.set(key, (work = new KeyQueue(key, this.#shared)));
     work.add(task);
     this.#lookLater();
   }
 
   // ── responses from acceptors ───────────────────────────────────────────────────────────────────────────────────────
 
-  surveyed(answer: Surveyed, { node }: Address): void {
+  surveyed(answer: SurveyResponse, { node }: Address): void {
     this.#own.surveyed(node, answer);
-    this.#takingOver.surveyed(node, answer);
+    this.#keyMigration.surveyed(node, answer);
   }
 
   /** Called when the proposer may use ballots in a new term, or for the first time in this incarnation. */
   #entered(age: number): void {
     if (age > this.#log.age) this.#log.growOlder(0, age);
     if (this.#ready) {
-      this.#cache.clear();
-      this.#deletion.beginAnew();
+      this.#preparedBallotCache.clear();
+      this.#tombstoneCollector.beginAnew();
       for (const work of this.#works.values()) work.renew();
       return;
     }
     this.#ready = true;
     for (const { key, task } of this.#early.splice(0)) this.#add(key, task);
-    this.#deletion.begin();
+    this.#tombstoneCollector.begin();
     this.#show();
   }
 
@@ -216,7 +224,7 @@ export class Proposer implements Role<ProposerMessage> {
     if (age <= this.#log.age) return;
     // The proposer's data is an old copy, from before it was made to forget a key.
     this.#log.growOlder(0, age);
-    this.#cache.clear();
+    this.#preparedBallotCache.clear();
     for (const work of this.#works.values()) work.fence();
   }
 
@@ -226,7 +234,7 @@ export class Proposer implements Role<ProposerMessage> {
     let answer = this.#forgotten.find(question);
     if (answer === undefined) {
       const { key, ballot } = question;
-      this.#cache.drop(key);
+      this.#preparedBallotCache.drop(key);
       this.#log.growOlder(ballot.round);
       const { age } = this.#log;
       if (this.context.tracing) this.effects.trace({ event: 'fence', key, ballot, age } satisfies RegisterEvent);
@@ -237,31 +245,31 @@ export class Proposer implements Role<ProposerMessage> {
     this.effects.send(from, answer);
   }
 
-  forgotten(message: Forgotten, { node }: Address): void {
-    this.#deletion.forgotten(node, message);
+  forgotten(message: ForgetResponse, { node }: Address): void {
+    this.#tombstoneCollector.forgotten(node, message);
   }
 
-  erased(message: Erased, { node }: Address): void {
-    this.#deletion.erased(node, message);
+  erased(message: EraseResponse, { node }: Address): void {
+    this.#tombstoneCollector.erased(node, message);
     this.#show();
   }
 
   deletionTimer(): void {
-    this.#deletion.tick();
+    this.#tombstoneCollector.tick();
     this.#lookLater();
   }
 
   // ── members ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Handles a membership update from the group that decides the membership, or from an acceptor that knows it. */
-  members(told: MembersTold, { node }: Address): void {
+  members(told: MembershipUpdate, { node }: Address): void {
     if (!this.#members.learn(told.membership)) return;
     if (node !== this.context.self.node) this.effects.send(this.context.address('caller'), told);
     this.#own.look();
     const { self, generation } = this.context;
     this.#isOutside = this.#members.isOutside(self.node, generation);
     if (this.#isOutside) {
-      for (const { task } of this.#early.splice(0)) giveUp(task, this.#whyOutside);
+      for (const { task } of this.#early.splice(0)) abandonTask(task, this.#whyOutside);
       for (const work of this.#works.values()) work.leave(this.#whyOutside);
     }
     this.#lookLater();
@@ -271,13 +279,13 @@ export class Proposer implements Role<ProposerMessage> {
     return `${this.context.self.node} is no member any more`;
   }
 
-  takeStates(message: TakeStates, leader: Address): void {
+  takeStates(message: MigrateStateRequest, leader: Address): void {
     this.members({ kind: 'members', membership: message.membership }, leader);
-    this.#takingOver.takeStates(message, leader);
+    this.#keyMigration.takeStates(message, leader);
   }
 
-  listed(answer: Listed, { node }: Address): void {
-    this.#takingOver.listed(node, answer);
+  listed(answer: ListResponse, { node }: Address): void {
+    this.#keyMigration.listed(node, answer);
   }
 
   // ── time ───────────────────────────────────────────────────────────────────────────────────────────────────────────
@@ -289,7 +297,7 @@ export class Proposer implements Role<ProposerMessage> {
     if (!this.#ready) {
       const late = this.#early.filter(({ task }) => task.deadline <= now);
       this.#early = this.#early.filter(({ task }) => task.deadline > now);
-      for (const { task } of late) giveUp(task, 'no quorum answered in time');
+      for (const { task } of late) abandonTask(task, 'no quorum answered in time');
     }
     for (const [key, work] of this.#works) {
       work.look(now);
@@ -299,7 +307,7 @@ export class Proposer implements Role<ProposerMessage> {
     this.#lookLater();
   }
 
-  againTimer({ key }: AgainTimer): void {
+  againTimer({ key }: KeyRetryTimer): void {
     this.#works.get(key)?.again();
   }
 
@@ -310,14 +318,14 @@ export class Proposer implements Role<ProposerMessage> {
   #lookLater(): void {
     if (this.#looking || (this.#works.size === 0 && this.#early.length === 0 && !this.#own.isAsking)) return;
     this.#looking = true;
-    this.effects.startTimer('look', this.#works.size > 0 ? LOOK_EVERY : this.options.retry, { kind: 'lookTimer' });
+    this.effects.startTimer('look', this.#works.size > 0 ? POLL_INTERVAL_MS : this.options.retry, { kind: 'lookTimer' });
   }
 
   #show(): void {
     const { gauges } = this.context;
     gauges.ready = this.#ready;
     gauges.waiting = this.#size;
-    gauges.cachedKeys = this.#cache.size;
+    gauges.cachedKeys = this.#preparedBallotCache.size;
     gauges.deleting = this.#log.deleting.size;
     gauges.age = this.#log.age;
   }

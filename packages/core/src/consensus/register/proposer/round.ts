@@ -1,10 +1,10 @@
 import { type Ballot, compareBallots, NO_BALLOT } from '../../ballot.js';
 import { voterKey } from '../../membership/electorate.js';
-import type { Term } from '../../membership/term-members.js';
+import type { ConfigPhase } from '../../membership/phase-members.js';
 import type { QuorumSystem } from '../../quorum.js';
 import type { Accepted, Promised } from '../messages.js';
 
-const NOTHING = new Uint8Array();
+const NO_BYTES = new Uint8Array();
 
 /**
  * Tallies phase 1 of one ballot: the acceptors that promised it, and the state with the highest vote among them. (`RULES.md` §3.1 and §3.6)
@@ -12,11 +12,11 @@ const NOTHING = new Uint8Array();
 export class Phase1 {
   readonly #promised = new Set<string>();
   #highest: Ballot = NO_BALLOT;
-  #state: Uint8Array = NOTHING;
+  #state: Uint8Array = NO_BYTES;
 
   /** Votes at rounds below `first` no longer count. */
   constructor(
-    private readonly electorate: Pick<Term['electorate'], 'isPhase1' | 'hasAnswered'>,
+    private readonly electorate: Pick<ConfigPhase['electorate'], 'isPhase1' | 'hasAnswered'>,
     private readonly first = 0,
   ) {}
 

@@ -21,9 +21,9 @@ export interface AcceptorState {
 
 /** Record kinds. 2 and 5 are retired kinds for votes without a step; the other missing numbers belong to admission records. */
 const Kind = { Promise: 1, Vote: 9, Head: 10, Members: 11, HeadAndMembers: 12 } as const;
-const BEFORE_RELEASE = [2, 5];
+const RETIRED_RECORD_KINDS = [2, 5];
 
-const NOTHING = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
 const vote = structure<{ readonly at: Step; readonly value: Uint8Array }>({ at: stepField, value: blob });
 const state = { promised: ballotField, voted: stepField, value: blob, admission: admissionField };
@@ -47,7 +47,7 @@ export const membersRecord = (membership: Membership): Uint8Array => recordOf(Ki
  * `StorageError` (`UNKNOWN_FORMAT`) if they were written by the acceptor of another version.
  */
 export const recoverAcceptor = ({ checkpoint = [], records }: RecoveredRole): AcceptorState => {
-  const state: AcceptorState = { promised: NO_BALLOT, voted: NO_BALLOT, value: NOTHING, admission: noAdmission() };
+  const state: AcceptorState = { promised: NO_BALLOT, voted: NO_BALLOT, value: NO_BYTES, admission: noAdmission() };
   for (const piece of checkpoint) replay(state, new ByteReader(piece));
   for (const record of records) replay(state, new ByteReader(record));
   return state;
@@ -76,6 +76,6 @@ const replay = (state: AcceptorState, reader: ByteReader): void => {
       state.members = membershipField.read(reader);
       break;
     default:
-      if (!replayAdmission(state.admission, kind, reader)) throw unknownRecord(kind, BEFORE_RELEASE);
+      if (!replayAdmission(state.admission, kind, reader)) throw unknownRecord(kind, RETIRED_RECORD_KINDS);
   }
 };

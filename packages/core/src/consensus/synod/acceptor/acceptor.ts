@@ -2,9 +2,9 @@ import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Admission, Admitting } from '../../enrolment/admission.js';
-import { playing } from '../../membership/configuration.js';
-import type { MembersTold } from '../../membership/followers.js';
-import { TermMembers } from '../../membership/term-members.js';
+import { membersWithRole } from '../../membership/configuration.js';
+import type { MembershipUpdate } from '../../membership/dependent-groups.js';
+import { PhaseMembers } from '../../membership/phase-members.js';
 import type { Accept, Accepted, AcceptorMessage, Ask, Prepare, Probe, SynodMessage } from '../messages.js';
 import type { SynodOptions } from '../options.js';
 import type { Placement } from '../placement.js';
@@ -14,7 +14,7 @@ import { Voter } from './voter.js';
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly admission: Admission;
   readonly #voter: Voter;
-  readonly #members: TermMembers;
+  readonly #members: PhaseMembers;
   #learners: readonly Address[];
 
   constructor(
@@ -23,7 +23,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     private readonly placement: Placement,
     { retry }: Pick<SynodOptions, 'retry'>,
   ) {
-    this.#members = new TermMembers(placement);
+    this.#members = new PhaseMembers(placement);
     this.#voter = new Voter(context, effects, placement, retry, this.#members);
     this.admission = this.#voter.admission;
     this.#learners = placement.told.map((node) => context.address('learner', node));
@@ -33,10 +33,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#voter.show();
   }
 
-  members({ membership }: MembersTold): void {
+  members({ membership }: MembershipUpdate): void {
     this.#voter.learn(membership);
     if (this.placement.tellsAll)
-      this.#learners = playing(this.#members.membership.newest, 'learner').map(({ node }) => this.context.address('learner', node));
+      this.#learners = membersWithRole(this.#members.membership.newest, 'learner').map(({ node }) => this.context.address('learner', node));
   }
 
   /** Handles a phase-1 request. */
@@ -47,7 +47,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   /** Handles a phase-2 request. */
   accept(message: Accept, proposer: Address): void {
     if (!this.#voter.accept(message, proposer)) return;
-    tellVote(this.effects, { ballot: message.ballot, value: this.#voter.state.value }, proposer, this.#learners);
+    sendVote(this.effects, { ballot: message.ballot, value: this.#voter.state.value }, proposer, this.#learners);
   }
 
   ask(question: Ask, learner: Address): void {
@@ -64,7 +64,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 }
 
 /** Phase 2b: sends a vote to the proposer and the learners. A repeated Accept resends it to all of them, since any may have missed it. */
-export const tellVote = (
+export const sendVote = (
   effects: Effects<Accepted>,
   { ballot, value }: Omit<Accepted, 'kind'>,
   proposer: Address,

@@ -22,7 +22,7 @@ export interface Licence {
 }
 
 /** No-op hooks for use outside a deployment: every acceptor may answer. */
-export const UNLICENSED: Licence = { refuses: () => undefined, by: undefined, used: () => {} };
+export const NO_OP_HOOKS: Licence = { refuses: () => undefined, by: undefined, used: () => {} };
 
 /**
  * The bare rules of a single-decree Paxos acceptor. (Paxos Made Simple §2.2; `RULES.md` §2, rules 1 and 2)
@@ -35,7 +35,7 @@ export class AcceptorRules {
     private readonly context: Pick<ActorContext, 'tracing' | 'gauges'>,
     private readonly effects: Effects<Promise1b | Accepted | Nack | Probed>,
     private readonly state: Triple,
-    private readonly licence: Licence = UNLICENSED,
+    private readonly licence: Licence = NO_OP_HOOKS,
   ) {}
 
   /** Handles a phase-1 request: promises the ballot if allowed, and replies with the last vote. */

@@ -5,10 +5,10 @@ import type { Membership } from '../../../replication/log/membership.js';
 import type { Ballot, Step } from '../../ballot.js';
 import { Admission, type AdmittedAmong, NOT_ADMITTED } from '../../enrolment/admission.js';
 import type { AdmissionMessage } from '../../enrolment/messages.js';
-import type { MembersTold } from '../../membership/followers.js';
-import { EraRights } from '../../membership/rights.js';
-import { eraOfTerm, isPlausible } from '../../membership/term.js';
-import type { TermMembers } from '../../membership/term-members.js';
+import { eraOfPhase, isPlausible } from '../../membership/config-phase.js';
+import type { MembershipUpdate } from '../../membership/dependent-groups.js';
+import type { PhaseMembers } from '../../membership/phase-members.js';
+import { VotingEligibility } from '../../membership/voting-eligibility.js';
 import { type Checkpointed, SmallState } from '../../small-state.js';
 import type { Accept, Accepted, Ask, Nack, Prepare, Probe, Probed, Promise1b } from '../messages.js';
 import { type AcceptorState, acceptorCheckpoint, membersRecord, recoverAcceptor } from './acceptor-log.js';
@@ -23,7 +23,7 @@ export class Voter implements Licence {
   readonly #rules: AcceptorRules;
   readonly #state: AcceptorState;
   readonly #kept: SmallState;
-  readonly #rights: EraRights | undefined;
+  readonly #rights: VotingEligibility | undefined;
 
   /**
    * `retry` is passed to `Admission`. `members` is given if the membership can change. Throws the errors of `Admission` and
@@ -34,7 +34,7 @@ export class Voter implements Licence {
     private readonly effects: Effects<Promise1b | Accepted | Nack | Probed | Checkpointed | AdmissionMessage>,
     among: AdmittedAmong,
     retry: number,
-    private readonly members?: TermMembers,
+    private readonly members?: PhaseMembers,
   ) {
     this.#state = recoverAcceptor(context.recovered);
     this.#rules = new AcceptorRules(context, effects, this.#state, this);
@@ -42,7 +42,7 @@ export class Voter implements Licence {
     const { admission } = this.#state;
     this.#rights =
       members &&
-      new EraRights(
+      new VotingEligibility(
         context,
         members,
         () => this.admission,
@@ -130,9 +130,9 @@ export class Voter implements Licence {
   #obstacle(term: number, counts: 'may vote' | 'may promise', proposer: Address): string | undefined {
     if (this.members === undefined || this.#rights === undefined) return this.admission.mayVote ? undefined : NOT_ADMITTED;
     const { membership, settled } = this.members;
-    if (term < settled) (this.effects as Effects as Effects<MembersTold>).send(proposer, { kind: 'members', membership });
+    if (term < settled) (this.effects as Effects as Effects<MembershipUpdate>).send(proposer, { kind: 'members', membership });
     if (this.members.in(term) === undefined) return 'a ballot of a term that is not known here';
-    const right = this.#rights.at(eraOfTerm(term));
+    const right = this.#rights.at(eraOfPhase(term));
     if (right === 'may vote' || right === counts) return undefined;
     return right === 'not admitted' ? NOT_ADMITTED : right;
   }

@@ -7,7 +7,7 @@ import type { Decided, Expired, LeaderIs, LookTimer, Request } from '../messages
 import type { ProposerBelief } from './belief.js';
 import type { Call } from './calls.js';
 
-const NOTHING = new Uint8Array(0);
+const NO_BYTES = new Uint8Array(0);
 
 /** The strategy by which a node obtains a decision for its callers. */
 export interface Recourse {
@@ -100,7 +100,7 @@ export class Callers {
     const due = [...this.#calls].filter(({ proposerAt }) => proposerAt <= now);
     // One value per node is enough. Pick the oldest, so that every retry proposes the same value.
     const proposing = due.find(({ value }) => value !== undefined);
-    const value = proposing?.value ?? NOTHING;
+    const value = proposing?.value ?? NO_BYTES;
     const isDirect = proposing !== undefined && propose !== undefined && !this.#hasProposed;
     if (!isDirect && (due.length === 0 || this.#nextRequest > now)) return;
     if (proposing !== undefined) {

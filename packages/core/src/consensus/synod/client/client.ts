@@ -2,10 +2,10 @@ import { firstValueFrom, Observable } from 'rxjs';
 import { OverloadedError, RefusedError } from '../../../errors.js';
 import type { Codec } from '../../../replication/codec.js';
 import type { ClientPort } from '../../../wiring/protocol.js';
-import { measured } from '../../call-meter.js';
-import { endOfCall } from '../../call-options.js';
+import { withCallMetrics } from '../../call-meter.js';
+import { callDeadline } from '../../call-options.js';
 import { outcome$, resolveWith, type Settle, settleOf } from '../../calls/settle.js';
-import { type Doubtful, unknownOutcome } from '../../calls/unknown-outcome.js';
+import { type InDoubtOperation, unknownOutcome } from '../../calls/unknown-outcome.js';
 import { StopErrors, withObstacle } from '../../stop-errors.js';
 import type { ClientMessage, Learn, Propose, Watch } from '../messages.js';
 import type { SynodOptions } from '../options.js';
@@ -56,7 +56,7 @@ export interface SynodClient<Value> {
 }
 
 /** The client's interface to its node. */
-export interface Door extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
+export interface DecreeClientPort extends Pick<ClientPort, 'now' | 'soon' | 'obstacle' | 'failure' | 'meter'> {
   send(message: Propose | Learn | Watch): void;
 }
 
@@ -84,7 +84,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
   #decided: Uint8Array | undefined;
 
   constructor(
-    private readonly door: Door,
+    private readonly decreeClientPort: DecreeClientPort,
     private readonly codec: Codec<Value>,
     private readonly options: ClientOptions,
   ) {}
@@ -98,14 +98,14 @@ export class DecreeClient<Value> implements SynodClient<Value> {
   }
 
   propose$(value: Value, { deadline }: ProposeOptions = {}): Observable<Value> {
-    return this.#call('propose', (now, settle) => new Call(this.#encoded(value), now, endOfCall(now, deadline), settle));
+    return this.#call('propose', (now, settle) => new Call(this.#encoded(value), now, callDeadline(now, deadline), settle));
   }
 
   learn$({ deadline, lastResort = 'finish' }: LearnOptions<Value> = {}): Observable<Value> {
     return this.#call('learn', (now, settle) => {
       const value = typeof lastResort === 'object' ? this.#encoded(lastResort.propose) : undefined;
       const proposerAt = lastResort === 'nothing' ? Number.POSITIVE_INFINITY : now + this.options.patience;
-      return new Call(value, proposerAt, endOfCall(now, deadline), settle);
+      return new Call(value, proposerAt, callDeadline(now, deadline), settle);
     });
   }
 
@@ -118,7 +118,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
       stopped: () => subscriber.complete(),
     };
     if (this.#decided !== undefined) return watcher.decided(this.#decided);
-    this.door.send({ kind: 'watch' });
+    this.decreeClientPort.send({ kind: 'watch' });
     this.#watching.add(watcher);
     return () => this.#watching.delete(watcher);
   });
@@ -136,7 +136,7 @@ export class DecreeClient<Value> implements SynodClient<Value> {
 
   /** Rejects all pending calls and completes all watchers, because the node is stopping or has failed. */
   stop(): void {
-    const errors = new StopErrors(this.door);
+    const errors = new StopErrors(this.decreeClientPort);
     for (const call of this.#takeAll())
       call.settle.reject(
         call.proposed
@@ -153,11 +153,11 @@ export class DecreeClient<Value> implements SynodClient<Value> {
 
   #ask(kind: 'propose' | 'learn', make: (now: number, settle: Call['settle']) => Call, caller: Settle<Value>): void {
     const tell: Call['settle'] = { resolve: (bytes) => this.#hand(bytes, caller), reject: (error) => caller.reject(error) };
-    const settle = measured(tell, this.door, kind === 'learn' ? 'read' : 'command');
-    const call = make(this.door.now(), settle);
+    const settle = withCallMetrics(tell, this.decreeClientPort, kind === 'learn' ? 'read' : 'command');
+    const call = make(this.decreeClientPort.now(), settle);
     if (this.#decided !== undefined) return settle.resolve(this.#decided);
     if (this.#waiting.size >= this.options.callers) throw new OverloadedError(`${this.options.callers} callers wait on this node`);
-    this.door.send({ kind, call });
+    this.decreeClientPort.send({ kind, call });
     // Unsubscribing discards the result but does not withdraw the value, so the call stays pending until its deadline.
     this.#waiting.add(call);
   }
@@ -173,16 +173,16 @@ export class DecreeClient<Value> implements SynodClient<Value> {
   #tooLate(call: Call): Error {
     if (call.proposed) return this.#unknown(call);
     const what = call.value === undefined ? 'nothing was proposed' : 'this value was not proposed';
-    return new RefusedError('UNDECIDED', `${withObstacle('no decision became known in time', this.door)}, and ${what}`);
+    return new RefusedError('UNDECIDED', `${withObstacle('no decision became known in time', this.decreeClientPort)}, and ${what}`);
   }
 
   #unknown({ value }: Call): Error {
-    const proposal: Doubtful<Value> = {
+    const proposal: InDoubtOperation<Value> = {
       mayBe: 'the value may have been decided, or come to be',
       ask: (caller, { deadline } = {}) =>
-        this.#ask('propose', (now, settle) => new Call(value, now, endOfCall(now, deadline), settle, true), caller),
+        this.#ask('propose', (now, settle) => new Call(value, now, callDeadline(now, deadline), settle, true), caller),
     };
-    return unknownOutcome('no decision became known in time', proposal, this.door);
+    return unknownOutcome('no decision became known in time', proposal, this.decreeClientPort);
   }
 
   /** Resolves a caller with its own copy of the value, so that mutating it does not affect other callers. */

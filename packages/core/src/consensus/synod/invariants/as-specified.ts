@@ -6,7 +6,7 @@ import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
 import { Follower } from '../../../specification/follow.js';
 import type { Specification } from '../../../specification/specification.js';
 import { type Ballot, NO_BALLOT, sameBallot } from '../../ballot.js';
-import { type BesideLog, besideLog, type TermObserver } from '../../invariants/beside-log.js';
+import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../../invariants/dependent-group.js';
 import type { Invariant, Report } from '../../invariants/observer.js';
 import { authors, BY_NAME, type Owners } from '../../invariants/owners.js';
 import type { QuorumSystem } from '../../quorum.js';
@@ -19,13 +19,13 @@ import { acceptorOf, type Proposal } from '../specification.js';
 import { evidence } from './evidence.js';
 
 /** AsSpecified: every step that the roles take is allowed in that state by the Synod's specification (`../specification.ts`). */
-export const asSpecified = (members: QuorumSystem | BesideLog): Invariant => ({
+export const asSpecified = (members: QuorumSystem | DependentGroupOptions): Invariant => ({
   name: 'AsSpecified',
   overhears: evidence.hearers,
   recalls: [evidence.acceptor],
   watch: (report) =>
     'log' in members
-      ? besideLog(members, (inLog, owners) => new AsSpecified((era) => inLog.electorate(era), owners, report))
+      ? dependentGroupObserver(members, (inLog, owners) => new AsSpecified((era) => inLog.electorate(era), owners, report))
       : new AsSpecified(() => members, BY_NAME, report),
 });
 

@@ -1,6 +1,6 @@
 import type { Topology } from '../../../wiring/topology.js';
 import { ballotInvariants } from '../../invariants/ballots.js';
-import { type BesideLog, ofGroup } from '../../invariants/beside-log.js';
+import { type DependentGroupOptions, restrictToGroup } from '../../invariants/dependent-group.js';
 import type { Invariant } from '../../invariants/observer.js';
 import type { Quorums } from '../../quorum.js';
 import { quorumsOf } from '../../quorums/part.js';
@@ -22,8 +22,9 @@ export interface SynodInvariantsOptions {
  * Returns the invariants for every history of one single-decree group, whether or not it follows a log's membership. Operations must record
  * the value that they propose as `arg`. Throws `ConfigurationError` (`BAD_QUORUMS`).
  */
-export const synodInvariants = (options: SynodInvariantsOptions | BesideLog): readonly Invariant[] => {
-  if ('log' in options) return [asSpecified(options), ofGroup(options.group, oneDecision), ofGroup(options.group, validity)];
+export const synodInvariants = (options: SynodInvariantsOptions | DependentGroupOptions): readonly Invariant[] => {
+  if ('log' in options)
+    return [asSpecified(options), restrictToGroup(options.group, oneDecision), restrictToGroup(options.group, validity)];
   const { topology, quorums } = options;
   const quorum = quorumsOf(topology.playing('acceptor'), quorums);
   return [...ballotInvariants(quorum, evidence), asSpecified(quorum), oneDecision, validity];

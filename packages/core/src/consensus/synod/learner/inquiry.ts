@@ -3,22 +3,22 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import { BackOff } from '../../back-off.js';
 import type { Step } from '../../ballot.js';
-import type { TermMembers } from '../../membership/term-members.js';
+import type { PhaseMembers } from '../../membership/phase-members.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { Accepted, Ask, AskTimer, Chosen } from '../messages.js';
 import type { Placement } from '../placement.js';
 import { entryOf, SLOT } from '../value-entry.js';
-import { Votes } from './votes.js';
+import { VoteTally } from './vote-tally.js';
 
 /** Max interval in ms between queries to the acceptors, for a decision that may never come. */
-const SLOWEST_QUESTION = 10_000;
+const MAX_QUERY_INTERVAL_MS = 10_000;
 
 /**
  * Learns the decided value: by counting votes, from a node that knows it, or by querying the acceptors. (Paxos Made Simple §2.3; `RULES.md`
  * §2, rules 7 and 8) Nothing is persisted; after a restart the learner queries again.
  */
 export class Inquiry {
-  readonly #votes: Votes;
+  readonly #voteTally: VoteTally;
   readonly #questions: BackOff;
   #value: Uint8Array | undefined;
   #asking = false;
@@ -33,10 +33,10 @@ export class Inquiry {
     retry: number,
     private readonly learned: (value: Uint8Array) => void,
     /** The group's membership, if it can change. */
-    private readonly members?: TermMembers,
+    private readonly members?: PhaseMembers,
   ) {
-    this.#votes = new Votes((at) => (members === undefined ? placement.quorum : members.in(members.termOf(at))?.quorum));
-    this.#questions = new BackOff(retry, SLOWEST_QUESTION, context.random);
+    this.#voteTally = new VoteTally((at) => (members === undefined ? placement.quorum : members.in(members.termOf(at))?.quorum));
+    this.#questions = new BackOff(retry, MAX_QUERY_INTERVAL_MS, context.random);
   }
 
   /** The decided value; undefined until it is known. */
@@ -46,7 +46,7 @@ export class Inquiry {
 
   /** True if there are votes, but they have been inconclusive for a long time. Only a new ballot can then determine the decision. */
   get isStalled(): boolean {
-    return this.#value === undefined && !this.#votes.areNone && this.#pause >= SLOWEST_QUESTION / 2;
+    return this.#value === undefined && !this.#voteTally.areNone && this.#pause >= MAX_QUERY_INTERVAL_MS / 2;
   }
 
   /** Starts querying the acceptors, unless already started. */
@@ -62,8 +62,8 @@ export class Inquiry {
 
   accepted({ ballot, value }: Accepted, { node }: Address): void {
     if (this.#value !== undefined) return;
-    const isNew = !this.#votes.has(node, ballot);
-    const chosen = this.#votes.add(node, ballot, value);
+    const isNew = !this.#voteTally.has(node, ballot);
+    const chosen = this.#voteTally.add(node, ballot, value);
     if (chosen !== undefined) return this.#learn(chosen, ballot);
     // A new vote shows that a ballot is or was active. Query soon in case its other votes are lost, but not immediately, so that votes in
     // flight arrive first. A duplicate vote must not reset the backoff, or inconclusive votes would be polled constantly.

@@ -3,9 +3,9 @@ import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
 import type { Role } from '../../../actor/react.js';
 import { BackOff } from '../../back-off.js';
-import { playing } from '../../membership/configuration.js';
-import type { MembersTold } from '../../membership/followers.js';
-import { type Term, TermMembers } from '../../membership/term-members.js';
+import { membersWithRole } from '../../membership/configuration.js';
+import type { MembershipUpdate } from '../../membership/dependent-groups.js';
+import { type ConfigPhase, PhaseMembers } from '../../membership/phase-members.js';
 import { finishing, ProposerBelief } from '../client/belief.js';
 import { Callers } from '../client/callers.js';
 import type { Accepted, AskTimer, Chosen, LeaderIs, Learn, LearnerMessage, LookTimer, Propose, SynodMessage, Watch } from '../messages.js';
@@ -14,7 +14,7 @@ import type { Placement } from '../placement.js';
 import { Inquiry } from './inquiry.js';
 
 /** Max backoff between requests to proposers, as a multiple of the `retry` option. */
-const SLOWEST_REQUEST = 16;
+const MAX_BACKOFF_FACTOR = 16;
 
 /**
  * The learner role of single-decree Paxos. It learns the decision (`Inquiry`), and is the entry point for clients. A caller that proposes a
@@ -23,7 +23,7 @@ const SLOWEST_REQUEST = 16;
 export class Learner implements Role<LearnerMessage> {
   readonly #inquiry: Inquiry;
   readonly #callers: Callers;
-  readonly #members: TermMembers;
+  readonly #members: PhaseMembers;
   #belief: ProposerBelief;
   /** The learners that receive no votes, to which this distinguished learner forwards the decision. */
   readonly #rest: readonly string[];
@@ -38,13 +38,13 @@ export class Learner implements Role<LearnerMessage> {
   ) {
     const { told, learners, proposers } = placement;
     const { self, random } = context;
-    this.#members = new TermMembers(placement);
+    this.#members = new PhaseMembers(placement);
     this.#belief = new ProposerBelief(self.node, proposers, random);
     this.#inquiry = new Inquiry(context, effects, placement, retry, (value) => this.#learned(value), this.#members);
     this.#callers = new Callers(context, effects, {
       role: 'proposer',
       belief: { told: (node) => this.#belief.told(node), next: () => this.#belief.next() },
-      pauses: new BackOff(2 * retry, SLOWEST_REQUEST * retry, random),
+      pauses: new BackOff(2 * retry, MAX_BACKOFF_FACTOR * retry, random),
     });
     this.#rest = told.includes(self.node) ? learners.filter((node) => !told.includes(node)) : [];
   }
@@ -57,12 +57,12 @@ export class Learner implements Role<LearnerMessage> {
     this.#show();
   }
 
-  members({ membership }: MembersTold): void {
+  members({ membership }: MembershipUpdate): void {
     if (!this.#members.learn(membership)) return;
     const { self, random } = this.context;
-    const { proposers } = this.#members.in(this.#members.settled) as Term;
+    const { proposers } = this.#members.in(this.#members.settled) as ConfigPhase;
     this.#belief = new ProposerBelief(self.node, proposers, random);
-    if (playing(membership.newest, 'learner').some(({ node }) => node === self.node)) this.#inquiry.hasten();
+    if (membersWithRole(membership.newest, 'learner').some(({ node }) => node === self.node)) this.#inquiry.hasten();
     this.#show();
   }
 

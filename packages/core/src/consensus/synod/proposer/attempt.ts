@@ -1,6 +1,6 @@
 import { type Ballot, compareBallots, NO_BALLOT } from '../../ballot.js';
 import { voterKey } from '../../membership/electorate.js';
-import type { Term } from '../../membership/term-members.js';
+import type { ConfigPhase } from '../../membership/phase-members.js';
 import type { QuorumSystem } from '../../quorum.js';
 import type { Promise1b } from '../messages.js';
 
@@ -23,7 +23,7 @@ export class Attempt {
     readonly nonce: number,
     private readonly quorum: QuorumSystem,
     /** The ballot's term, if the membership can change. Phase 1 may then also need the previous acceptors. */
-    readonly term?: Pick<Term, 'number' | 'electorate'>,
+    readonly term?: Pick<ConfigPhase, 'number' | 'electorate'>,
   ) {}
 
   /** The acceptors that count in the current phase. */

@@ -6,10 +6,10 @@ import { extended, type Role } from '../../../actor/react.js';
 import type { Membership } from '../../../replication/log/membership.js';
 import { type Ballot, higherBallot, NO_BALLOT } from '../../ballot.js';
 import type { Enrol, Enrolled, EnrolTimer } from '../../enrolment/messages.js';
-import { OwnTerm } from '../../membership/own-term.js';
-import { isPlausible } from '../../membership/term.js';
-import type { Term, TermMembers } from '../../membership/term-members.js';
-import { OwnRounds } from '../../own-rounds.js';
+import { isPlausible } from '../../membership/config-phase.js';
+import type { ConfigPhase, PhaseMembers } from '../../membership/phase-members.js';
+import { ProposerPhase } from '../../membership/proposer-phase.js';
+import { RoundAllocator } from '../../round-allocator.js';
 import type { Checkpointed } from '../../small-state.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { Probe, Probed, ProbeTimer } from '../messages.js';
@@ -25,11 +25,11 @@ export type BallotMessage = Enrolled | EnrolTimer | Probed | ProbeTimer | Checkp
  * have reported their promises. Each ballot is higher than all ballots seen, and is used only once.
  */
 export class OwnBallots implements Role<BallotMessage> {
-  readonly #rounds: OwnRounds;
+  readonly #rounds: RoundAllocator;
   readonly #first: FirstBallot;
   #highest: Ballot = NO_BALLOT;
   /** Tracks the term in which this proposer may take ballots. Set only if the membership can change. */
-  readonly #own: OwnTerm | undefined;
+  readonly #own: ProposerPhase | undefined;
 
   /** `retry` is the time in ms before an unanswered request is resent. `ready` is called whenever a reply allows a ballot to be taken. */
   constructor(
@@ -38,15 +38,15 @@ export class OwnBallots implements Role<BallotMessage> {
     { acceptors, quorum }: Pick<Placement, 'acceptors' | 'quorum'>,
     private readonly retry: number,
     private readonly ready: () => void,
-    private readonly members?: TermMembers,
+    private readonly members?: PhaseMembers,
   ) {
-    this.#rounds = new OwnRounds(context, effects, acceptors, retry);
+    this.#rounds = new RoundAllocator(context, effects, acceptors, retry);
     this.#first = new FirstBallot(context, effects, quorum, retry);
     if (members?.canChange !== true) return;
     const log = { used: () => this.#highest.round, seen: (round: number) => this.#heard({ round, node: context.self.node }) };
     const ask = (node: string, nonce: number, term: number | undefined): void =>
       effects.send(context.address('acceptor', node), { kind: 'probe', nonce, term });
-    this.#own = new OwnTerm(context, members, log, retry, ask, () => ready());
+    this.#own = new ProposerPhase(context, members, log, retry, ask, () => ready());
   }
 
   start(): void {
@@ -55,7 +55,7 @@ export class OwnBallots implements Role<BallotMessage> {
   }
 
   /** The term in which this proposer may currently take ballots. */
-  get term(): Term | undefined {
+  get term(): ConfigPhase | undefined {
     return this.#own?.current;
   }
 

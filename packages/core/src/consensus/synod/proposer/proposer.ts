@@ -4,9 +4,9 @@ import type { Effects } from '../../../actor/effect.js';
 import type { Role } from '../../../actor/react.js';
 import { BackOff } from '../../back-off.js';
 import { compareBallots, formatBallot, sameBallot } from '../../ballot.js';
-import type { MembersTold, TakeStates } from '../../membership/followers.js';
-import { beginOf, takingOver } from '../../membership/term.js';
-import { TermMembers } from '../../membership/term-members.js';
+import { baseRoundOfPhase, jointPhaseOf } from '../../membership/config-phase.js';
+import type { MembershipUpdate, MigrateStateRequest } from '../../membership/dependent-groups.js';
+import { PhaseMembers } from '../../membership/phase-members.js';
 import type { ConsensusEvent } from '../../trace-events.js';
 import type { Accepted, Nack, Promise1b, ProposerMessage, Request, SynodMessage } from '../messages.js';
 import type { SynodOptions } from '../options.js';
@@ -17,19 +17,19 @@ import type { BallotMessage, OwnBallots } from './own-ballots.js';
 import { Requests } from './requests.js';
 
 /** A proposer's source of ballots: whether it may take one, and which. */
-export type Ballots = Pick<OwnBallots, 'learn' | 'begun' | 'term' | 'mayTake' | 'take' | 'seen' | 'highest'>;
+export type BallotSource = Pick<OwnBallots, 'learn' | 'begun' | 'term' | 'mayTake' | 'take' | 'seen' | 'highest'>;
 
 /**
  * The proposer role of single-decree Paxos: tries successive ballots until a value is decided. (Paxos Made Simple §2.2 and §2.4; `RULES.md`
  * §2, rules 3 to 6) When preempted, it redirects its requesters to the other proposer and backs off for longer each time, so that one of
  * two dueling proposers can finish undisturbed (S2.1).
  */
-export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<ProposerMessage, BallotMessage>> {
+export class Proposer<Own extends BallotSource = OwnBallots> implements Role<Exclude<ProposerMessage, BallotMessage>> {
   readonly ballots: Own;
   readonly #requests: Requests;
   readonly #backOff: BackOff;
   #attempt: Attempt | undefined;
-  readonly #members: TermMembers;
+  readonly #members: PhaseMembers;
   /**
    * The term into which a possible decision has been migrated from the previous acceptors. `#toTake` is the term for which that was
    * requested.
@@ -43,10 +43,10 @@ export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<
     private readonly effects: Effects<SynodMessage>,
     private readonly placement: Placement,
     private readonly options: Pick<SynodOptions, 'retry' | 'backOff'>,
-    ballotsOf: (ready: () => void, members: TermMembers) => Own,
+    ballotsOf: (ready: () => void, members: PhaseMembers) => Own,
   ) {
     const { backOff } = options;
-    this.#members = new TermMembers(placement);
+    this.#members = new PhaseMembers(placement);
     this.ballots = ballotsOf(() => this.#mayBegin(), this.#members);
     this.#requests = new Requests(context, effects, 'learner');
     this.#backOff = new BackOff(backOff.least, backOff.most, context.random);
@@ -64,7 +64,7 @@ export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<
   // ── members ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
   /** Handles a membership update, from the group that decides the membership or from an acceptor. */
-  members(told: MembersTold, { node }: Address): void {
+  members(told: MembershipUpdate, { node }: Address): void {
     if (!this.ballots.learn(told.membership)) return;
     if (node !== this.context.self.node) this.effects.send(this.context.address('learner'), told);
   }
@@ -74,14 +74,14 @@ export class Proposer<Own extends Ballots = OwnBallots> implements Role<Exclude<
    * acceptors finds any value that the old ones decided, and has the new ones vote for it. The old ones can decide nothing after that
    * ballot.
    */
-  takeStates({ membership }: TakeStates, leader: Address): void {
+  takeStates({ membership }: MigrateStateRequest, leader: Address): void {
     this.members({ kind: 'members', membership }, leader);
     const { newest, settled } = this.#members.membership;
-    const term = takingOver(newest.era);
+    const term = jointPhaseOf(newest.era);
     const isDone = settled.era >= newest.era || this.#taken >= term;
     if (!isDone && this.#toTake < term) {
       this.#toTake = term;
-      this.ballots.begun(beginOf(term));
+      this.ballots.begun(baseRoundOfPhase(term));
     }
     if (!isDone) this.#beginIfAsked();
     const waitsFor = isDone ? undefined : 'the decision is being taken over';

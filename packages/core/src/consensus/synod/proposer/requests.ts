@@ -6,7 +6,7 @@ import type { Chosen, LeaderIs, Request } from '../messages.js';
 import { entryOf, SLOT } from '../value-entry.js';
 
 /** Max number of requesting nodes that are notified of the outcome. Any others retry, or query the acceptors. */
-const MAX_ASKING = 4096;
+const MAX_REQUESTERS = 4096;
 
 /** A proposer's pending requests: tracks the nodes that want a decision and the value to propose, and sends the replies. */
 export class Requests {
@@ -41,7 +41,7 @@ export class Requests {
       this.#tell(origin, this.#decided);
       return false;
     }
-    if (this.#asking.size < MAX_ASKING) this.#asking.add(origin);
+    if (this.#asking.size < MAX_REQUESTERS) this.#asking.add(origin);
     if (proposes) this.#own ??= value.slice();
     return true;
   }

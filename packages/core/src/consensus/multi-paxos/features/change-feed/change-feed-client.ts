@@ -21,7 +21,7 @@ import type { StateMachineCodecs } from '../../../../replication/state-machine.j
 import { hasResult, outcomeFor, resultIn } from '../../../../replication/values/lossless-results.js';
 import type { GivesState } from '../../../../wiring/gives-state.js';
 import type { ClientPort } from '../../../../wiring/protocol.js';
-import { Pieces } from '../../../state-transfer/fragments.js';
+import { ChunkAssembler } from '../../../state-transfer/fragments.js';
 import type { ChangePage, ChangesRead, ReadChanges } from '../../messages.js';
 import { ReadCursor, type ReadCursorPort, ReadCursors } from './read-cursors.js';
 
@@ -178,10 +178,10 @@ export class ChangeFeedClient {
       );
     const replica = newReplica();
     const restoring = replica.restoring();
-    const pieces = new Pieces();
+    const chunkAssembler = new ChunkAssembler();
     for await (const fragment of this.groupOperations.state(atLeast)) {
       if (reading.isOver) return undefined;
-      const piece = pieces.add(fragment);
+      const piece = chunkAssembler.add(fragment);
       if (piece !== undefined) restoring.add(piece);
     }
     restoring.finish();

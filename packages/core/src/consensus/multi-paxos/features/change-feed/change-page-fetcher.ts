@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Address } from '../../../../actor/address.js';
 import type { Effects } from '../../../../actor/effect.js';
 import type { Role } from '../../../../actor/react.js';
-import { joined } from '../../../../encoding/joined.js';
+import { concatBytes } from '../../../../encoding/concat-bytes.js';
 import type { ChangesRead, Executed, FollowTimer, MultiPaxosMessage, ReadChanges } from '../../messages.js';
 import type { Placement } from '../../placement.js';
 import type { ChangeFeedCursor } from './change-feed-client.js';
@@ -81,7 +81,7 @@ export class ChangePageFetcher implements Role<ReadChanges | Executed | FollowTi
     const isUseful = next > slot || node === this.context.self.node;
     const known = this.#readers.get(asked.reading);
     if (known !== undefined) known.donor = isUseful ? node : this.#after(node);
-    this.#tell(asked, { next, end, bytes: joined(asked.parts) });
+    this.#tell(asked, { next, end, bytes: concatBytes(asked.parts) });
   }
 
   followTimer(): void {

@@ -1,14 +1,14 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { type Ballot, beginOf, eraOf, higherBallot, isPlausible, NO_BALLOT } from '../../../ballot.js';
-import { OwnRounds } from '../../../own-rounds.js';
+import { RoundAllocator } from '../../../round-allocator.js';
 import type { Roster } from '../../members/roster.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 
 /** Tracks the highest ballot that this node has seen, and allocates its own ballots above it. */
 export class Ballots {
-  readonly rounds: OwnRounds;
+  readonly rounds: RoundAllocator;
   /** The acceptors that have reported their promises to this incarnation. */
   readonly told = new Set<string>();
   #highest: Ballot = NO_BALLOT;
@@ -20,7 +20,7 @@ export class Ballots {
     private readonly roster: Roster,
     { retry }: Pick<MultiPaxosOptions, 'retry'>,
   ) {
-    this.rounds = new OwnRounds(context, effects, roster.acceptors, retry);
+    this.rounds = new RoundAllocator(context, effects, roster.acceptors, retry);
   }
 
   /** The highest ballot seen. */

@@ -2,7 +2,7 @@ import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { randomBelow } from '../../../../actor/random.js';
 import type { Patience } from '../../../election/election-timeout.js';
-import { patienceWhileLate } from '../../../late.js';
+import { lagAllowanceMs } from '../../../lag-allowance.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import { isNodeAlive } from './quiescence.js';
@@ -62,11 +62,11 @@ export class ElectionTimer {
   /** Schedules a short period to repeat the pre-vote, which disrupts no other node. It is long enough for this node to read the replies. */
   repeatSoon(): void {
     const { heartbeat } = this.options;
-    this.endIn(2 * (heartbeat + patienceWhileLate(this.context)) + randomBelow(this.context.random, heartbeat));
+    this.endIn(2 * (heartbeat + lagAllowanceMs(this.context)) + randomBelow(this.context.random, heartbeat));
   }
 
   endIn(ms: number): void {
-    const delay = ms + (this.options.election.least / STAGGER_DIVISOR + patienceWhileLate(this.context)) * this.#turn;
+    const delay = ms + (this.options.election.least / STAGGER_DIVISOR + lagAllowanceMs(this.context)) * this.#turn;
     this.effects.startTimer('election', delay, { kind: 'electionTimer' });
   }
 

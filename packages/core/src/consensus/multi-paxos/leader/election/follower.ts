@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import { randomBelow } from '../../../../actor/random.js';
 import { type Ballot, sameBallot } from '../../../ballot.js';
-import { patienceWhileLate } from '../../../late.js';
+import { lagAllowanceMs } from '../../../lag-allowance.js';
 import type { MultiPaxosOptions } from '../../options.js';
 import type { ElectionTimer } from './election-timer.js';
 import { isNodeAlive, MAX_FOLLOWER_QUIESCE_MS } from './quiescence.js';
@@ -90,7 +90,7 @@ export class Follower {
     this.#rests = false;
     this.#lost = true;
     const { heartbeat } = this.options;
-    this.timer.endIn(heartbeat + patienceWhileLate(this.context) + randomBelow(this.context.random, heartbeat));
+    this.timer.endIn(heartbeat + lagAllowanceMs(this.context) + randomBelow(this.context.random, heartbeat));
   }
 
   /**

@@ -1,7 +1,7 @@
 import type { ActorContext } from '../../../../actor/actor.js';
 import type { Effects } from '../../../../actor/effect.js';
 import { oneLine } from '../../../../text/one-line.js';
-import type { HandOver, WhyStays } from '../../../../wiring/protocol.js';
+import type { TransferBlockedReason, TransferLeadership } from '../../../../wiring/protocol.js';
 import type { MultiPaxosMessage } from '../../messages.js';
 import type { ActiveLeader } from '../active-leader.js';
 import type { PeerTracker } from '../peer-tracker.js';
@@ -21,7 +21,7 @@ export class LeadershipTransfer {
   /** The earliest time for the next transfer to the preferred leader, and the backoff that follows it. */
   #inTurn = { at: Number.NEGATIVE_INFINITY, pause: TRANSFER_BACKOFF.first };
   #awaited: PendingTransfer | undefined;
-  readonly #whyStays = new WeakMap<HandOver, string>();
+  readonly #whyStays = new WeakMap<TransferLeadership, string>();
 
   constructor(
     private readonly context: ActorContext,
@@ -32,13 +32,13 @@ export class LeadershipTransfer {
     private readonly stepDown: (reason: string) => void,
   ) {}
 
-  readonly whyStays: WhyStays = (asked) => this.#whyStays.get(asked);
+  readonly whyStays: TransferBlockedReason = (asked) => this.#whyStays.get(asked);
 
   /**
    * Starts a transfer, at an operator's request or because this node is about to stop. This node keeps leading until the successor has
    * caught up, because the group would be unavailable in the meantime.
    */
-  handOver(leading: ActiveLeader | undefined, asked: HandOver): void {
+  handOver(leading: ActiveLeader | undefined, asked: TransferLeadership): void {
     this.#end('it was asked again to leave the lead');
     if (leading === undefined) return void this.#whyStays.set(asked, ELECTED_AGAIN);
     this.#awaited = new PendingTransfer(leading, asked, this.context.now());

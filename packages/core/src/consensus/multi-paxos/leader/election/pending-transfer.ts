@@ -1,4 +1,4 @@
-import type { HandOver } from '../../../../wiring/protocol.js';
+import type { TransferLeadership } from '../../../../wiring/protocol.js';
 import type { ActiveLeader } from '../active-leader.js';
 
 /** Max lag in ms of the target of a leadership transfer. The group is unavailable for this long while the new leader catches up. */
@@ -23,7 +23,7 @@ export class PendingTransfer {
 
   constructor(
     readonly leading: Pick<ActiveLeader, 'commit'>,
-    readonly asked: HandOver,
+    readonly asked: TransferLeadership,
     now: number,
   ) {
     this.#since = now;

@@ -1,0 +1,35 @@
+import type { QuorumSystem } from '../quorum.js';
+
+/** Max number of acceptors for which all subsets are checked. */
+export const MAX_ENUMERATED_ACCEPTORS = 16;
+
+/** A minimal phase-1 quorum and a minimal phase-2 quorum that do not intersect. */
+export interface DisjointQuorums {
+  readonly phase1: readonly string[];
+  readonly phase2: readonly string[];
+}
+
+/**
+ * Checks quorum intersection by enumeration. Returns two disjoint quorums that make the system unsafe; undefined if there are none, or if
+ * there are more than `MAX_ENUMERATED_ACCEPTORS` acceptors.
+ */
+export const findDisjointQuorums = ({ members, isPhase1, isPhase2 }: QuorumSystem): DisjointQuorums | undefined => {
+  if (members.length > MAX_ENUMERATED_ACCEPTORS) return undefined;
+  for (let set = 0; set < 1 << members.length; set++) {
+    const inside = members.filter((_, i) => (set & (1 << i)) !== 0);
+    const outside = members.filter((_, i) => (set & (1 << i)) === 0);
+    // The complement of a phase-1 quorum must not be a phase-2 quorum.
+    if (isPhase1(new Set(inside)) && isPhase2(new Set(outside)))
+      return { phase1: least(inside, isPhase1), phase2: least(outside, isPhase2) };
+  }
+  return undefined;
+};
+
+const least = (nodes: readonly string[], isQuorum: (nodes: ReadonlySet<string>) => boolean): readonly string[] => {
+  let kept = nodes;
+  for (const node of nodes) {
+    const without = kept.filter((other) => other !== node);
+    if (isQuorum(new Set(without))) kept = without;
+  }
+  return kept;
+};

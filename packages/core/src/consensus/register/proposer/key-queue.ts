@@ -1,0 +1,294 @@
+import type { ActorContext } from '../../../actor/actor.js';
+import type { Effects } from '../../../actor/effect.js';
+import { randomBelow } from '../../../actor/random.js';
+import { type Ballot, compareBallots, NO_BALLOT, sameBallot } from '../../ballot.js';
+import { baseRoundOfPhase, firstCountedPhase } from '../../membership/config-phase.js';
+import type { ConfigPhase } from '../../membership/phase-members.js';
+import type { RegisterEvent } from '../events.js';
+import type { Accept, Accepted, Nack, Prepare, Promised, RegisterMessage } from '../messages.js';
+import type { Decision } from '../operation.js';
+import type { RegisterOptions } from '../options.js';
+import { decodeState, encodeState, type VersionAllocator } from '../state.js';
+import type { PreparedBallot, PreparedBallotCache } from './prepared-ballot-cache.js';
+import type { ProposerLog } from './proposer-log.js';
+import { Phase1, Phase2 } from './round.js';
+import type { Task } from './task.js';
+
+/** The proposer context shared by the work on all keys. */
+export interface ProposerContext {
+  readonly context: ActorContext;
+  readonly effects: Effects<RegisterMessage>;
+  /** Returns the term in which the proposer may currently use ballots; undefined while it waits for the next one. */
+  readonly term: () => ConfigPhase | undefined;
+  readonly options: RegisterOptions;
+  readonly log: ProposerLog;
+  readonly cache: PreparedBallotCache;
+  readonly versions: VersionAllocator;
+}
+
+interface PrepareRound {
+  readonly phase: 1;
+  readonly term: ConfigPhase;
+  readonly ballot: Ballot;
+  readonly nonce: number;
+  readonly tally: Phase1;
+  sentAt: number;
+}
+
+interface AcceptRound {
+  readonly phase: 2;
+  readonly term: ConfigPhase;
+  readonly ballot: Ballot;
+  readonly nonce: number;
+  readonly tally: Phase2;
+  readonly next: Ballot;
+  readonly state: Uint8Array;
+  readonly decision: Decision;
+  sentAt: number;
+}
+
+/** Max number of times that the backoff is doubled. */
+const MAX_BACKOFF_DOUBLINGS = 10;
+
+/**
+ * A proposer's work queue for one key. Runs the operations one at a time, each with as many ballots as it needs. (`RULES.md` §3.1 to §3.4)
+ */
+export class KeyQueue {
+  #waiting: Task[] = [];
+  #task: Task | undefined;
+  #round: PrepareRound | AcceptRound | undefined;
+  /** The last round whose state was chosen. Further votes may still complete a phase-1 quorum for its next ballot. */
+  #chosen: AcceptRound | undefined;
+  #tries = 0;
+  #backingOff = false;
+
+  constructor(
+    readonly key: string,
+    private readonly shared: ProposerContext,
+  ) {}
+
+  get size(): number {
+    return this.#waiting.length + (this.#task === undefined ? 0 : 1);
+  }
+
+  /** True if there is no task and no response to wait for. */
+  get idle(): boolean {
+    return this.#task === undefined && this.#chosen === undefined;
+  }
+
+  add(task: Task): void {
+    this.#waiting.push(task);
+    // A unanimous task waits for acceptors that may be down, so it must not block other tasks.
+    if (this.#task?.unanimous === true) this.#settle({ status: 'refused', reason: 'the key is in use' });
+    else this.#begin();
+  }
+
+  // ── answers ────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  promise(node: string, promise: Promised): void {
+    const round = this.#round;
+    if (round?.phase !== 1 || round.nonce !== promise.nonce || !sameBallot(round.ballot, promise.ballot)) return;
+    // No correct acceptor can have voted at a ballot at which nothing has been proposed yet.
+    if (compareBallots(promise.accepted, round.ballot) >= 0) return;
+    // The membership has changed, and the proposers of this round's term may no longer be known. The task restarts in the next term.
+    if (round.term !== this.shared.term()) return;
+    const found = round.tally.promise(node, promise);
+    if (found !== undefined) this.#propose(round.term, { ballot: round.ballot, state: found, by: round.tally.promisers });
+  }
+
+  accepted(node: string, accepted: Accepted): void {
+    const round = this.#round?.phase === 2 ? this.#round : this.#chosen;
+    if (round === undefined || round.nonce !== accepted.nonce || !sameBallot(round.ballot, accepted.ballot)) return;
+    round.tally.accepted(node, accepted);
+    if (round === this.#round) {
+      if (this.#task?.unanimous ? round.tally.unanimous : round.tally.chosen) this.#decided(round);
+    } else this.#cacheIfPrepared();
+  }
+
+  nack({ ballot, nonce, promised }: Nack): void {
+    const { log, context, effects, options } = this.shared;
+    log.seen(promised.round);
+    const round = this.#round;
+    if (round === undefined || this.#backingOff || round.nonce !== nonce || !sameBallot(round.ballot, ballot)) return;
+    // Back off without abandoning the round: after one Nack a quorum may still vote, possibly before the next attempt.
+    this.#backingOff = true;
+    const { least, most } = options.backoff;
+    const longest = Math.min(least * 2 ** Math.min(this.#tries, MAX_BACKOFF_DOUBLINGS), most);
+    effects.startTimer(`again ${this.key}`, 1 + randomBelow(context.random, Math.ceil(longest)), { kind: 'againTimer', key: this.key });
+  }
+
+  // ── time ───────────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Retries at a higher ballot when the backoff timer fires. */
+  again(): void {
+    if (!this.#backingOff) return;
+    this.#backingOff = false;
+    if (this.#task === undefined) return;
+    this.#tries++;
+    this.#prepare();
+  }
+
+  /** Called periodically. Fails the tasks whose deadline has passed, and resends unanswered messages. */
+  look(now: number): void {
+    const late = this.#waiting.filter(({ deadline }) => deadline <= now);
+    if (late.length > 0) this.#waiting = this.#waiting.filter(({ deadline }) => deadline > now);
+    for (const task of late) abandonTask(task, TOO_LATE);
+    // Stop waiting for the last round's missing votes after the retry interval.
+    if (this.#chosen !== undefined && this.#chosen.sentAt + this.shared.options.retry <= now) this.#chosen = undefined;
+    const task = this.#task;
+    if (task === undefined) return;
+    if (task.deadline <= now) this.#tooLate(task);
+    else if (this.#round !== undefined && this.#round.sentAt + this.shared.options.retry <= now) this.#send(this.#round);
+  }
+
+  // ── forgetting ─────────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /**
+   * Fences the key because it is being deleted. States found earlier must not be used, and the outcome of changes proposed earlier can no
+   * longer be determined.
+   */
+  fence(): void {
+    this.shared.cache.drop(this.key);
+    this.#chosen = undefined;
+    const fenced = this.#waiting.filter(({ operation }) => operation.proposed);
+    this.#waiting = this.#waiting.filter(({ operation }) => !operation.proposed);
+    for (const task of fenced) task.settle(FENCED);
+    if (this.#task === undefined) return;
+    if (this.#task.operation.proposed) this.#settle(FENCED);
+    else this.#prepare();
+  }
+
+  /**
+   * Restarts the current task after the proposer has entered a new term, since a round of the previous term may no longer find a quorum.
+   */
+  renew(): void {
+    this.#chosen = undefined;
+    if (this.#task === undefined) return;
+    this.#backingOff = false;
+    this.shared.effects.stopTimer(`again ${this.key}`);
+    this.#prepare();
+  }
+
+  /** Fails all tasks because the proposer may no longer use ballots. No other proposer can determine the outcome of its proposals. */
+  leave(reason: string): void {
+    this.#chosen = undefined;
+    const tasks = this.#task === undefined ? this.#waiting : [this.#task, ...this.#waiting];
+    this.#waiting = [];
+    this.#end();
+    for (const task of tasks) abandonTask(task, reason);
+  }
+
+  // ── one operation ──────────────────────────────────────────────────────────────────────────────────────────────────
+
+  #begin(): void {
+    if (this.#task !== undefined) return;
+    const task = this.#waiting.shift();
+    if (task === undefined) return;
+    this.#task = task;
+    this.#chosen = undefined;
+    this.#tries = 0;
+    const prepared = this.shared.cache.take(this.key);
+    const term = this.shared.term();
+    if (prepared === undefined || task.unanimous || term === undefined) this.#prepare();
+    else this.#propose(term, prepared);
+  }
+
+  #prepare(): void {
+    const term = this.shared.term();
+    this.#round = undefined;
+    // The task resumes once the proposer has entered the next term.
+    if (term === undefined) return;
+    const nonce = this.shared.context.random.uint32();
+    const tally = new Phase1(term.electorate, baseRoundOfPhase(firstCountedPhase(term.number)));
+    this.#send((this.#round = { phase: 1, term, ballot: this.#newBallot(), nonce, tally, sentAt: 0 }));
+  }
+
+  /** Phase 2: applies the operation to the state that phase 1 found, and proposes the result. */
+  #propose(term: ConfigPhase, { ballot, state: bytes, by }: PreparedBallot): void {
+    const { context, effects, options, versions } = this.shared;
+    const task = this.#task as Task;
+    // Check the deadline here too, since timers fire late on a node that was suspended or busy.
+    if (task.deadline <= context.now()) return this.#tooLate(task);
+    const found = decodeState(bytes);
+    const decision = task.operation.decide(found, versions.at(ballot), versions);
+    if (decision === undefined)
+      return this.#settle({
+        status: 'unknown',
+        reason: 'so many changes of this node came between that it cannot be told whether this one is among them',
+      });
+    if (task.operation.proposed) task.operation.age ??= this.shared.log.age;
+    const state = decision.state === found ? bytes : encodeState(decision.state);
+    // Prepare the next ballot only within the same term, since another term needs promises from other acceptors.
+    const next = options.cachedKeys > 0 && !task.unanimous && this.shared.term() === term ? this.#newBallot() : NO_BALLOT;
+    const nonce = context.random.uint32();
+    if (context.tracing) {
+      const from = { by: [...by], from: found.version, term: this.shared.term()?.number };
+      effects.trace({ event: 'propose', key: this.key, ballot, next, state, ...from } satisfies RegisterEvent);
+    }
+    this.#send((this.#round = { phase: 2, term, ballot, nonce, tally: new Phase2(term.quorum, next), next, state, decision, sentAt: 0 }));
+  }
+
+  #tooLate(task: Task): void {
+    this.#end();
+    abandonTask(task, TOO_LATE);
+    this.#begin();
+  }
+
+  #decided(round: AcceptRound): void {
+    const { context, effects } = this.shared;
+    const { ballot, state } = round;
+    if (context.tracing) effects.trace({ event: 'choose', key: this.key, ballot, state } satisfies RegisterEvent);
+    this.#chosen = round;
+    this.#cacheIfPrepared();
+    this.#settle(round.decision.outcome, ballot);
+  }
+
+  #cacheIfPrepared(): void {
+    const round = this.#chosen;
+    if (round === undefined || !round.tally.prepared) return;
+    this.#chosen = undefined;
+    const by = new Set(Array.from(round.tally.promisedNext, (node) => round.term.voters.keyOf(node)));
+    this.shared.cache.put(this.key, { ballot: round.next, state: round.state, by });
+  }
+
+  #settle(settlement: Parameters<Task['settle']>[0], ballot?: Ballot): void {
+    const task = this.#task as Task;
+    this.#end();
+    task.settle(settlement, ballot);
+    this.#begin();
+  }
+
+  #end(): void {
+    this.#task = undefined;
+    this.#round = undefined;
+    this.#backingOff = false;
+    this.shared.effects.stopTimer(`again ${this.key}`);
+  }
+
+  #newBallot(): Ballot {
+    return { round: this.shared.log.take(), node: this.shared.context.self.node };
+  }
+
+  /** Sends the round's message to the acceptors that have not responded. */
+  #send(round: PrepareRound | AcceptRound): void {
+    const { context, effects, log } = this.shared;
+    const { term, ballot, nonce } = round;
+    const { key } = this;
+    const { age } = log;
+    round.sentAt = context.now();
+    const message: Prepare | Accept =
+      round.phase === 1
+        ? { kind: 'prepare', key, ballot, nonce, age }
+        : { kind: 'accept', key, ballot, nonce, age, next: round.next, state: round.state };
+    const acceptors = round.phase === 1 ? term.electorate.nodes : term.quorum.members;
+    for (const node of acceptors) if (!round.tally.has(node)) effects.send(context.address('acceptor', node), message);
+  }
+}
+
+const FENCED = { status: 'unknown', reason: 'the key was deleted meanwhile' } as const;
+
+const TOO_LATE = 'no quorum answered in time';
+
+/** Fails a task: with an unknown outcome if its operation was proposed, otherwise as refused, since it can never take effect. */
+export const abandonTask = ({ operation, settle }: Pick<Task, 'operation' | 'settle'>, reason: string): void =>
+  settle(operation.proposed ? { status: 'unknown', reason, operation } : { status: 'refused', reason });

@@ -1,0 +1,12 @@
+/** Concatenates byte arrays. A single array is returned as is, without a copy. */
+export const concatBytes = (parts: readonly Uint8Array[]): Uint8Array => {
+  const [only] = parts;
+  if (parts.length === 1 && only !== undefined) return only;
+  const whole = new Uint8Array(parts.reduce((size, { length }) => size + length, 0));
+  let at = 0;
+  for (const part of parts) {
+    whole.set(part, at);
+    at += part.length;
+  }
+  return whole;
+};

@@ -1,0 +1,126 @@
+import { Subject } from 'rxjs';
+import type { Transport } from '../../transport/transport.js';
+import { bytesOf, textOf } from '../bytes.js';
+import type { TestRunner } from '../runner.js';
+import type { TransportNetwork, TransportSetting, TransportUnderTest } from '../transport-under-test.js';
+import { DEFAULT_TIMEOUT_MS, Waiter } from '../waiter.js';
+import { Probe } from './probe.js';
+
+/** Fixture for one transport test: an isolated network and its transports, which are all stopped when the test ends. */
+export class TransportFixture {
+  readonly waiting: Waiter;
+  readonly #news$: Subject<void>;
+  readonly #probes: Probe[] = [];
+  #sent = 0;
+
+  constructor(
+    readonly network: TransportNetwork,
+    patience: number,
+  ) {
+    this.#news$ = new Subject();
+    this.waiting = new Waiter(patience, this.#news$);
+  }
+
+  /** Creates a new incarnation of a node, without starting it. */
+  life(node: string): Probe {
+    return this.#probe(node, this.network.transport(node));
+  }
+
+  /** Creates an incarnation of a node on a new machine, without starting it. */
+  newcomer(node: string): Probe {
+    if (this.network.newcomer === undefined) throw new Error('the subject says `reaches`, and its network has no `newcomer`');
+    return this.#probe(node, this.network.newcomer(node));
+  }
+
+  start(probe: Probe): Promise<unknown> {
+    return this.waiting.end(`start of ${probe.node} completes once frames can be received, also while peers are absent`, () =>
+      probe.transport.start(),
+    );
+  }
+
+  /** Creates and starts a new incarnation of a node. */
+  async up(node: string): Promise<Probe> {
+    const probe = this.life(node);
+    await this.start(probe);
+    return probe;
+  }
+
+  async ups(...nodes: string[]): Promise<Probe[]> {
+    const probes: Probe[] = [];
+    for (const node of nodes) probes.push(await this.up(node));
+    return probes;
+  }
+
+  stop(probe: Probe): Promise<unknown> {
+    probe.stopping = true;
+    return this.waiting.end(`stop of ${probe.node} completes, and never waits for a peer`, () => probe.transport.stop());
+  }
+
+  /** Returns a payload string that is unique within this test. */
+  text(from: Probe, to: string): string {
+    return `${from.node} to ${to}, no. ${this.#sent++}`;
+  }
+
+  /** Checks that a frame sent by `from` eventually arrives at `to`. */
+  async reach(from: Probe, to: Probe, rule: string): Promise<void> {
+    const text = this.text(from, to.node);
+    await this.waiting.until(
+      `${rule}: ${to.node} hears ${from.node}`,
+      () => to.hasHeard(text),
+      () => from.transport.send(to.node, bytesOf(text)),
+      () => `${to.node} heard ${to.heard.length} frames, the last ${JSON.stringify(to.heard.slice(-3).map(lastWords))}`,
+    );
+  }
+
+  /** Checks that frames arrive in both directions between `a` and `b`. */
+  async meet(a: Probe, b: Probe, rule: string): Promise<void> {
+    await this.reach(a, b, rule);
+    await this.reach(b, a, rule);
+  }
+
+  #probe(node: string, transport: Transport): Probe {
+    const probe = new Probe(node, transport, () => this.#news$.next());
+    this.#probes.push(probe);
+    return probe;
+  }
+
+  async end(): Promise<void> {
+    for (const probe of this.#probes) if (!probe.stopping) await this.stop(probe);
+    await this.network.close();
+  }
+}
+
+const lastWords = (frame: Uint8Array): string => textOf(frame.subarray(0, 40));
+
+/** Registers transport conformance tests with the test runner. */
+export class TransportCases {
+  constructor(
+    private readonly runner: TestRunner,
+    readonly subject: TransportUnderTest,
+  ) {}
+
+  get patience(): number {
+    return this.subject.patience ?? DEFAULT_TIMEOUT_MS;
+  }
+
+  /** Registers a test that runs on its own network. */
+  rule(name: string, setting: Partial<TransportSetting>, body: (transportFixture: TransportFixture) => Promise<void>): void {
+    const { nodes = ['a', 'b', 'c'], clients = [], cluster = 'conformance' } = setting;
+    this.runner.it(
+      name,
+      async () => {
+        const transportFixture = new TransportFixture(await this.subject.create({ cluster, nodes, clients }), this.patience);
+        let failure: unknown;
+        await body(transportFixture).catch((error: unknown) => {
+          failure = error ?? new Error('failed');
+        });
+        await transportFixture.end().catch((error: unknown) => {
+          failure ??= error;
+        });
+        if (failure !== undefined) throw failure;
+      },
+      // The test timeout allows for several waits in sequence. The first wait that times out fails the test.
+      10 * this.patience,
+    );
+  }
+}
