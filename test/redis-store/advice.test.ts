@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { parseConfig } from '../../packages/redis-store/src/config.js';
-import { adviceFor } from '../../packages/redis-store/src/operator/advice.js';
 import { commandText } from '../../packages/redis-store/src/operator/command-text.js';
+import { gettingStartedText } from '../../packages/redis-store/src/operator/getting-started.js';
 
 /** The commands that `npm start` tells to try, with these settings of the Redis port. */
 const commandsWith = (redis: object = {}): readonly string[] => {
   const nodes = [1, 2, 3].map((i) => ({ id: `n${i}`, address: `tcp://127.0.0.1:710${i}`, redis: `127.0.0.1:700${i}` }));
   const config = parseConfig({ cluster: 'demo', data: 'data', redis, nodes }, 'kv.json', '/somewhere');
-  return adviceFor(config, config.nodes).match(/(?<=^ {2}).* (GET|SET) .*/gm) ?? [];
+  return gettingStartedText(config, config.nodes).match(/(?<=^ {2}).* (GET|SET) .*/gm) ?? [];
 };
 
 test('the commands to try are let in, whatever the port asks for, and have no password in them', () => {

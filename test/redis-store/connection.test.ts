@@ -1,7 +1,7 @@
 import { QueryError, RefusedError, StoppedError } from '@synod/core';
 import { Redis } from 'ioredis';
 import { expect, test } from 'vitest';
-import { Traffic } from '../../packages/redis-store/src/server/traffic.js';
+import { ClientStats } from '../../packages/redis-store/src/server/client-stats.js';
 import { openDoor } from './support/door.js';
 import { LocalClient } from './support/local-client.js';
 import { RawClient } from './support/raw-client.js';
@@ -93,7 +93,7 @@ test('INFO tells monitoring what clients do here: reads that found a key and tha
 });
 
 test('operations per second are those of the last whole second', () => {
-  const traffic = new Traffic();
+  const traffic = new ClientStats();
   const rate = (at: number): number | undefined => traffic.told(at, [0, 0, 0]).instantaneous_ops_per_sec;
   for (const at of [5_000, 5_500, 5_999, 6_000]) traffic.command(at);
   expect([rate(6_999), rate(7_000), rate(8_000), rate(60_000)]).toEqual([3, 1, 0, 0]);

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Crowd } from '../../packages/redis-store/src/server/crowd.js';
-import { LIMITS, STRANGER_LIMITS } from '../../packages/redis-store/src/server/limits.js';
+import { ClientMemoryLimit } from '../../packages/redis-store/src/server/client-memory-limit.js';
+import { LIMITS, UNAUTHENTICATED_LIMITS } from '../../packages/redis-store/src/server/limits.js';
 import { openDoor } from './support/door.js';
 import { bulk, RawClient } from './support/raw-client.js';
 
@@ -11,9 +11,9 @@ const MISSING = '-NOAUTH Authentication required.\r\n';
 const unfinished = (bytes: number): string => bulk('SET', 'k', 'x'.repeat(bytes)).slice(0, -3);
 
 test.each([
-  [`*2\r\n$3\r\nGET\r\n$${STRANGER_LIMITS.commandBytes}\r\n`, 'invalid bulk length (a command has at most 16384 bytes)'],
-  [`*${STRANGER_LIMITS.words + 1}\r\n`, 'invalid multibulk length (at most 16 words)'],
-  ['x'.repeat(STRANGER_LIMITS.inlineBytes + 1), 'too big inline request'],
+  [`*2\r\n$3\r\nGET\r\n$${UNAUTHENTICATED_LIMITS.commandBytes}\r\n`, 'invalid bulk length (a command has at most 16384 bytes)'],
+  [`*${UNAUTHENTICATED_LIMITS.words + 1}\r\n`, 'invalid multibulk length (at most 16 words)'],
+  ['x'.repeat(UNAUTHENTICATED_LIMITS.inlineBytes + 1), 'too big inline request'],
 ])('before the password a client may not begin what is large: %.20j', async (large, told) => {
   const stranger = await RawClient.to(await openDoor(GUARDED));
   stranger.send(`PING\r\n${large}`);
@@ -74,7 +74,7 @@ test('while many replies are not read, clients have to read theirs before more o
   let unsent = 10 << 20;
   const turnAway = vi.fn();
   const members = Array.from({ length: 3 }, () => ({ held: () => ({ received: 0, unsent }), turnAway }));
-  const crowd = new Crowd(() => members, 32 << 20);
+  const crowd = new ClientMemoryLimit(() => members, 32 << 20);
   crowd.moved(32 << 20);
   expect(crowd.unsentBytes).toBeLessThan(1 << 20);
   unsent = 1 << 20;

@@ -6,21 +6,21 @@ import { join } from 'node:path';
 import { type ConnectionOptions, connect } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseConfig } from '../../packages/redis-store/src/config.js';
-import { doorSettingsOf } from '../../packages/redis-store/src/door-settings.js';
-import { clientsWithin } from '../../packages/redis-store/src/server/descriptors.js';
+import { serverSettingsOf } from '../../packages/redis-store/src/door-settings.js';
+import { effectiveMaxClients } from '../../packages/redis-store/src/server/descriptors.js';
 import { RedisServer } from '../../packages/redis-store/src/server/redis-server.js';
-import type { DoorSettings } from '../../packages/redis-store/src/server/settings.js';
+import type { ServerSettings } from '../../packages/redis-store/src/server/settings.js';
 import { authority } from '../transport-nats/credentials.js';
 import { openDoor } from './support/door.js';
 import { backendOf, LocalClient } from './support/local-client.js';
 
 /** What a file says about the Redis port, with other files in its directory. */
-const settingsFrom = (redis: object, files: Readonly<Record<string, string>> = {}): DoorSettings => {
+const settingsFrom = (redis: object, files: Readonly<Record<string, string>> = {}): ServerSettings => {
   const directory = mkdtempSync(join(tmpdir(), 'synod-door-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
   const nodes = [{ id: 'a', address: 'tcp://127.0.0.1:7101', redis: '127.0.0.1:7001' }];
-  return doorSettingsOf(parseConfig({ cluster: 'demo', transport: 'zmq', data: 'data', redis, nodes }, 'kv.json', directory));
+  return serverSettingsOf(parseConfig({ cluster: 'demo', transport: 'zmq', data: 'data', redis, nodes }, 'kv.json', directory));
 };
 
 /** What the server answers to PING, or why there was no connection. */
@@ -70,12 +70,12 @@ test.each([
 });
 
 test('clients leave a node the files that it needs for its log and the other nodes', () => {
-  expect(clientsWithin(1_000, Number.POSITIVE_INFINITY)).toEqual({ maxclients: 1_000 });
-  expect(clientsWithin(1_000, 1_024)).toEqual({
+  expect(effectiveMaxClients(1_000, Number.POSITIVE_INFINITY)).toEqual({ maxclients: 1_000 });
+  expect(effectiveMaxClients(1_000, 1_024)).toEqual({
     maxclients: 746,
     why: '746 instead of 1000, since this process may open 1024 files; "ulimit -n" allows more',
   });
-  expect([clientsWithin(1_000, 256).maxclients, clientsWithin(100, 256).maxclients]).toEqual([128, 100]);
+  expect([effectiveMaxClients(1_000, 256).maxclients, effectiveMaxClients(100, 256).maxclients]).toEqual([128, 100]);
 });
 
 test('with a certificate the port speaks TLS alone, and with an authority to nobody without a certificate of it', async () => {

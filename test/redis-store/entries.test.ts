@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Entries, type Frozen } from '../../packages/redis-store/src/store/entries.js';
+import { Entries, type FrozenEntries } from '../../packages/redis-store/src/store/entries.js';
 import type { Entry } from '../../packages/redis-store/src/store/entry.js';
-import { Packed } from '../../packages/redis-store/src/store/packed.js';
+import { StringArena } from '../../packages/redis-store/src/store/string-arena.js';
 
 const entry = (key: string, hash: number, value: string, deadline?: number): Entry => ({
   key,
@@ -16,7 +16,7 @@ const entry = (key: string, hash: number, value: string, deadline?: number): Ent
 const told = (key: string, value: unknown, deadline: number | undefined): string => `${key}=${value} until ${deadline}`;
 
 /** What a frozen view holds. */
-const texts = ({ packed, others }: Frozen): string[] => [
+const texts = ({ packed, others }: FrozenEntries): string[] => [
   ...Array.from(packed, ({ bytes, from, keyLength, valueLength, deadline }) => {
     const text = bytes.toString('latin1', from, from + keyLength + valueLength);
     return told(text.slice(0, keyLength), text.slice(keyLength), deadline < 0 ? undefined : deadline);
@@ -25,7 +25,7 @@ const texts = ({ packed, others }: Frozen): string[] => [
 ];
 
 /** Of the blocks that hold something. */
-const bytesOf = (packed: Packed): number =>
+const bytesOf = (packed: StringArena): number =>
   [...new Set(Array.from(packed.freeze(), ({ bytes }) => bytes))].reduce((sum, { length }) => sum + length, 0);
 
 const allKeys = (entries: Entries, count: number): string[] => {
@@ -64,7 +64,7 @@ describe('the entries of a database', () => {
     const check = (hashOf: (key: string) => number, steps: readonly Step[], count: number): void => {
       const entries = new Entries();
       const model = new Map<string, Entry>();
-      const views: { readonly view: Frozen; readonly held: string[] }[] = [];
+      const views: { readonly view: FrozenEntries; readonly held: string[] }[] = [];
       for (const { first, times, length, deadline, freezes } of steps) {
         for (let i = 0; i < times; i++) {
           const key = String(first + i);
@@ -99,7 +99,7 @@ describe('the entries of a database', () => {
   });
 
   test('take no more memory than twice what they hold, however often they are written', () => {
-    const entries = new Packed();
+    const entries = new StringArena();
     const write = (i: number, value: string): void => {
       entries.take(key(i), hash(i));
       entries.add(entry(key(i), hash(i), value));

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { type KvConfig, parseConfig } from '../../packages/redis-store/src/config.js';
 import { environmentConfig, isInEnvironment } from '../../packages/redis-store/src/environment-config.js';
-import { withGuards } from '../../packages/redis-store/src/environment-guards.js';
-import { onlyOthersAreGuarded, remarkOf } from '../../packages/redis-store/src/guard-of-others.js';
-import { operatorPlaces } from '../../packages/redis-store/src/operator/operator-places.js';
+import { withSecuritySettings } from '../../packages/redis-store/src/environment-guards.js';
+import { onlyPeersRequirePassword, remarkOf } from '../../packages/redis-store/src/guard-of-others.js';
+import { operatorAddresses } from '../../packages/redis-store/src/operator/operator-addresses.js';
 import { OperatorPort } from '../../packages/redis-store/src/operator/operator-port.js';
 
 const PEERS = 'a=kv-a:7101, b=kv-b:7101,c=tcp://10.0.0.3:7101,\r';
@@ -27,7 +27,7 @@ const fileWith = (text: string): string => {
 /** What a node goes by that finds its deployment there. */
 const configIn = (variables: Readonly<Record<string, string>>, id: string, directory?: string): KvConfig => {
   const config = environmentConfig(variables, id, directory);
-  return withGuards(config, config.nodes.find((node) => node.id === id)!, variables, directory);
+  return withSecuritySettings(config, config.nodes.find((node) => node.id === id)!, variables, directory);
 };
 
 test('the environment describes a deployment as a file does, if it names peers', () => {
@@ -106,7 +106,7 @@ describe('a guard that the environment asks for', () => {
       '/etc',
     );
   const guarded = (variables: Readonly<Record<string, string>>, config = described()): KvConfig =>
-    withGuards(config, config.nodes[0]!, variables, '/somewhere');
+    withSecuritySettings(config, config.nodes[0]!, variables, '/somewhere');
 
   test('is there with a file, too', () => {
     expect(guarded({ SYNOD_REDIS_PASSWORD: 'secret' }, described({ redis: { timeout: 5 } })).redis).toEqual({
@@ -146,7 +146,7 @@ test('a token that cannot be used is refused without being told', () => {
 test('operators find the other nodes where the configuration says, or in containers, which are alike, at the same port', () => {
   const placesFor = (SYNOD_OPERATOR: string) => {
     const config = environmentConfig({ SYNOD_PEERS: PEERS, SYNOD_OPERATOR }, 'b');
-    return operatorPlaces(config, config.nodes[1]!);
+    return operatorAddresses(config, config.nodes[1]!);
   };
   expect(placesFor('0.0.0.0:7300')).toEqual({ a: 'kv-a:7300', b: 'kv-b:7300', c: '10.0.0.3:7300' });
   expect(placesFor('127.0.0.1:7300')).toEqual({ b: '127.0.0.1:7300' });
@@ -155,7 +155,7 @@ test('operators find the other nodes where the configuration says, or in contain
     { id: 'b', address: 'tcp://10.0.0.2:7101', operator: { host: '::1', port: 7301 } },
     { id: 'c', address: 'tcp://10.0.0.3:7101' },
   ];
-  expect(operatorPlaces({ nodes, file: 'kv.json' }, nodes[0]!)).toEqual({ a: '10.0.0.1:7300', b: '[::1]:7301' });
+  expect(operatorAddresses({ nodes, file: 'kv.json' }, nodes[0]!)).toEqual({ a: '10.0.0.1:7300', b: '[::1]:7301' });
 });
 
 test('a node that joined asks whether the others want a password, until one says so or all that are there do not', async () => {
@@ -179,9 +179,9 @@ test('a node that joined asks whether the others want a password, until one says
       remarks: () => said[Math.min(asked++, said.length - 1)]!,
       status: () => ({ state: 'running', peers }),
     };
-    return node as unknown as Parameters<typeof onlyOthersAreGuarded>[1];
+    return node as unknown as Parameters<typeof onlyPeersRequirePassword>[1];
   };
-  expect(await onlyOthersAreGuarded(joins, asking(answers, ['a', 'b']))).toBe(true);
-  expect(await onlyOthersAreGuarded(joins, asking(answers.slice(0, 2), ['a']))).toBe(false);
-  expect(await onlyOthersAreGuarded(guarded, asking(answers.slice(2), ['a', 'b']))).toBe(false);
+  expect(await onlyPeersRequirePassword(joins, asking(answers, ['a', 'b']))).toBe(true);
+  expect(await onlyPeersRequirePassword(joins, asking(answers.slice(0, 2), ['a']))).toBe(false);
+  expect(await onlyPeersRequirePassword(guarded, asking(answers.slice(2), ['a', 'b']))).toBe(false);
 });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { draw } from '../../packages/redis-store/src/store/draw.js';
+import { randomSample } from '../../packages/redis-store/src/store/random-sample.js';
 import { openDoor } from './support/door.js';
 import { RawClient } from './support/raw-client.js';
 import { Replica } from './support/store.js';
@@ -83,7 +83,7 @@ test('drawing from a list takes what the list without the drawn ones has there',
     fc.property(fc.array(fc.nat(), { maxLength: 40 }), (numbers) => {
       const left = numbers.map((_, i) => i);
       const randoms = numbers.slice();
-      const drawn = draw({ size: left.length, at: (rank) => rank }, left.length, { chance: () => randoms.shift()! });
+      const drawn = randomSample({ size: left.length, at: (rank) => rank }, left.length, { chance: () => randoms.shift()! });
       expect(drawn).toEqual(numbers.map((number) => left.splice(number % left.length, 1)[0]));
     }),
   );

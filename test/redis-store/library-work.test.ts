@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
 import { Databases } from '../../packages/redis-store/src/store/databases.js';
-import { type Edition, FOURTH, THIRD } from '../../packages/redis-store/src/store/lua/editions.js';
+import { type Edition, FOURTH_EDITION, THIRD_EDITION } from '../../packages/redis-store/src/store/lua/editions.js';
 import { Interpreter } from '../../packages/redis-store/src/store/lua/interpreter.js';
 import { ScriptRunner } from '../../packages/redis-store/src/store/lua/runner.js';
 import { type Rules, withRules } from '../../packages/redis-store/src/store/rules.js';
@@ -12,7 +12,7 @@ const STOPPED = /more than 300000 steps/;
 
 const runnerOf = (edition: Edition, isQuick = true): ScriptRunner =>
   new ScriptRunner(() => STORE_COMMANDS, { ...edition, isQuick, steps: STEPS });
-const [current, interpreted, released] = [runnerOf(FOURTH), runnerOf(FOURTH, false), runnerOf(THIRD)];
+const [current, interpreted, released] = [runnerOf(FOURTH_EDITION), runnerOf(FOURTH_EDITION, false), runnerOf(THIRD_EDITION)];
 
 const ARGS = ['a'.repeat(20_000), `${'a'.repeat(19_999)}b`, '0'.repeat(20_000), '/'.repeat(2_000)];
 
@@ -75,14 +75,14 @@ test('a string is not mistaken for a collected one at the same address', () => {
 
 test('the count does not depend on earlier scripts or on cached compilations', () => {
   const script = loop(20, FILL, 'table.maxn(t) t[{}] = a .. i');
-  const first = run(runnerOf(FOURTH), script);
+  const first = run(runnerOf(FOURTH_EDITION), script);
   run(current, loop(1e9, '', 't[i] = a .. i'));
   expect([run(current, script), run(current, script)]).toEqual([first, first]);
   expect(first.reply).toBe('done');
 });
 
 test('taking and restoring an image uses no fuel', () => {
-  const lua = new Interpreter({}, '', FOURTH.texts);
+  const lua = new Interpreter({}, '', FOURTH_EDITION.texts);
   const image = lua.run(STEPS, () => lua.image());
   const again = lua.run(STEPS, () => lua.image(), image);
   expect(again.data.equals(image.data)).toBe(true);

@@ -3,13 +3,18 @@ import type { Redis } from 'ioredis';
 import { Subject, VirtualTimeScheduler } from 'rxjs';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { noVoteReason } from '../../packages/core/src/consensus/membership/no-vote.js';
-import { changeMembers, doneText, lossAfter, strangersAmong } from '../../packages/redis-store/src/operator/change-members.js';
+import {
+  changeMembers,
+  doneText,
+  faultToleranceWarning,
+  nonMembersMessage,
+} from '../../packages/redis-store/src/operator/change-members.js';
 import { commandText } from '../../packages/redis-store/src/operator/command-text.js';
 import { eventText } from '../../packages/redis-store/src/operator/event-text.js';
-import { Leadership } from '../../packages/redis-store/src/operator/leadership.js';
-import { seldom } from '../../packages/redis-store/src/operator/seldom.js';
-import { whileWaiting } from '../../packages/redis-store/src/operator/while-waiting.js';
-import { withCommands } from '../../packages/redis-store/src/operator/with-commands.js';
+import { LeaderTracker } from '../../packages/redis-store/src/operator/leader-tracker.js';
+import { throttleEvents } from '../../packages/redis-store/src/operator/throttle-events.js';
+import { withCliCommands } from '../../packages/redis-store/src/operator/with-cli-commands.js';
+import { withProgress } from '../../packages/redis-store/src/operator/with-progress.js';
 
 test('which way a node is served is a sentence', () => {
   const reason = 'leader c does not answer this node';
@@ -28,7 +33,7 @@ test('a node that is no member says so when it hears who is', () => {
 test('whoever runs the store is told the command, where programs are told the call', () => {
   const newest = { version: 1, era: 1, members: [{ node: 'c', data: 'lost', roles: ['acceptor'], at: '' }] };
   const why = (node: string, hasOperators = true): string =>
-    withCommands(
+    withCliCommands(
       noVoteReason({ newest, settled: { era: 1, floor: 1 } }, { self: { node, group: 'kv', role: 'acceptor' }, generation: 'new' }, false),
       hasOperators,
     );
@@ -51,16 +56,16 @@ test('a node that joins says where it asks, and its name once', () => {
 test('what is said of a change that is done fits one node and several', () => {
   expect(doneText('add', ['d', 'e'])).toBe('done: d, e take part');
   expect(doneText('remove', ['c'])).toBe('done: c may be turned off, and its data deleted');
-  expect(strangersAmong(['a', 'bb'], ['a at tcp://10.0.0.1:7101', 'b'])).toBe('bb is no member now; the members are a, b');
-  expect(strangersAmong(['a'], ['a'])).toBeUndefined();
+  expect(nonMembersMessage(['a', 'bb'], ['a at tcp://10.0.0.1:7101', 'b'])).toBe('bb is no member now; the members are a, b');
+  expect(nonMembersMessage(['a'], ['a'])).toBeUndefined();
 });
 
 test('what the store may lose after a change is said where few are left to vote', () => {
   const members = ['a at 10.0.0.1:7101', 'b at 10.0.0.2:7101 (does not answer)', 'c', 'd at 10.0.0.4:7101 as learner, proposer'];
-  expect(lossAfter('remove', ['c'], undefined, members)).toMatch(/^Then a and b vote, and both are needed/);
-  expect(lossAfter('change', ['b', 'c'], 'learner', members)).toMatch(/^Then a alone votes/);
-  expect(lossAfter('remove', ['d'], undefined, members)).toBeUndefined();
-  expect(lossAfter('replace', ['c'], undefined, members)).toBeUndefined();
+  expect(faultToleranceWarning('remove', ['c'], undefined, members)).toMatch(/^Then a and b vote, and both are needed/);
+  expect(faultToleranceWarning('change', ['b', 'c'], 'learner', members)).toMatch(/^Then a alone votes/);
+  expect(faultToleranceWarning('remove', ['d'], undefined, members)).toBeUndefined();
+  expect(faultToleranceWarning('replace', ['c'], undefined, members)).toBeUndefined();
 });
 
 describe('what goes on', () => {
@@ -73,7 +78,7 @@ describe('what goes on', () => {
     const scheduler = new VirtualTimeScheduler();
     const events$ = new Subject<NodeEvent>();
     const lines: string[] = [];
-    events$.pipe(seldom(scheduler)).subscribe((event) => lines.push(`${scheduler.now()} ${eventText(event)}`));
+    events$.pipe(throttleEvents(scheduler)).subscribe((event) => lines.push(`${scheduler.now()} ${eventText(event)}`));
     for (const [at, event] of events) scheduler.schedule(() => events$.next(event), at);
     scheduler.schedule(() => events$.complete(), until);
     scheduler.flush();
@@ -140,7 +145,7 @@ describe('who leads', () => {
 
   const leaders = (...events: readonly NodeEvent[]): string[] => {
     const changes: string[] = [];
-    const leadership = new Leadership((leader) => changes.push(leader));
+    const leadership = new LeaderTracker((leader) => changes.push(leader));
     for (const event of events) leadership.hear(event);
     return changes;
   };
@@ -189,7 +194,7 @@ describe('what takes long', () => {
   test('is spoken of every few seconds until it is done', async () => {
     const said: number[] = [];
     const work = new Promise<string>((resolve) => setTimeout(() => resolve('done'), 9_000));
-    const done = whileWaiting(work, 4_000, (seconds) => said.push(seconds));
+    const done = withProgress(work, 4_000, (seconds) => said.push(seconds));
     await vi.advanceTimersByTimeAsync(60_000);
     expect(await done).toBe('done');
     expect(said).toEqual([4, 8]);
@@ -198,7 +203,7 @@ describe('what takes long', () => {
   test('is not spoken of any more when it failed', async () => {
     const said: number[] = [];
     const work = new Promise<never>((_, reject) => setTimeout(() => reject(new Error('no')), 5_000));
-    const done = expect(whileWaiting(work, 4_000, (seconds) => said.push(seconds))).rejects.toThrow('no');
+    const done = expect(withProgress(work, 4_000, (seconds) => said.push(seconds))).rejects.toThrow('no');
     await vi.advanceTimersByTimeAsync(60_000);
     await done;
     expect(said).toEqual([4]);

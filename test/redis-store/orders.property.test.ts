@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { WATCH_TIME } from '../../packages/redis-store/src/store/limits.js';
+import { keysTouched } from '../../packages/redis-store/src/store/keys-touched.js';
+import { WATCH_TTL_MS } from '../../packages/redis-store/src/store/limits.js';
 import type { Call, Requests } from '../../packages/redis-store/src/store/request.js';
-import { StampedMachine } from '../../packages/redis-store/src/store/stamped-machine.js';
-import { keysTouched } from '../../packages/redis-store/src/store/touched.js';
+import { TimestampedMachine } from '../../packages/redis-store/src/store/timestamped-machine.js';
 import { CHECK_KEYS, WATCH_KEYS } from '../../packages/redis-store/src/store/watch-commands.js';
 import { histories } from '../support/histories.js';
 import { call, plain } from './support/store.js';
@@ -76,7 +76,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 
-const execute = (machine: StampedMachine, { index, time, payloads }: Instance): unknown =>
+const execute = (machine: TimestampedMachine, { index, time, payloads }: Instance): unknown =>
   payloads.map((requests) => machine.apply(requests, { index, time }).map(plain));
 
 const interfere = (one: Instance, other: Instance): boolean => {
@@ -87,12 +87,12 @@ const interfere = (one: Instance, other: Instance): boolean => {
 /** ms by which the clocks of nodes differ: more than most keys live, and now and then as much as a watch holds. */
 const skew = fc.oneof(
   { weight: 9, arbitrary: fc.integer({ min: -300, max: 300 }) },
-  { weight: 1, arbitrary: fc.integer({ min: WATCH_TIME - 300, max: WATCH_TIME }) },
+  { weight: 1, arbitrary: fc.integer({ min: WATCH_TTL_MS - 300, max: WATCH_TTL_MS }) },
 );
 
 /** Executes the steps in the order in which they came, and tells the answers. */
 const first = (steps: readonly { readonly payloads: readonly Step[]; readonly skew: number }[]) => {
-  const machine = new StampedMachine();
+  const machine = new TimestampedMachine();
   const watched: Watched[] = [];
   const done = steps.map(({ payloads, skew }, i) => {
     const instance: Instance = { index: i, time: 1_000_000 + 20 * i + skew, payloads: payloads.map((make) => make(watched)) };
@@ -107,10 +107,10 @@ const first = (steps: readonly { readonly payloads: readonly Step[]; readonly sk
   return { machine, done };
 };
 
-const digestOf = (machine: StampedMachine): unknown => plain(machine.query([call('DEBUG', 'DIGEST')])[0]!);
+const digestOf = (machine: TimestampedMachine): unknown => plain(machine.query([call('DEBUG', 'DIGEST')])[0]!);
 
-const copyOf = (machine: StampedMachine): StampedMachine => {
-  const copy = new StampedMachine();
+const copyOf = (machine: TimestampedMachine): TimestampedMachine => {
+  const copy = new TimestampedMachine();
   copy.restore(machine.snapshot());
   return copy;
 };
@@ -130,7 +130,7 @@ test('commands that touch no key in common answer alike in any order, whatever t
           const [one, other] = [order[at]!, order[at + 1]!];
           if (!interfere(one.instance, other.instance)) order.splice(at, 2, other, one);
         }
-        let replica = new StampedMachine();
+        let replica = new TimestampedMachine();
         order.forEach(({ instance, replies }, i) => {
           expect([instance.index, execute(replica, instance)]).toEqual([instance.index, replies]);
           if (i === snapshotAt % order.length) replica = copyOf(replica);

@@ -2,10 +2,10 @@ import { createRequire } from 'node:module';
 import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { afterAll, expect, test, vi } from 'vitest';
-import { QuickScripts } from '../../packages/redis-store/src/store/lua/quick/quick-scripts.js';
+import { TranspiledScripts } from '../../packages/redis-store/src/store/lua/transpiler/transpiled-scripts.js';
 import { Replica } from './support/store.js';
 
-const quick = vi.spyOn(QuickScripts.prototype, 'run');
+const quick = vi.spyOn(TranspiledScripts.prototype, 'run');
 afterAll(() => quick.mockRestore());
 
 /** What the script answers and leaves, by the quick way if it can go it, and by Lua: what names `_G` is left to that. */
@@ -134,7 +134,7 @@ test('a script that puts one large text into its reply thousands of times is sto
 
 test('the scripts of BullMQ for each job are translated', () => {
   const scripts: Readonly<Record<string, { readonly content: string }>> = createRequire(import.meta.url)('bullmq/dist/cjs/scripts');
-  const translations = new QuickScripts(() => null);
+  const translations = new TranspiledScripts(() => null);
   const names = ['addStandardJob', 'addDelayedJob', 'addPrioritizedJob', 'moveToActive', 'moveToFinished', 'extendLock'];
   expect(names.filter((name) => translations.get(scripts[name]!.content) === undefined)).toEqual([]);
 });

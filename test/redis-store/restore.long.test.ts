@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { storeGroup } from '../../packages/redis-store/src/deployment.js';
 import { KeyValueMachine, type Requests, STORE_COMMANDS } from '../../packages/redis-store/src/index.js';
 import { dump } from '../../packages/redis-store/src/recovery/dump.js';
-import { MADE_BY } from '../../packages/redis-store/src/recovery/making.js';
+import { DUMPERS_BY_TYPE } from '../../packages/redis-store/src/recovery/dump-key.js';
 import { Workshop } from './support/program.js';
 
 let workshop: Workshop;
@@ -111,7 +111,7 @@ test('a dump knows every kind of value that the store keeps', () => {
   const kinds = new Set([...STORE_COMMANDS.values()].map(({ group }) => (group === 'sorted-set' ? 'zset' : group)));
   // Bits are those of strings.
   for (const none of ['generic', 'server', 'scripting', 'pubsub', 'bitmap']) kinds.delete(none);
-  expect(Object.keys(MADE_BY).sort()).toEqual([...kinds].sort());
+  expect(Object.keys(DUMPERS_BY_TYPE).sort()).toEqual([...kinds].sort());
 });
 
 test('a dump makes the same keys again, whatever bytes they hold, in their databases and with their expiry', () => {

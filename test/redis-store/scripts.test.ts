@@ -1,10 +1,10 @@
 import type { NodeStatus } from '@synod/core';
 import { expect, test } from 'vitest';
 import type { ProtocolName } from '../../packages/redis-store/src/config.js';
-import { Door } from '../../packages/redis-store/src/server/door.js';
+import { ServerState } from '../../packages/redis-store/src/server/server-state.js';
 import { DEFAULT_SETTINGS } from '../../packages/redis-store/src/server/settings.js';
 import { FIRST_SCRIPTS, SECOND_SCRIPTS, STORE_COMMANDS } from '../../packages/redis-store/src/store/commands.js';
-import { FIRST } from '../../packages/redis-store/src/store/lua/editions.js';
+import { FIRST_EDITION } from '../../packages/redis-store/src/store/lua/editions.js';
 import { Interpreter } from '../../packages/redis-store/src/store/lua/interpreter.js';
 import { PRELUDE } from '../../packages/redis-store/src/store/lua/prelude.js';
 import type { Call } from '../../packages/redis-store/src/store/request.js';
@@ -76,9 +76,9 @@ test('cjson has the settings that Redis has, each cjson.new() its own, and says 
 
 /** What is expected here the second release has answered. */
 test('old and new nodes run scripts alike, as they were released, until the log has a format that only new ones execute', () => {
-  const doorAt = (format: number, protocol: ProtocolName = 'multi-paxos'): Door => {
+  const doorAt = (format: number, protocol: ProtocolName = 'multi-paxos'): ServerState => {
     const status = (): NodeStatus => ({ groups: { kv: { roles: [], format } } }) as unknown as NodeStatus;
-    return new Door({ ...backendOf(new LocalClient()), protocol, status }, DEFAULT_SETTINGS);
+    return new ServerState({ ...backendOf(new LocalClient()), protocol, status }, DEFAULT_SETTINGS);
   };
   const today = STORE_COMMANDS.get('EVAL')!;
   const released = doorAt(4).asKnown(today)!;
@@ -217,7 +217,7 @@ test('a script finds the same whatever ran before it: addresses, chance and memo
 
   const nothing = (): number => 0;
   const names = ['find', 'match', 'seek', 'gsub', 'spend', 'sha1hex', 'call', 'pcall', 'encode', 'decode', 'null'];
-  const lua = new Interpreter(Object.fromEntries(names.map((name) => [name, nothing])), PRELUDE, FIRST.texts);
+  const lua = new Interpreter(Object.fromEntries(names.map((name) => [name, nothing])), PRELUDE, FIRST_EDITION.texts);
   const heap = Buffer.from(lua.api.memory.buffer, lua.api.emscripten_stack_get_base());
   const data = Buffer.from(lua.api.memory.buffer, 0, lua.api.emscripten_stack_get_end());
   const pristine = [Buffer.from(heap), Buffer.from(data)];

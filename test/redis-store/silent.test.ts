@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { changeMembers } from '../../packages/redis-store/src/operator/change-members.js';
-import { connected } from '../../packages/redis-store/src/operator/connect.js';
+import { connectToStore } from '../../packages/redis-store/src/operator/connect.js';
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
@@ -33,7 +33,7 @@ const failureOf = async (waiting: Promise<unknown>): Promise<string> => {
 
 test('whoever gives the port of a program that says nothing is told so, and does not wait for ever', async () => {
   const at = await program(() => {});
-  expect(await failureOf(connected(at, {}))).toContain(`127.0.0.1:${at.port}: a program listens there, and does not answer`);
+  expect(await failureOf(connectToStore(at, {}))).toContain(`127.0.0.1:${at.port}: a program listens there, and does not answer`);
 });
 
 test('a change of members ends when the node that was asked falls silent', async () => {
@@ -43,6 +43,6 @@ test('a change of members ends when the node that was asked falls silent', async
       if (!asked.includes('remove')) for (const _ of asked.toString().matchAll(/^\*/gm)) socket.write('$9\r\nloading:0\r\n');
     }),
   );
-  const redis = await connected(at, {});
+  const redis = await connectToStore(at, {});
   expect(await failureOf(changeMembers(redis, 'remove', ['b']))).toContain('a change that has begun goes on: ask another node');
 });

@@ -1,10 +1,10 @@
 import { RefusedError, type ReplicatedClient, UnknownOutcomeError } from '@synod/core';
 import { EMPTY } from 'rxjs';
 import { describe, expect, test } from 'vitest';
+import { keysTouched } from '../../packages/redis-store/src/store/keys-touched.js';
 import type { Reply } from '../../packages/redis-store/src/store/reply.js';
 import type { Request, Requests } from '../../packages/redis-store/src/store/request.js';
-import { StampedMachine } from '../../packages/redis-store/src/store/stamped-machine.js';
-import { keysTouched } from '../../packages/redis-store/src/store/touched.js';
+import { TimestampedMachine } from '../../packages/redis-store/src/store/timestamped-machine.js';
 import { CHECK_KEYS, WATCH_KEYS } from '../../packages/redis-store/src/store/watch-commands.js';
 import { UnorderedClient } from '../../packages/redis-store/src/unordered/client.js';
 import { call, plain } from './support/store.js';
@@ -14,7 +14,7 @@ class Stamped {
   now = 1_000_000;
   #index = 0;
 
-  constructor(readonly machine = new StampedMachine(() => this.now)) {}
+  constructor(readonly machine = new TimestampedMachine(() => this.now)) {}
 
   at(time: number, ...requests: readonly Request[]): unknown {
     return this.machine.apply(requests, { index: this.#index++, time }).map(plain);

@@ -7,16 +7,16 @@ import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
 import { type KvConfig, parseConfig } from '../../packages/redis-store/src/config.js';
 import { defaultConfig } from '../../packages/redis-store/src/default-config.js';
-import { noteIfNew, noteTransport, transportOfMembers } from '../../packages/redis-store/src/usual-transport.js';
+import { transportOfMembers, writeTransportMarker, writeTransportMarkerIfNew } from '../../packages/redis-store/src/usual-transport.js';
 import { counters } from '../support/counters.js';
 import { directory } from '../support/machine.js';
 
 /** A node of `npm start` runs: it notes what it talks over, and has data. */
 const runs = (config: KvConfig, transport = config.transport): void => {
   const [self] = config.nodes as [KvConfig['nodes'][number]];
-  noteIfNew({ ...config, transport }, self);
+  writeTransportMarkerIfNew({ ...config, transport }, self);
   mkdirSync(join(config.data, self.id), { recursive: true });
-  noteTransport({ ...config, transport }, self);
+  writeTransportMarker({ ...config, transport }, self);
 };
 
 test('a store that begins now talks over TCP, and goes on so', async () => {

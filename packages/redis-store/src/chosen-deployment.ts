@@ -1,23 +1,23 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { findPorts } from './cluster/find-ports.js';
 import { NatsServer } from './cluster/nats-server.js';
-import { portsFrom, USUAL_PORT } from './cluster/port-range.js';
-import { findPorts } from './cluster/ports.js';
+import { DEFAULT_FIRST_PORT, portsFrom } from './cluster/port-range.js';
 import { PROTOCOLS, STORAGES, TRANSPORTS } from './config.js';
 import { LOCAL_NODES, localDeployment } from './default-config.js';
 import { choiceFrom, UsageError } from './program.js';
-import { transportOfData, USUAL_TRANSPORT } from './usual-transport.js';
+import { DEFAULT_TRANSPORT, transportOfData } from './usual-transport.js';
 
 /** The command-line options of `npm start`. */
-export type Choice = Readonly<Partial<Record<'config' | 'port' | 'protocol' | 'transport' | 'servers' | 'storage', string>>>;
+export type StartOptions = Readonly<Partial<Record<'config' | 'port' | 'protocol' | 'transport' | 'servers' | 'storage', string>>>;
 
 /**
  * Returns the path of the selected deployment's configuration file, or undefined for the built-in deployment. For non-default components or
  * ports, generates the file in `directory`. Starts a NATS server if one is needed and none was given. Throws `UsageError`.
  */
 export const chosenDeployment = async (
-  { config, ...parts }: Choice,
+  { config, ...parts }: StartOptions,
   directory: string,
   portsFor = findPorts,
 ): Promise<string | undefined> => {
@@ -33,14 +33,14 @@ export const chosenDeployment = async (
   if (parts.servers !== undefined && said !== 'nats') throw new UsageError('--servers: found without --transport nats; allowed is with it');
   const ports = await portsFor(parts.port);
   const [first] = ports.redis;
-  const areUsual = isDeepStrictEqual(ports, portsFrom(USUAL_PORT));
+  const areUsual = isDeepStrictEqual(ports, portsFrom(DEFAULT_FIRST_PORT));
   if (areUsual && given.every((name) => name === 'port')) return undefined;
   // Each protocol and storage has its own data directory, since data must stay with the ones that wrote it.
   const data = join(protocol === 'multi-paxos' ? '.' : protocol, storage === 'level' ? storage : '.');
-  const transport = said ?? (storage === 'memory' ? USUAL_TRANSPORT : transportOfData(join(directory, data), LOCAL_NODES));
+  const transport = said ?? (storage === 'memory' ? DEFAULT_TRANSPORT : transportOfData(join(directory, data), LOCAL_NODES));
   const servers = parts.servers?.split(',') ?? (transport === 'nats' ? [await natsServer()] : undefined);
   // Use one file per port range, so that a running store's file is not overwritten.
-  const place = first === USUAL_PORT ? '' : `-${first}`;
+  const place = first === DEFAULT_FIRST_PORT ? '' : `-${first}`;
   const file = join(directory, `${protocol}-${transport}-${storage}${place}.json`);
   mkdirSync(directory, { recursive: true });
   writeFileSync(file, JSON.stringify(localDeployment({ protocol, transport, storage, data, ports, ...(servers && { servers }) }), null, 2));

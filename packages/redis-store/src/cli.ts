@@ -1,8 +1,8 @@
 import { oneLine } from '@synod/core/text';
-import type { Access } from './cluster/node-info.js';
-import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, connected, placeFrom } from './operator/connect.js';
-import { endWith, endWithReader, readOptions, UsageError, wholeNumberFrom } from './program.js';
-import type { ListenAt } from './server/redis-server.js';
+import type { ClientAccess } from './cluster/node-info.js';
+import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './operator/connect.js';
+import { exitOnBrokenPipe, exitWithError, readOptions, UsageError, wholeNumberFrom } from './program.js';
+import type { ListenAddress } from './server/redis-server.js';
 
 const HELP = `Sends one command to the store and prints the reply: a small redis-cli, for machines without one.
 
@@ -24,10 +24,10 @@ const show = (reply: unknown, indent = ''): string => {
   return reply.map((each, i) => `${i === 0 ? '' : indent}${i + 1}) ${show(each, `${indent}   `)}`).join('\n');
 };
 
-const send = async (at: ListenAt, access: Access, words: readonly string[]): Promise<void> => {
+const send = async (at: ListenAddress, clientAccess: ClientAccess, words: readonly string[]): Promise<void> => {
   const [command, ...rest] = words;
   if (command === undefined) throw new UsageError('found no command; allowed is one, such as GET greeting; --help tells more');
-  const redis = await connected(at, access);
+  const redis = await connectToStore(at, clientAccess);
   try {
     console.log(show(await redis.call(command, ...rest)));
   } finally {
@@ -35,7 +35,7 @@ const send = async (at: ListenAt, access: Access, words: readonly string[]): Pro
   }
 };
 
-endWithReader();
+exitOnBrokenPipe();
 try {
   const { values, words } = readOptions({
     ...ACCESS_OPTIONS,
@@ -43,7 +43,7 @@ try {
     help: { type: 'boolean', default: false },
   });
   if (values.help) console.log(HELP);
-  else await send(placeFrom(values), { db: wholeNumberFrom('db', values.db, 0, 15), ...(await accessFrom(values)) }, words);
+  else await send(addressFrom(values), { db: wholeNumberFrom('db', values.db, 0, 15), ...(await accessFrom(values)) }, words);
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

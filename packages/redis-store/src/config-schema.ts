@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import type { NodeConfig } from './config.js';
-import { foundNearPasswords, foundText } from './found.js';
+import { describeSensitiveValue, describeValue } from './found.js';
 import { peerTls } from './peer-tls.js';
 import { redisSettings } from './redis-schema.js';
-import type { ListenAt } from './server/redis-server.js';
+import type { ListenAddress } from './server/redis-server.js';
 import type { AnnouncedAddress } from './server/settings.js';
 
 const ROLES = ['proposer', 'leader', 'acceptor', 'learner'] as const;
 /** The roles that consensus needs. Proposers are optional, since they may join as clients. */
-const NEEDED = ['leader', 'acceptor', 'learner'] as const;
+const REQUIRED_ROLES = ['leader', 'acceptor', 'learner'] as const;
 
 const allowed = (what: string): { error: string } => ({ error: what });
 
@@ -28,19 +28,19 @@ const HOST_PORT = '"HOST:PORT", such as "127.0.0.1:7001"';
 const hostPort = z
   .string(allowed(HOST_PORT))
   .regex(/^(\[.+\]|[^:]+):\d{1,5}$/, allowed(HOST_PORT))
-  .transform((text): ListenAt => {
+  .transform((text): ListenAddress => {
     const colon = text.lastIndexOf(':');
     return { host: text.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(text.slice(colon + 1)) };
   })
   .refine(({ port }) => port <= 65_535, allowed(`${HOST_PORT}, with a port of at most 65535`));
 
 const ANNOUNCE = allowed('"HOST" or "HOST:PORT" that Redis clients can connect to, such as "kv-a.example.com:7001"');
-const ANNOUNCED = /^(?:\[([\da-fA-F:.]+)\]|([\w.-]+))(?::(\d{1,5}))?$/;
+const ANNOUNCE_PATTERN = /^(?:\[([\da-fA-F:.]+)\]|([\w.-]+))(?::(\d{1,5}))?$/;
 const announce = z
   .string(ANNOUNCE)
-  .regex(ANNOUNCED, ANNOUNCE)
+  .regex(ANNOUNCE_PATTERN, ANNOUNCE)
   .transform((text): AnnouncedAddress => {
-    const [, ipv6, host, port] = ANNOUNCED.exec(text)!;
+    const [, ipv6, host, port] = ANNOUNCE_PATTERN.exec(text)!;
     return { host: ipv6 ?? host!, ...(port !== undefined && { port: Number(port) }) };
   })
   .refine(({ host, port = 1 }) => port >= 1 && port <= 65_535 && host !== '0.0.0.0' && host !== '::', ANNOUNCE);
@@ -119,7 +119,7 @@ export const schemaFor = (input: unknown): z.ZodType<Raw> => {
 };
 
 /** Returns a human-readable message for each problem of a configuration. */
-export const problemsIn = (parsed: z.ZodSafeParseResult<Raw>, input: unknown): readonly string[] =>
+export const configProblems = (parsed: z.ZodSafeParseResult<Raw>, input: unknown): readonly string[] =>
   parsed.success ? conflicts(parsed.data) : parsed.error.issues.map((issue) => explain(issue, input));
 
 const explain = (issue: z.core.$ZodIssue, input: unknown): string => {
@@ -133,7 +133,7 @@ const explain = (issue: z.core.$ZodIssue, input: unknown): string => {
     return `${keys}: found, but there is no such key; ${meant.length === 0 ? '' : `${meant.join(', ')} is meant? `}allowed is ${issue.message}`;
   }
   const found = issue.path.reduce<unknown>((value, key) => (value as Record<PropertyKey, unknown> | undefined)?.[key], input);
-  const told = /^(redis|tls)\b|\.(redis|operator)$/.test(place) ? foundNearPasswords(found, place) : foundText(found);
+  const told = /^(redis|tls)\b|\.(redis|operator)$/.test(place) ? describeSensitiveValue(found, place) : describeValue(found);
   return `${place === '' ? 'the file' : place}: found ${told}; allowed is ${issue.message}`;
 };
 
@@ -162,7 +162,7 @@ const conflicts = (config: Raw): string[] => {
   };
   for (const [i, { id, address, redis, announce, client, operator, roles }] of nodes.entries()) {
     once('id', id, `nodes[${i}].id`);
-    if (nodes.length > 1 && address !== undefined && ANYWHERE.test(address))
+    if (nodes.length > 1 && address !== undefined && WILDCARD_ENDPOINT.test(address))
       problems.push(
         `nodes[${i}].address: found ${JSON.stringify(address)}, which the other nodes cannot connect to; allowed is an address and a port that they can`,
       );
@@ -183,10 +183,10 @@ const conflicts = (config: Raw): string[] => {
       `reads: found "${config.reads}" with the protocol "fast-paxos"; allowed is "index", since others than the leader decide there`,
     );
   if (config.protocol === 'epaxos') return [...problems, ...conflictsWithoutLeader(config)];
-  const missing = NEEDED.filter((role) => !nodes.some(({ roles }) => roles === undefined || roles.includes(role)));
+  const missing = REQUIRED_ROLES.filter((role) => !nodes.some(({ roles }) => roles === undefined || roles.includes(role)));
   if (missing.length > 0)
     problems.push(
-      `nodes: found none with the role ${missing.join(', none with ')}; allowed is one at least for each of ${NEEDED.join(', ')}`,
+      `nodes: found none with the role ${missing.join(', none with ')}; allowed is one at least for each of ${REQUIRED_ROLES.join(', ')}`,
     );
   return problems;
 };
@@ -200,7 +200,7 @@ const conflictsWithoutLeader = ({ reads, nodes }: Raw): readonly string[] => [
 ];
 
 /** Matches a wildcard address or port 0, which a node can listen on but peers cannot connect to. */
-const ANYWHERE = /^tcp:\/\/(\*|0\.0\.0\.0|\[::\]):|^tcp:.*:0+$/;
+const WILDCARD_ENDPOINT = /^tcp:\/\/(\*|0\.0\.0\.0|\[::\]):|^tcp:.*:0+$/;
 
 const pathText = (path: readonly PropertyKey[]): string =>
   path.map((key, i) => (typeof key === 'number' ? `[${key}]` : `${i === 0 ? '' : '.'}${String(key)}`)).join('');

@@ -2,11 +2,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { textOfFile } from '@synod/core/text';
 import { ConfigError } from './config-error.js';
-import { problemsIn, schemaFor } from './config-schema.js';
-import { jsonIn } from './json.js';
-import { type PeerTls, placedPeerTls } from './peer-tls.js';
+import { configProblems, schemaFor } from './config-schema.js';
+import { parseLenientJson } from './json.js';
+import { type PeerTls, resolvePeerTlsPaths } from './peer-tls.js';
 import type { RedisSettings } from './redis-schema.js';
-import type { ListenAt } from './server/redis-server.js';
+import type { ListenAddress } from './server/redis-server.js';
 import type { AnnouncedAddress } from './server/settings.js';
 
 export { ConfigError };
@@ -19,13 +19,13 @@ export interface NodeConfig {
   /** The address to bind, if it differs from `address`. */
   readonly listen?: string | undefined;
   /** The address on which the node listens for Redis clients, if it serves any. */
-  readonly redis?: ListenAt | undefined;
+  readonly redis?: ListenAddress | undefined;
   /** The address at which Redis clients reach the node, if it differs from `redis`. */
   readonly announce?: AnnouncedAddress | undefined;
   /** The address on which the node listens for client nodes over ZeroMQ, if it serves any. */
   readonly client?: string | undefined;
   /** The address of the node's admin HTTP port, if it has one. */
-  readonly operator?: ListenAt | undefined;
+  readonly operator?: ListenAddress | undefined;
   readonly roles?: readonly string[] | undefined;
 }
 
@@ -69,13 +69,14 @@ export interface KvConfig {
 }
 
 /** The consensus settings of a deployment. */
-export type Agreement = Pick<KvConfig, 'protocol' | 'reads' | 'changedReplay'>;
+export type ConsensusSettings = Pick<KvConfig, 'protocol' | 'reads' | 'changedReplay'>;
 
 /** Returns a node's data directory. */
-export const dataOf = ({ data }: KvConfig, { id }: NodeConfig): string => join(data, id);
+export const dataDirectoryOf = ({ data }: KvConfig, { id }: NodeConfig): string => join(data, id);
 
 /** Returns the location of a node's data for messages: its directory, or "memory". */
-export const dataTextOf = (config: KvConfig, self: NodeConfig): string => (config.storage === 'memory' ? 'memory' : dataOf(config, self));
+export const dataLocationText = (config: KvConfig, self: NodeConfig): string =>
+  config.storage === 'memory' ? 'memory' : dataDirectoryOf(config, self);
 
 export const acceptorsOf = ({ nodes }: KvConfig): readonly NodeConfig[] =>
   nodes.filter(({ roles }) => roles === undefined || roles.includes('acceptor'));
@@ -89,7 +90,7 @@ export const majorityOf = (acceptors: readonly NodeConfig[]): number => Math.flo
  */
 export const parseConfig = (input: unknown, file: string, directory: string): KvConfig => {
   const parsed = schemaFor(input).safeParse(input);
-  const problems = problemsIn(parsed, input);
+  const problems = configProblems(parsed, input);
   if (problems.length > 0) throw new ConfigError(...problems.map((problem) => `${file}: ${problem}`));
   const config = parsed.data!;
   return {
@@ -97,7 +98,7 @@ export const parseConfig = (input: unknown, file: string, directory: string): Kv
     ...config,
     data: resolve(directory, config.data),
     ...(config.redis && { redis: placed(config.redis, directory) }),
-    ...('tls' in config && config.tls && { tls: placedPeerTls(config.tls, directory) }),
+    ...('tls' in config && config.tls && { tls: resolvePeerTlsPaths(config.tls, directory) }),
   };
 };
 
@@ -119,5 +120,5 @@ export const readConfig = (file: string): KvConfig => {
     const longer = existsSync(`${file}.txt`) ? `; there is ${file}.txt: rename that` : '';
     throw new ConfigError(`${file}: cannot be read: ${(error as Error).message}${longer}`);
   }
-  return parseConfig(jsonIn(text, file), file, dirname(resolve(file)));
+  return parseConfig(parseLenientJson(text, file), file, dirname(resolve(file)));
 };

@@ -1,36 +1,43 @@
 import { join } from 'node:path';
-import { type PortRange, portsFrom, USUAL_PORT } from './cluster/port-range.js';
+import { DEFAULT_FIRST_PORT, type PortRange, portsFrom } from './cluster/port-range.js';
 import { threeNodes } from './cluster/three-nodes.js';
 import { type KvConfig, type ProtocolName, parseConfig, type StorageName, type TransportName } from './config.js';
 import { transportOfData } from './usual-transport.js';
 
 /** The nodes that `npm start` starts. */
 export const LOCAL_NODES = ['a', 'b', 'c'] as const;
-const DATA = '.synod';
+const DEFAULT_DATA_DIRECTORY = '.synod';
 
 /** Returns the built-in configuration of `npm start`: three nodes on this machine, with their data under `directory`. */
 export const defaultConfig = (directory = process.cwd()): KvConfig => {
-  const transport = transportOfData(join(directory, DATA), LOCAL_NODES);
+  const transport = transportOfData(join(directory, DEFAULT_DATA_DIRECTORY), LOCAL_NODES);
   return parseConfig(
-    localDeployment({ protocol: 'multi-paxos', transport, storage: 'file', data: DATA }),
+    localDeployment({ protocol: 'multi-paxos', transport, storage: 'file', data: DEFAULT_DATA_DIRECTORY }),
     'the built-in configuration',
     directory,
   );
 };
 
-export interface LocalSetting {
+export interface LocalDeploymentOptions {
   readonly protocol: ProtocolName;
   readonly transport: TransportName;
   readonly storage: StorageName;
   /** The NATS servers. */
   readonly servers?: readonly string[];
   readonly data: string;
-  /** The ports. Default: the range that starts at `USUAL_PORT`. */
+  /** The ports. Default: the range that starts at `DEFAULT_FIRST_PORT`. */
   readonly ports?: PortRange;
 }
 
 /** Returns the contents of a configuration file for three nodes on this machine, with the given components. */
-export const localDeployment = ({ protocol, transport, storage, servers, data, ports = portsFrom(USUAL_PORT) }: LocalSetting): object => ({
+export const localDeployment = ({
+  protocol,
+  transport,
+  storage,
+  servers,
+  data,
+  ports = portsFrom(DEFAULT_FIRST_PORT),
+}: LocalDeploymentOptions): object => ({
   cluster: 'demo',
   protocol,
   transport,

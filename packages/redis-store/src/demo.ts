@@ -1,10 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type TrialSetting, TrialStore } from './cluster/trial-store.js';
+import { TrialStore, type TrialStoreOptions } from './cluster/trial-store.js';
 import { hasLeader, PROTOCOLS, STORAGES, type StorageName, TRANSPORTS, type TransportName } from './config.js';
-import { allTheSame, type Check, nothingLost, nothingTwice } from './demo/checks.js';
+import { type CheckResult, checkConvergence, checkNoDuplicateWrites, checkNoLostWrites } from './demo/checks.js';
 import { Journal } from './demo/journal.js';
-import { Writer } from './demo/writer.js';
-import { choiceFrom, endWith, endWithReader, FAILED, numberFrom, onlyOptions, UsageError, wholeNumberFrom } from './program.js';
+import { DemoWriter } from './demo/writer.js';
+import {
+  choiceFrom,
+  EXIT_FAILURE,
+  exitOnBrokenPipe,
+  exitWithError,
+  numberFrom,
+  onlyOptions,
+  UsageError,
+  wholeNumberFrom,
+} from './program.js';
 
 const HELP = `Shows that the store loses nothing: writes through a real Redis client while the leader is killed, a disk is lost, and every node killed.
 By epaxos nobody leads: a node is killed, another cut off, a disk lost, and every node killed.
@@ -26,7 +35,7 @@ Its nodes listen on free ports, and keep their data in the system's temporary di
 /** Max time between two events, in addition to two pauses of `--seconds`. */
 const STEP_TIMEOUT_MS = 120_000;
 
-interface Options extends TrialSetting {
+interface Options extends TrialStoreOptions {
   /** The pause between two events, in seconds. */
   readonly seconds: number;
   readonly writers: number;
@@ -83,7 +92,7 @@ const play = async (store: TrialStore, { seconds, writers: count, protocol }: Op
   const chief = async (): Promise<string> => (leads ? store.leader() : ids[0]!);
   tell(`nodes ${ids.join(', ')} run, ${leads ? `${await chief()} leads` : 'and are equal'}; ${count} writers begin`);
   const journal = new Journal();
-  const writers = Array.from({ length: count }, (_, i) => new Writer(`w${i}`, doors, journal, i));
+  const writers = Array.from({ length: count }, (_, i) => new DemoWriter(`w${i}`, doors, journal, i));
   await sleep(seconds * 1000);
 
   const leader = await chief();
@@ -112,10 +121,10 @@ const play = async (store: TrialStore, { seconds, writers: count, protocol }: Op
   tell(`${count} writers end`);
   const gapWithNone = journal.takeLongestGap();
 
-  const checks: Check[] = [
-    await nothingLost(journal, store.doors.get(leader)!),
-    await nothingTwice(journal, doors[0]!),
-    await allTheSame(doors, 20_000),
+  const checks: CheckResult[] = [
+    await checkNoLostWrites(journal, store.doors.get(leader)!),
+    await checkNoDuplicateWrites(journal, doors[0]!),
+    await checkConvergence(doors, 20_000),
   ];
   console.log();
   show([
@@ -139,11 +148,11 @@ const main = async (options: Options): Promise<number> => {
   stepTimer = setTimeout(() => end(new Error(`The demo made no progress for ${timeoutMs / 1000} s.`)), timeoutMs);
   const end = (error: Error): void => {
     console.error([error.message, ...store.lastWords()].join('\n'));
-    void store.destroy().finally(() => process.exit(FAILED));
+    void store.destroy().finally(() => process.exit(EXIT_FAILURE));
   };
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => end(new Error('interrupted')));
   try {
-    return (await play(store, options)) ? 0 : FAILED;
+    return (await play(store, options)) ? 0 : EXIT_FAILURE;
   } finally {
     clearTimeout(stepTimer);
     await store.destroy();
@@ -177,7 +186,7 @@ const killable = (text: string): StorageName => {
   return storage;
 };
 
-endWithReader();
+exitOnBrokenPipe();
 try {
   const { seconds, writers, protocol, transport, storage, verbose, help } = onlyOptions(OPTIONS);
   if (help) console.log(HELP);
@@ -194,5 +203,5 @@ try {
     );
   }
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

@@ -17,14 +17,14 @@ import {
 import { certificatesOf } from '@synod/core/transport';
 import { recorder } from '@synod/operator';
 import { ContainerModule } from 'inversify';
-import { type Agreement, dataOf, type KvConfig, type NodeConfig } from './config.js';
+import { type ConsensusSettings, dataDirectoryOf, type KvConfig, type NodeConfig } from './config.js';
 import { remarkOf } from './guard-of-others.js';
-import { clientTransportOf, egalitarian, type LogAgreement, protocolOf, storageIn, transportOf } from './parts.js';
+import { clientTransportOf, egalitarian, type LogConsensusSettings, protocolOf, storageIn, transportOf } from './parts.js';
 import { readPem } from './pem-file.js';
 import type { Backend, StoreClient } from './server/backend.js';
 import { ObservedMachine, PeerChannel } from './server/peers/peer-channel.js';
-import { Audience } from './store/audience.js';
-import { StampedMachine } from './store/stamped-machine.js';
+import { LocalListeners } from './store/local-listeners.js';
+import { TimestampedMachine } from './store/timestamped-machine.js';
 import { UnorderedClient } from './unordered/client.js';
 import { removeExpired } from './unordered/expired-keys.js';
 
@@ -38,7 +38,7 @@ const STORE = 'kv';
 /**
  * Defines the store's group for a protocol with a log. `audience` holds the clients at this node that are notified of executed commands.
  */
-export const storeGroup = (agreement: LogAgreement, audience?: Audience, peers = new PeerChannel()) =>
+export const storeGroup = (agreement: LogConsensusSettings, audience?: LocalListeners, peers = new PeerChannel()) =>
   group(
     STORE,
     protocolOf(agreement),
@@ -46,7 +46,7 @@ export const storeGroup = (agreement: LogAgreement, audience?: Audience, peers =
   );
 
 /** Defines the store's group for Egalitarian Paxos, which has no log. */
-export const unorderedGroup = (machine: () => StampedMachine) => group(STORE, egalitarian(machine));
+export const unorderedGroup = (machine: () => TimestampedMachine) => group(STORE, egalitarian(machine));
 
 /** Registers the Redis port's certificates, so that the node warns about them too. They are read only once. */
 const certificatesForClients = ({ redis }: KvConfig): readonly ContainerModule[] => {
@@ -58,7 +58,7 @@ const certificatesForClients = ({ redis }: KvConfig): readonly ContainerModule[]
 
 /** Creates the flight recorder. It saves traces in the node's data directory, unless the storage is in memory. */
 const recorderOf = (config: KvConfig, self: NodeConfig): ContainerModule =>
-  recorder(config.storage === 'memory' ? {} : { directory: join(dataOf(config, self), 'traces') });
+  recorder(config.storage === 'memory' ? {} : { directory: join(dataDirectoryOf(config, self), 'traces') });
 
 const startOptionsOf = (config: KvConfig, self: string): NodeOptions | JoinOptions => ({
   ...(config.join === undefined ? optionsOf(config, self) : { self, name: config.cluster, join: config.join }),
@@ -86,7 +86,7 @@ export const startStoreNode = async (
   tell: (event: NodeEvent) => void = () => {},
   besides: readonly ContainerModule[] = [],
 ): Promise<StoreNode> => {
-  const storage = storageIn(config.storage, dataOf(config, self), logger);
+  const storage = storageIn(config.storage, dataDirectoryOf(config, self), logger);
   let starting = true;
   const warn = (message: string): void => {
     const reason = message.replace(/^transport-\w+: /, '');
@@ -118,12 +118,12 @@ export const startStoreClient = (config: KvConfig, id: string): Promise<StoreNod
 
 /** Starts a node of the store with these parts: a transport and, unless it is a client node, a storage. */
 export const startStoreOn = async (
-  { protocol, reads, changedReplay }: Agreement,
+  { protocol, reads, changedReplay }: ConsensusSettings,
   options: NodeOptions | JoinOptions,
   ...parts: readonly ContainerModule[]
 ): Promise<StoreNode> => {
   if (protocol === 'epaxos') return startUnordered(options, parts);
-  const audience = new Audience();
+  const audience = new LocalListeners();
   const peers = new PeerChannel();
   const store = storeGroup({ protocol, reads, changedReplay }, audience, peers);
   const node = await startNode(options, ...parts, store);
@@ -131,8 +131,8 @@ export const startStoreOn = async (
 };
 
 const startUnordered = async (options: NodeOptions | JoinOptions, parts: readonly ContainerModule[]): Promise<StoreNode> => {
-  let machine: StampedMachine | undefined;
-  const store = unorderedGroup(() => (machine = new StampedMachine()));
+  let machine: TimestampedMachine | undefined;
+  const store = unorderedGroup(() => (machine = new TimestampedMachine()));
   const node = await startNode(options, ...parts, store);
   const client: StoreClient = new UnorderedClient(node.of(store));
   if (machine !== undefined) removeExpired(node, machine, client);

@@ -2,10 +2,10 @@ import { isIP } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { ConfigError, type KvConfig, type NodeConfig } from './config.js';
 import { readPem } from './pem-file.js';
-import { type AnnouncedAddress, DEFAULT_SETTINGS, type DoorSettings } from './server/settings.js';
+import { type AnnouncedAddress, DEFAULT_SETTINGS, type ServerSettings } from './server/settings.js';
 
 /** Converts the configuration of the Redis port to server settings, reading the certificate files. Throws `ConfigError`. */
-export const doorSettingsOf = ({ file, redis = {} }: Pick<KvConfig, 'file' | 'redis'>): DoorSettings => {
+export const serverSettingsOf = ({ file, redis = {} }: Pick<KvConfig, 'file' | 'redis'>): ServerSettings => {
   const { requirepass, users, tls, timeout, maxclients } = redis;
   const read = (key: 'cert' | 'key' | 'ca', name: string): Buffer => {
     try {
@@ -28,7 +28,7 @@ export const doorSettingsOf = ({ file, redis = {} }: Pick<KvConfig, 'file' | 're
 export const addressesOf = (
   { nodes }: Pick<KvConfig, 'nodes'>,
   self: NodeConfig,
-): Pick<DoorSettings, 'announce' | 'address' | 'others'> => ({
+): Pick<ServerSettings, 'announce' | 'address' | 'others'> => ({
   announce: announcedBy(self),
   address: addressOf(self),
   others: nodes.flatMap((node) => {

@@ -1,5 +1,5 @@
 import { ConfigError, type KvConfig, parseConfig } from './config.js';
-import { foundText } from './found.js';
+import { describeValue } from './found.js';
 import type { Environment } from './secrets.js';
 
 export const ENVIRONMENT_HELP = `Without --config and --join the deployment may stand in the environment instead, as in containers:
@@ -35,7 +35,7 @@ export const DEPLOYMENT_VARIABLES = ['PEERS', 'NODE', 'ADDRESS', 'LISTEN', 'CLUS
 export const isInEnvironment = ({ SYNOD_PEERS }: Environment): boolean => set(SYNOD_PEERS) !== undefined;
 
 /**
- * Builds the configuration of node `id` from the environment, except for the security settings (see `withGuards`). Throws `ConfigError`,
+ * Builds the configuration of node `id` from the environment, except for the security settings (see `withSecuritySettings`). Throws `ConfigError`,
  * which names the variables.
  */
 export const environmentConfig = (env: Environment, id: string, directory = process.cwd()): KvConfig => {
@@ -85,7 +85,7 @@ const peersIn = (text: string): readonly { readonly id: string; readonly address
     .map((each) => {
       const [, id, place] = /^\s*([^\s=]+)=(\S+)\s*$/.exec(each) ?? [];
       if (id !== undefined && place !== undefined) return { id, address: endpointOf(place) };
-      throw new ConfigError(`SYNOD_PEERS: found ${foundText(each)}; allowed is ID=HOST:PORT for each node, with commas between`);
+      throw new ConfigError(`SYNOD_PEERS: found ${describeValue(each)}; allowed is ID=HOST:PORT for each node, with commas between`);
     });
 
 const parsed = (deployment: object, directory: string, joins: boolean): KvConfig => {

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { ConfigError, type KvConfig, type NodeConfig } from './config.js';
 import type { PeerTls } from './peer-tls.js';
-import { type Environment, secretIn } from './secrets.js';
+import { type Environment, readSecret } from './secrets.js';
 
 const PASSWORD = 'SYNOD_REDIS_PASSWORD';
 const TLS = { key: 'SYNOD_TLS_KEY', cert: 'SYNOD_TLS_CERT', ca: 'SYNOD_TLS_CA' } as const;
@@ -10,7 +10,7 @@ const TLS = { key: 'SYNOD_TLS_KEY', cert: 'SYNOD_TLS_CERT', ca: 'SYNOD_TLS_CA' }
  * Environment overrides that remove the password and TLS variables. A `TrialStore` must not inherit them from another store, since its
  * clients have no password.
  */
-export const UNGUARDED: Environment = Object.fromEntries(
+export const NO_SECURITY_ENV: Environment = Object.fromEntries(
   [PASSWORD, `${PASSWORD}_FILE`, ...Object.values(TLS)].map((name) => [name, undefined]),
 );
 
@@ -19,7 +19,7 @@ export const UNGUARDED: Environment = Object.fromEntries(
  * open port.
  */
 const redisPasswordIn = (env: Environment, { redis }: Pick<NodeConfig, 'redis'>): string | undefined => {
-  const password = secretIn(env, PASSWORD);
+  const password = readSecret(env, PASSWORD);
   const named = env[PASSWORD] !== undefined || env[`${PASSWORD}_FILE`] !== undefined;
   if (password || redis === undefined || !named) return password || undefined;
   throw new ConfigError(
@@ -40,7 +40,7 @@ const peerTlsIn = (env: Environment, directory: string): PeerTls | undefined => 
  * Adds the environment's security settings (Redis password and TLS between nodes) to a configuration from any source. Throws `ConfigError`
  * if they cannot be applied, because a node must never silently serve without them.
  */
-export const withGuards = (config: KvConfig, self: NodeConfig, env: Environment, directory = process.cwd()): KvConfig => {
+export const withSecuritySettings = (config: KvConfig, self: NodeConfig, env: Environment, directory = process.cwd()): KvConfig => {
   const { file, redis, transport } = config;
   const password = redisPasswordIn(env, self);
   const said = redis?.requirepass ?? redis?.users?.default;

@@ -2,7 +2,7 @@
  * Describes a configuration value for an error message, without revealing a password or key that was put in the wrong place. Objects and
  * server URLs may contain one, so they are redacted.
  */
-export const foundText = (found: unknown): string => {
+export const describeValue = (found: unknown): string => {
   if (found === undefined) return 'nothing';
   if (Array.isArray(found)) return found.length === 0 ? '[]' : `a list of ${found.length}`;
   if (typeof found === 'object' && found !== null) return `an object with ${Object.keys(found).join(', ') || 'nothing'}`;
@@ -11,10 +11,10 @@ export const foundText = (found: unknown): string => {
   return JSON.stringify(found.replace(/(^|\/\/)[^/]*@/, '$1…@'));
 };
 
-/** Like `foundText`, for keys that hold passwords or may hold one by mistake. A string is shown only if it looks like an address. */
-export const foundNearPasswords = (found: unknown, place: string): string => {
+/** Like `describeValue`, for keys that hold passwords or may hold one by mistake. A string is shown only if it looks like an address. */
+export const describeSensitiveValue = (found: unknown, place: string): string => {
   if (found === '') return 'an empty text';
   if (/^redis\.(requirepass|users)/.test(place)) return `something else (${typeof found})`;
-  if (typeof found !== 'string' || /^[\d.:[\]*]+$|^[\w.-]+:\d+$|-----BEGIN/.test(found)) return foundText(found);
+  if (typeof found !== 'string' || /^[\d.:[\]*]+$|^[\w.-]+:\d+$|-----BEGIN/.test(found)) return describeValue(found);
   return 'a text that is not told, since it may be a password';
 };

@@ -1,9 +1,9 @@
 import { type KvConfig, parseConfig, readConfig } from './config.js';
 import { choiceFrom, UsageError } from './program.js';
-import { transportOfMembers, UNAIDED } from './usual-transport.js';
+import { BROKERLESS_TRANSPORTS, transportOfMembers } from './usual-transport.js';
 
 /** The options of a node that joins a running store. */
-export interface Joining {
+export interface JoinOptions {
   readonly node: string;
   /** The addresses of existing members, separated by commas. */
   readonly join: string;
@@ -36,7 +36,7 @@ export const joiningConfig = async ({
   cluster = 'demo',
   protocol,
   transport,
-}: Joining): Promise<KvConfig> => {
+}: JoinOptions): Promise<KvConfig> => {
   const places = join.split(',').map((place) => place.trim());
   if (config !== undefined) return joined(readConfig(config), places);
   if (address === undefined)
@@ -52,7 +52,8 @@ export const joiningConfig = async ({
   };
   const deployment = {
     cluster,
-    transport: transport === undefined ? await transportOfMembers(places, data, id) : choiceFrom('transport', transport, UNAIDED),
+    transport:
+      transport === undefined ? await transportOfMembers(places, data, id) : choiceFrom('transport', transport, BROKERLESS_TRANSPORTS),
     data,
     nodes: [self],
     ...(protocol !== undefined && { protocol }),

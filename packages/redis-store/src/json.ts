@@ -2,20 +2,20 @@ import JSON5 from 'json5';
 import { ConfigError } from './config-error.js';
 
 /** Matches strings, and comments so that they can be skipped. */
-const PIECES = /\/\/.*|\/\*[\s\S]*?\*\/|"(?:[^"\\]|\\[\s\S])*"/g;
+const STRINGS_AND_COMMENTS = /\/\/.*|\/\*[\s\S]*?\*\/|"(?:[^"\\]|\\[\s\S])*"/g;
 /** Matches a string up to an escape that JSON does not allow. JSON5 would accept it and drop the backslash, corrupting a Windows path. */
-const WRONG_ESCAPE = /^"(?:[^\\]|\\["\\/bfnrt]|\\u[\dA-Fa-f]{4})*?\\(?!["\\/bfnrt]|u[\dA-Fa-f]{4})/;
+const INVALID_ESCAPE = /^"(?:[^\\]|\\["\\/bfnrt]|\\u[\dA-Fa-f]{4})*?\\(?!["\\/bfnrt]|u[\dA-Fa-f]{4})/;
 /** Matches the typographic quotation marks that word processors insert. */
-const CURLY = /[\u2018-\u201f\u00ab\u00bb]/;
+const CURLY_QUOTES = /[\u2018-\u201f\u00ab\u00bb]/;
 
 /**
  * Parses lenient JSON: comments, trailing commas and the rest of JSON5. Throws `ConfigError` with the position but no excerpt, because the
  * text there may contain a password.
  */
-export const jsonIn = (text: string, file: string): unknown => {
+export const parseLenientJson = (text: string, file: string): unknown => {
   if (text.trim() === '') throw new ConfigError(`${file}: is empty; allowed is JSON`);
-  for (const { 0: piece, index } of text.matchAll(PIECES)) {
-    const [before] = WRONG_ESCAPE.exec(piece) ?? [];
+  for (const { 0: piece, index } of text.matchAll(STRINGS_AND_COMMENTS)) {
+    const [before] = INVALID_ESCAPE.exec(piece) ?? [];
     if (before === undefined) continue;
     const place = placeOf(text, index + before.length);
     throw new ConfigError(`${file}: is not JSON: found a single backslash in ${place}; allowed are two for one, as in "C:\\\\data"`);
@@ -23,7 +23,7 @@ export const jsonIn = (text: string, file: string): unknown => {
   try {
     return JSON5.parse(text);
   } catch (error) {
-    const curly = text.replaceAll(PIECES, (piece) => ' '.repeat(piece.length)).search(CURLY);
+    const curly = text.replaceAll(STRINGS_AND_COMMENTS, (piece) => ' '.repeat(piece.length)).search(CURLY_QUOTES);
     if (curly >= 0)
       throw new ConfigError(
         `${file}: is not JSON: found a curly quotation mark in ${placeOf(text, curly + 1)}; allowed are straight ones: "`,

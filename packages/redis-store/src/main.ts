@@ -1,37 +1,37 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type NodeEvent, StorageError } from '@synod/core';
 import type { NodeMessage } from './cluster/node-process.js';
-import { ConfigError, dataTextOf, type KvConfig, type NodeConfig, PROTOCOLS } from './config.js';
+import { ConfigError, dataLocationText, type KvConfig, type NodeConfig, PROTOCOLS } from './config.js';
 import { startStoreNode } from './deployment.js';
-import { addressesOf, doorSettingsOf } from './door-settings.js';
+import { addressesOf, serverSettingsOf } from './door-settings.js';
 import { ENVIRONMENT_HELP } from './environment-config.js';
-import { withGuards } from './environment-guards.js';
-import { onlyOthersAreGuarded } from './guard-of-others.js';
-import { hasKeptData } from './kept-data.js';
+import { withSecuritySettings } from './environment-guards.js';
+import { onlyPeersRequirePassword } from './guard-of-others.js';
+import { hasPersistedData } from './kept-data.js';
 import { nodeDeployment } from './node-deployment.js';
 import { eventText } from './operator/event-text.js';
-import { operatorPlaces } from './operator/operator-places.js';
+import { operatorAddresses } from './operator/operator-addresses.js';
 import { OperatorPort } from './operator/operator-port.js';
-import { seldom } from './operator/seldom.js';
 import { listenFailure, startFailure, storageFailure, textOf } from './operator/start-failure.js';
-import { whileWaiting } from './operator/while-waiting.js';
+import { throttleEvents } from './operator/throttle-events.js';
+import { withProgress } from './operator/with-progress.js';
 import {
   choiceFrom,
-  endAtOnce,
-  endWith,
-  endWithReader,
-  FAILED,
+  EXIT_FAILURE,
+  exitOnBrokenPipe,
+  exitWithError,
+  ignoreOutputErrors,
+  killWithError,
   logLine,
   readOptions,
-  refuseWords,
-  serveWithoutOutput,
+  rejectPositionals,
   UsageError,
 } from './program.js';
 import { read } from './recovery/read.js';
 import { restore } from './recovery/restore.js';
-import { clientsWithin } from './server/descriptors.js';
+import { effectiveMaxClients } from './server/descriptors.js';
 import { RedisServer } from './server/redis-server.js';
-import { noteIfNew, noteTransport } from './usual-transport.js';
+import { writeTransportMarker, writeTransportMarkerIfNew } from './usual-transport.js';
 
 const HELP = `Runs one node of the replicated store, and serves Redis clients.
 
@@ -96,18 +96,18 @@ failed, with 0 after SIGINT or SIGTERM, which stop it cleanly; if its disk does 
  * Max time in ms for a clean stop once the clients are disconnected: 1 s to save states, 4 s for the storage to report a hung disk, and 1 s
  * to spare.
  */
-const PATIENCE = 6_000;
+const SHUTDOWN_TIMEOUT_MS = 6_000;
 /** Interval in ms between progress messages during a long recovery. */
-const RECOVERY_WORDS = 5_000;
+const RECOVERY_PROGRESS_INTERVAL_MS = 5_000;
 
 /** Max time in ms to wait for other members to report whether they require a Redis password. */
-const ANSWERS = 5_000;
-const SHUT =
+const PASSWORD_CHECK_TIMEOUT_MS = 5_000;
+const CLIENTS_REFUSED_REASON =
   'the other members want a password of them, and this node was given none: start it again with SYNOD_REDIS_PASSWORD, or SYNOD_REDIS_PASSWORD_FILE';
 
-type Tell = (event: NodeEvent) => void;
+type EventReporter = (event: NodeEvent) => void;
 
-const teller = ({ id: self, operator }: NodeConfig, json: boolean): Tell =>
+const teller = ({ id: self, operator }: NodeConfig, json: boolean): EventReporter =>
   json
     ? (event) => logLine(JSON.stringify({ time: new Date().toISOString(), self, ...event }))
     : (event) => logLine(`node ${self} ${eventText(event, self, operator !== undefined)}`);
@@ -117,7 +117,7 @@ const report = (message: NodeMessage): void => {
   if (process.connected) process.send?.(message, undefined, undefined, () => {});
 };
 
-const loggerOf = (tell: Tell): Logger => {
+const loggerOf = (tell: EventReporter): Logger => {
   const log = (message: string, details?: object): void => tell({ event: 'storage', reason: message, ...details });
   return { debug: () => {}, info: log, warn: log, error: log };
 };
@@ -151,23 +151,23 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
   // Do not outlive the parent process.
   process.on('disconnect', () => stop());
 
-  const data = dataTextOf(config, self);
-  const wanted = doorSettingsOf(config);
-  const { maxclients, why: whyFewer } = clientsWithin(wanted.maxclients);
+  const data = dataLocationText(config, self);
+  const wanted = serverSettingsOf(config);
+  const { maxclients, why: whyFewer } = effectiveMaxClients(wanted.maxclients);
   const settings = { ...wanted, maxclients, hasOperators: self.operator !== undefined, ...addressesOf(config, self) };
   if (whyFewer !== undefined && self.redis !== undefined) tell({ event: 'lets in fewer clients', reason: whyFewer });
-  const port = new OperatorPort(self, process.env, operatorPlaces(config, self));
-  noteIfNew(config, self);
+  const port = new OperatorPort(self, process.env, operatorAddresses(config, self));
+  writeTransportMarkerIfNew(config, self);
   let waitsFor: unknown;
-  const hear: Tell = (event) => {
+  const hear: EventReporter = (event) => {
     if (event.event === 'waiting') waitsFor = event.reason;
     tell(event);
   };
-  const recovers = hasKeptData(config, self);
+  const recovers = hasPersistedData(config, self);
   const starting = startStoreNode(config, self, loggerOf(tell), hear, port.parts).catch((error) => {
     throw startFailure(error, config, self);
   });
-  const backend = await whileWaiting(starting, RECOVERY_WORDS, (seconds) =>
+  const backend = await withProgress(starting, RECOVERY_PROGRESS_INTERVAL_MS, (seconds) =>
     tell({
       event: recovers ? 'still recovering' : 'still starting',
       data,
@@ -178,34 +178,34 @@ const run = async (config: KvConfig, self: NodeConfig, json: boolean): Promise<v
       seconds,
     }),
   );
-  noteTransport(config, self);
+  writeTransportMarker(config, self);
   const { node } = backend;
   node.failure$.subscribe((error) =>
-    endWith(error instanceof StorageError ? storageFailure(error, config, self) : new Error(`node ${id} failed: ${textOf(error)}`)),
+    exitWithError(error instanceof StorageError ? storageFailure(error, config, self) : new Error(`node ${id} failed: ${textOf(error)}`)),
   );
   node.events$.subscribe(report);
-  node.events$.pipe(seldom()).subscribe(tell);
+  node.events$.pipe(throttleEvents()).subscribe(tell);
 
   const server = new RedisServer(backend, settings);
   const close = async (): Promise<void> => {
     await server.close();
-    setTimeout(() => endAtOnce(new Error(`node ${id} did not stop in ${PATIENCE} ms`)), PATIENCE).unref();
+    setTimeout(() => killWithError(new Error(`node ${id} did not stop in ${SHUTDOWN_TIMEOUT_MS} ms`)), SHUTDOWN_TIMEOUT_MS).unref();
     await node.stop();
     process.exit(0);
   };
   stop = () => {
     port.stopping();
-    stop = () => process.exit(FAILED);
-    close().catch((error) => (error instanceof StorageError ? endAtOnce(storageFailure(error, config, self)) : endWith(error)));
+    stop = () => process.exit(EXIT_FAILURE);
+    close().catch((error) => (error instanceof StorageError ? killWithError(storageFailure(error, config, self)) : exitWithError(error)));
   };
 
-  const guarded = onlyOthersAreGuarded(config, node);
+  const guarded = onlyPeersRequirePassword(config, node);
   const shut = (): void => {
-    port.shut(SHUT);
-    tell({ event: 'lets no Redis clients in', reason: SHUT });
+    port.shut(CLIENTS_REFUSED_REASON);
+    tell({ event: 'lets no Redis clients in', reason: CLIENTS_REFUSED_REASON });
   };
   // Nodes of older versions never reply, so the wait is limited.
-  const isShut = self.redis !== undefined && (await Promise.race([guarded, sleep(ANSWERS, false, { ref: false })]));
+  const isShut = self.redis !== undefined && (await Promise.race([guarded, sleep(PASSWORD_CHECK_TIMEOUT_MS, false, { ref: false })]));
   if (isShut) shut();
   else {
     await listen(server, config, self);
@@ -246,26 +246,26 @@ const OPTIONS = {
   help: { type: 'boolean', short: 'h', default: false },
 } as const;
 
-endWithReader();
+exitOnBrokenPipe();
 try {
   const {
     values: { config, node = process.env.SYNOD_NODE?.trim() || undefined, json, restore: restores, read: from, join, help, ...own },
     words,
   } = readOptions(OPTIONS, copiesLast(process.argv.slice(2)));
-  if (!restores) refuseWords(OPTIONS, words);
+  if (!restores) rejectPositionals(OPTIONS, words);
   if (help) console.log(HELP);
   else if (from !== undefined) await read(from, own.protocol === undefined ? undefined : choiceFrom('protocol', own.protocol, PROTOCOLS));
   else if (node === undefined) throw new UsageError('--node ID is missing; --help tells more');
   else {
     const described = await nodeDeployment({ node, join, config, ...own }, process.env, console.error);
     const self = nodeOf(described, node);
-    const deployment = withGuards(described, self, process.env);
+    const deployment = withSecuritySettings(described, self, process.env);
     if (restores && words.length === 0)
       throw new UsageError('--restore: found nothing behind it; allowed are the file of a backup, or copies of data, one directory a node');
-    serveWithoutOutput();
+    ignoreOutputErrors();
     if (restores) await restore(deployment, self, words);
     else await run(deployment, self, json);
   }
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

@@ -1,6 +1,6 @@
-import { CHANGES, changeMembers, doneText, isChange, lossAfter, strangersAmong } from './operator/change-members.js';
-import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, connected, placeFrom } from './operator/connect.js';
-import { endWith, endWithReader, readOptions, serveWithoutOutput, UsageError, wordsLast } from './program.js';
+import { CHANGES, changeMembers, doneText, faultToleranceWarning, isChange, nonMembersMessage } from './operator/change-members.js';
+import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore } from './operator/connect.js';
+import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, positionalsLast, readOptions, UsageError } from './program.js';
 
 const HELP = `Shows and changes which nodes are the members of the cluster, while it serves.
 
@@ -25,9 +25,9 @@ const INTERRUPTED =
 
 const OPTIONS = { ...ACCESS_OPTIONS, roles: { type: 'string' }, help: { type: 'boolean', default: false } } as const;
 
-endWithReader();
+exitOnBrokenPipe();
 try {
-  const { values, words } = readOptions(OPTIONS, wordsLast(OPTIONS));
+  const { values, words } = readOptions(OPTIONS, positionalsLast(OPTIONS));
   const [change, ...nodes] = words;
   const { roles } = values;
   if (values.help) console.log(HELP);
@@ -38,25 +38,25 @@ try {
       throw new UsageError(`${change}: found no node; allowed are names of nodes, such as ${change} b`);
     if (change !== undefined && (change === 'change' ? roles === undefined : roles !== undefined && change !== 'add'))
       throw new UsageError(`${change}: found ${roles === undefined ? 'no' : 'a'} --roles; allowed is it with add, and needed with change`);
-    const redis = await connected(placeFrom(values), await accessFrom(values));
+    const redis = await connectToStore(addressFrom(values), await accessFrom(values));
     const ask = (...asked: readonly string[]): Promise<unknown> => redis.call('SYNOD', ...asked);
     if (change === undefined) for (const node of (await ask('MEMBERS')) as readonly string[]) console.log(node);
     else {
       // The store also replies "done" if there was nothing to do, which could hide a wrong name, so check the names first.
       const members = (await ask('MEMBERS')) as readonly string[];
-      const strangers = change === 'add' ? undefined : strangersAmong(nodes, members);
+      const strangers = change === 'add' ? undefined : nonMembersMessage(nodes, members);
       // For `remove`, print this only afterwards: the store refuses to remove unknown names, with the same message.
       if (strangers !== undefined && change !== 'remove') console.log(strangers);
-      serveWithoutOutput();
-      process.once('SIGINT', () => endWith(new Error(INTERRUPTED)));
+      ignoreOutputErrors();
+      process.once('SIGINT', () => exitWithError(new Error(INTERRUPTED)));
       await changeMembers(redis, change, nodes, console.log, roles);
       if (strangers !== undefined && change === 'remove') console.log(strangers);
-      const loss = lossAfter(change, nodes, roles, members);
+      const loss = faultToleranceWarning(change, nodes, roles, members);
       if (loss !== undefined) console.log(loss);
       console.log(doneText(change, nodes));
     }
     redis.disconnect();
   }
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

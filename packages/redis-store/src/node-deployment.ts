@@ -1,12 +1,12 @@
 import { ConfigError, type KvConfig, readConfig } from './config.js';
 import { defaultConfig } from './default-config.js';
 import { DEPLOYMENT_VARIABLES, environmentConfig, isInEnvironment } from './environment-config.js';
-import { type Joining, joiningConfig } from './joining-config.js';
+import { type JoinOptions, joiningConfig } from './joining-config.js';
 import { UsageError } from './program.js';
 import type { Environment } from './secrets.js';
 
 /** The command-line options of `redis-store node` that select its deployment. */
-export type NodeFlags = Omit<Joining, 'join'> & { readonly join?: string | undefined };
+export type NodeFlags = Omit<JoinOptions, 'join'> & { readonly join?: string | undefined };
 
 const SECURITY_VARIABLES = ['REDIS_PASSWORD', 'REDIS_PASSWORD_FILE', 'TOKEN', 'TOKEN_FILE', 'TLS_KEY', 'TLS_CERT', 'TLS_CA'].map(
   (name) => `SYNOD_${name}`,

@@ -16,15 +16,15 @@ import { natsTransport } from '@synod/transport-nats';
 import { type TcpOptions, tcpTransport } from '@synod/transport-tcp';
 import { zmqTransport } from '@synod/transport-zmq';
 import type { ContainerModule } from 'inversify';
-import type { Agreement, KvConfig, LogProtocolName, NodeConfig, StorageName } from './config.js';
+import type { ConsensusSettings, KvConfig, LogProtocolName, NodeConfig, StorageName } from './config.js';
 import { type PeerTls, peerTlsOf } from './peer-tls.js';
-import { peersWithin } from './server/descriptors.js';
+import { maxPeerConnections } from './server/descriptors.js';
 import { LIMITS } from './server/limits.js';
+import { keysTouched } from './store/keys-touched.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from './store/limits.js';
 import type { Reply } from './store/reply.js';
 import type { Requests } from './store/request.js';
-import type { StampedMachine } from './store/stamped-machine.js';
-import { keysTouched } from './store/touched.js';
+import type { TimestampedMachine } from './store/timestamped-machine.js';
 
 /**
  * Max frame size over NATS. A 4 MiB value or a page of replies is one message. The servers' `max_payload` must be at least this, or nodes
@@ -36,14 +36,18 @@ export const NATS_FRAME_BYTES = 9 * 1024 * 1024;
  * The log's size limits, with headroom: a pipeline's batch adds a few bytes to the largest command, and its last reply may exceed the reply
  * limit by one value.
  */
-const LOG = { commandBytes: LIMITS.commandBytes + 1024, resultBytes: MAX_REPLY_BYTES + MAX_VALUE_BYTES + 65_536 };
+const LOG_LIMITS = { commandBytes: LIMITS.commandBytes + 1024, resultBytes: MAX_REPLY_BYTES + MAX_VALUE_BYTES + 65_536 };
 
 /** The consensus settings of a store whose protocol keeps a log. */
-export type LogAgreement = Pick<Agreement, 'reads' | 'changedReplay'> & { readonly protocol: LogProtocolName };
+export type LogConsensusSettings = Pick<ConsensusSettings, 'reads' | 'changedReplay'> & { readonly protocol: LogProtocolName };
 
 /** Returns the protocol part that replicates the store. */
-export const protocolOf = ({ protocol, reads = 'index', changedReplay = 'refuse' }: LogAgreement): ProtocolPart<ReplicatesStateMachine> =>
-  protocol === 'fast-paxos' ? fastPaxos({ ...LOG, changedReplay }) : multiPaxos({ ...LOG, reads, changedReplay });
+export const protocolOf = ({
+  protocol,
+  reads = 'index',
+  changedReplay = 'refuse',
+}: LogConsensusSettings): ProtocolPart<ReplicatesStateMachine> =>
+  protocol === 'fast-paxos' ? fastPaxos({ ...LOG_LIMITS, changedReplay }) : multiPaxos({ ...LOG_LIMITS, reads, changedReplay });
 
 /**
  * Returns the keys that a batch conflicts on. A batch without keys, such as OBJECT HELP, must be answered too, so it counts as touching
@@ -56,9 +60,9 @@ const touched = (requests: Requests) => {
 
 /** Returns the Egalitarian Paxos part that replicates the store without a log. It orders only commands that touch the same keys. */
 export const egalitarian = (
-  machine: () => StampedMachine,
+  machine: () => TimestampedMachine,
 ): ProtocolPart<ReplicatedClient<Requests, readonly Reply[], Requests, readonly Reply[]>> =>
-  epaxos(stateMachine(machine), { command: touched, query: touched }, { commandBytes: LOG.commandBytes });
+  epaxos(stateMachine(machine), { command: touched, query: touched }, { commandBytes: LOG_LIMITS.commandBytes });
 
 const nats = (servers: readonly string[]): ContainerModule => natsTransport({ servers, maxFrameBytes: NATS_FRAME_BYTES });
 
@@ -79,7 +83,7 @@ export const transportOf = (
     return tcpTransport({
       listen,
       peers: join === undefined ? places(nodes, 'address') : { [id]: address },
-      maxConnections: peersWithin(),
+      maxConnections: maxPeerConnections(),
       ...encryption(tls, id),
     });
   const door = client !== undefined && { door: client };

@@ -19,7 +19,7 @@ export const peerTls = z.strictObject({ key: path, cert: path, ca: path }, { err
 export type PeerTls = z.infer<typeof peerTls>;
 
 /** Resolves relative certificate paths against the directory of the configuration file. */
-export const placedPeerTls = ({ key, cert, ca }: PeerTls, directory: string): PeerTls => ({
+export const resolvePeerTlsPaths = ({ key, cert, ca }: PeerTls, directory: string): PeerTls => ({
   key: resolve(directory, key),
   cert: resolve(directory, cert),
   ca: resolve(directory, ca),

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { pemOfFile } from '@synod/core/text';
-import { foundText } from './found.js';
+import { describeValue } from './found.js';
 
 /**
  * Reads a PEM file. Throws an error with the path and the cause. If the key itself was given instead of its path, the error does not reveal
  * it.
  */
 export const readPem = (path: string): Buffer => {
-  if (path.includes('-----BEGIN')) throw new Error(`found ${foundText(path)}; allowed is its path`);
+  if (path.includes('-----BEGIN')) throw new Error(`found ${describeValue(path)}; allowed is its path`);
   try {
     return Buffer.from(pemOfFile(readFileSync(path)));
   } catch (error) {

@@ -4,9 +4,9 @@ import { oneLine } from '@synod/core/text';
 import { ConfigError } from './config-error.js';
 
 /** The exit code for a usage or configuration error. */
-export const CALLED_WRONGLY = 2;
+export const EXIT_USAGE = 2;
 /** The exit code for a failure at run time. */
-export const FAILED = 1;
+export const EXIT_FAILURE = 1;
 
 /** An invalid command line. The message names the value found and the allowed values. */
 export class UsageError extends Error {}
@@ -14,7 +14,7 @@ export class UsageError extends Error {}
 type Options = NonNullable<ParseArgsConfig['options']>;
 
 /** A parsed command line. */
-export interface Given<O extends Options> {
+export interface ParsedArgs<O extends Options> {
   readonly values: ReturnType<typeof parseArgs<{ options: O }>>['values'];
   /** The arguments from the first positional one on, including any later ones that look like options. */
   readonly words: readonly string[];
@@ -24,18 +24,18 @@ export interface Given<O extends Options> {
  * Parses the options up to the first positional argument. Throws `UsageError`. Validation is done here because the errors of `parseArgs`
  * have their own wording, and do not list the allowed options.
  */
-export const readOptions = <O extends Options>(options: O, args: readonly string[] = process.argv.slice(2)): Given<O> => {
+export const readOptions = <O extends Options>(options: O, args: readonly string[] = process.argv.slice(2)): ParsedArgs<O> => {
   const parse = (some: readonly string[]) =>
     parseArgs({ args: [...some], options, strict: false, allowPositionals: true, tokens: true } as const);
   const first = parse(args).tokens.find(({ kind }) => kind !== 'option');
   const { values, tokens } = parse(args.slice(0, first?.index ?? args.length));
   for (const token of tokens) if (token.kind === 'option') check(token, options);
   const words = first === undefined ? [] : args.slice(first.kind === 'positional' ? first.index : first.index + 1);
-  return { values: values as Given<O>['values'], words };
+  return { values: values as ParsedArgs<O>['values'], words };
 };
 
 /** Moves the positional arguments after all options. Only for programs whose positional arguments never look like options. */
-export const wordsLast = (options: Options, args: readonly string[] = process.argv.slice(2)): readonly string[] => {
+export const positionalsLast = (options: Options, args: readonly string[] = process.argv.slice(2)): readonly string[] => {
   const { tokens } = parseArgs({ args: [...args], options, strict: false, allowPositionals: true, tokens: true });
   const words = new Set(tokens.filter(({ kind }) => kind !== 'option').map(({ index }) => index));
   return [...args.filter((_, i) => !words.has(i)), '--', ...args.filter((word, i) => words.has(i) && word !== '--')];
@@ -67,14 +67,14 @@ const namesOf = (options: Options): string =>
     .join(', ');
 
 /** Parses a command line of options only. Throws `UsageError` at a positional argument. */
-export const onlyOptions = <O extends Options>(options: O, args?: readonly string[]): Given<O>['values'] => {
+export const onlyOptions = <O extends Options>(options: O, args?: readonly string[]): ParsedArgs<O>['values'] => {
   const { values, words } = readOptions(options, args);
-  refuseWords(options, words);
+  rejectPositionals(options, words);
   return values;
 };
 
 /** Throws `UsageError` if there is a positional argument. */
-export const refuseWords = (options: Options, words: readonly string[]): void => {
+export const rejectPositionals = (options: Options, words: readonly string[]): void => {
   if (words.length > 0) throw new UsageError(`found ${JSON.stringify(words[0])}; allowed are the options ${namesOf(options)}`);
 };
 
@@ -105,7 +105,7 @@ export const choiceFrom = <T extends string>(option: string, text: string, choic
 let serves = false;
 
 /** Makes the program keep running if its output cannot be written, for example to a full disk or a closed pipe. */
-export const serveWithoutOutput = (): void => {
+export const ignoreOutputErrors = (): void => {
   serves = true;
 };
 
@@ -118,13 +118,13 @@ export const logLine = (line: string, log: Pick<Writable, 'write' | 'writableLen
 };
 
 /**
- * Makes a program that only prints exit silently when its reader is gone, as with `| head`. See `serveWithoutOutput` for other programs.
+ * Makes a program that only prints exit silently when its reader is gone, as with `| head`. See `ignoreOutputErrors` for other programs.
  */
-export const endWithReader = (): void => {
+export const exitOnBrokenPipe = (): void => {
   let ending = false;
   const end = (error: NodeJS.ErrnoException): void => {
     if (serves) return;
-    if (error.code !== 'EPIPE') return endWith(new Error(`the output cannot be written: ${error.message}`));
+    if (error.code !== 'EPIPE') return exitWithError(new Error(`the output cannot be written: ${error.message}`));
     if (ending) return;
     ending = true;
     if (!process.emit('SIGTERM')) process.exit(0);
@@ -136,13 +136,13 @@ export const endWithReader = (): void => {
 };
 
 /** Prints an error and exits with the matching exit code. */
-export const endWith = (thrown: unknown): never => {
+export const exitWithError = (thrown: unknown): never => {
   console.error(lineFrom(thrown));
-  process.exit(thrown instanceof UsageError || thrown instanceof ConfigError ? CALLED_WRONGLY : FAILED);
+  process.exit(thrown instanceof UsageError || thrown instanceof ConfigError ? EXIT_USAGE : EXIT_FAILURE);
 };
 
 /** Prints an error and kills the process with SIGKILL. Used when the disk may be hung, because `process.exit` would wait for it. */
-export const endAtOnce = (error: Error): void => {
+export const killWithError = (error: Error): void => {
   console.error(lineFrom(error));
   process.kill(process.pid, 'SIGKILL');
 };

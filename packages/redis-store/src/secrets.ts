@@ -7,7 +7,7 @@ export type { Environment };
  * Reads a secret from the environment variable `name`, or from the file named by the variable with the suffix `_FILE`. Throws
  * `ConfigError`.
  */
-export const secretIn = (env: Environment, name: string): string | undefined =>
+export const readSecret = (env: Environment, name: string): string | undefined =>
   secretOf(env, name, (message) => {
     throw new ConfigError(message);
   });

@@ -3,9 +3,9 @@ import { LocalStore } from './cluster/local-store.js';
 import { readConfig } from './config.js';
 import { defaultConfig } from './default-config.js';
 import { DEPLOYMENT_VARIABLES } from './environment-config.js';
-import { withGuards } from './environment-guards.js';
-import { adviceFor } from './operator/advice.js';
-import { endWith, endWithReader, onlyOptions, serveWithoutOutput } from './program.js';
+import { withSecuritySettings } from './environment-guards.js';
+import { gettingStartedText } from './operator/getting-started.js';
+import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, onlyOptions } from './program.js';
 
 const HELP = `Starts all nodes of the replicated store on this machine, and stays up until Ctrl-C.
 
@@ -35,7 +35,7 @@ const OPTIONS = {
   help: { type: 'boolean', short: 'h', default: false },
 } as const;
 
-endWithReader();
+exitOnBrokenPipe();
 try {
   const { verbose, help, ...choice } = onlyOptions(OPTIONS);
   if (help) console.log(HELP);
@@ -46,13 +46,13 @@ try {
     const file = await chosenDeployment(choice, '.synod');
     const described = file === undefined ? defaultConfig() : readConfig(file);
     // Apply the security settings from the environment, as each node will.
-    const config = withGuards(described, described.nodes[0]!, process.env);
+    const config = withSecuritySettings(described, described.nodes[0]!, process.env);
     console.log(`starting ${config.nodes.map(({ id }) => `node ${id}`).join(', ')}`);
-    serveWithoutOutput();
+    ignoreOutputErrors();
     const store = new LocalStore(config, file, verbose);
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => void store.stop(0));
-    await store.run((listening) => adviceFor(config, listening));
+    await store.run((listening) => gettingStartedText(config, listening));
   }
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

@@ -1,8 +1,8 @@
-import { type Agreement, PROTOCOLS } from '../../../packages/redis-store/dist/config.js';
+import { type ConsensusSettings, PROTOCOLS } from '../../../packages/redis-store/dist/config.js';
 
 /** By what the nodes of a bench agree: a protocol, or one whose leaders have leases. */
 export const BENCH_PROTOCOLS = [...PROTOCOLS, 'multi-paxos-leases'] as const;
 export type BenchProtocol = (typeof BENCH_PROTOCOLS)[number];
 
-export const agreementOf = (protocol: BenchProtocol): Agreement =>
+export const agreementOf = (protocol: BenchProtocol): ConsensusSettings =>
   protocol === 'multi-paxos-leases' ? { protocol: 'multi-paxos', reads: 'lease' } : { protocol };

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { askInfo } from '../../../packages/redis-store/dist/cluster/node-info.js';
+import { fetchInfo } from '../../../packages/redis-store/dist/cluster/node-info.js';
 import type { TrialStore } from '../../../packages/redis-store/dist/cluster/trial-store.js';
 import { fill } from './filling.js';
 import { CLIENTS, rateOf, type WritingOptions, withWrittenStore } from './written-store.js';
@@ -33,7 +33,7 @@ export const measureCatchingUp = (megabytes: number, options: WritingOptions): P
 const catchUp = async (store: TrialStore, id: string, leader: string): Promise<void> => {
   const began = performance.now();
   await store.start(id);
-  const appliedOf = async (node: string): Promise<number | undefined> => (await askInfo(store.doors.get(node)!))?.applied;
+  const appliedOf = async (node: string): Promise<number | undefined> => (await fetchInfo(store.doors.get(node)!))?.applied;
   while (performance.now() - began < 1000 * PATIENCE) {
     const goal = await appliedOf(leader);
     const applied = await appliedOf(id);

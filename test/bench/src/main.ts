@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join, resolve } from 'node:path';
-import { endWith, endWithReader, onlyOptions } from '../../../packages/redis-store/dist/program.js';
+import { exitOnBrokenPipe, exitWithError, onlyOptions } from '../../../packages/redis-store/dist/program.js';
 import { measureCatchingUp } from './catching-up.js';
 import type { Load } from './closed-loop.js';
 import { ServedContender } from './connections/contender.js';
@@ -126,12 +126,12 @@ const run = async (options: BenchOptions): Promise<void> => {
   }
 };
 
-endWithReader();
+exitOnBrokenPipe();
 try {
   const given = onlyOptions(OPTIONS);
   if (given.help) console.log(HELP);
   else await run(parseBenchOptions(given));
   process.exit(0);
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

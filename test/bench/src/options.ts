@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { STORAGES, type StorageName, TRANSPORTS } from '../../../packages/redis-store/dist/config.js';
 import { choiceFrom, numberFrom, UsageError, wholeNumberFrom } from '../../../packages/redis-store/dist/program.js';
-import { USUAL_TRANSPORT } from '../../../packages/redis-store/dist/usual-transport.js';
+import { DEFAULT_TRANSPORT } from '../../../packages/redis-store/dist/usual-transport.js';
 import { BENCH_PROTOCOLS, type BenchProtocol } from './agreements.js';
 import { RIVALS, type Rival } from './connections/rivals.js';
 
@@ -196,7 +196,7 @@ export const parseBenchOptions = (
   const ofProcesses =
     given.connections ?? given.replace ?? given['catch-up'] ?? given.keys ?? given.scale ?? (given.queue ? '' : undefined);
   const protocols = choices('protocol', given.protocol, BENCH_PROTOCOLS);
-  const transports = choices('transport', given.transport ?? (ofProcesses === undefined ? 'zmq' : USUAL_TRANSPORT), BENCH_TRANSPORTS);
+  const transports = choices('transport', given.transport ?? (ofProcesses === undefined ? 'zmq' : DEFAULT_TRANSPORT), BENCH_TRANSPORTS);
   if (ofProcesses !== undefined && transports.includes('memory'))
     throw new UsageError(
       `--transport: found "memory" with --${(['connections', 'replace', 'catch-up', 'keys'] as const).find((name) => given[name] !== undefined) ?? (given.queue ? 'queue' : 'scale')}; allowed are the others, since the nodes are processes`,

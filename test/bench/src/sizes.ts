@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { askInfo } from '../../../packages/redis-store/dist/cluster/node-info.js';
+import { fetchInfo } from '../../../packages/redis-store/dist/cluster/node-info.js';
 import { createStore, fill, type StoreOptions } from './filling.js';
 import type { BenchOptions } from './options.js';
 import { WorkerProcess } from './worker-process.js';
@@ -27,12 +27,12 @@ export const measureSize = async (keys: number, options: Options): Promise<strin
     const reads = { clients: 1, seconds: 1, bytes, reads: 1, key: 'key:0' };
     while (filledIn === 0) longest = Math.max(longest, (await reader.run(reads)).longestMs);
     await filled;
-    const { applied } = (await askInfo(door))!;
+    const { applied } = (await fetchInfo(door))!;
     const other = ids.find((id) => id !== leader)!;
     await store.kill(other);
     const killed = performance.now();
     await store.start(other);
-    while (((await askInfo(store.doors.get(other)!))?.applied ?? 0) < applied) await sleep(20);
+    while (((await fetchInfo(store.doors.get(other)!))?.applied ?? 0) < applied) await sleep(20);
     const startedIn = (performance.now() - killed) / 1000;
     return (
       `${keys} keys of ${bytes} bytes, each written ${times === 1 ? 'once' : `${times} times`}: ${((keys * times) / filledIn).toFixed(0)} a second, ` +

@@ -1,12 +1,17 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../../../packages/redis-store/src/cluster/free-ports.js';
-import { askInfo } from '../../../packages/redis-store/src/cluster/node-info.js';
+import { fetchInfo } from '../../../packages/redis-store/src/cluster/node-info.js';
 import type { TransportName } from '../../../packages/redis-store/src/config.js';
-import { allTheSame, type Check, nothingLost, nothingTwice } from '../../../packages/redis-store/src/demo/checks.js';
+import {
+  type CheckResult,
+  checkConvergence,
+  checkNoDuplicateWrites,
+  checkNoLostWrites,
+} from '../../../packages/redis-store/src/demo/checks.js';
 import { Journal } from '../../../packages/redis-store/src/demo/journal.js';
-import { Writer } from '../../../packages/redis-store/src/demo/writer.js';
-import type { ListenAt } from '../../../packages/redis-store/src/server/redis-server.js';
+import { DemoWriter } from '../../../packages/redis-store/src/demo/writer.js';
+import type { ListenAddress } from '../../../packages/redis-store/src/server/redis-server.js';
 import { type Program, Workshop } from '../../redis-store/support/program.js';
 
 const FIRST = ['a', 'b', 'c'];
@@ -16,7 +21,7 @@ const WRITERS = 8;
 const PATIENCE = 60_000;
 
 interface Place {
-  readonly door: ListenAt;
+  readonly door: ListenAddress;
   /** Where other nodes reach it, unless NATS knows. */
   readonly address: string;
 }
@@ -26,8 +31,8 @@ export class ChangingCluster {
   readonly #nodes = new Map<string, Program>();
   readonly #journal = new Journal();
   /** Of the nodes that clients use: writers see each change. */
-  readonly #doors: ListenAt[] = [];
-  readonly #writers: Writer[] = [];
+  readonly #doors: ListenAddress[] = [];
+  readonly #writers: DemoWriter[] = [];
 
   private constructor(
     private readonly workshop: Workshop,
@@ -47,7 +52,7 @@ export class ChangingCluster {
     ]);
     const cluster = new ChangingCluster(workshop, new Map(places), transport, servers);
     await Promise.all(FIRST.map((id) => cluster.start(id)));
-    for (let i = 0; i < WRITERS; i++) cluster.#writers.push(new Writer(`w${i}`, cluster.#doors, cluster.#journal, i));
+    for (let i = 0; i < WRITERS; i++) cluster.#writers.push(new DemoWriter(`w${i}`, cluster.#doors, cluster.#journal, i));
     await cluster.serves();
     return cluster;
   }
@@ -106,7 +111,7 @@ export class ChangingCluster {
   async leader(): Promise<string> {
     for (;;) {
       for (const door of this.#doors) {
-        const leader = (await askInfo(door))?.leader;
+        const leader = (await fetchInfo(door))?.leader;
         if (leader && this.#nodes.get(leader)?.child.exitCode === null && this.#nodes.get(leader)?.child.signalCode === null) return leader;
       }
       await this.serves();
@@ -132,11 +137,12 @@ export class ChangingCluster {
   }
 
   /** Clients end; what was found then. */
-  async end(): Promise<readonly Check[]> {
+  async end(): Promise<readonly CheckResult[]> {
     await this.serves();
     await Promise.all(this.#writers.map((writer) => writer.stop()));
-    const checks = [await allTheSame(this.#doors, PATIENCE)];
-    for (const door of this.#doors) checks.push(await nothingLost(this.#journal, door), await nothingTwice(this.#journal, door));
+    const checks = [await checkConvergence(this.#doors, PATIENCE)];
+    for (const door of this.#doors)
+      checks.push(await checkNoLostWrites(this.#journal, door), await checkNoDuplicateWrites(this.#journal, door));
     return checks;
   }
 

@@ -1,10 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { askInfo } from '../../../packages/redis-store/src/cluster/node-info.js';
+import { fetchInfo } from '../../../packages/redis-store/src/cluster/node-info.js';
 import type { ProtocolName, StorageName } from '../../../packages/redis-store/src/config.js';
-import { allTheSame, type Check, nothingLost, nothingTwice } from '../../../packages/redis-store/src/demo/checks.js';
+import {
+  type CheckResult,
+  checkConvergence,
+  checkNoDuplicateWrites,
+  checkNoLostWrites,
+} from '../../../packages/redis-store/src/demo/checks.js';
 import { Journal } from '../../../packages/redis-store/src/demo/journal.js';
-import { Writer } from '../../../packages/redis-store/src/demo/writer.js';
-import type { ListenAt } from '../../../packages/redis-store/src/server/redis-server.js';
+import { DemoWriter } from '../../../packages/redis-store/src/demo/writer.js';
+import type { ListenAddress } from '../../../packages/redis-store/src/server/redis-server.js';
 import { built, type Program, Workshop } from '../../redis-store/support/program.js';
 
 export const IDS = ['a', 'b', 'c'] as const;
@@ -29,7 +34,7 @@ export interface Setting {
 export class MixedCluster {
   readonly #nodes = new Map<Id, Program>();
   readonly #journal = new Journal();
-  readonly #doors: readonly ListenAt[];
+  readonly #doors: readonly ListenAddress[];
   #loads = 0;
 
   private constructor(
@@ -68,7 +73,7 @@ export class MixedCluster {
   /** The node that leads, as all that answer say. */
   async leader(): Promise<Id> {
     for (;;) {
-      const infos = await Promise.all(this.#doors.map(askInfo));
+      const infos = await Promise.all(this.#doors.map(fetchInfo));
       const leaders = new Set(infos.map((info) => info?.leader));
       const [leader] = leaders;
       if (leaders.size === 1 && leader) return leader as Id;
@@ -82,15 +87,16 @@ export class MixedCluster {
   }
 
   /** Writes through all nodes while `change` happens and until enough was acknowledged after it; what was found then. */
-  async under(change: () => Promise<void>): Promise<readonly Check[]> {
+  async under(change: () => Promise<void>): Promise<readonly CheckResult[]> {
     const load = this.#loads++;
-    const writers = Array.from({ length: WRITERS }, (_, i) => new Writer(`load${load}-${i}`, this.#doors, this.#journal, i));
+    const writers = Array.from({ length: WRITERS }, (_, i) => new DemoWriter(`load${load}-${i}`, this.#doors, this.#journal, i));
     await this.#acknowledges(LOAD);
     await change();
     await this.#acknowledges(LOAD);
     await Promise.all(writers.map((writer) => writer.stop()));
-    const checks = [await allTheSame(this.#doors, PATIENCE)];
-    for (const door of this.#doors) checks.push(await nothingLost(this.#journal, door), await nothingTwice(this.#journal, door));
+    const checks = [await checkConvergence(this.#doors, PATIENCE)];
+    for (const door of this.#doors)
+      checks.push(await checkNoLostWrites(this.#journal, door), await checkNoDuplicateWrites(this.#journal, door));
     return checks;
   }
 

@@ -3,7 +3,7 @@ import { Redis } from 'ioredis';
 import { onTestFinished, vi } from 'vitest';
 import { type StoreNode, startStoreOn } from '../../../packages/redis-store/src/deployment.js';
 import { RedisServer } from '../../../packages/redis-store/src/server/redis-server.js';
-import { DEFAULT_SETTINGS, type DoorSettings } from '../../../packages/redis-store/src/server/settings.js';
+import { DEFAULT_SETTINGS, type ServerSettings } from '../../../packages/redis-store/src/server/settings.js';
 import { TYPES_FORMAT } from '../../../packages/redis-store/src/store/format.js';
 
 export const EVENTUALLY = { timeout: 60_000, interval: 20 } as const;
@@ -22,10 +22,10 @@ export class Cluster {
   readonly #network = new MemoryNetwork();
   readonly #nodes = new Map<string, ClusterNode>();
 
-  private constructor(private readonly settingsOf: (id: string) => Partial<DoorSettings>) {}
+  private constructor(private readonly settingsOf: (id: string) => Partial<ServerSettings>) {}
 
   static async start(
-    settingsOf: (id: string) => Partial<DoorSettings> = () => ({}),
+    settingsOf: (id: string) => Partial<ServerSettings> = () => ({}),
     protocol: 'multi-paxos' | 'fast-paxos' = 'multi-paxos',
   ): Promise<Cluster> {
     const cluster = new Cluster(settingsOf);

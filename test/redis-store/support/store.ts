@@ -1,5 +1,5 @@
-import { Audience } from '../../../packages/redis-store/src/store/audience.js';
 import { STORE_COMMANDS } from '../../../packages/redis-store/src/store/commands.js';
+import { LocalListeners } from '../../../packages/redis-store/src/store/local-listeners.js';
 import { KeyValueMachine } from '../../../packages/redis-store/src/store/machine.js';
 import { Failure, type Reply, Status } from '../../../packages/redis-store/src/store/reply.js';
 import type { Call, Request } from '../../../packages/redis-store/src/store/request.js';
@@ -19,7 +19,7 @@ export const plain = (reply: Reply): unknown => {
 
 /** One replica, its log driven by hand. Every command goes through the codecs, as it would on a node. */
 export class Replica {
-  readonly audience = new Audience();
+  readonly audience = new LocalListeners();
   readonly machine = new KeyValueMachine(this.audience);
   time = 1_000_000;
 

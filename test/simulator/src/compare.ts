@@ -1,4 +1,4 @@
-import { endWith, endWithReader, numberFrom, onlyOptions } from '../../../packages/redis-store/dist/program.js';
+import { exitOnBrokenPipe, exitWithError, numberFrom, onlyOptions } from '../../../packages/redis-store/dist/program.js';
 import { COMPARED, costsOf } from './compared.js';
 import { measureOverNats } from './over-nats.js';
 
@@ -32,7 +32,7 @@ taken back            executions that were undone, since most nodes had received
 const line = (cells: readonly (string | number)[]): string =>
   cells.map((cell, i) => (i === 1 ? String(cell).padEnd(25) : String(cell).padStart(9))).join(' ');
 
-endWithReader();
+exitOnBrokenPipe();
 try {
   const given = onlyOptions({ help: { type: 'boolean', short: 'h' }, nats: { type: 'boolean' }, seconds: { type: 'string' } });
   if (given.help) console.log(HELP);
@@ -53,5 +53,5 @@ try {
     console.log(LEGEND);
   }
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

@@ -1,9 +1,9 @@
-import { endWith, endWithReader } from '../../../packages/redis-store/dist/program.js';
+import { exitOnBrokenPipe, exitWithError } from '../../../packages/redis-store/dist/program.js';
 import { checkPlanted, mutantOf, plant } from './mutate.js';
 import { HELP, readOptionsOf } from './options.js';
 import { readSaved } from './saved.js';
 
-endWithReader();
+exitOnBrokenPipe();
 try {
   const options = readOptionsOf();
   if (options.help) console.log(HELP);
@@ -18,5 +18,5 @@ try {
     process.exitCode = await run(options, saved);
   }
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

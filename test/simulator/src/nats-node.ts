@@ -1,6 +1,6 @@
 import { colocated, memoryStorage, startNode } from '@synod/core';
 import { natsTransport } from '@synod/transport-nats';
-import { endWith } from '../../../packages/redis-store/dist/program.js';
+import { exitWithError } from '../../../packages/redis-store/dist/program.js';
 import { type Compared, groupOf } from './compared.js';
 
 /** What one caller of this node found in a while. */
@@ -36,5 +36,5 @@ try {
   });
   process.send?.('started');
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

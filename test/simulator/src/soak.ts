@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { endWith, endWithReader, FAILED } from '../../../packages/redis-store/dist/program.js';
+import { EXIT_FAILURE, exitOnBrokenPipe, exitWithError } from '../../../packages/redis-store/dist/program.js';
 import { INTERRUPTED } from './interrupted.js';
 import { PROTOCOLS } from './protocols.js';
 import { Simulations } from './simulations.js';
@@ -45,15 +45,15 @@ const soak = async (options: SoakOptions): Promise<number> => {
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
   console.log(options.json ? JSON.stringify(totals) : summary(totals));
-  if (failed) return FAILED;
+  if (failed) return EXIT_FAILURE;
   return simulations.stopped ? INTERRUPTED : 0;
 };
 
-endWithReader();
+exitOnBrokenPipe();
 try {
   const options = readSoakOptions();
   if (options.help) console.log(SOAK_HELP);
   else process.exitCode = await soak(options);
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

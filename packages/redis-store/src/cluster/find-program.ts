@@ -2,7 +2,7 @@ import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 /** Directories in which packages install programs, but which are not on every user's PATH. */
-const ELSEWHERE = ['/usr/sbin', '/usr/local/bin', '/usr/local/sbin', '/opt/homebrew/bin'];
+const EXTRA_SEARCH_PATHS = ['/usr/sbin', '/usr/local/bin', '/usr/local/sbin', '/opt/homebrew/bin'];
 
 export const isExecutable = (path: string): boolean => {
   try {
@@ -15,7 +15,7 @@ export const isExecutable = (path: string): boolean => {
 
 /** Returns the path of a program on this machine, or undefined if it is not installed. */
 export const findProgram = (name: string): string | undefined =>
-  [...(process.env.PATH ?? '').split(delimiter), ...ELSEWHERE].map((directory) => join(directory, name)).find(isExecutable);
+  [...(process.env.PATH ?? '').split(delimiter), ...EXTRA_SEARCH_PATHS].map((directory) => join(directory, name)).find(isExecutable);
 
 export const findNatsServer = (): string | undefined => findProgram('nats-server');
 

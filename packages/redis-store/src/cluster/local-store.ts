@@ -1,23 +1,23 @@
 import { acceptorsOf, hasLeader, type KvConfig, majorityOf, type NodeConfig } from '../config.js';
-import { hasKeptData } from '../kept-data.js';
+import { hasPersistedData } from '../kept-data.js';
 import { commandText } from '../operator/command-text.js';
 import { eventText } from '../operator/event-text.js';
-import { Leadership } from '../operator/leadership.js';
-import { whileWaiting } from '../operator/while-waiting.js';
-import { CALLED_WRONGLY, FAILED, logLine } from '../program.js';
+import { LeaderTracker } from '../operator/leader-tracker.js';
+import { withProgress } from '../operator/with-progress.js';
+import { EXIT_FAILURE, EXIT_USAGE, logLine } from '../program.js';
 import { NodeProcess, type NotStartedError } from './node-process.js';
-import { forgetRunning, noteRunning, runningStore } from './running.js';
-import { howToStop, namesOf, nodesThatAnswer, nodesThatListen, type RunningNode } from './running-nodes.js';
+import { describeRunningStore, removeRunFile, writeRunFile } from './run-file.js';
+import { howToStop, listeningNodes, namesOf, type RunningNode, respondingNodes } from './running-nodes.js';
 
 /** Interval in ms between progress messages during a long wait. */
-const WORDS = 4_000;
+const PROGRESS_INTERVAL_MS = 4_000;
 
 const say = (line: string): void => logLine(line);
 
 /** Runs all nodes of a deployment as child processes, and prints the events that the user needs to know about. */
 export class LocalStore {
   readonly #processes: readonly NodeProcess[];
-  readonly #leadership = new Leadership((leader) => this.#leads(leader));
+  readonly #leaderTracker = new LeaderTracker((leader) => this.#leads(leader));
   readonly #mayNotVote = new Set<string>();
   /** The nodes that have existing data to recover. */
   readonly #keptData: ReadonlySet<string>;
@@ -35,7 +35,7 @@ export class LocalStore {
     this.#firstLeader = new Promise((resolve) => {
       this.#leads = resolve;
     });
-    this.#keptData = new Set(config.nodes.filter((node) => hasKeptData(config, node)).map(({ id }) => id));
+    this.#keptData = new Set(config.nodes.filter((node) => hasPersistedData(config, node)).map(({ id }) => id));
     const says = (line: string): void => (verbose ? say(line) : undefined);
     this.#processes = config.nodes.map(
       ({ id, operator }) =>
@@ -44,7 +44,7 @@ export class LocalStore {
           configFile,
           says,
           tells: (event) => {
-            this.#leadership.hear(event);
+            this.#leaderTracker.hear(event);
             if (event.event === 'unavailable') this.#obstacle = String(event.reason);
             if (event.event !== 'generation refused' || this.#mayNotVote.has(id)) return;
             this.#mayNotVote.add(id);
@@ -72,12 +72,13 @@ export class LocalStore {
       say(`node ${id}  ${places.filter(Boolean).join(', ')}, PID ${pid}`);
     });
     for (const each of this.#processes) if (each.listens) void each.ended.then(() => this.#ended(each));
-    noteRunning(this.config);
+    writeRunFile(this.config);
     const { data, storage, nodes, protocol } = this.config;
     const leads = hasLeader(protocol);
-    if (leads) await whileWaiting(this.#firstLeader, WORDS, (seconds) => say(`no node leads yet (${seconds} s): ${this.#obstacle}`));
+    if (leads)
+      await withProgress(this.#firstLeader, PROGRESS_INTERVAL_MS, (seconds) => say(`no node leads yet (${seconds} s): ${this.#obstacle}`));
     const listening = nodes.filter((_, i) => this.#processes[i]!.listens);
-    const who = leads ? `node ${this.#leadership.leader} leads` : 'each node leads what its own clients send';
+    const who = leads ? `node ${this.#leaderTracker.leader} leads` : 'each node leads what its own clients send';
     say(`${who}; data in ${storage === 'memory' ? 'memory' : data}\n${advice(listening)}`);
     this.#leads = (other) => say(`node ${other} leads now`);
   }
@@ -86,7 +87,7 @@ export class LocalStore {
     if (!this.#stopping) {
       this.#stopping = true;
       await Promise.all(this.#processes.filter(({ running }) => running).map((each) => each.stop()));
-      forgetRunning(this.config);
+      removeRunFile(this.config);
       const others = await this.#startedAgain();
       if (others.length > 0)
         say(
@@ -108,20 +109,22 @@ export class LocalStore {
       if (old.length > 0) say(`node ${old.join(', ')}: still recovering what is on the disk${or} (${seconds} s)`);
       if (fresh.length > 0) say(`node ${fresh.join(', ')}: still starting${or} (${seconds} s)`);
     };
-    const failure = await whileWaiting(Promise.all(all), WORDS, recovering).catch((error: NotStartedError) => error);
+    const failure = await withProgress(Promise.all(all), PROGRESS_INTERVAL_MS, recovering).catch((error: NotStartedError) => error);
     if (!(failure instanceof Error) || this.#stopping) return;
     // One node's failure to start must not stop the others from serving, if they are a majority.
-    const results = await whileWaiting(Promise.allSettled(all), WORDS, recovering);
+    const results = await withProgress(Promise.allSettled(all), PROGRESS_INTERVAL_MS, recovering);
     if (this.#stopping) return;
     const failures = results.flatMap((result, i) =>
       result.status === 'rejected' ? [{ id: this.#processes[i]!.id, reason: result.reason as NotStartedError }] : [],
     );
     if (2 * failures.length >= results.length) {
-      const running = failures.some(({ reason }) => reason.message.includes('STORAGE_LOCKED')) ? runningStore(this.config) : undefined;
-      const others = running === undefined ? await nodesThatAnswer(this.config.nodes.filter((_, i) => !this.#processes[i]!.running)) : [];
+      const running = failures.some(({ reason }) => reason.message.includes('STORAGE_LOCKED'))
+        ? describeRunningStore(this.config)
+        : undefined;
+      const others = running === undefined ? await respondingNodes(this.config.nodes.filter((_, i) => !this.#processes[i]!.running)) : [];
       const held = others.length === 0 ? failure.message : `It runs already: ${namesOf(others)}. Use it, or stop it: ${howToStop(others)}`;
       console.error(`The store did not start. ${running ?? held}`);
-      return this.stop(failures.every(({ reason }) => reason.exitCode === CALLED_WRONGLY) ? CALLED_WRONGLY : FAILED);
+      return this.stop(failures.every(({ reason }) => reason.exitCode === EXIT_USAGE) ? EXIT_USAGE : EXIT_FAILURE);
     }
     for (const { id, reason } of failures) console.error(`Node ${id} did not start; the others do. ${reason.message}`);
   }
@@ -141,11 +144,11 @@ export class LocalStore {
       `  of the ${acceptors.length} that vote ${running} run here, and ${need} are needed: the store ${running >= need ? 'goes on' : 'answers nothing until there are more'}`,
     );
     say(`  to start it again:  ${commandText('node')} --node ${id}${this.configFile === undefined ? '' : ` --config ${this.configFile}`}`);
-    if (!this.#processes.some((each) => each.running)) await this.stop(elsewhere.length === 0 ? FAILED : 0);
+    if (!this.#processes.some((each) => each.running)) await this.stop(elsewhere.length === 0 ? EXIT_FAILURE : 0);
   }
 
   /** Returns the nodes whose child process has ended, but which are running again, restarted with the command that was printed. */
   #startedAgain(): Promise<readonly RunningNode[]> {
-    return nodesThatListen(this.config.nodes.filter((_, i) => this.#processes[i]!.listens && !this.#processes[i]!.running));
+    return listeningNodes(this.config.nodes.filter((_, i) => this.#processes[i]!.listens && !this.#processes[i]!.running));
   }
 }

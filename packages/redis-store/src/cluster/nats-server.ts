@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { NATS_FRAME_BYTES } from '../parts.js';
-import { endWithUs } from './end-with-us.js';
 import { findNatsServer, HOW_TO_GET_NATS_SERVER } from './find-program.js';
+import { killOnExit } from './kill-on-exit.js';
 
 /** Max time in ms for the server to start listening. */
-const PATIENCE = 10_000;
+const START_TIMEOUT_MS = 10_000;
 
 const found = (): string => {
   const path = findNatsServer();
@@ -35,10 +35,10 @@ export class NatsServer {
     // Use a separate process group, so that Ctrl-C, which goes to the terminal's group, does not end the server before the nodes have
     // stopped.
     const child = spawn(path, args, { stdio: ['ignore', 'ignore', 'pipe'], detached: true });
-    const late = setTimeout(() => child.kill('SIGKILL'), PATIENCE);
+    const late = setTimeout(() => child.kill('SIGKILL'), START_TIMEOUT_MS);
     try {
       await once(child, 'spawn');
-      endWithUs(child);
+      killOnExit(child);
       let last = '';
       for await (const line of createInterface(child.stderr)) {
         last = line;

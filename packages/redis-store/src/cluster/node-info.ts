@@ -1,6 +1,6 @@
 import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { Redis } from 'ioredis';
-import type { ListenAt } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/redis-server.js';
 
 /** The fields of a node's INFO reply. */
 export interface NodeInfo {
@@ -12,7 +12,7 @@ export interface NodeInfo {
 }
 
 /** A client's credentials, TLS settings and database. */
-export interface Access {
+export interface ClientAccess {
   readonly db?: number;
   readonly username?: string;
   readonly password?: string;
@@ -24,12 +24,12 @@ const [PATIENCE, ATTEMPT] = [4_000, 1_500];
 // The Redis client has no option for this, and the Node.js default of 250 ms is too short.
 setDefaultAutoSelectFamilyAttemptTimeout(ATTEMPT);
 /** Max time in ms to wait for a reply after connecting. The port may belong to another program, or the node may be suspended. */
-const ANSWER = 10_000;
+const REPLY_TIMEOUT_MS = 10_000;
 
 /** Creates a Redis client that never reconnects or retries, so that the caller decides how to handle a failure. */
-export const oneShotClient = ({ host, port }: ListenAt, access: Access = {}): Redis => {
+export const oneShotClient = ({ host, port }: ListenAddress, clientAccess: ClientAccess = {}): Redis => {
   const redis = new Redis({
-    ...access,
+    ...clientAccess,
     host,
     port,
     lazyConnect: true,
@@ -44,14 +44,14 @@ export const oneShotClient = ({ host, port }: ListenAt, access: Access = {}): Re
       redis.stream.destroy(
         new Error('a program listens there, and does not answer: it is no node, or the node is suspended or has too much to do'),
       );
-    }, ANSWER);
+    }, REPLY_TIMEOUT_MS);
     for (const over of ['ready', 'close']) redis.once(over, () => clearTimeout(silent));
   });
   return redis;
 };
 
 /** Fetches a node's INFO. Resolves with undefined if the node does not respond. */
-export const askInfo = async (at: ListenAt): Promise<NodeInfo | undefined> => {
+export const fetchInfo = async (at: ListenAddress): Promise<NodeInfo | undefined> => {
   const redis = oneShotClient(at);
   try {
     await redis.connect();

@@ -13,7 +13,7 @@ const MAIN = fileURLToPath(new URL('../main.js', import.meta.url));
 export type NodeMessage = 'listening' | NodeEvent;
 
 /** How a process ended. */
-export interface Ending {
+export interface ExitStatus {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
@@ -44,7 +44,7 @@ export class NotStartedError extends Error {
 export class NodeProcess {
   readonly #child: ChildProcess;
   /** Resolves when the process has exited. */
-  readonly ended: Promise<Ending>;
+  readonly ended: Promise<ExitStatus>;
   /** Resolves when the node is listening. Rejects with `NotStartedError` if the process ends first. */
   readonly listening: Promise<void>;
   /** True once the node has started listening. */
@@ -91,7 +91,7 @@ export class NodeProcess {
     return this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
-  kill(signal: NodeJS.Signals): Promise<Ending> {
+  kill(signal: NodeJS.Signals): Promise<ExitStatus> {
     this.#child.kill(signal);
     return this.ended;
   }

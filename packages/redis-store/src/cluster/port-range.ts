@@ -10,7 +10,7 @@ export interface PortRange {
 }
 
 /** The default first port. */
-export const USUAL_PORT = 7001;
+export const DEFAULT_FIRST_PORT = 7001;
 
 export const portsFrom = (first: number): PortRange => {
   const three = (from: number): readonly number[] => [from, from + 1, from + 2];

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeConfig } from '../config.js';
-import { askInfo } from './node-info.js';
-import { somebodyListens } from './somebody-listens.js';
+import { isNodeListening } from './is-node-listening.js';
+import { fetchInfo } from './node-info.js';
 
 /** Max time in ms to wait for a node's INFO reply. */
-const PATIENCE = 2_000;
+const INFO_TIMEOUT_MS = 2_000;
 
 /** A running node, which any process may have started. */
 export interface RunningNode {
@@ -13,13 +13,13 @@ export interface RunningNode {
   readonly pid?: number;
 }
 
-type Door = Pick<NodeConfig, 'id' | 'redis'>;
+type NodeEndpoint = Pick<NodeConfig, 'id' | 'redis'>;
 
 /** Returns the nodes whose Redis port answers INFO with the expected node id. */
-export const nodesThatAnswer = async (nodes: readonly Door[]): Promise<readonly (RunningNode & { readonly pid: number })[]> => {
+export const respondingNodes = async (nodes: readonly NodeEndpoint[]): Promise<readonly (RunningNode & { readonly pid: number })[]> => {
   const found = await Promise.all(
     nodes.map(async ({ id, redis }) => {
-      const info = redis && (await Promise.race([askInfo(redis), sleep(PATIENCE, undefined, { ref: false })]));
+      const info = redis && (await Promise.race([fetchInfo(redis), sleep(INFO_TIMEOUT_MS, undefined, { ref: false })]));
       return info?.node === id ? [{ id, pid: info.pid }] : [];
     }),
   );
@@ -27,10 +27,10 @@ export const nodesThatAnswer = async (nodes: readonly Door[]): Promise<readonly 
 };
 
 /** Returns the nodes whose port accepts connections. */
-export const nodesThatListen = async (nodes: readonly NodeConfig[]): Promise<readonly RunningNode[]> => {
-  const listen = await Promise.all(nodes.map(somebodyListens));
+export const listeningNodes = async (nodes: readonly NodeConfig[]): Promise<readonly RunningNode[]> => {
+  const listen = await Promise.all(nodes.map(isNodeListening));
   const there = nodes.filter((_, i) => listen[i]);
-  const known = await nodesThatAnswer(there);
+  const known = await respondingNodes(there);
   return there.map(({ id }) => known.find((node) => node.id === id) ?? { id });
 };
 

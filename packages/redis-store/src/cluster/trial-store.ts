@@ -2,19 +2,19 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Agreement, StorageName, TransportName } from '../config.js';
-import { UNGUARDED } from '../environment-guards.js';
+import type { ConsensusSettings, StorageName, TransportName } from '../config.js';
+import { NO_SECURITY_ENV } from '../environment-guards.js';
 import { changeMembers } from '../operator/change-members.js';
-import type { ListenAt } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/redis-server.js';
 import { freePorts } from './free-ports.js';
 import { NatsServer } from './nats-server.js';
-import { askInfo, oneShotClient } from './node-info.js';
+import { fetchInfo, oneShotClient } from './node-info.js';
 import { NodeProcess } from './node-process.js';
 import { threeNodes } from './three-nodes.js';
 
 const IDS = ['a', 'b', 'c'];
 
-export interface TrialSetting extends Agreement {
+export interface TrialStoreOptions extends ConsensusSettings {
   readonly transport: TransportName;
   readonly storage: StorageName;
   /** The parent of the store's directory. Default: the system's temporary directory. */
@@ -27,14 +27,14 @@ export class TrialStore {
 
   private constructor(
     readonly directory: string,
-    readonly doors: ReadonlyMap<string, ListenAt>,
+    readonly doors: ReadonlyMap<string, ListenAddress>,
     private readonly configFile: string,
     private readonly nats: NatsServer | undefined,
     private readonly says: (line: string) => void,
   ) {}
 
   static async create(
-    { protocol, reads, transport, storage, within = tmpdir() }: TrialSetting,
+    { protocol, reads, transport, storage, within = tmpdir() }: TrialStoreOptions,
     says: (line: string) => void,
   ): Promise<TrialStore> {
     const nats = transport === 'nats' ? await NatsServer.start() : undefined;
@@ -49,7 +49,7 @@ export class TrialStore {
   }
 
   async start(...ids: readonly string[]): Promise<void> {
-    const starting = ids.map((id) => new NodeProcess({ id, configFile: this.configFile, says: this.says, environment: UNGUARDED }));
+    const starting = ids.map((id) => new NodeProcess({ id, configFile: this.configFile, says: this.says, environment: NO_SECURITY_ENV }));
     for (const each of starting) this.#processes.set(each.id, each);
     await Promise.all(starting.map(({ listening }) => listening));
   }
@@ -85,7 +85,7 @@ export class TrialStore {
     for (;;) {
       for (const [id, door] of this.doors) {
         if (!this.#processes.get(id)?.running) continue;
-        const info = await askInfo(door);
+        const info = await fetchInfo(door);
         if (info !== undefined && this.#processes.get(info.leader)?.running) return info.leader;
       }
       await sleep(20);

@@ -1,24 +1,24 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { oneShotClient, parseInfo } from '../cluster/node-info.js';
-import type { ListenAt } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/redis-server.js';
 import type { Journal } from './journal.js';
 
 /** The result of checking one property of the store. */
-export interface Check {
+export interface CheckResult {
   readonly what: string;
   readonly ok: boolean;
   readonly found: string;
 }
 
-const PAGE = 500;
+const KEYS_PER_READ = 500;
 
 /** Checks that every acknowledged write is present, by reading through a node other than the one that received most of them. */
-export const nothingLost = async (journal: Journal, door: ListenAt): Promise<Check> => {
+export const checkNoLostWrites = async (journal: Journal, door: ListenAddress): Promise<CheckResult> => {
   const redis = oneShotClient(door);
   await redis.connect();
   const missing: string[] = [];
-  for (let i = 0; i < journal.keys.length; i += PAGE) {
-    const keys = journal.keys.slice(i, i + PAGE);
+  for (let i = 0; i < journal.keys.length; i += KEYS_PER_READ) {
+    const keys = journal.keys.slice(i, i + KEYS_PER_READ);
     const values = await redis.mget(keys);
     missing.push(...keys.filter((key, n) => values[n] !== key));
   }
@@ -32,7 +32,7 @@ export const nothingLost = async (journal: Journal, door: ListenAt): Promise<Che
  * Checks that no write was applied twice: the counter must include every acknowledged write, and may include the ones with an unknown
  * outcome.
  */
-export const nothingTwice = async (journal: Journal, door: ListenAt): Promise<Check> => {
+export const checkNoDuplicateWrites = async (journal: Journal, door: ListenAddress): Promise<CheckResult> => {
   const redis = oneShotClient(door);
   await redis.connect();
   const count = Number(await redis.get('count'));
@@ -43,7 +43,7 @@ export const nothingTwice = async (journal: Journal, door: ListenAt): Promise<Ch
 };
 
 /** Checks that the replicas converge: polls each node's own state digest until all are equal, for up to `patience` ms. */
-export const allTheSame = async (doors: readonly ListenAt[], patience: number): Promise<Check> => {
+export const checkConvergence = async (doors: readonly ListenAddress[], patience: number): Promise<CheckResult> => {
   const what = 'all replicas hold the same state';
   const end = performance.now() + patience;
   let told = '';
@@ -56,7 +56,7 @@ export const allTheSame = async (doors: readonly ListenAt[], patience: number): 
   return { what, ok: false, found: told };
 };
 
-const stateOf = async (door: ListenAt): Promise<string> => {
+const stateOf = async (door: ListenAddress): Promise<string> => {
   const redis = oneShotClient(door);
   try {
     await redis.connect();

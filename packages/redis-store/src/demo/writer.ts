@@ -1,24 +1,24 @@
 import type { Redis } from 'ioredis';
 import { oneShotClient } from '../cluster/node-info.js';
-import type { ListenAt } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/redis-server.js';
 import type { Journal } from './journal.js';
 
 /** Reply timeout in ms, after which a writer abandons a node. The node itself replies -TIMEOUT after 5 s. */
-const PATIENCE = 7_000;
+const REPLY_TIMEOUT_MS = 7_000;
 /** Delay in ms before a writer tries another node. */
-const PAUSE = 20;
+const RETRY_DELAY_MS = 20;
 
 /**
  * Writes one key after another through a real Redis client, and records each outcome. After a refusal or a lost connection it retries the
  * key at another node. After a -TIMEOUT reply it moves on to the next key.
  */
-export class Writer {
+export class DemoWriter {
   #stopped = false;
   readonly done: Promise<void>;
 
   constructor(
     private readonly name: string,
-    private readonly doors: readonly ListenAt[],
+    private readonly doors: readonly ListenAddress[],
     private readonly journal: Journal,
     private door: number,
   ) {
@@ -42,7 +42,7 @@ export class Writer {
       } finally {
         redis.disconnect();
       }
-      await new Promise((resolve) => setTimeout(resolve, PAUSE));
+      await new Promise((resolve) => setTimeout(resolve, RETRY_DELAY_MS));
     }
   }
 
@@ -55,7 +55,7 @@ export class Writer {
     let timer: NodeJS.Timeout | undefined;
     try {
       const late = new Promise<never>((_, reject) => {
-        timer = setTimeout(() => reject(new Error('no reply')), PATIENCE);
+        timer = setTimeout(() => reject(new Error('no reply')), REPLY_TIMEOUT_MS);
       });
       const replies = await Promise.race([redis.multi().set(key, key).incr('count').exec(), late]);
       const failure = replies?.find(([error]) => error !== null)?.[0];

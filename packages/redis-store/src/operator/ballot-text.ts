@@ -1,16 +1,16 @@
 /** A ballot parsed from its display form: `3.b`, or `2:3.b` in era 2. Membership changes start new eras. */
-export interface ToldBallot {
+export interface ParsedBallot {
   readonly era: number;
   readonly round: number;
   readonly node: string;
 }
 
 /** Parses the display form of a ballot. Returns undefined if the string is not one. */
-export const readBallotText = (text: string): ToldBallot | undefined => {
+export const parseBallotText = (text: string): ParsedBallot | undefined => {
   const [, era = '0', round, node] = /^(?:(\d+):)?(\d+)\.(.+)$/.exec(text) ?? [];
   return node === undefined ? undefined : { era: Number(era), round: Number(round), node };
 };
 
 /** Returns a negative number, zero or a positive number if `a` is lower than, equal to or higher than `b`. */
-export const compareToldBallots = (a: ToldBallot, b: ToldBallot): number =>
+export const compareParsedBallots = (a: ParsedBallot, b: ParsedBallot): number =>
   a.era - b.era || a.round - b.round || (a.node < b.node ? -1 : a.node > b.node ? 1 : 0);

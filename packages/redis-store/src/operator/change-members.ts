@@ -5,10 +5,10 @@ import type { Redis } from 'ioredis';
 export { changeDone as doneText } from '@synod/operator';
 
 /** Interval in ms at which the progress of a change is polled. */
-const PAUSE = 200;
+const POLL_INTERVAL_MS = 200;
 
 /** Reply timeout in ms, after which the node counts as gone. A running node replies sooner, even while the change is waiting. */
-const SILENCE = 10_000;
+const REPLY_TIMEOUT_MS = 10_000;
 
 export const CHANGES = ['add', 'replace', 'remove', 'change'] as const satisfies readonly MemberChange[];
 export type Change = (typeof CHANGES)[number];
@@ -18,7 +18,7 @@ export const isChange = (word: string): word is Change => (CHANGES as readonly s
 /**
  * Returns a message that lists the given nodes that are not members, or undefined if all are. `members` is the reply to `SYNOD MEMBERS`.
  */
-export const strangersAmong = (nodes: readonly string[], members: readonly string[]): string | undefined =>
+export const nonMembersMessage = (nodes: readonly string[], members: readonly string[]): string | undefined =>
   noMembers(
     nodes,
     members.map((member) => member.split(' ')[0] as string),
@@ -28,7 +28,7 @@ export const strangersAmong = (nodes: readonly string[], members: readonly strin
  * Describes the store's fault tolerance after the change, if the change leaves only one or two voters. `members` is the reply to `SYNOD
  * MEMBERS`.
  */
-export const lossAfter = (
+export const faultToleranceWarning = (
   change: Change,
   nodes: readonly string[],
   roles: string | undefined,
@@ -52,9 +52,9 @@ export const changeMembers = async (
   waits: (why: string) => void = () => {},
   roles?: string,
 ): Promise<void> => {
-  redis.options.socketTimeout = SILENCE;
+  redis.options.socketTimeout = REPLY_TIMEOUT_MS;
   const named = roles === undefined ? nodes : nodes.map((node) => `${node}=${roles}`);
-  for (let told = ''; ; await sleep(PAUSE)) {
+  for (let told = ''; ; await sleep(POLL_INTERVAL_MS)) {
     const reply = String(await redis.call('SYNOD', change, ...named).catch((error: Error) => Promise.reject(whyNot(redis, error))));
     if (reply === 'done') return;
     if (reply !== told) waits(reply);

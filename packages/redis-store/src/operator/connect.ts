@@ -1,8 +1,8 @@
 import type { Redis } from 'ioredis';
-import { type Access, oneShotClient } from '../cluster/node-info.js';
+import { type ClientAccess, oneShotClient } from '../cluster/node-info.js';
 import { readPem } from '../pem-file.js';
 import { UsageError, wholeNumberFrom } from '../program.js';
-import type { ListenAt } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/redis-server.js';
 import { askPassword } from './ask-password.js';
 
 /** The command-line options for the store's address and credentials. */
@@ -24,25 +24,25 @@ export const ACCESS_HELP = `  -h, --host HOST      127.0.0.1 unless given
   --cacert FILE        by TLS, with a server whose certificate this authority has signed`;
 
 /** Returns the address given by `--host` and `--port`. Throws `UsageError`. */
-export const placeFrom = ({ host, port }: { readonly host: string; readonly port: string }): ListenAt => ({
+export const addressFrom = ({ host, port }: { readonly host: string; readonly port: string }): ListenAddress => ({
   host,
   port: wholeNumberFrom('port', port, 1, 65_535),
 });
 
-type Texts = Readonly<Partial<Record<'pass' | 'user' | 'cacert', string | undefined>>>;
+type AccessFlags = Readonly<Partial<Record<'pass' | 'user' | 'cacert', string | undefined>>>;
 
 /** Returns the credentials and TLS settings given by the options, prompting for a password if requested. Rejects with `UsageError`. */
-export const accessFrom = async ({ pass, askpass, user, cacert }: Texts & { readonly askpass?: boolean }): Promise<Access> => {
+export const accessFrom = async ({ pass, askpass, user, cacert }: AccessFlags & { readonly askpass?: boolean }): Promise<ClientAccess> => {
   const password = askpass ? await askPassword() : (pass ?? (process.env.REDISCLI_AUTH || undefined));
   return {
     ...(password !== undefined && { password }),
     ...(user !== undefined && { username: user }),
-    ...(cacert !== undefined && { tls: { ca: authorityFrom(cacert) } }),
+    ...(cacert !== undefined && { tls: { ca: readCaCertificate(cacert) } }),
   };
 };
 
 /** Reads a CA certificate file. Throws `UsageError`. */
-export const authorityFrom = (file: string, option = '--cacert'): Buffer => {
+export const readCaCertificate = (file: string, option = '--cacert'): Buffer => {
   try {
     return readPem(file);
   } catch (error) {
@@ -51,9 +51,9 @@ export const authorityFrom = (file: string, option = '--cacert'): Buffer => {
 };
 
 /** Connects to the store. Rejects with advice if it is unreachable or refuses access. */
-export const connected = async (at: ListenAt, access: Access): Promise<Redis> => {
+export const connectToStore = async (at: ListenAddress, clientAccess: ClientAccess): Promise<Redis> => {
   const { host, port } = at;
-  const redis = oneShotClient(at, access);
+  const redis = oneShotClient(at, clientAccess);
   let refusal: Error | undefined;
   redis.on('error', (error) => {
     refusal = error;

@@ -1,7 +1,7 @@
 import type { NodeEvent } from '@synod/core';
 import { oneLine } from '@synod/core/text';
 import { eventText as nodeEventText } from '@synod/operator';
-import { withCommands } from './with-commands.js';
+import { withCliCommands } from './with-cli-commands.js';
 
 /**
  * Formats an event of the store's node `self` as the rest of a sentence that starts with its name: `node a follows b`. `hasOperators` is
@@ -12,7 +12,7 @@ export const eventText = (event: NodeEvent, self?: string, hasOperators = false)
 const textOfEvent = (event: NodeEvent, self: string | undefined, hasOperators: boolean): string => {
   switch (event.event) {
     case 'generation refused':
-      return `may not vote: ${withCommands(String(event.reason), hasOperators)}`;
+      return `may not vote: ${withCliCommands(String(event.reason), hasOperators)}`;
     case 'listening':
       return `serves: ${event.redis === undefined ? '' : `Redis on ${event.redis}, `}peers on ${event.peers}${event.clients === undefined ? '' : `, client nodes on ${event.clients}`}${event.operators === undefined ? '' : `, operators on ${event.operators}`}, data in ${event.data}`;
     case 'still recovering':

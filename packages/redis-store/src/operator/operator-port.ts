@@ -1,8 +1,8 @@
 import { operator } from '@synod/operator';
 import type { ContainerModule } from 'inversify';
 import { ConfigError, type NodeConfig } from '../config.js';
-import { type Environment, secretIn } from '../secrets.js';
-import { placeText } from './operator-places.js';
+import { type Environment, readSecret } from '../secrets.js';
+import { formatHostPort } from './operator-addresses.js';
 
 const TOKEN = 'SYNOD_TOKEN';
 
@@ -21,14 +21,14 @@ export class OperatorPort {
       this.parts = [];
       return;
     }
-    const token = secretIn(env, TOKEN);
+    const token = readSecret(env, TOKEN);
     if (token !== undefined && !/^[\x21-\x7e]{8,}$/.test(token))
       throw new ConfigError(`${TOKEN}: found a token that cannot be used; allowed are 8 characters or more, visible ones of ASCII`);
     const listening = (url: string): void => {
       this.url = url;
     };
     this.parts = [
-      operator({ listen: placeText(at), nodes: places, ...(token && { token }), listening, notReady: () => this.#whyNotReady() }),
+      operator({ listen: formatHostPort(at), nodes: places, ...(token && { token }), listening, notReady: () => this.#whyNotReady() }),
     ];
   }
 

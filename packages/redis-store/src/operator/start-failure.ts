@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { ConfigurationError, StorageError, SynodError } from '@synod/core';
-import { ConfigError, dataOf, type KvConfig, type NodeConfig } from '../config.js';
+import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig } from '../config.js';
 import { commandText } from './command-text.js';
 
 /**
@@ -40,18 +40,18 @@ export const listenFailure = (
         `if it is another program, stop that or change ${name} in ${config.file}`,
     );
   return new ConfigError(
-    `${config.file}: ${name}: found ${JSON.stringify(found)}, where node ${self.id} cannot listen (${code}); allowed is ${ALLOWED[code] ?? 'an address of this machine'}`,
+    `${config.file}: ${name}: found ${JSON.stringify(found)}, where node ${self.id} cannot listen (${code}); allowed is ${ADVICE_BY_ERROR_CODE[code] ?? 'an address of this machine'}`,
   );
 };
 
-const ALLOWED: Readonly<Record<string, string>> = {
+const ADVICE_BY_ERROR_CODE: Readonly<Record<string, string>> = {
   EACCES: 'a port above 1023, or a path that this user may write',
   ENOENT: 'a path in a directory that exists',
 };
 
 /** Adds the node and its data directory to a storage error, at startup or later. */
 export const storageFailure = (error: StorageError, config: KvConfig, self: NodeConfig): Error => {
-  const directory = dataOf(config, self);
+  const directory = dataDirectoryOf(config, self);
   if (error.code === 'STORAGE_LOCKED')
     return new Error(
       `node ${self.id} cannot use ${directory} (STORAGE_LOCKED): another process does, running or suspended. If that is this store, ` +

@@ -10,13 +10,13 @@ import { levelCopy } from '@synod/storage-level';
 export const isBackup = (place: string): boolean => statSync(place, { throwIfNoEntry: false })?.isFile() === true;
 
 /** Opens a backup or a node's data directory, detecting which storage wrote it. */
-export const copyIn = (place: string): DataCopy => {
+export const openDataCopy = (place: string): DataCopy => {
   if (isBackup(place)) return backupCopy(place, () => createReadStream(place));
   return existsSync(join(place, 'CURRENT')) ? levelCopy({ directory: place }) : fileCopy({ directory: place });
 };
 
 /** Describes how complete a recovered state is, one fact per line. `of` names the source of the data. */
-export const extentText = ({ next, time, unproven, missing, leftOut }: Extract, of: string): readonly string[] => [
+export const completenessText = ({ next, time, unproven, missing, leftOut }: Extract, of: string): readonly string[] => [
   next === 0
     ? `nothing is in ${of}`
     : `the state after ${next} entries of the log; the last was written at ${new Date(time).toISOString()}, ${ageText(Date.now() - time)} ago`,

@@ -1,24 +1,24 @@
 import { type Reply, type Request, type Requests, STORE_COMMANDS, type Status } from '../index.js';
-import { DATABASES } from '../store/limits.js';
-import { type Answer, MADE_BY, pages } from './making.js';
+import { DATABASE_COUNT } from '../store/limits.js';
+import { type DatabaseQuery, DUMPERS_BY_TYPE, pages } from './dump-key.js';
 
 /** Executes read-only commands against a state. */
-export type Ask = (requests: Requests) => readonly Reply[];
+export type QueryRunner = (requests: Requests) => readonly Reply[];
 
 /**
  * Dumps all keys of a store as commands that recreate them, for `redis-cli --pipe`. The output is in the Redis protocol, so it is
  * binary-safe.
  */
-export function* dump(ask: Ask): Iterable<Buffer> {
-  for (let database = 0; database < DATABASES; database++) {
-    const answer: Answer = (name, ...args) => ask([request(database, name, args)])[0] ?? null;
-    if (answer('DBSIZE') === 0) continue;
+export function* dump(queryRunner: QueryRunner): Iterable<Buffer> {
+  for (let database = 0; database < DATABASE_COUNT; database++) {
+    const databaseQuery: DatabaseQuery = (name, ...args) => queryRunner([request(database, name, args)])[0] ?? null;
+    if (databaseQuery('DBSIZE') === 0) continue;
     yield command('SELECT', String(database));
-    for (const keys of pages(answer, 'SCAN'))
+    for (const keys of pages(databaseQuery, 'SCAN'))
       for (const key of keys) {
-        const { status: type } = answer('TYPE', key) as Status;
-        for (const words of MADE_BY[type as keyof typeof MADE_BY](key, answer)) yield command(...words);
-        const expires = answer('PEXPIRETIME', key) as number;
+        const { status: type } = databaseQuery('TYPE', key) as Status;
+        for (const words of DUMPERS_BY_TYPE[type as keyof typeof DUMPERS_BY_TYPE](key, databaseQuery)) yield command(...words);
+        const expires = databaseQuery('PEXPIRETIME', key) as number;
         if (expires >= 0) yield command('PEXPIREAT', key, String(expires));
       }
   }

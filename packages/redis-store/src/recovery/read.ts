@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { readData, StorageError } from '@synod/core';
 import { hasLeader, type ProtocolName } from '../config.js';
 import { storeGroup, unorderedGroup } from '../deployment.js';
-import { StampedMachine } from '../store/stamped-machine.js';
-import { copyIn, extentText, isBackup } from './copies.js';
+import { TimestampedMachine } from '../store/timestamped-machine.js';
+import { completenessText, isBackup, openDataCopy } from './copies.js';
 import { dump } from './dump.js';
 
 /**
@@ -13,7 +13,7 @@ import { dump } from './dump.js';
 export const read = async (from: string, protocol: ProtocolName = 'multi-paxos'): Promise<void> => {
   const store = groupOf(protocol);
   console.error(`reading ${from}`);
-  const data = await readData(copyIn(from), store).catch((error) => {
+  const data = await readData(openDataCopy(from), store).catch((error) => {
     if (!(error instanceof StorageError && error.code === 'UNKNOWN_FORMAT' && hasLeader(protocol))) throw error;
     throw new Error(`If the store agreed by epaxos, add --protocol epaxos. Otherwise: ${error.message}`);
   });
@@ -23,7 +23,7 @@ export const read = async (from: string, protocol: ProtocolName = 'multi-paxos')
     ? [`the backup that node ${node} made`, 'All that was acknowledged before the backup began is in it.']
     : [`the data of node ${node}`, 'What the other nodes acknowledged since, without this one, is not in it.'];
   console.error(`all keys of ${isBackup(from) ? 'the backup' : `node ${node}`} of cluster "${data.cluster}" were written`);
-  for (const line of extentText(data.extractOf(store), whose)) console.error(line);
+  for (const line of completenessText(data.extractOf(store), whose)) console.error(line);
   console.error(rest);
 };
 
@@ -32,4 +32,4 @@ export const read = async (from: string, protocol: ProtocolName = 'multi-paxos')
  * clock is fixed at 0, so that no key has expired.
  */
 const groupOf = (protocol: ProtocolName) =>
-  hasLeader(protocol) ? storeGroup({ protocol: 'multi-paxos' }) : unorderedGroup(() => new StampedMachine(() => 0));
+  hasLeader(protocol) ? storeGroup({ protocol: 'multi-paxos' }) : unorderedGroup(() => new TimestampedMachine(() => 0));

@@ -1,11 +1,11 @@
 import { createInterface } from 'node:readline/promises';
 import { ConfigurationError, type Restored, restoreNode, StorageError } from '@synod/core';
 import type { Extract } from '@synod/core/consensus';
-import { ConfigError, dataOf, type KvConfig, type NodeConfig } from '../config.js';
+import { ConfigError, dataDirectoryOf, type KvConfig, type NodeConfig } from '../config.js';
 import { optionsOf, storeGroup } from '../deployment.js';
 import { startFailure, textOf } from '../operator/start-failure.js';
 import { storageIn } from '../parts.js';
-import { copyIn, extentText, isBackup } from './copies.js';
+import { completenessText, isBackup, openDataCopy } from './copies.js';
 
 /**
  * Describes which acknowledged writes are certain to be in a state restored from the backups and directories in `from`, and which may be
@@ -49,7 +49,7 @@ export const restore = async (config: KvConfig, self: NodeConfig, from: readonly
     throw new ConfigError(
       `${config.file}: protocol: found "epaxos", which cannot begin with copies of data; allowed with --restore are "multi-paxos" and "fast-paxos"`,
     );
-  const target = dataOf(config, self);
+  const target = dataDirectoryOf(config, self);
   const store = storeGroup({ protocol, reads, changedReplay });
   const tell = (progress: object): void => {
     if ('reading' in progress) console.log(`reading ${progress.reading}`);
@@ -61,18 +61,18 @@ export const restore = async (config: KvConfig, self: NodeConfig, from: readonly
     if (found === undefined || !process.stdin.isTTY) return true;
     const mayMiss = !found.isQuorum || found.missing > 0 || (found.onlyUntilBackup && !from.every(isBackup));
     if (!mayMiss) return true;
-    for (const line of [...extentText(found, whose), ...wholenessText(found, from)]) console.log(`  ${line}`);
+    for (const line of [...completenessText(found, whose), ...wholenessText(found, from)]) console.log(`  ${line}`);
     return isTyped(config.cluster);
   };
   const options = { ...optionsOf(config, self.id), name: config.cluster, tell, confirm };
-  const restored = await restoreNode(options, from.map(copyIn), storageIn(config.storage, target), store).catch((error) => {
+  const restored = await restoreNode(options, from.map(openDataCopy), storageIn(config.storage, target), store).catch((error) => {
     throw failure(error, config, self);
   });
   const extract = restored.groups.get(store.name);
   const restoredFrom = from.every(isBackup) ? 'the backup' : `the copies of ${restored.nodes.join(', ')}`;
   console.log(`\nnode ${self.id} of the new cluster "${config.cluster}" has what cluster "${restored.cluster}" held:`);
   if (extract !== undefined)
-    for (const line of [...extentText(extract, restoredFrom), ...wholenessText(extract, from)]) console.log(`  ${line}`);
+    for (const line of [...completenessText(extract, restoredFrom), ...wholenessText(extract, from)]) console.log(`  ${line}`);
   const others = config.nodes.filter((node) => node !== self).map(({ id }) => id);
   console.log(
     `\nNow start node ${self.id}${others.length > 0 ? `, and with the same file ${others.join(' and ')}, whose data must be empty: they catch up from it` : ''}.`,
@@ -85,6 +85,7 @@ const failure = (error: unknown, config: KvConfig, self: NodeConfig): Error => {
     return new Error('nothing was written: the name was not typed');
   if (error instanceof ConfigurationError && error.code === 'SAME_CLUSTER')
     return new ConfigError(`${config.file}: cluster: ${textOf(error)}`);
-  if (error instanceof StorageError) return new Error(`node ${self.id} was not restored into ${dataOf(config, self)}: ${textOf(error)}`);
+  if (error instanceof StorageError)
+    return new Error(`node ${self.id} was not restored into ${dataDirectoryOf(config, self)}: ${textOf(error)}`);
   return startFailure(error, config, self);
 };

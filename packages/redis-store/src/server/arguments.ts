@@ -1,5 +1,5 @@
 import { Status } from '../store/reply.js';
-import { type DoorReply, MapReply, SetReply } from './resp.js';
+import { MapReply, type ServerReply, SetReply } from './resp.js';
 
 /** An argument of a command, as COMMAND DOCS describes it. */
 interface Argument {
@@ -27,7 +27,7 @@ const isToken = (word: string): boolean => /^[A-Z=~][A-Z0-9-]*$/.test(word);
 const tokenNamed = (token: string): Argument => ({ name: token.toLowerCase(), type: 'pure-token', token });
 
 /** A parser for one line of `SYNTAX`. */
-class Parser {
+class SyntaxParser {
   readonly #words: readonly string[];
   #at = 0;
 
@@ -67,7 +67,7 @@ class Parser {
   }
 }
 
-const told = ({ name, type, token, optional, multiple, parts }: Argument): DoorReply => {
+const told = ({ name, type, token, optional, multiple, parts }: Argument): ServerReply => {
   const flags = [...(optional ? ['optional'] : []), ...(multiple ? ['multiple'] : [])];
   return new MapReply([
     ['name', name],
@@ -80,4 +80,4 @@ const told = ({ name, type, token, optional, multiple, parts }: Argument): DoorR
 };
 
 /** Converts a command's syntax line to the `arguments` of a COMMAND DOCS reply. */
-export const argumentsIn = (syntax: string): readonly DoorReply[] => new Parser(syntax).sequence().map(told);
+export const parseArgumentSyntax = (syntax: string): readonly ServerReply[] => new SyntaxParser(syntax).sequence().map(told);

@@ -1,6 +1,6 @@
 import type { LogClient, Members, NodeStatus } from '@synod/core';
 import type { ProtocolName } from '../config.js';
-import type { Audience } from '../store/audience.js';
+import type { LocalListeners } from '../store/local-listeners.js';
 import type { Reply } from '../store/reply.js';
 import type { Requests } from '../store/request.js';
 import type { PeerChannel } from './peers/peer-channel.js';
@@ -16,7 +16,7 @@ export interface Backend {
   /** The name of the store's group in `status().groups`. */
   readonly group: string;
   /** The blocked clients and subscribers that the local replica notifies; absent if the replica sends no notifications. */
-  readonly audience?: Audience;
+  readonly audience?: LocalListeners;
   /** Peer messages and log gaps reported by the local replica; absent if the store has no log. */
   readonly peers?: PeerChannel;
   status(): NodeStatus;

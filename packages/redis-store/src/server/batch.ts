@@ -2,16 +2,16 @@ import { LIMITS } from './limits.js';
 import type { StoreTask } from './tasks.js';
 
 /** Max number of reads before the first write of a batch. More reads are cheaper as a separate query. */
-const MOST_BEFORE_WRITE = 50;
+const MAX_READS_BEFORE_WRITE = 50;
 
 /**
  * Reads that may go through the log together with writes, so that a pipeline of alternating reads and writes does not wait at every switch.
  * Their replies must be small, and identical at every replica.
  */
-const JOINING =
+const BATCHABLE_READS =
   /^(GET|MGET|STRLEN|GETRANGE|SUBSTR|EXISTS|TYPE|H(GET|MGET|GETALL|LEN|EXISTS|STRLEN)|L(LEN|INDEX)|S(CARD|ISMEMBER|MISMEMBER)|Z(SCORE|MSCORE|CARD|COUNT|RANK|REVRANK)|XLEN)$/;
 
-const joins = ({ request }: StoreTask): boolean => 'command' in request && JOINING.test(request.command.name);
+const joins = ({ request }: StoreTask): boolean => 'command' in request && BATCHABLE_READS.test(request.command.name);
 
 /** Returns the kind of access that a batch needs. A batch without writes runs as a query. */
 export const accessOf = (batch: readonly StoreTask[]): StoreTask['access'] =>
@@ -43,6 +43,6 @@ export class Batch {
   #canFollow(task: StoreTask): boolean {
     if (task.access === this.#access) return true;
     if (this.#access === 'write') return task.access === 'read' && joins(task);
-    return this.#access === 'read' && task.access === 'write' && this.#joins && this.tasks.length <= MOST_BEFORE_WRITE;
+    return this.#access === 'read' && task.access === 'write' && this.#joins && this.tasks.length <= MAX_READS_BEFORE_WRITE;
   }
 }

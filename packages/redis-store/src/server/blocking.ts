@@ -1,21 +1,21 @@
-import { type Awaited, groupShare } from '../store/awaited.js';
+import { type BlockedClients, groupShare } from '../store/blocked-clients.js';
 import { keysAt } from '../store/command.js';
 import { STORE_COMMANDS } from '../store/commands.js';
 import { Failure, type Reply, WRONG_TYPE } from '../store/reply.js';
 import type { Call } from '../store/request.js';
-import { parseReading } from '../store/streams/reading.js';
+import { parseReadOptions } from '../store/streams/reading.js';
 import { parseTimeout } from '../store/timeouts.js';
-import type { Door } from './door.js';
-import { shaped } from './reply-shape.js';
-import { type DoorReply, NO_ARRAY } from './resp.js';
+import { shapeReply } from './reply-shape.js';
+import { NULL_ARRAY, type ServerReply } from './resp.js';
+import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
-import type { DoorTask } from './tasks.js';
+import type { LocalTask } from './tasks.js';
 
 /** Polling interval in ms for blocked commands on a node that has no replica to wake them. */
-const POLL = 100;
+const POLL_INTERVAL_MS = 100;
 
 /** The wait condition of a blocking command. */
-interface Wait {
+interface WaitCondition {
   readonly keys: readonly string[];
   /** Timeout in ms; 0 waits indefinitely. */
   readonly timeout: number;
@@ -28,9 +28,9 @@ interface Wait {
   readonly asks: 'never' | 'at first' | 'always';
 }
 
-const waitOf = ({ command, args }: Call): Wait | Failure | undefined => {
+const waitOf = ({ command, args }: Call): WaitCondition | Failure | undefined => {
   if (command.name === 'XREAD' || command.name === 'XREADGROUP') {
-    const reading = parseReading(args, command.name);
+    const reading = parseReadOptions(args, command.name);
     if (reading instanceof Failure || reading.block === undefined) return undefined;
     return { keys: reading.keys, timeout: reading.block, share: reading.group && groupShare(reading.group.name), asks: 'always' };
   }
@@ -47,13 +47,13 @@ const waitOf = ({ command, args }: Call): Wait | Failure | undefined => {
  * Returns the task for a blocking command such as BLPOP, or undefined if the command does not block. The waiting happens in the server; the
  * log only sees non-blocking attempts.
  */
-export const blocking = (call: Call, session: Session, door: Door): DoorTask | undefined => {
+export const blockingTask = (call: Call, session: Session, serverState: ServerState): LocalTask | undefined => {
   if (!call.command.flags.includes('blocking')) return undefined;
   const wait = waitOf(call);
   if (wait === undefined) return undefined;
   return {
     access: 'door',
-    run: wait instanceof Failure ? () => wait : () => new BlockedCall(call, wait, session, door).run(),
+    run: wait instanceof Failure ? () => wait : () => new BlockedCall(call, wait, session, serverState).run(),
     forStore: true,
   };
 };
@@ -68,22 +68,22 @@ class BlockedCall {
    * most such writes supply nothing.
    */
   #isForetold: 'not yet' | 'now' | 'before' = 'not yet';
-  #ended: DoorReply | undefined;
+  #ended: ServerReply | undefined;
   #goOn: () => void = () => {};
 
   constructor(
     private readonly call: Call,
-    private readonly wait: Wait,
+    private readonly wait: WaitCondition,
     private readonly session: Session,
-    private readonly door: Door,
+    private readonly serverState: ServerState,
   ) {
     this.#takes = call.command.access === 'write';
     this.#until = wait.timeout === 0 ? Number.POSITIVE_INFINITY : performance.now() + wait.timeout;
   }
 
-  async run(): Promise<DoorReply> {
+  async run(): Promise<ServerReply> {
     const { session, call } = this;
-    const awaited = this.door.backend.audience?.awaited;
+    const awaited = this.serverState.backend.audience?.awaited;
     const { keys } = this.wait;
     const waiter = { share: this.wait.share, wake: () => this.#wake(), ...(this.#takes && { foretell: () => this.#foretell() }) };
     awaited?.add(keys, waiter);
@@ -94,7 +94,7 @@ class BlockedCall {
     let reply: Reply = null;
     try {
       reply = await (this.#takes ? this.#take(awaited) : this.#read(awaited));
-      return reply === null ? (this.#ended ?? NO_ARRAY) : shaped(call, reply);
+      return reply === null ? (this.#ended ?? NULL_ARRAY) : shapeReply(call, reply);
     } finally {
       session.unblock = undefined;
       awaited?.delete(keys, waiter);
@@ -106,7 +106,7 @@ class BlockedCall {
   }
 
   /** Checks the local replica, and submits the command to the log once a key exists. Returns null if no data arrived. */
-  async #take(awaited: Awaited | undefined): Promise<Reply> {
+  async #take(awaited: BlockedClients | undefined): Promise<Reply> {
     for (let isFirst = true; ; isFirst = false) {
       this.#isWoken = false;
       // The last check is linearizable, so that a timeout never misses a write that was already acknowledged to another client.
@@ -115,7 +115,7 @@ class BlockedCall {
       const mustAsk = asks === 'always' || (asks === 'at first' && isFirst) || this.#isForetold === 'now';
       if (this.#isForetold === 'now') this.#isForetold = 'before';
       if ((mustAsk || (await this.#isThere(isLast ? 'linearizable' : 'local'))) && this.#ended === undefined) {
-        const [reply] = await this.door.backend.client.submit([this.call]);
+        const [reply] = await this.serverState.backend.client.submit([this.call]);
         if (reply !== null && reply !== undefined && (isFirst || !this.#isNothing(reply))) return reply;
       }
       if (this.#ended !== undefined || isLast) return null;
@@ -123,12 +123,12 @@ class BlockedCall {
     }
   }
 
-  async #read(awaited: Awaited | undefined): Promise<Reply> {
+  async #read(awaited: BlockedClients | undefined): Promise<Reply> {
     const call = await this.#withLastIds();
     for (let isFirst = true; ; isFirst = false) {
       this.#isWoken = false;
       const isLast = performance.now() >= this.#until;
-      const [reply] = await this.door.backend.client.query([call]);
+      const [reply] = await this.serverState.backend.client.query([call]);
       if (reply !== null && reply !== undefined && (isFirst || !this.#isNothing(reply))) return reply;
       if (this.#ended !== undefined || isLast) return null;
       await this.#pause(awaited);
@@ -146,7 +146,7 @@ class BlockedCall {
   async #isThere(consistency: 'linearizable' | 'local'): Promise<boolean> {
     const { database = 0 } = this.call;
     const request = { command: STORE_COMMANDS.get('EXISTS')!, args: this.wait.keys, database };
-    const [count] = await this.door.backend.client.query([request], { consistency });
+    const [count] = await this.serverState.backend.client.query([request], { consistency });
     return count !== 0;
   }
 
@@ -156,9 +156,9 @@ class BlockedCall {
     const { keys } = this.wait;
     const first = call.args.length - keys.length;
     if (!call.args.slice(first).includes('$')) return call;
-    const command = this.door.asKnown(STORE_COMMANDS.get('XREVRANGE')!)!;
+    const command = this.serverState.asKnown(STORE_COMMANDS.get('XREVRANGE')!)!;
     const requests = keys.map((key) => ({ ...call, command, args: [key, '+', '-', 'COUNT', '1'] }));
-    const last = await this.door.backend.client.query(requests);
+    const last = await this.serverState.backend.client.query(requests);
     const idOf = (place: number): string => {
       const [entry] = (Array.isArray(last[place]) ? last[place] : []) as readonly (readonly [string])[];
       return entry?.[0] ?? '0-0';
@@ -179,9 +179,9 @@ class BlockedCall {
   }
 
   /** Waits until data may be available, the timeout expires, or the command is unblocked. */
-  async #pause(awaited: Awaited | undefined): Promise<void> {
+  async #pause(awaited: BlockedClients | undefined): Promise<void> {
     if (this.#isWoken || this.#isForetold === 'now' || this.#ended !== undefined) return;
-    const left = Math.min(this.#until - performance.now(), awaited?.isFed ? Number.POSITIVE_INFINITY : POLL);
+    const left = Math.min(this.#until - performance.now(), awaited?.isFed ? Number.POSITIVE_INFINITY : POLL_INTERVAL_MS);
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>((resolve) => {
       this.#goOn = resolve;

@@ -1,9 +1,9 @@
 import { parseInteger } from '../store/integers.js';
 import { Failure, NOT_AN_INTEGER, OK, type Reply, SYNTAX_ERROR } from '../store/reply.js';
-import { rename } from './connection-commands.js';
-import type { Door } from './door.js';
-import { containerOf, type DoorCommand, type RunAtDoor } from './door-command.js';
-import { NO_ARRAY, TextReply } from './resp.js';
+import { setClientName } from './connection-commands.js';
+import { containerOf, type LocalCommand, type LocalHandler } from './local-command.js';
+import { NULL_ARRAY, TextReply } from './resp.js';
+import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
 
 const NO_SUCH_CLIENT = new Failure('ERR No such client');
@@ -34,12 +34,12 @@ const parseListFilter = (args: readonly string[]): Filter | Failure => {
 };
 
 /** Returns the lines of CLIENT LIST for the clients of this node. */
-export const listLocalClients = (args: readonly string[], { sessions }: Door): string => {
+export const listLocalClients = (args: readonly string[], { sessions }: ServerState): string => {
   const filter = parseListFilter(args);
   return filter instanceof Failure ? '' : listOf([...sessions].filter(filter)).text;
 };
 
-const list: RunAtDoor = (args, _session, door) => {
+const list: LocalHandler = (args, _session, door) => {
   const filter = parseListFilter(args);
   if (filter instanceof Failure) return filter;
   const local = listOf([...door.sessions].filter(filter));
@@ -59,7 +59,7 @@ const isOf =
 type Filter = (session: Session) => boolean;
 
 /** Implements `CLIENT KILL ADDR:PORT`, and the form with filters: ID, ADDR, LADDR, USER, TYPE and SKIPME (default: yes). */
-const kill: RunAtDoor = (args, self, door) => {
+const kill: LocalHandler = (args, self, door) => {
   if (args.length === 1) return killAll(door, self, [({ address }) => address === args[0]]) === 0 ? NO_SUCH_CLIENT : OK;
   if (args.length % 2 !== 0) return SYNTAX_ERROR;
   const filters: Filter[] = [];
@@ -83,25 +83,25 @@ const kill: RunAtDoor = (args, self, door) => {
 };
 
 /** Disconnects the clients that match all filters, and returns their number. */
-const killAll = ({ sessions }: Door, by: Session, filters: readonly Filter[]): number => {
+const killAll = ({ sessions }: ServerState, by: Session, filters: readonly Filter[]): number => {
   const found = [...sessions].filter((session) => filters.every((holds) => holds(session)));
   for (const { line } of found) line === by.line ? line.end() : line.cut();
   return found.length;
 };
 
 /** Implements `CLIENT UNBLOCK id [TIMEOUT|ERROR]`. Replies 1 if the client was blocked. */
-const unblock: RunAtDoor = ([wanted, how = 'TIMEOUT', ...more], _session, { sessions }) => {
+const unblock: LocalHandler = ([wanted, how = 'TIMEOUT', ...more], _session, { sessions }) => {
   const id = parseInteger(wanted!);
   if (id === undefined) return NOT_AN_INTEGER;
   if (more.length > 0 || !/^(TIMEOUT|ERROR)$/i.test(how)) return new Failure('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
   const waiting = [...sessions].find((session) => session.id === id)?.unblock;
-  waiting?.(/^ERROR$/i.test(how) ? UNBLOCKED : NO_ARRAY);
+  waiting?.(/^ERROR$/i.test(how) ? UNBLOCKED : NULL_ARRAY);
   return waiting === undefined ? 0 : 1;
 };
 const UNBLOCKED = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 
 /** Implements `CLIENT REPLY ON|OFF|SKIP`. OFF and SKIP also suppress their own reply. */
-const reply: RunAtDoor = ([word], session) => {
+const reply: LocalHandler = ([word], session) => {
   if (!/^(ON|OFF|SKIP)$/i.test(word!)) return SYNTAX_ERROR;
   if (/^SKIP$/i.test(word!)) session.silence = Math.max(session.silence, 2);
   else session.silence = /^OFF$/i.test(word!) ? Number.POSITIVE_INFINITY : 0;
@@ -109,15 +109,15 @@ const reply: RunAtDoor = ([word], session) => {
 };
 
 /** Accepts CLIENT NO-EVICT and NO-TOUCH as no-ops: the store evicts no keys and records no access times. */
-const onOrOff: RunAtDoor = ([word]) => (/^(on|off)$/i.test(word!) ? OK : SYNTAX_ERROR);
+const onOrOff: LocalHandler = ([word]) => (/^(on|off)$/i.test(word!) ? OK : SYNTAX_ERROR);
 
 /** The CLIENT command, which inspects, configures and closes connections. */
-export const CLIENT: DoorCommand = containerOf('connection')('CLIENT', 'tells of connections, and ends them', [
+export const CLIENT: LocalCommand = containerOf('connection')('CLIENT', 'tells of connections, and ends them', [
   { name: 'ID', arity: 2, run: (_args, { id }) => id },
   { name: 'INFO', arity: 2, run: (_args, session) => listOf([session]) },
   { name: 'LIST', arity: -2, run: list },
   { name: 'GETNAME', arity: 2, run: (_args, { name }) => (name === '' ? null : name) },
-  { name: 'SETNAME', arity: 3, run: ([name], session) => rename(session, name!) },
+  { name: 'SETNAME', arity: 3, run: ([name], session) => setClientName(session, name!) },
   { name: 'SETINFO', arity: 4, run: setInfo },
   { name: 'KILL', arity: -3, run: kill },
   { name: 'UNBLOCK', arity: -3, run: unblock },

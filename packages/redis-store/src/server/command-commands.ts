@@ -1,15 +1,15 @@
-import { type CommandFacts, keysAt, NO_KEYS, takes } from '../store/command.js';
+import { acceptsArgumentCount, type CommandMetadata, keysAt, NO_KEYS } from '../store/command.js';
 import { filterByGlob } from '../store/glob.js';
 import { Failure, type Reply, Status, SYNTAX_ERROR } from '../store/reply.js';
-import { parseReading } from '../store/streams/reading.js';
-import { argumentsIn } from './arguments.js';
-import type { Subcommand } from './door-command.js';
-import { type DoorReply, MapReply, SetReply } from './resp.js';
+import { parseReadOptions } from '../store/streams/reading.js';
+import { parseArgumentSyntax } from './arguments.js';
+import type { Subcommand } from './local-command.js';
+import { MapReply, type ServerReply, SetReply } from './resp.js';
 import { SYNTAX } from './syntax.js';
 
 /** Returns the subcommands of COMMAND, which describe the supported commands. */
-export const commandSubcommands = (all: () => ReadonlyMap<string, CommandFacts>): readonly Subcommand[] => {
-  const find = (name: string): CommandFacts | undefined => all().get(name.toUpperCase());
+export const commandSubcommands = (all: () => ReadonlyMap<string, CommandMetadata>): readonly Subcommand[] => {
+  const find = (name: string): CommandMetadata | undefined => all().get(name.toUpperCase());
   return [
     { name: 'COUNT', arity: 2, run: () => all().size },
     { name: 'INFO', arity: -2, run: (names) => (names.length === 0 ? infoOfAll(all()) : names.map((name) => infoOf(find(name)))) },
@@ -32,11 +32,11 @@ export const commandSubcommands = (all: () => ReadonlyMap<string, CommandFacts>)
 };
 
 /** Returns the reply to COMMAND without arguments: the description of every command. */
-export const infoOfAll = (all: ReadonlyMap<string, CommandFacts>): DoorReply => Array.from(all.values(), infoOf);
+export const infoOfAll = (all: ReadonlyMap<string, CommandMetadata>): ServerReply => Array.from(all.values(), infoOf);
 
 const statuses = (words: readonly string[]): SetReply => new SetReply(words.map((word) => new Status(word)));
 
-const infoOf = (command: CommandFacts | undefined): DoorReply => {
+const infoOf = (command: CommandMetadata | undefined): ServerReply => {
   if (command === undefined) return null;
   const { name, arity, flags, keys, group } = command;
   const categories = [
@@ -49,18 +49,18 @@ const infoOf = (command: CommandFacts | undefined): DoorReply => {
   return [name.toLowerCase(), arity, statuses(flags), ...keys, statuses(categories), new SetReply([]), new SetReply([]), []];
 };
 
-const docsOf = (commands: readonly CommandFacts[]): MapReply =>
+const docsOf = (commands: readonly CommandMetadata[]): MapReply =>
   new MapReply(
     commands.map(({ name, summary, group }) => {
       const syntax = SYNTAX[name];
-      const facts = { summary, group, ...(syntax !== undefined && { arguments: argumentsIn(syntax) }) };
+      const facts = { summary, group, ...(syntax !== undefined && { arguments: parseArgumentSyntax(syntax) }) };
       return [name.toLowerCase(), new MapReply(Object.entries(facts))];
     }),
   );
 
-const keysOf = (command: CommandFacts | undefined, args: readonly string[]): Reply => {
+const keysOf = (command: CommandMetadata | undefined, args: readonly string[]): Reply => {
   if (command === undefined) return new Failure('ERR Invalid command specified');
-  if (!takes(command, args.length)) return new Failure('ERR Invalid number of arguments specified for command');
+  if (!acceptsArgumentCount(command, args.length)) return new Failure('ERR Invalid number of arguments specified for command');
   if (command.flags.includes('movablekeys')) return movableKeys(command.name, args);
   return command.keys === NO_KEYS ? new Failure('ERR The command has no key arguments') : keysAt(command.keys, args);
 };
@@ -68,7 +68,7 @@ const keysOf = (command: CommandFacts | undefined, args: readonly string[]): Rep
 /** Returns the keys of a `movablekeys` command, whose key positions depend on a key count or on a keyword such as STREAMS. */
 const movableKeys = (name: string, args: readonly string[]): Reply => {
   if (name === 'XREAD' || name === 'XREADGROUP') {
-    const reading = parseReading(args, name);
+    const reading = parseReadOptions(args, name);
     return reading instanceof Failure ? reading : reading.keys;
   }
   if (name.startsWith('SORT')) {

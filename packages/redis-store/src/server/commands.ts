@@ -1,9 +1,9 @@
-import type { CommandFacts, StoreCommand } from '../store/command.js';
+import type { CommandMetadata, StoreCommand } from '../store/command.js';
 import { STORE_COMMANDS } from '../store/commands.js';
 import { CLIENT } from './client-commands.js';
 import { commandSubcommands, infoOfAll } from './command-commands.js';
 import { CONNECTION_COMMANDS } from './connection-commands.js';
-import { containerOf, type DoorCommand } from './door-command.js';
+import { containerOf, type LocalCommand } from './local-command.js';
 import { SENTINEL } from './sentinel-commands.js';
 import { SERVER_COMMANDS } from './server-commands.js';
 import { SUBSCRIPTION_COMMANDS } from './subscription-commands.js';
@@ -14,13 +14,13 @@ const container = containerOf('server')(
   'tells what commands there are',
   commandSubcommands(() => COMMANDS),
 );
-const COMMAND: DoorCommand = {
+const COMMAND: LocalCommand = {
   ...container,
   arity: -1,
   run: (args, session, door) => (args.length === 0 ? infoOfAll(COMMANDS) : container.run(args, session, door)),
 };
 
-const AT_DOOR: readonly DoorCommand[] = [
+const LOCAL_COMMANDS: readonly LocalCommand[] = [
   ...CONNECTION_COMMANDS,
   CLIENT,
   ...TRANSACTION_COMMANDS,
@@ -30,20 +30,21 @@ const AT_DOOR: readonly DoorCommand[] = [
   COMMAND,
 ];
 
-type Command = StoreCommand | DoorCommand;
+type Command = StoreCommand | LocalCommand;
 
 const byName = (commands: readonly Command[]): ReadonlyMap<string, Command> => new Map(commands.map((each) => [each.name, each]));
 
-const OF_STORE = [...STORE_COMMANDS.values()];
+const REPLICATED_COMMANDS = [...STORE_COMMANDS.values()];
 /**
  * Command lookup outside MULTI. If both the server and the store implement a command, the server's version is used here. Within MULTI the
  * store's is used, because a transaction must be atomic.
  */
-const OUTSIDE = byName([...OF_STORE, ...AT_DOOR]);
-const WITHIN = byName([...AT_DOOR, ...OF_STORE]);
+const COMMANDS_OUTSIDE_MULTI = byName([...REPLICATED_COMMANDS, ...LOCAL_COMMANDS]);
+const COMMANDS_WITHIN_MULTI = byName([...LOCAL_COMMANDS, ...REPLICATED_COMMANDS]);
 
 /** All commands that a client can send, by name. */
-export const COMMANDS: ReadonlyMap<string, CommandFacts> = OUTSIDE;
+export const COMMANDS: ReadonlyMap<string, CommandMetadata> = COMMANDS_OUTSIDE_MULTI;
 
 /** Returns the implementation of a command, which is either the store's or the server's. */
-export const findCommand = (name: string, inTransaction: boolean): Command | undefined => (inTransaction ? WITHIN : OUTSIDE).get(name);
+export const findCommand = (name: string, inTransaction: boolean): Command | undefined =>
+  (inTransaction ? COMMANDS_WITHIN_MULTI : COMMANDS_OUTSIDE_MULTI).get(name);

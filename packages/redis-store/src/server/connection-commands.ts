@@ -1,10 +1,10 @@
 import { parseInteger } from '../store/integers.js';
 import { parseDatabase } from '../store/keys.js';
 import { Failure, OK, type Reply, Status, SYNTAX_ERROR, wrongArity } from '../store/reply.js';
-import type { Door } from './door.js';
-import { type DoorCommand, doorCommandsOf } from './door-command.js';
 import { REDIS_VERSION } from './limits.js';
-import { type DoorReply, MapReply, type Protocol } from './resp.js';
+import { type LocalCommand, localCommandsOf } from './local-command.js';
+import { MapReply, type Protocol, type ServerReply } from './resp.js';
+import type { ServerState } from './server-state.js';
 import { DEFAULT_USER, type Session } from './session.js';
 
 const PONG = new Status('PONG');
@@ -26,19 +26,19 @@ const select = ([number]: readonly string[], session: Session): Reply => {
   return OK;
 };
 
-const auth = (args: readonly string[], session: Session, door: Door): Reply => {
+const auth = (args: readonly string[], session: Session, serverState: ServerState): Reply => {
   if (args.length > 2) return SYNTAX_ERROR;
-  if (args.length === 1 && !door.guarded)
+  if (args.length === 1 && !serverState.guarded)
     return new Failure(
       'ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?',
     );
   const [user, password] = args.length === 1 ? [DEFAULT_USER, args[0]!] : (args as [string, string]);
-  if (!door.admits(user, password)) return WRONG_PASSWORD;
+  if (!serverState.admits(user, password)) return WRONG_PASSWORD;
   session.user = user;
   return OK;
 };
 
-const hello = ([version, ...words]: readonly string[], session: Session, door: Door): DoorReply => {
+const hello = ([version, ...words]: readonly string[], session: Session, serverState: ServerState): ServerReply => {
   const protocol = version === undefined ? session.protocol : parseInteger(version);
   if (protocol === undefined) return new Failure('ERR Protocol version is not an integer or out of range');
   if (protocol !== 2 && protocol !== 3) return new Failure('NOPROTO unsupported protocol version');
@@ -48,12 +48,12 @@ const hello = ([version, ...words]: readonly string[], session: Session, door: D
     const taken = option === 'AUTH' ? 2 : option === 'SETNAME' ? 1 : Number.POSITIVE_INFINITY;
     if (i + taken >= words.length) return new Failure(`ERR Syntax error in HELLO option '${words[i]!.slice(0, 128)}'`);
     if (option === 'SETNAME') name = words[i + 1]!;
-    else if (door.admits(words[i + 1]!, words[i + 2]!)) user = words[i + 1]!;
+    else if (serverState.admits(words[i + 1]!, words[i + 2]!)) user = words[i + 1]!;
     else return WRONG_PASSWORD;
     i += 1 + taken;
   }
   if (user === undefined) return HELLO_WITHOUT_PASSWORD;
-  const renamed = rename(session, name);
+  const renamed = setClientName(session, name);
   if (renamed instanceof Failure) return renamed;
   session.user = user;
   session.protocol = protocol;
@@ -69,13 +69,13 @@ const greeting = (proto: Protocol, id: number): MapReply =>
   );
 
 /** Validates and sets the name of a client, for HELLO SETNAME and CLIENT SETNAME. */
-export const rename = (session: Session, name: string): Failure | typeof OK => {
+export const setClientName = (session: Session, name: string): Failure | typeof OK => {
   if (/[^!-~]/.test(name)) return new Failure('ERR Client names cannot contain spaces, newlines or special characters.');
   session.name = name;
   return OK;
 };
 
-const reset = (_args: readonly string[], session: Session, { pubsub }: Door): Reply => {
+const reset = (_args: readonly string[], session: Session, { pubsub }: ServerState): Reply => {
   pubsub.drop(session);
   session.reset();
   return new Status('RESET');
@@ -86,10 +86,10 @@ const quit = (_args: readonly string[], session: Session): Reply => {
   return OK;
 };
 
-const connection = doorCommandsOf('connection');
+const connection = localCommandsOf('connection');
 
 /** Redis's connection commands: PING, ECHO, SELECT, AUTH, HELLO, RESET and QUIT. */
-export const CONNECTION_COMMANDS: readonly DoorCommand[] = [
+export const CONNECTION_COMMANDS: readonly LocalCommand[] = [
   connection('PING', -1, 'fast', ping, 'answers PONG, or what it is given'),
   connection('ECHO', 2, 'fast', ([message]) => message!, 'answers what it is given'),
   connection('SELECT', 2, 'fast', select, 'goes on in another database, 0 to 15'),

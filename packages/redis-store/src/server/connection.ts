@@ -2,29 +2,29 @@ import type { Socket } from 'node:net';
 import { QueryError } from '@synod/core';
 import type { Failure, Reply } from '../store/reply.js';
 import { accessOf } from './batch.js';
-import type { Door } from './door.js';
-import { foretell } from './foretelling.js';
 import { interpret, protocolError } from './interpreter.js';
-import { LIMITS, STRANGER_LIMITS } from './limits.js';
+import { LIMITS, UNAUTHENTICATED_LIMITS } from './limits.js';
 import { failureFrom, unavailable } from './outcome.js';
+import { notifyPendingWrites } from './pending-writes.js';
 import { ProtocolError, RequestReader } from './request-reader.js';
-import { type DoorReply, NO_REPLY, toResp } from './resp.js';
+import { NO_REPLY, type ServerReply, toResp } from './resp.js';
+import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
-import { answer, Instead, type StoreTask, TaskQueue } from './tasks.js';
+import { FollowUp, replyTask, type StoreTask, TaskQueue } from './tasks.js';
 
 /** Grace period in ms for a client to read its last replies and close its end of the connection. */
-const FAREWELL = 1_000;
+const CLOSE_GRACE_MS = 1_000;
 
-const NOTHING = { received: 0, unsent: 0 } as const;
+const NO_BUFFERED_BYTES = { received: 0, unsent: 0 } as const;
 
 /** Max bytes from an unauthenticated client to parse at once. A retained argument keeps its whole chunk in memory. */
-const PIECE = 4_096;
+const UNAUTHENTICATED_CHUNK_BYTES = 4_096;
 
-const TURNED_AWAY = unavailable(
+const CLIENT_EVICTED = unavailable(
   'all clients of this node together hold more than it can, in unfinished commands and replies that they do not read, and this one holds most: it did nothing of what was not answered before',
 );
 
-const BEHIND_UNKNOWN = unavailable('the outcome of the command before it is unknown, so nothing happened');
+const PREVIOUS_OUTCOME_UNKNOWN = unavailable('the outcome of the command before it is unknown, so nothing happened');
 
 const LINEARIZABLE = { consistency: 'linearizable' } as const;
 const LOCAL = { consistency: 'local' } as const;
@@ -50,20 +50,20 @@ export class Connection {
   #isStranger = false;
 
   constructor(
-    private readonly door: Door,
+    private readonly serverState: ServerState,
     private readonly socket: Socket,
   ) {
-    this.#session = door.enter(socket, {
+    this.#session = serverState.enter(socket, {
       end: () => this.#end(),
       cut: () => socket.destroy(),
       push: (reply) => this.#push(reply),
       held: () =>
         socket.destroyed
-          ? NOTHING
+          ? NO_BUFFERED_BYTES
           : { received: this.#reader.held + this.#queue.bytes, unsent: socket.writableLength + this.#messages.length },
       turnAway: () => this.#turnAway(),
     });
-    this.#queue = new TaskQueue((words) => interpret(words, this.#session, door));
+    this.#queue = new TaskQueue((words) => interpret(words, this.#session, serverState));
     this.#reader = new RequestReader((words) => {
       this.#queue.push(words);
       if (this.#isStranger) this.#admit();
@@ -80,9 +80,9 @@ export class Connection {
     socket.on('close', () => {
       this.#ending = true;
       this.#session.unblock?.(NO_REPLY);
-      door.leave(this.#session);
+      serverState.leave(this.#session);
     });
-    this.#limitIdleness(door.settings.timeout * 1000);
+    this.#limitIdleness(serverState.settings.timeout * 1000);
   }
 
   #received(chunk: Buffer): void {
@@ -97,7 +97,7 @@ export class Connection {
     }
     if (this.#full()) this.socket.pause();
     if (!this.#running && this.#queue.length > 0) void this.#run();
-    this.door.crowd.moved(chunk.length);
+    this.serverState.crowd.moved(chunk.length);
   }
 
   /**
@@ -107,12 +107,12 @@ export class Connection {
   #hearStranger(chunk: Buffer): void {
     const { socket } = this;
     this.#isStranger = true;
-    this.#reader.bounds = STRANGER_LIMITS;
+    this.#reader.bounds = UNAUTHENTICATED_LIMITS;
     socket.cork();
     try {
-      for (let at = 0; at < chunk.length && !this.#ending && !socket.destroyed; at += PIECE) {
-        this.#reader.push(chunk.subarray(at, at + PIECE));
-        if (this.#isStranger && socket.writableLength > STRANGER_LIMITS.unsentBytes) socket.destroy();
+      for (let at = 0; at < chunk.length && !this.#ending && !socket.destroyed; at += UNAUTHENTICATED_CHUNK_BYTES) {
+        this.#reader.push(chunk.subarray(at, at + UNAUTHENTICATED_CHUNK_BYTES));
+        if (this.#isStranger && socket.writableLength > UNAUTHENTICATED_LIMITS.unsentBytes) socket.destroy();
       }
     } finally {
       this.#isStranger = false;
@@ -148,7 +148,7 @@ export class Connection {
         const running = tasks[0]!.run();
         if (running instanceof Promise) this.#flush();
         const reply = running instanceof Promise ? await running.catch(failureFrom) : running;
-        if (reply instanceof Instead) this.#queue.putBack([reply.task]);
+        if (reply instanceof FollowUp) this.#queue.putBack([reply.task]);
         else this.#answer(reply);
       } else {
         const batch = tasks as readonly StoreTask[];
@@ -175,7 +175,7 @@ export class Connection {
         this.#messages = '';
       }
       if (this.#out.length > LIMITS.batchBytes) this.#flush();
-      if (this.socket.writableLength > this.door.crowd.unsentBytes) await this.#drained();
+      if (this.socket.writableLength > this.serverState.crowd.unsentBytes) await this.#drained();
       if (this.socket.isPaused() && !this.#full()) this.socket.resume();
     }
     this.#flush();
@@ -184,30 +184,30 @@ export class Connection {
     if (this.#ending) this.#close();
   }
 
-  #answer(reply: DoorReply): void {
+  #answer(reply: ServerReply): void {
     if (this.#session.silence > 0) this.#session.silence--;
     else this.#say(reply);
   }
 
-  #say(reply: DoorReply): void {
+  #say(reply: ServerReply): void {
     this.#out += toResp(reply, this.#session.protocol);
   }
 
   /** Sends a pub/sub message between replies. Disconnects a client that leaves too much output unread. */
-  #push(reply: DoorReply): void {
+  #push(reply: ServerReply): void {
     if (this.#askedBytes > 0) this.#messages += toResp(reply, this.#session.protocol);
     else this.#say(reply);
     this.#flush();
-    if (this.socket.writableLength + this.#messages.length > this.door.crowd.unsentBytes) this.socket.destroy();
+    if (this.socket.writableLength + this.#messages.length > this.serverState.crowd.unsentBytes) this.socket.destroy();
   }
 
   #ask(batch: readonly StoreTask[]): Promise<readonly Reply[]> {
-    const { client, audience } = this.door.backend;
+    const { client, audience } = this.serverState.backend;
     const access = accessOf(batch);
     const requests = batch.map(({ request }) => request);
     if (access === 'write') {
       const replies = client.submit(requests);
-      if (audience !== undefined) foretell(requests, audience.awaited);
+      if (audience !== undefined) notifyPendingWrites(requests, audience.awaited);
       return replies;
     }
     return client.query(requests, access === 'read' ? LINEARIZABLE : LOCAL);
@@ -216,13 +216,13 @@ export class Connection {
   #refusals(batch: readonly StoreTask[], failure: Failure): readonly Reply[] {
     // The command that timed out may still be in flight. To preserve order, refuse the queued commands, which could overtake it.
     if (failure.error.startsWith('TIMEOUT')) {
-      this.#queue.refuse(BEHIND_UNKNOWN);
+      this.#queue.refuse(PREVIOUS_OUTCOME_UNKNOWN);
       // The client has sent more than was parsed. That input must not overtake the command either, so close the connection.
       if (this.socket.isPaused() || this.#reader.held > 0) this.#ending = true;
     }
     // Reads that were batched with writes had no effect, so their outcome is not in doubt.
     const isUnknown = failure.error.startsWith('TIMEOUT') && accessOf(batch) === 'write';
-    return batch.map(({ access }) => (isUnknown && access === 'read' ? BEHIND_UNKNOWN : failure));
+    return batch.map(({ access }) => (isUnknown && access === 'read' ? PREVIOUS_OUTCOME_UNKNOWN : failure));
   }
 
   /** Writes all buffered output to the socket in one call. */
@@ -231,7 +231,7 @@ export class Connection {
     this.socket.write(this.#out, 'latin1');
     const { length } = this.#out;
     this.#out = '';
-    this.door.crowd.moved(length);
+    this.serverState.crowd.moved(length);
   }
 
   #drained(): Promise<void> {
@@ -265,7 +265,7 @@ export class Connection {
     }
     this.#hearNoMore();
     this.#reader.clear();
-    this.#queue.push(answer(TURNED_AWAY));
+    this.#queue.push(replyTask(CLIENT_EVICTED));
     if (!this.#running) void this.#run();
   }
 
@@ -276,7 +276,7 @@ export class Connection {
   #close(): void {
     const { socket } = this;
     socket.resume();
-    socket.end(() => setTimeout(() => socket.destroy(), FAREWELL).unref());
+    socket.end(() => setTimeout(() => socket.destroy(), CLOSE_GRACE_MS).unref());
   }
 
   /** Disconnects the client after `timeout` ms of inactivity. A client that is blocked or waiting for the store does not count as idle. */

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
  */
 const [PEERS_PART, MOST_PEERS] = [1 / 8, 1_024];
 /** File descriptors reserved for operator connections, the log, and any other files that a node opens. */
-const OTHERS = 150;
+const RESERVED_DESCRIPTORS = 150;
 
 /**
  * Returns this process's limit on open files, which Node has already raised as far as it can; `Infinity` if the system does not report it.
@@ -19,14 +19,14 @@ const openFiles = (): number => {
 };
 
 /** Returns the max number of connections at the peer port, so that unauthenticated connections cannot use up all file descriptors. */
-export const peersWithin = (files = openFiles()): number => Math.max(16, Math.min(MOST_PEERS, Math.floor(files * PEERS_PART)));
+export const maxPeerConnections = (files = openFiles()): number => Math.max(16, Math.min(MOST_PEERS, Math.floor(files * PEERS_PART)));
 
 /**
  * Returns `maxclients` capped by the limit on open files, since each client needs a file descriptor. `why` explains the cap if it is below
  * `wanted`.
  */
-export const clientsWithin = (wanted: number, files = openFiles()): { readonly maxclients: number; readonly why?: string } => {
-  const most = files - Math.min(peersWithin(files) + OTHERS, Math.ceil(files / 2));
+export const effectiveMaxClients = (wanted: number, files = openFiles()): { readonly maxclients: number; readonly why?: string } => {
+  const most = files - Math.min(maxPeerConnections(files) + RESERVED_DESCRIPTORS, Math.ceil(files / 2));
   if (!(most < wanted)) return { maxclients: wanted };
   return { maxclients: most, why: `${most} instead of ${wanted}, since this process may open ${files} files; "ulimit -n" allows more` };
 };

@@ -1,12 +1,12 @@
 import type { GroupStatus, NodeDurations, NodeStatus } from '@synod/core';
 import { oneLine } from '@synod/core/text';
 import type { ProtocolName } from '../config.js';
-import { withCommands } from '../operator/with-commands.js';
-import type { Awaited } from '../store/awaited.js';
-import { NEW } from '../store/format.js';
+import { withCliCommands } from '../operator/with-cli-commands.js';
+import type { BlockedClients } from '../store/blocked-clients.js';
+import { NEW_FORMAT } from '../store/format.js';
 import type { Reply } from '../store/reply.js';
 import { REDIS_VERSION } from './limits.js';
-import { type DoorSettings, KEEP_ALIVE } from './settings.js';
+import { KEEP_ALIVE_SECONDS, type ServerSettings } from './settings.js';
 
 /** The data from which the reply to INFO is built. */
 export interface InfoSource {
@@ -25,10 +25,10 @@ export interface InfoSource {
   /** Number of blocked clients. */
   readonly blocked: number;
   /** Counts of the keys that blocked clients wait for; absent if the replica cannot wake clients. */
-  readonly awaited?: Pick<Awaited, 'size' | 'grouped'> | undefined;
-  /** The statistics reported by `Traffic`. */
+  readonly awaited?: Pick<BlockedClients, 'size' | 'grouped'> | undefined;
+  /** The statistics reported by `ClientStats`. */
   readonly traffic: Readonly<Record<string, number>>;
-  readonly settings: DoorSettings;
+  readonly settings: ServerSettings;
   readonly startedAt: number;
   readonly now: number;
 }
@@ -59,7 +59,7 @@ export const infoText = (source: InfoSource, wanted: readonly string[]): string 
       total_blocking_keys: source.awaited?.size ?? 0,
       total_blocking_keys_on_nokey: source.awaited?.grouped ?? 0,
       timeout: source.settings.timeout,
-      tcp_keepalive: KEEP_ALIVE,
+      tcp_keepalive: KEEP_ALIVE_SECONDS,
     },
     Memory: { used_memory: memory.heapUsed + memory.external, used_memory_rss: memory.rss, maxmemory: 0, maxmemory_policy: 'noeviction' },
     Persistence: { loading: 0 },
@@ -78,11 +78,11 @@ export const infoText = (source: InfoSource, wanted: readonly string[]): string 
       synod_protocol: protocol,
       synod_roles: roles.join(','),
       synod_may_vote: obstacle === undefined ? 'yes' : 'no',
-      synod_may_not_vote_because: withCommands(obstacle ?? '', source.settings.hasOperators ?? false),
+      synod_may_not_vote_because: withCliCommands(obstacle ?? '', source.settings.hasOperators ?? false),
       synod_members: inGroup.members?.join(',') ?? '',
       synod_members_version: inGroup.membersVersion ?? 0,
       synod_members_change_waits_for: inGroup.change ?? '',
-      synod_format: inGroup.format ?? (protocol === 'epaxos' ? NEW : 1),
+      synod_format: inGroup.format ?? (protocol === 'epaxos' ? NEW_FORMAT : 1),
       synod_chosen: chosen ?? 0,
       synod_applied: applied ?? 0,
       synod_queue: status.queue,

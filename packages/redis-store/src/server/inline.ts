@@ -5,7 +5,7 @@ const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b
  * Splits an inline command into arguments, with Redis's quoting rules: `SET k "two words\n"`, `SET k 'it\'s'`. Returns undefined if a quote
  * is not closed, or if a closing quote is not at the end of its argument.
  */
-export const wordsOf = (line: string): string[] | undefined => {
+export const splitInlineCommand = (line: string): string[] | undefined => {
   const words: string[] = [];
   let at = 0;
   const skipSpace = (): void => {

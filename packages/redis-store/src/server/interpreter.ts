@@ -1,31 +1,29 @@
-import { whyAbsent } from '../store/absent-commands.js';
-import { takes } from '../store/command.js';
+import { acceptsArgumentCount } from '../store/command.js';
 import { isOldRequest } from '../store/format.js';
 import { parseDatabase } from '../store/keys.js';
 import { Failure, wrongArity } from '../store/reply.js';
 import { type Call, requestSize } from '../store/request.js';
-import { blocking } from './blocking.js';
+import { unsupportedReason } from '../store/unsupported-commands.js';
+import { blockingTask } from './blocking.js';
 import { findCommand } from './commands.js';
-import type { Door } from './door.js';
-import type { DoorCommand } from './door-command.js';
-import { answersDate, placeOfDate } from './log-time.js';
+import type { LocalCommand } from './local-command.js';
+import { returnsTimestamp, timestampArgumentIndex } from './log-time.js';
 import { unavailable } from './outcome.js';
-import { hasShape, shaped } from './reply-shape.js';
+import { hasShape, shapeReply } from './reply-shape.js';
 import { NO_REPLY } from './resp.js';
+import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
-import { WHILE_LISTENING } from './subscription-commands.js';
-import { type DoorTask, Instead, type StoreTask, type Task } from './tasks.js';
+import { ALLOWED_WHILE_SUBSCRIBED } from './subscription-commands.js';
+import { FollowUp, type LocalTask, type StoreTask, type Task } from './tasks.js';
 import type { QueuedCall } from './transaction.js';
 
 const NO_PASSWORD = new Failure('NOAUTH Authentication required.');
-const NOT_YET = new Failure(
+const UPGRADE_REQUIRED = new Failure(
   'ERR the cluster was made by an older version, whose nodes cannot do this: once all have been replaced, send SYNOD UPGRADE; nothing happened',
 );
-const NOT_WITHOUT_LEADER = new Failure(
-  'ERR a store without a leader ("protocol": "epaxos") has strings and hashes alone; nothing happened',
-);
+const LEADER_REQUIRED = new Failure('ERR a store without a leader ("protocol": "epaxos") has strings and hashes alone; nothing happened');
 
-const NO_TIME = unavailable('the cluster did not tell its time, by which this command is to be understood; nothing happened');
+const LOG_TIME_UNAVAILABLE = unavailable('the cluster did not tell its time, by which this command is to be understood; nothing happened');
 
 /** DEBUG TALLY is refused within MULTI: its counters differ between nodes and restarts, while a transaction's reply is replicated. */
 const TALLY_IN_TRANSACTION = new Failure('ERR DEBUG TALLY is not allowed inside a transaction');
@@ -40,47 +38,47 @@ const CHANGES_SUBSCRIPTIONS = /^P?(UN)?SUBSCRIBE$/;
  * Validates and dispatches a command when it reaches the head of the queue, and returns its task. The command changes server state only
  * when that task runs.
  */
-export const interpret = (words: readonly string[], session: Session, door: Door): Task => {
+export const interpret = (words: readonly string[], session: Session, serverState: ServerState): Task => {
   const name = words[0]!.toUpperCase();
   // Cross-protocol scripting: a web page can make a browser send an HTTP request to a local port. The rest of that request must not be
   // executed.
   if (name === 'POST' || name === 'HOST:') return cut(session);
   const { pending } = session.subscriptions;
   if (pending !== undefined && !(words.length > 1 && CHANGES_SUBSCRIPTIONS.test(name)))
-    return afterSubscribing(pending, words, session, door);
+    return afterSubscribing(pending, words, session, serverState);
   session.command = name;
   session.activeAt = Date.now();
-  door.traffic.command(session.activeAt);
+  serverState.traffic.command(session.activeAt);
   const { transaction } = session;
   const args = words.slice(1);
   const command = findCommand(name, transaction.open);
   if (command === undefined) return fail(session, unknownCommand(words[0]!, args));
-  if (!takes(command, args.length)) return fail(session, wrongArity(name));
+  if (!acceptsArgumentCount(command, args.length)) return fail(session, wrongArity(name));
   if (session.user === undefined && !command.flags.includes('no_auth')) return fail(session, NO_PASSWORD);
-  if (session.subscriptions.size > 0 && session.protocol === 2 && !WHILE_LISTENING.test(name))
+  if (session.subscriptions.size > 0 && session.protocol === 2 && !ALLOWED_WHILE_SUBSCRIBED.test(name))
     return fail(session, notWhileListening(name));
   if (name === 'EXEC' && transaction.open) return transaction.take();
   if (name === 'DEBUG' && transaction.open && args[0]?.toUpperCase() === 'TALLY') return fail(session, TALLY_IN_TRANSACTION);
   if ('op' in command) {
-    const known = door.asKnown(command);
-    if (known !== command && door.logFormat.isInDoubt) return withFormat(words, session, door);
-    if (known === undefined) return fail(session, door.backend.protocol === 'epaxos' ? NOT_WITHOUT_LEADER : NOT_YET);
+    const known = serverState.asKnown(command);
+    if (known !== command && serverState.logFormat.isInDoubt) return withFormat(words, session, serverState);
+    if (known === undefined) return fail(session, serverState.backend.protocol === 'epaxos' ? LEADER_REQUIRED : UPGRADE_REQUIRED);
     const call: Call = { command: known, args, database: transaction.database ?? session.database };
-    if (!isOldRequest(call) && !door.takesNewCommands) return notYet(words, session, door);
-    if (placeOfDate(call) > 0 || answersDate(call)) return dated(call, session, door);
-    if (name === 'PUBLISH') return publishing(call, session, door);
+    if (!isOldRequest(call) && !serverState.takesNewCommands) return notYet(words, session, serverState);
+    if (timestampArgumentIndex(call) > 0 || returnsTimestamp(call)) return dated(call, session, serverState);
+    if (name === 'PUBLISH') return publishing(call, session, serverState);
     if (transaction.open) return queue(session, call);
-    return blocking(call, session, door) ?? taskOf(call);
+    return blockingTask(call, session, serverState) ?? taskOf(call);
   }
   if (name === 'WATCH' && !transaction.open) {
-    return door.takesNewCommands ? transaction.watch(args, session.database) : notYet(words, session, door);
+    return serverState.takesNewCommands ? transaction.watch(args, session.database) : notYet(words, session, serverState);
   }
-  return atDoor(command, args, session, door);
+  return atDoor(command, args, session, serverState);
 };
 
 // These helpers are separate functions because a closure within `interpret` would slow down every command, even one that does not need it.
 
-const cut = ({ line }: Session): DoorTask => ({
+const cut = ({ line }: Session): LocalTask => ({
   access: 'door',
   run: () => {
     line.cut();
@@ -88,33 +86,33 @@ const cut = ({ line }: Session): DoorTask => ({
   },
 });
 
-const fail = ({ transaction }: Session, failure: Failure): DoorTask => ({ access: 'door', run: () => transaction.fail(failure) });
+const fail = ({ transaction }: Session, failure: Failure): LocalTask => ({ access: 'door', run: () => transaction.fail(failure) });
 
 /** Interprets the command again once the format of the log is confirmed. */
-const withFormat = (words: readonly string[], session: Session, door: Door): DoorTask => ({
+const withFormat = (words: readonly string[], session: Session, serverState: ServerState): LocalTask => ({
   access: 'door',
   run: async () => {
-    const failure = await door.logFormat.confirm();
-    return failure === undefined ? new Instead(interpret(words, session, door)) : session.transaction.fail(failure);
+    const failure = await serverState.logFormat.confirm();
+    return failure === undefined ? new FollowUp(interpret(words, session, serverState)) : session.transaction.fail(failure);
   },
   forStore: !session.transaction.open,
 });
 
-const notYet = (words: readonly string[], session: Session, door: Door): DoorTask =>
-  door.logFormat.isInDoubt ? withFormat(words, session, door) : fail(session, NOT_YET);
+const notYet = (words: readonly string[], session: Session, serverState: ServerState): LocalTask =>
+  serverState.logFormat.isInDoubt ? withFormat(words, session, serverState) : fail(session, UPGRADE_REQUIRED);
 
-const queue = ({ transaction }: Session, call: QueuedCall): DoorTask => ({ access: 'door', run: () => transaction.queue(call) });
+const queue = ({ transaction }: Session, call: QueuedCall): LocalTask => ({ access: 'door', run: () => transaction.queue(call) });
 
 /** Delays a command until earlier subscription changes are confirmed, so that replies stay in order. */
-const afterSubscribing = (pending: Promise<void>, words: readonly string[], session: Session, door: Door): DoorTask => ({
+const afterSubscribing = (pending: Promise<void>, words: readonly string[], session: Session, serverState: ServerState): LocalTask => ({
   access: 'door',
   forStore: true,
   // If the subscription changes fail, the client is disconnected, and the command must not run.
-  run: () => pending.then(() => (session.subscriptions.hasFailed ? NO_REPLY : new Instead(interpret(words, session, door)))),
+  run: () => pending.then(() => (session.subscriptions.hasFailed ? NO_REPLY : new FollowUp(interpret(words, session, serverState)))),
 });
 
 /** Returns the task for PUBLISH. The server counts the receivers, because subscribed clients are not part of the replicated state. */
-const publishing = (call: Call, session: Session, { pubsub }: Door): Task => {
+const publishing = (call: Call, session: Session, { pubsub }: ServerState): Task => {
   const answer = (): number => pubsub.receivers(call.args[0]!);
   return session.transaction.open ? queue(session, { ...call, answer }) : { ...taskOf(call), finish: answer };
 };
@@ -123,25 +121,26 @@ const publishing = (call: Call, session: Session, { pubsub }: Door): Task => {
  * Returns the task for a command that takes or returns a wall-clock time. Measures the offset of log time from the wall clock first, if it
  * is not known.
  */
-const dated = (call: Call, session: Session, door: Door): Task => {
-  const { logTime } = door;
+const dated = (call: Call, session: Session, serverState: ServerState): Task => {
+  const { logTime } = serverState;
   if (!logTime.isKnown) {
-    const again = (isTold: boolean) => (isTold ? new Instead(dated(call, session, door)) : session.transaction.fail(NO_TIME));
+    const again = (isTold: boolean) =>
+      isTold ? new FollowUp(dated(call, session, serverState)) : session.transaction.fail(LOG_TIME_UNAVAILABLE);
     return { access: 'door', run: () => logTime.look().then(again), forStore: !session.transaction.open };
   }
   if (session.transaction.open) return queue(session, logTime.dated(call));
-  if (answersDate(call)) return { ...taskOf(call), finish: (reply) => logTime.answered(call, reply) };
+  if (returnsTimestamp(call)) return { ...taskOf(call), finish: (reply) => logTime.answered(call, reply) };
   return taskOf(logTime.dated(call));
 };
 
 const taskOf = (call: Call): StoreTask => {
   const task: StoreTask = { access: call.command.access, request: call, bytes: requestSize(call) };
-  return hasShape(call) ? { ...task, finish: (reply) => shaped(call, reply) } : task;
+  return hasShape(call) ? { ...task, finish: (reply) => shapeReply(call, reply) } : task;
 };
 
-const atDoor = (command: DoorCommand, args: readonly string[], session: Session, door: Door): DoorTask => {
+const atDoor = (command: LocalCommand, args: readonly string[], session: Session, serverState: ServerState): LocalTask => {
   const { transaction } = session;
-  const run = (): ReturnType<typeof command.run> => command.run(args, session, door);
+  const run = (): ReturnType<typeof command.run> => command.run(args, session, serverState);
   if (!transaction.open || NEVER_QUEUED.test(command.name)) return { access: 'door', run };
   const refusal = command.refusal?.(args);
   if (refusal !== undefined) return fail(session, refusal);
@@ -157,7 +156,7 @@ const atDoor = (command: DoorCommand, args: readonly string[], session: Session,
 };
 
 /** Returns a task that replies with a protocol error and closes the connection. */
-export const protocolError = (reason: string, session: Session): DoorTask => ({
+export const protocolError = (reason: string, session: Session): LocalTask => ({
   access: 'door',
   run: () => {
     session.line.end();
@@ -177,5 +176,5 @@ const unknownCommand = (word: string, args: readonly string[]): Failure => {
     if (told.length >= 128) break;
     told += `'${arg.slice(0, 128 - told.length)}' `;
   }
-  return new Failure(`ERR unknown command '${word.slice(0, 128)}', with args beginning with: ${told}${whyAbsent(word)}`);
+  return new Failure(`ERR unknown command '${word.slice(0, 128)}', with args beginning with: ${told}${unsupportedReason(word)}`);
 };

@@ -6,7 +6,7 @@ export const REDIS_VERSION = '7.2.0';
 /**
  * Limits for a client that has not yet sent a required password. They are just large enough for a password, a name and a protocol version.
  */
-export const STRANGER_LIMITS = { words: 16, commandBytes: 16 << 10, inlineBytes: 16 << 10, unsentBytes: 64 << 10 } as const;
+export const UNAUTHENTICATED_LIMITS = { words: 16, commandBytes: 16 << 10, inlineBytes: 16 << 10, unsentBytes: 64 << 10 } as const;
 
 /** Limits of one node's Redis server. Nodes need not agree on them. */
 export const LIMITS = {
@@ -20,7 +20,7 @@ export const LIMITS = {
   waitingCommands: 10_000,
   /** Max bytes of a reply to KEYS. */
   keysBytes: 64 << 20,
-  /** Max bytes of unread replies per client; beyond it the client's commands are paused. `Crowd` also limits the total of all clients. */
+  /** Max bytes of unread replies per client; beyond it the client's commands are paused. `ClientMemoryLimit` also limits the total of all clients. */
   unsentBytes: 16 << 20,
   /** Max bytes of a pipeline that are batched into one log entry or one query. */
   batchBytes: 256 << 10,

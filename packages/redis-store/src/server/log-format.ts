@@ -1,6 +1,6 @@
 import type { StoreCommand } from '../store/command.js';
 import { commandForFormat, needsNewFormat, STORE_COMMANDS } from '../store/commands.js';
-import { NEW, RULES_2_FORMAT } from '../store/format.js';
+import { NEW_FORMAT, RULES_2_FORMAT } from '../store/format.js';
 import type { Failure } from '../store/reply.js';
 import type { Backend } from './backend.js';
 import { unavailable } from './outcome.js';
@@ -34,7 +34,7 @@ export class LogFormat {
    * first release.
    */
   get current(): number {
-    if (this.backend.protocol === 'epaxos') return NEW;
+    if (this.backend.protocol === 'epaxos') return NEW_FORMAT;
     if (this.#format < RULES_2_FORMAT && performance.now() - this.#readAt >= STATUS_CACHE_MS) this.#read();
     return this.#format;
   }
@@ -66,7 +66,7 @@ export class LogFormat {
     const { client } = this.backend;
     await client.query(PROBE);
     // A quorum read can succeed on a new log before its first entry sets the format. A write cannot.
-    if (this.#read() < NEW) await client.submit(PROBE);
+    if (this.#read() < NEW_FORMAT) await client.submit(PROBE);
     this.#read();
     this.#isConfirmed = true;
   }

@@ -7,9 +7,9 @@ import type { Backend } from './backend.js';
  * Time in ms for which a measured offset of log time stays valid. Meanwhile log time approaches the wall clock by at most an eighth of
  * this.
  */
-const GOOD_FOR = 10_000;
+const OFFSET_TTL_MS = 10_000;
 /** Min offset in ms that counts as clock skew. A smaller one is attributed to reply latency. */
-const FAR = 2_000;
+const MIN_SKEW_MS = 2_000;
 
 /**
  * Compensates for clock skew between log time and this machine's clock. A wrong clock may once have pushed log time ahead, and log time
@@ -29,7 +29,7 @@ export class LogTime {
 
   /** True if the offset was measured recently. Always true without a log, where the store uses the wall clocks. */
   get isKnown(): boolean {
-    return this.backend.protocol === 'epaxos' || performance.now() - this.#knownAt < GOOD_FOR;
+    return this.backend.protocol === 'epaxos' || performance.now() - this.#knownAt < OFFSET_TTL_MS;
   }
 
   /**
@@ -53,14 +53,14 @@ export class LogTime {
     ).catch(() => undefined);
     if (time === undefined) return false;
     const ahead = time - Date.now();
-    this.#ahead = ahead > FAR ? ahead : 0;
+    this.#ahead = ahead > MIN_SKEW_MS ? ahead : 0;
     this.#knownAt = performance.now();
     return true;
   }
 
   /** Returns the call with its absolute expiry time converted to log time. */
   dated(call: Call): Call {
-    const at = placeOfDate(call);
+    const at = timestampArgumentIndex(call);
     const date = call.args[at] ?? '';
     if (this.#ahead === 0 || !/^\d{1,15}$/.test(date)) return call;
     const isInMs = /^P/i.test(call.command.name === 'SET' || call.command.name === 'GETEX' ? call.args[at - 1]! : call.command.name);
@@ -77,10 +77,10 @@ export class LogTime {
 }
 
 /** True if the command replies with an absolute time. */
-export const answersDate = ({ command }: Call): boolean => command.name === 'EXPIRETIME' || command.name === 'PEXPIRETIME';
+export const returnsTimestamp = ({ command }: Call): boolean => command.name === 'EXPIRETIME' || command.name === 'PEXPIRETIME';
 
 /** Returns the index of the argument that holds a Unix time, in seconds or milliseconds; 0 if there is none. */
-export const placeOfDate = ({ command, args }: Call): number => {
+export const timestampArgumentIndex = ({ command, args }: Call): number => {
   switch (command.name) {
     case 'EXPIREAT':
     case 'PEXPIREAT':

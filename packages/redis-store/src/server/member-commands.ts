@@ -1,17 +1,17 @@
 import { type Member, type MemberChanges, type MemberRole, type Members, RefusedError } from '@synod/core';
 import { lastValueFrom, tap } from 'rxjs';
 import { Failure, type Reply, Status } from '../store/reply.js';
-import type { Subcommand } from './door-command.js';
+import type { Subcommand } from './local-command.js';
 import { failureOfChange } from './outcome.js';
 
 /** Max time in ms that a client waits for a membership change. The client can repeat the command to get its progress. */
-const PATIENCE = 1500;
+const CHANGE_WAIT_MS = 1500;
 
 const changing =
   (changes: (nodes: readonly string[], members: readonly Member[]) => MemberChanges): Subcommand['run'] =>
   async (nodes, _session, { backend }): Promise<Reply> => {
     let waitsFor = 'no leader has answered';
-    const change$ = backend.members.change$(changes(nodes, backend.members.list()), { deadline: PATIENCE });
+    const change$ = backend.members.change$(changes(nodes, backend.members.list()), { deadline: CHANGE_WAIT_MS });
     try {
       await lastValueFrom(change$.pipe(tap((told) => (waitsFor = told.waitsFor ?? waitsFor))), { defaultValue: undefined });
       return new Status('done');

@@ -22,9 +22,9 @@ export const failureFrom = (thrown: unknown): Failure => {
  * outcome may be unknown.
  */
 export const failureOfChange = (thrown: unknown): Failure =>
-  thrown instanceof Error && GOES_ON.has((thrown as Partial<RefusedError>).code) ? perhaps(thrown) : failureFrom(thrown);
+  thrown instanceof Error && IN_DOUBT_CODES.has((thrown as Partial<RefusedError>).code) ? perhaps(thrown) : failureFrom(thrown);
 
-const GOES_ON: ReadonlySet<string | undefined> = new Set(['UNAVAILABLE', 'STOPPED']);
+const IN_DOUBT_CODES: ReadonlySet<string | undefined> = new Set(['UNAVAILABLE', 'STOPPED']);
 
 const perhaps = ({ message }: Error): Failure => new Failure(`TIMEOUT ${message.replace(ADVICE, '')}`);
 

@@ -3,15 +3,15 @@ import { createServer as createTlsServer } from 'node:tls';
 import { CHECK_INTERVAL_MS } from './availability.js';
 import type { Backend } from './backend.js';
 import { Connection } from './connection.js';
-import { Door } from './door.js';
-import { DEFAULT_SETTINGS, type DoorSettings, KEEP_ALIVE } from './settings.js';
+import { ServerState } from './server-state.js';
+import { DEFAULT_SETTINGS, KEEP_ALIVE_SECONDS, type ServerSettings } from './settings.js';
 
 /** Grace period in ms for commands in flight when the server closes: about as long as a leader failover takes. */
-const FAREWELL = 2_500;
+const SHUTDOWN_GRACE_MS = 2_500;
 /** TLS handshake timeout in ms. */
-const HANDSHAKE = 10_000;
+const TLS_HANDSHAKE_TIMEOUT_MS = 10_000;
 
-export interface ListenAt {
+export interface ListenAddress {
   readonly host: string;
   /** The TCP port; 0 picks any free port. */
   readonly port: number;
@@ -19,7 +19,7 @@ export interface ListenAt {
 
 /** The TCP or TLS server that accepts Redis clients and speaks RESP in front of the replicated store. */
 export class RedisServer {
-  readonly #door: Door;
+  readonly #serverState: ServerState;
   readonly #server: Server;
   /** All open sockets, from the moment they connect. A TLS socket has no session until its handshake completes. */
   readonly #connected = new Set<Socket>();
@@ -30,11 +30,12 @@ export class RedisServer {
   readonly #strangers = new Map<string, Socket>();
   #checks: NodeJS.Timeout | undefined;
 
-  constructor(backend: Backend, settings: DoorSettings = DEFAULT_SETTINGS) {
-    this.#door = new Door(backend, settings);
-    const options = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE * 1000 };
+  constructor(backend: Backend, settings: ServerSettings = DEFAULT_SETTINGS) {
+    this.#serverState = new ServerState(backend, settings);
+    const options = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_SECONDS * 1000 };
     const { tls } = settings;
-    this.#server = tls === undefined ? createServer(options) : createTlsServer({ ...options, ...tls, handshakeTimeout: HANDSHAKE });
+    this.#server =
+      tls === undefined ? createServer(options) : createTlsServer({ ...options, ...tls, handshakeTimeout: TLS_HANDSHAKE_TIMEOUT_MS });
     this.#server.on('connection', (socket) => this.#connect(socket));
     this.#server.on(tls === undefined ? 'connection' : 'secureConnection', (socket) => this.#serve(socket));
     // Node leaves the socket open after a failed handshake.
@@ -43,20 +44,20 @@ export class RedisServer {
 
   /** Why this node is not ready for clients, in addition to any reason in its status; undefined if there is none. */
   get whyNotReady(): string | undefined {
-    return this.#door.availability.probeFailure;
+    return this.#serverState.availability.probeFailure;
   }
 
   /** Starts listening, and resolves with the port. Rejects with the system's error, such as `EADDRINUSE` if the port is in use. */
-  listen({ host, port }: ListenAt): Promise<number> {
+  listen({ host, port }: ListenAddress): Promise<number> {
     return new Promise((resolve, reject) => {
       this.#server.once('error', reject);
       this.#server.listen(port, host, () => {
         this.#server.off('error', reject);
         const address = this.#server.address();
-        this.#door.port = typeof address === 'object' && address !== null ? address.port : port;
-        this.#checks = setInterval(() => this.#door.check(), CHECK_INTERVAL_MS).unref();
-        this.#door.check();
-        resolve(this.#door.port);
+        this.#serverState.port = typeof address === 'object' && address !== null ? address.port : port;
+        this.#checks = setInterval(() => this.#serverState.check(), CHECK_INTERVAL_MS).unref();
+        this.#serverState.check();
+        resolve(this.#serverState.port);
       });
     });
   }
@@ -65,29 +66,29 @@ export class RedisServer {
   async close(): Promise<void> {
     clearInterval(this.#checks);
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    for (const { line } of this.#door.sessions) line.end();
+    for (const { line } of this.#serverState.sessions) line.end();
     // Clients that are still in the TLS handshake have no commands in flight.
     for (const socket of this.#strangers.values()) socket.destroy();
     const patience = setTimeout(() => {
       for (const socket of this.#connected) socket.destroy();
-    }, FAREWELL);
+    }, SHUTDOWN_GRACE_MS);
     await closed;
     clearTimeout(patience);
-    this.#door.cluster?.close();
+    this.#serverState.cluster?.close();
   }
 
   #connect(socket: Socket): void {
-    if (this.#connected.size >= this.#door.settings.maxclients && !this.#door.dismissStranger()) {
-      this.#door.traffic.refused++;
+    if (this.#connected.size >= this.#serverState.settings.maxclients && !this.#serverState.dismissStranger()) {
+      this.#serverState.traffic.refused++;
       socket.on('error', () => socket.destroy());
       // A TLS client could not read a plaintext error.
-      if (this.#door.settings.tls !== undefined) socket.destroy();
+      if (this.#serverState.settings.tls !== undefined) socket.destroy();
       else socket.end('-ERR max number of clients reached\r\n', () => socket.destroy());
       return;
     }
     this.#connected.add(socket);
     const place = placeOf(socket);
-    if (this.#door.settings.tls !== undefined) this.#strangers.set(place, socket);
+    if (this.#serverState.settings.tls !== undefined) this.#strangers.set(place, socket);
     socket.on('close', () => {
       this.#connected.delete(socket);
       this.#strangers.delete(place);
@@ -98,7 +99,7 @@ export class RedisServer {
     this.#strangers.delete(placeOf(socket));
     // The TLS handshake may have completed after the server was closed.
     if (!this.#server.listening) socket.destroy();
-    else if (!socket.writableEnded) new Connection(this.#door, socket);
+    else if (!socket.writableEnded) new Connection(this.#serverState, socket);
   }
 }
 

@@ -1,24 +1,27 @@
 import { MAX_REPLY_BYTES } from '../store/limits.js';
 import { Failure, REPLY_TOO_LARGE, type Reply } from '../store/reply.js';
 import type { Call } from '../store/request.js';
-import { type DoorReply, DoubleReply, MapReply, NO_ARRAY, PairsReply, SetReply } from './resp.js';
+import { DoubleReply, MapReply, NULL_ARRAY, PairsReply, type ServerReply, SetReply } from './resp.js';
 
 type Words = readonly string[];
-type Shape = (replies: readonly Reply[], args: Words) => DoorReply;
+type Shape = (replies: readonly Reply[], args: Words) => ServerReply;
 
 /** Groups a flat array of alternating names and values into pairs. */
-const paired = (words: readonly Reply[], value: (word: Reply) => DoorReply = (word) => word): readonly (readonly [Reply, DoorReply])[] =>
+const paired = (
+  words: readonly Reply[],
+  value: (word: Reply) => ServerReply = (word) => word,
+): readonly (readonly [Reply, ServerReply])[] =>
   Array.from({ length: words.length >> 1 }, (_, i) => [words[2 * i]!, value(words[2 * i + 1]!)] as const);
 
-const double = (score: Reply): DoorReply => (typeof score === 'string' ? new DoubleReply(score) : score);
+const double = (score: Reply): ServerReply => (typeof score === 'string' ? new DoubleReply(score) : score);
 
-const withScores = (words: readonly Reply[]): DoorReply => new PairsReply(paired(words, double));
+const withScores = (words: readonly Reply[]): ServerReply => new PairsReply(paired(words, double));
 const scoresIfAsked: Shape = (words, args) => (args.slice(2).some((word) => /^WITHSCORES$/i.test(word)) ? withScores(words) : words);
 /** Shapes the reply of ZPOPMIN and ZPOPMAX. Without a count, the member and its score are returned flat, not as a nested pair. */
 const popped: Shape = (words, args) => (args.length > 1 ? withScores(words) : words.map((word, i) => (i === 1 ? double(word) : word)));
 const poppedFirst: Shape = ([key, pairs]) => [
   key!,
-  (pairs as readonly Reply[][]).map(([member, score]): DoorReply => [member!, double(score!)]),
+  (pairs as readonly Reply[][]).map(([member, score]): ServerReply => [member!, double(score!)]),
 ];
 const ranked: Shape = ([rank, score]) => [rank!, double(score!)];
 const set: Shape = (members) => new SetReply(members);
@@ -57,7 +60,7 @@ const SHAPES: ReadonlyMap<string, Shape> = new Map<string, Shape>([
 ]);
 
 /** Commands whose empty result is a null array rather than a null string, if they have more than the given number of arguments. */
-const ARRAYS: ReadonlyMap<string, number> = new Map([
+const NULL_ARRAY_COMMANDS: ReadonlyMap<string, number> = new Map([
   ...['LMPOP', 'BLMPOP', 'ZMPOP', 'BZMPOP', 'BLPOP', 'BRPOP', 'BZPOPMIN', 'BZPOPMAX', 'XREAD', 'XREADGROUP'].map(
     (name) => [name, 0] as const,
   ),
@@ -66,32 +69,32 @@ const ARRAYS: ReadonlyMap<string, number> = new Map([
 ]);
 
 /** Commands whose string reply is a single score. */
-const SCORES: ReadonlySet<string> = new Set(['ZSCORE', 'ZINCRBY', 'ZADD']);
+const SCORE_COMMANDS: ReadonlySet<string> = new Set(['ZSCORE', 'ZINCRBY', 'ZADD']);
 
-const SCRIPTS: ReadonlySet<string> = new Set(['EVAL', 'EVALSHA']);
+const SCRIPT_COMMANDS: ReadonlySet<string> = new Set(['EVAL', 'EVALSHA']);
 
 /**
  * Prefix of the error for an oversized reply within a script. The replicated text, which is fixed across versions, claims that nothing
  * happened, but that holds only for the one command.
  */
-const TOO_LARGE_WITHIN = `${REPLY_TOO_LARGE.error} script:`;
+const TOO_LARGE_IN_SCRIPT = `${REPLY_TOO_LARGE.error} script:`;
 
 const ofScript = (failure: Failure): Failure =>
-  failure.error.startsWith(TOO_LARGE_WITHIN)
+  failure.error.startsWith(TOO_LARGE_IN_SCRIPT)
     ? new Failure(
         `ERR reply too large: the script has asked for more than ${MAX_REPLY_BYTES >> 20} MiB with one command, and what it wrote before stays.` +
-          ` script:${failure.error.slice(TOO_LARGE_WITHIN.length)}`,
+          ` script:${failure.error.slice(TOO_LARGE_IN_SCRIPT.length)}`,
       )
     : failure;
 
-/** True if `shaped` may change the store's reply to this call. */
+/** True if `shapeReply` may change the store's reply to this call. */
 export const hasShape = ({ command: { name } }: Call): boolean =>
-  SHAPES.has(name) || ARRAYS.has(name) || SCORES.has(name) || SCRIPTS.has(name);
+  SHAPES.has(name) || NULL_ARRAY_COMMANDS.has(name) || SCORE_COMMANDS.has(name) || SCRIPT_COMMANDS.has(name);
 
 /** Converts the store's reply to a call into the RESP types that the client expects. An error remains an error. */
-export const shaped = ({ command, args }: Call, reply: Reply): DoorReply => {
-  if (reply === null) return args.length > (ARRAYS.get(command.name) ?? Number.POSITIVE_INFINITY) ? NO_ARRAY : null;
-  if (reply instanceof Failure) return SCRIPTS.has(command.name) ? ofScript(reply) : reply;
-  if (typeof reply === 'string') return SCORES.has(command.name) ? new DoubleReply(reply) : reply;
+export const shapeReply = ({ command, args }: Call, reply: Reply): ServerReply => {
+  if (reply === null) return args.length > (NULL_ARRAY_COMMANDS.get(command.name) ?? Number.POSITIVE_INFINITY) ? NULL_ARRAY : null;
+  if (reply instanceof Failure) return SCRIPT_COMMANDS.has(command.name) ? ofScript(reply) : reply;
+  if (typeof reply === 'string') return SCORE_COMMANDS.has(command.name) ? new DoubleReply(reply) : reply;
   return Array.isArray(reply) ? (SHAPES.get(command.name)?.(reply, args) ?? reply) : reply;
 };

@@ -1,4 +1,4 @@
-import { wordsOf } from './inline.js';
+import { splitInlineCommand } from './inline.js';
 import { LIMITS } from './limits.js';
 
 /** The input is not a valid RESP request. The connection cannot recover. */
@@ -10,7 +10,7 @@ const [STAR, DOLLAR, MINUS, ZERO, CR, LF] = [0x2a, 0x24, 0x2d, 0x30, 0x0d, 0x0a]
 const MAX_DIGITS = 15;
 
 /** Returned instead of the next offset when an element of a request is incomplete. */
-const NOT_YET = -1;
+const INCOMPLETE = -1;
 
 /** Size limits for one command. */
 export type CommandBounds = Readonly<Record<'words' | 'commandBytes' | 'inlineBytes', number>>;
@@ -64,13 +64,13 @@ export class RequestReader {
     let at = 0;
     while (at < text.length) {
       const next = this.#readPart(text, at);
-      if (next === NOT_YET) break;
+      if (next === INCOMPLETE) break;
       at = next;
     }
     this.#begun = text.slice(at);
   }
 
-  /** Parses the element at offset `at`. Like the other `#read…` methods, returns the offset of the next element, or `NOT_YET`. */
+  /** Parses the element at offset `at`. Like the other `#read…` methods, returns the offset of the next element, or `INCOMPLETE`. */
   #readPart(text: string, at: number): number {
     if (this.#count > 0) return this.#readWord(text, at);
     return text.charCodeAt(at) === STAR ? this.#readCount(text, at) : this.#readLine(text, at);
@@ -78,7 +78,7 @@ export class RequestReader {
 
   #readCount(text: string, at: number): number {
     const next = this.#readNumber(text, at + 1, wrongCount);
-    if (next === NOT_YET) return NOT_YET;
+    if (next === INCOMPLETE) return INCOMPLETE;
     if (this.#number > this.bounds.words) throw new ProtocolError(wrongCount(this.bounds));
     // As in Redis, an empty array is not a command and gets no reply.
     this.#count = Math.max(0, this.#number);
@@ -90,13 +90,13 @@ export class RequestReader {
   #readWord(text: string, at: number): number {
     if (text.charCodeAt(at) !== DOLLAR) throw new ProtocolError(`expected '$', got '${text[at]}'`);
     const from = this.#readNumber(text, at + 1, wrongLength);
-    if (from === NOT_YET) return NOT_YET;
+    if (from === INCOMPLETE) return INCOMPLETE;
     const length = this.#number;
     if (length < 0 || this.#bytes + length > this.bounds.commandBytes) throw new ProtocolError(wrongLength(this.bounds));
     const end = from + length;
     if (end + 2 > text.length) {
       this.#enough = end + 2 - at;
-      return NOT_YET;
+      return INCOMPLETE;
     }
     this.#words[this.#read++] = text.slice(from, end);
     this.#bytes += length;
@@ -117,7 +117,7 @@ export class RequestReader {
     for (let at = sign < 0 ? from + 1 : from; at < text.length; at++) {
       const char = text.charCodeAt(at);
       if (char === CR) {
-        if (at + 1 === text.length) return NOT_YET;
+        if (at + 1 === text.length) return INCOMPLETE;
         if (text.charCodeAt(at + 1) !== LF) throw new ProtocolError(refusal(this.bounds));
         this.#number = sign * number;
         return at + 2;
@@ -125,14 +125,14 @@ export class RequestReader {
       if (char < ZERO || char > ZERO + 9 || at - from > MAX_DIGITS) throw new ProtocolError(refusal(this.bounds));
       number = 10 * number + char - ZERO;
     }
-    return NOT_YET;
+    return INCOMPLETE;
   }
 
   #readLine(text: string, at: number): number {
     const end = text.indexOf('\n', at);
     if ((end < 0 ? text.length : end) - at > this.bounds.inlineBytes) throw new ProtocolError('too big inline request');
-    if (end < 0) return NOT_YET;
-    const words = wordsOf(text.slice(at, end));
+    if (end < 0) return INCOMPLETE;
+    const words = splitInlineCommand(text.slice(at, end));
     if (words === undefined) throw new ProtocolError('unbalanced quotes in request');
     if (words.length > 0) this.received(words);
     return end + 1;

@@ -4,7 +4,7 @@ import { Failure, OK, type Reply, Status } from '../store/reply.js';
 export type Protocol = 2 | 3;
 
 /** Any reply that the server can send: the store's replies, plus the types that only RESP3 distinguishes. */
-export type DoorReply =
+export type ServerReply =
   | Reply
   | MapReply
   | PairsReply
@@ -13,26 +13,26 @@ export type DoorReply =
   | DoubleReply
   | PushReply
   | SeveralReplies
-  | typeof NO_ARRAY
+  | typeof NULL_ARRAY
   | typeof NO_REPLY
-  | readonly DoorReply[];
+  | readonly ServerReply[];
 
 /** A RESP3 map. RESP2 encodes it as a flat array, or as an array of pairs (`nested`). */
 export class MapReply {
   constructor(
-    readonly pairs: readonly (readonly [DoorReply, DoorReply])[],
+    readonly pairs: readonly (readonly [ServerReply, ServerReply])[],
     readonly inRespTwo: 'flat' | 'nested' = 'flat',
   ) {}
 }
 
 /** Pairs that RESP3 encodes as two-element arrays, because a name may repeat. RESP2 encodes them as a flat array. */
 export class PairsReply {
-  constructor(readonly pairs: readonly (readonly [DoorReply, DoorReply])[]) {}
+  constructor(readonly pairs: readonly (readonly [ServerReply, ServerReply])[]) {}
 }
 
 /** A RESP3 set; an array in RESP2. */
 export class SetReply {
-  constructor(readonly members: readonly DoorReply[]) {}
+  constructor(readonly members: readonly ServerReply[]) {}
 }
 
 /** A RESP3 push, which the server sends unsolicited; an ordinary array in RESP2. */
@@ -42,7 +42,7 @@ export class PushReply {
 
 /** Several replies to one command, written consecutively. */
 export class SeveralReplies {
-  constructor(readonly replies: readonly DoorReply[]) {}
+  constructor(readonly replies: readonly ServerReply[]) {}
 }
 
 /** A RESP3 double, already formatted; a bulk string in RESP2. */
@@ -56,24 +56,24 @@ export class TextReply {
 }
 
 /** The null array, which RESP2 distinguishes from the null string. */
-export const NO_ARRAY = Symbol('no array');
+export const NULL_ARRAY = Symbol('no array');
 
 /** Sends nothing, because no reply is due or it was already sent. */
 export const NO_REPLY = Symbol('no reply');
 
 /** Encodes a reply as RESP. Input and output are latin1 strings, so each char becomes one byte on the socket. */
-export const toResp = (reply: DoorReply, protocol: Protocol): string => {
+export const toResp = (reply: ServerReply, protocol: Protocol): string => {
   if (reply === OK) return '+OK\r\n';
   if (reply === null) return protocol === 3 ? '_\r\n' : '$-1\r\n';
   if (typeof reply === 'string') return bulk(reply);
   if (typeof reply === 'number' || typeof reply === 'bigint') return `:${reply}\r\n`;
   if (reply === NO_REPLY) return '';
-  if (reply === NO_ARRAY) return protocol === 3 ? '_\r\n' : '*-1\r\n';
+  if (reply === NULL_ARRAY) return protocol === 3 ? '_\r\n' : '*-1\r\n';
   if (reply instanceof Status) return `+${oneLine(reply.status)}\r\n`;
   if (reply instanceof Failure) return `-${oneLine(reply.error)}\r\n`;
   if (reply instanceof TextReply) return protocol === 3 ? `=${reply.text.length + 4}\r\ntxt:${reply.text}\r\n` : bulk(reply.text);
   if (reply instanceof DoubleReply) return protocol === 3 ? `,${reply.text}\r\n` : bulk(reply.text);
-  const all = (replies: readonly DoorReply[]): string => replies.map((each) => toResp(each, protocol)).join('');
+  const all = (replies: readonly ServerReply[]): string => replies.map((each) => toResp(each, protocol)).join('');
   if (reply instanceof SeveralReplies) return all(reply.replies);
   if (reply instanceof MapReply && protocol === 2 && reply.inRespTwo === 'nested') return toResp(reply.pairs, protocol);
   if (reply instanceof MapReply)
@@ -81,7 +81,7 @@ export const toResp = (reply: DoorReply, protocol: Protocol): string => {
   if (reply instanceof PushReply) return `${protocol === 3 ? '>' : '*'}${reply.parts.length}\r\n${all(reply.parts)}`;
   if (reply instanceof PairsReply) return toResp(protocol === 3 ? reply.pairs : reply.pairs.flat(), protocol);
   if (reply instanceof SetReply) return `${protocol === 3 ? '~' : '*'}${reply.members.length}\r\n${all(reply.members)}`;
-  return `*${(reply as readonly DoorReply[]).length}\r\n${all(reply as readonly DoorReply[])}`;
+  return `*${(reply as readonly ServerReply[]).length}\r\n${all(reply as readonly ServerReply[])}`;
 };
 
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;

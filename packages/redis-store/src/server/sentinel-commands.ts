@@ -1,9 +1,9 @@
 import { Failure, Status } from '../store/reply.js';
-import type { Door } from './door.js';
-import { containerOf, type DoorCommand, type RunAtDoor } from './door-command.js';
-import { type DoorReply, MapReply, NO_ARRAY } from './resp.js';
+import { containerOf, type LocalCommand, type LocalHandler } from './local-command.js';
+import { MapReply, NULL_ARRAY, type ServerReply } from './resp.js';
+import type { ServerState } from './server-state.js';
 import type { Session } from './session.js';
-import type { Place } from './settings.js';
+import type { ClientAddress } from './settings.js';
 
 /** The master name that redis-py looks up in SENTINEL MASTERS. All other subcommands accept any name. */
 const MASTER_NAME = 'synod';
@@ -11,17 +11,21 @@ const MASTER_NAME = 'synod';
 /** Redis Sentinel's flags for an instance that clients must avoid. */
 const DOWN = 's_down,disconnected';
 
-const described = (name: string, { host, port }: Omit<Place, 'id'>, flags: string, more: Readonly<Record<string, string>> = {}): MapReply =>
-  new MapReply(Object.entries({ name, ip: host, port: String(port), runid: name, flags, ...more }));
+const described = (
+  name: string,
+  { host, port }: Omit<ClientAddress, 'id'>,
+  flags: string,
+  more: Readonly<Record<string, string>> = {},
+): MapReply => new MapReply(Object.entries({ name, ip: host, port: String(port), runid: name, flags, ...more }));
 
 /** Returns this node's announced address, or else the local address of the connection. */
-const ownAddress = ({ localAddress }: Session, { settings, port }: Door): Omit<Place, 'id'> => ({
+const ownAddress = ({ localAddress }: Session, { settings, port }: ServerState): Omit<ClientAddress, 'id'> => ({
   host: settings.announce?.host ?? localAddress.slice(0, localAddress.lastIndexOf(':')).replace(/^::ffff:/, ''),
   port: settings.announce?.port ?? port,
 });
 
 /** Returns the other nodes that serve Redis clients. An address that a node has announced overrides the configured one. */
-const otherNodes = ({ settings, backend, cluster }: Door): readonly (Place & { readonly isUp: boolean })[] => {
+const otherNodes = ({ settings, backend, cluster }: ServerState): readonly (ClientAddress & { readonly isUp: boolean })[] => {
   const { node, peers } = backend.status();
   const members = backend.members.list();
   const configured = new Map(settings.others?.map((place) => [place.id, place]));
@@ -33,22 +37,22 @@ const otherNodes = ({ settings, backend, cluster }: Door): readonly (Place & { r
   });
 };
 
-const others = (door: Door, kind: string, more?: Readonly<Record<string, string>>): DoorReply =>
+const others = (door: ServerState, kind: string, more?: Readonly<Record<string, string>>): ServerReply =>
   otherNodes(door).map((place) => described(place.id, place, place.isUp ? kind : `${kind},${DOWN}`, more));
 
-const master = (name: string, session: Session, door: Door, flags = 'master'): MapReply => {
+const master = (name: string, session: Session, door: ServerState, flags = 'master'): MapReply => {
   const count = String(otherNodes(door).length);
   return described(name, ownAddress(session, door), flags, { 'num-slaves': count, 'num-other-sentinels': count, quorum: '1' });
 };
 
-const masters = (session: Session, door: Door, flags?: string): DoorReply =>
+const masters = (session: Session, door: ServerState, flags?: string): ServerReply =>
   [MASTER_NAME, door.backend.group].map((name) => master(name, session, door, flags));
 
-const replicas: RunAtDoor = (_args, _session, door) => others(door, 'slave', { 'master-link-status': 'ok', 'slave-priority': '100' });
+const replicas: LocalHandler = (_args, _session, door) => others(door, 'slave', { 'master-link-status': 'ok', 'slave-priority': '100' });
 
 /** Builds a subcommand that names this node as the master if it is serving, and calls `refuse` otherwise. */
 const naming =
-  (answer: RunAtDoor, refuse: (reason: string, session: Session, door: Door) => DoorReply): RunAtDoor =>
+  (answer: LocalHandler, refuse: (reason: string, session: Session, door: ServerState) => ServerReply): LocalHandler =>
   (args, session, door) => {
     const reason = door.availability.whyNotServing;
     if (reason !== undefined) return refuse(reason, session, door);
@@ -60,7 +64,7 @@ const naming =
  * Redis Sentinel emulation, which lets Sentinel clients fail over between nodes. Every node accepts writes, so each names itself as the
  * master. A node that is not serving names no master, and the client asks the next node.
  */
-export const SENTINEL: DoorCommand = containerOf('sentinel')('SENTINEL', 'tells clients where the nodes are', [
+export const SENTINEL: LocalCommand = containerOf('sentinel')('SENTINEL', 'tells clients where the nodes are', [
   {
     name: 'GET-MASTER-ADDR-BY-NAME',
     arity: 3,
@@ -69,7 +73,7 @@ export const SENTINEL: DoorCommand = containerOf('sentinel')('SENTINEL', 'tells 
         const { host, port } = ownAddress(session, door);
         return [host, String(port)];
       },
-      () => NO_ARRAY,
+      () => NULL_ARRAY,
     ),
   },
   {

@@ -1,31 +1,31 @@
 import { GlobMatcher } from '../store/glob.js';
 import { Failure, OK, type Reply, Status } from '../store/reply.js';
-import type { Door } from './door.js';
-import { containerOf, type DoorCommand, doorCommandsOf, type RunAtDoor } from './door-command.js';
+import { containerOf, type LocalCommand, type LocalHandler, localCommandsOf } from './local-command.js';
 import { MEMBER_COMMANDS } from './member-commands.js';
 import { failureOfChange } from './outcome.js';
 import { MapReply, TextReply } from './resp.js';
+import type { ServerState } from './server-state.js';
 
 const READ_ONLY = new Failure(
   'ERR CONFIG SET is not supported: what can be set stands in the configuration file, and counts when the node is started again',
 );
 
-const configOf = (patterns: readonly string[], door: Door): MapReply => {
+const configOf = (patterns: readonly string[], door: ServerState): MapReply => {
   const matcher = new GlobMatcher();
   const lowered = patterns.map((pattern) => pattern.toLowerCase());
   return new MapReply(Object.entries(door.parameters()).filter(([name]) => lowered.some((pattern) => matcher.matches(pattern, name))));
 };
 
-const keys: RunAtDoor = ([pattern], { database }, door) => door.keys(pattern!, database);
+const keys: LocalHandler = ([pattern], { database }, door) => door.keys(pattern!, database);
 
 /**
  * Implements ROLE. Every serving node reports itself as a master without replicas, and any other node as a replica that has lost its
  * master.
  */
-const role: RunAtDoor = (_args, _session, { availability }) =>
+const role: LocalHandler = (_args, _session, { availability }) =>
   availability.whyNotServing === undefined ? ['master', 0, []] : ['slave', '?', 0, 'connect', -1];
 
-const upgrade: RunAtDoor = async (_args, _session, { backend }) => {
+const upgrade: LocalHandler = async (_args, _session, { backend }) => {
   try {
     return new Status(`format ${await backend.client.upgrade()}`);
   } catch (error) {
@@ -36,10 +36,10 @@ const upgrade: RunAtDoor = async (_args, _session, { backend }) => {
   }
 };
 
-const server = doorCommandsOf('server');
+const server = localCommandsOf('server');
 
 /** Redis's server commands (INFO, ROLE, CONFIG), plus SYNOD and KEYS. */
-export const SERVER_COMMANDS: readonly DoorCommand[] = [
+export const SERVER_COMMANDS: readonly LocalCommand[] = [
   server('INFO', -1, '', async (args, _session, door) => new TextReply(await door.info(args)), 'tells of this node, and of all databases'),
   server('ROLE', 1, 'fast', role, 'tells whether this node takes writes'),
   containerOf('server')('CONFIG', 'GET tells the settings that Redis has too', [
@@ -52,5 +52,5 @@ export const SERVER_COMMANDS: readonly DoorCommand[] = [
     'changes the members of the cluster, and the version of its log: UPGRADE, once all nodes have got a new one',
     [{ name: 'UPGRADE', arity: 2, run: upgrade }, ...MEMBER_COMMANDS],
   ),
-  doorCommandsOf('generic')('KEYS', 2, 'readonly', keys, 'names all keys that match a pattern'),
+  localCommandsOf('generic')('KEYS', 2, 'readonly', keys, 'names all keys that match a pattern'),
 ];

@@ -1,5 +1,5 @@
-import type { Member } from './crowd.js';
-import type { DoorReply, Protocol } from './resp.js';
+import type { EvictableClient } from './client-memory-limit.js';
+import type { Protocol, ServerReply } from './resp.js';
 import { Subscriptions } from './subscriptions.js';
 import { TransactionState } from './transaction.js';
 
@@ -7,13 +7,13 @@ import { TransactionState } from './transaction.js';
 export const DEFAULT_USER = 'default';
 
 /** A handle through which other components control a client's connection. */
-export interface Line extends Member {
+export interface ConnectionHandle extends EvictableClient {
   /** Closes the connection once the reply to the command in flight is sent. */
   end(): void;
   /** Closes the connection immediately. */
   cut(): void;
   /** Sends an unsolicited message to the client. */
-  push(reply: DoorReply): void;
+  push(reply: ServerReply): void;
 }
 
 /** The state of one client connection: user, database, protocol version, transaction and subscriptions. */
@@ -32,7 +32,7 @@ export class Session {
   /** Number of upcoming replies to suppress, as set by CLIENT REPLY. */
   silence = 0;
   /** Ends the blocked command with the given reply; undefined if the client is not blocked. */
-  unblock: ((reply: DoorReply) => void) | undefined;
+  unblock: ((reply: ServerReply) => void) | undefined;
   /** The name of the last command. `activeAt` is its time. */
   command = 'NULL';
   activeAt = this.since;
@@ -43,7 +43,7 @@ export class Session {
     readonly address: string,
     readonly localAddress: string,
     private readonly firstUser: string | undefined,
-    readonly line: Line,
+    readonly line: ConnectionHandle,
   ) {
     this.user = firstUser;
   }

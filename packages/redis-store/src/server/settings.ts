@@ -1,7 +1,7 @@
 import type { TlsOptions } from 'node:tls';
 
 /** The address at which Redis clients reach a node. */
-export interface Place {
+export interface ClientAddress {
   readonly id: string;
   readonly host: string;
   readonly port: number;
@@ -14,7 +14,7 @@ export interface AnnouncedAddress {
 }
 
 /** The configuration of a node's Redis server. */
-export interface DoorSettings {
+export interface ServerSettings {
   /** Passwords by user name; `default` applies to clients that give no name. If empty, no authentication is required. */
   readonly users: Readonly<Record<string, string>>;
   /** If set, the port accepts only TLS connections. */
@@ -30,12 +30,12 @@ export interface DoorSettings {
   /** The address that the other nodes' Sentinel replies give for this node: `announce`, or else the best guess. */
   readonly address?: AnnouncedAddress | undefined;
   /** The other nodes with a Redis port. */
-  readonly others?: readonly Place[];
+  readonly others?: readonly ClientAddress[];
   /** True if the node has an operator port, which the `synod` command connects to. */
   readonly hasOperators?: boolean;
 }
 
-export const DEFAULT_SETTINGS: DoorSettings = { users: {}, timeout: 0, maxclients: 1_000 };
+export const DEFAULT_SETTINGS: ServerSettings = { users: {}, timeout: 0, maxclients: 1_000 };
 
 /** TCP keepalive: idle time in seconds before the OS probes a client. A dead client is detected shortly afterwards. */
-export const KEEP_ALIVE = 300;
+export const KEEP_ALIVE_SECONDS = 300;

@@ -1,8 +1,8 @@
 import { filterByGlob } from '../store/glob.js';
 import { Failure, type Reply } from '../store/reply.js';
 import type { Kind } from '../store/subscription-counts.js';
-import type { Door } from './door.js';
-import { containerOf, type DoorCommand, doorCommandsOf, type RunAtDoor } from './door-command.js';
+import { containerOf, type LocalCommand, type LocalHandler, localCommandsOf } from './local-command.js';
+import type { ServerState } from './server-state.js';
 
 const NO_REPLICA = new Failure(
   'ERR this node has no replica of the store and receives no messages: subscribe at a member with the role learner',
@@ -12,7 +12,7 @@ const NO_REPLICA = new Failure(
 const SENTINEL_EVENT = /^(\+?switch-master|(\[-\+\]|[-+])([so]down|slave|sentinel|slave-reconf-done))$/;
 
 const subscribing =
-  (kind: Kind): RunAtDoor =>
+  (kind: Kind): LocalHandler =>
   (names, session, { pubsub, availability }) => {
     const isLocal = names.every((name) => SENTINEL_EVENT.test(name));
     if (!isLocal && !availability.hasReplica) return NO_REPLICA;
@@ -21,20 +21,20 @@ const subscribing =
 
 /** Returns the handler for UNSUBSCRIBE or PUNSUBSCRIBE. Without names, it ends all subscriptions of that kind. */
 const unsubscribing =
-  (kind: Kind): RunAtDoor =>
+  (kind: Kind): LocalHandler =>
   (names, session, { pubsub }) =>
     pubsub.change(session, 'unsubscribe', kind, names);
 
 /** Wraps a PUBSUB subcommand in a linearizable read, so that the replica first sees every subscription that any node has confirmed. */
 const counting =
-  (answer: (args: readonly string[], door: Door) => Reply): RunAtDoor =>
+  (answer: (args: readonly string[], door: ServerState) => Reply): LocalHandler =>
   (args, _session, door) =>
     door.cluster === undefined ? answer(args, door) : door.backend.client.query([]).then(() => answer(args, door));
 
-const command = doorCommandsOf('pubsub');
+const command = localCommandsOf('pubsub');
 
 /** The pub/sub commands that the server handles: (P)SUBSCRIBE, (P)UNSUBSCRIBE and PUBSUB. */
-export const SUBSCRIPTION_COMMANDS: readonly DoorCommand[] = [
+export const SUBSCRIPTION_COMMANDS: readonly LocalCommand[] = [
   command('SUBSCRIBE', -2, 'pubsub', subscribing('channels'), 'listens to channels'),
   command('UNSUBSCRIBE', -1, 'pubsub', unsubscribing('channels'), 'listens to channels no more'),
   command('PSUBSCRIBE', -2, 'pubsub', subscribing('patterns'), 'listens to all channels that match patterns'),
@@ -51,4 +51,4 @@ export const SUBSCRIPTION_COMMANDS: readonly DoorCommand[] = [
 ];
 
 /** The commands that a subscribed RESP2 client may send. It could not distinguish other replies from messages. */
-export const WHILE_LISTENING = /^(P?(UN)?SUBSCRIBE|PING|QUIT|RESET)$/;
+export const ALLOWED_WHILE_SUBSCRIBED = /^(P?(UN)?SUBSCRIBE|PING|QUIT|RESET)$/;

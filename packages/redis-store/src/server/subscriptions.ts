@@ -2,7 +2,7 @@ import { GlobMatcher } from '../store/glob.js';
 import type { Reply } from '../store/reply.js';
 import { KINDS, type Kind } from '../store/subscription-counts.js';
 import type { ClusterView } from './peers/cluster-view.js';
-import { type DoorReply, NO_REPLY, PushReply, SeveralReplies } from './resp.js';
+import { NO_REPLY, PushReply, type ServerReply, SeveralReplies } from './resp.js';
 import type { Session } from './session.js';
 
 /** The channels and patterns of one client. Only `PubSub` changes them. */
@@ -48,7 +48,7 @@ export class PubSub {
     kind: Kind,
     given: readonly string[],
     isLocal = false,
-  ): DoorReply | Promise<DoorReply> {
+  ): ServerReply | Promise<ServerReply> {
     const { subscriptions, line, transaction } = session;
     const { isExecuting } = transaction;
     const replies: PushReply[] = [];

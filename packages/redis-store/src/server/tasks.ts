@@ -1,10 +1,10 @@
 import type { Reply } from '../store/reply.js';
 import type { Request } from '../store/request.js';
 import { Batch } from './batch.js';
-import type { DoorReply } from './resp.js';
+import type { ServerReply } from './resp.js';
 
 /** An interpreted command, ready to run in the store or in the server. */
-export type Task = StoreTask | DoorTask;
+export type Task = StoreTask | LocalTask;
 
 /** A task that is sent to the store, batched with adjacent tasks if possible. */
 export interface StoreTask {
@@ -14,34 +14,34 @@ export interface StoreTask {
   /** True if no later task may join this task's batch. */
   readonly alone?: boolean;
   /** Converts the store's reply into the reply for the client. */
-  readonly finish?: (reply: Reply) => DoorReply | Promise<DoorReply>;
+  readonly finish?: (reply: Reply) => ServerReply | Promise<ServerReply>;
 }
 
 /** A task that the server runs locally. */
-export interface DoorTask {
+export interface LocalTask {
   readonly access: 'door';
-  readonly run: () => DoorReply | Promise<DoorReply | Instead>;
+  readonly run: () => ServerReply | Promise<ServerReply | FollowUp>;
   /** True if the task only prepares a request to the store. */
   readonly forStore?: boolean;
 }
 
 /** Returned by a task in place of a reply: `task` runs next, ahead of all queued commands. */
-export class Instead {
+export class FollowUp {
   constructor(readonly task: Task) {}
 }
 
 const isForStore = (task: Task): boolean => task.access !== 'door' || task.forStore === true;
 
 /** Returns a task that only sends the given reply. */
-export const answer = (reply: DoorReply): DoorTask => ({ access: 'door', run: () => reply });
+export const replyTask = (reply: ServerReply): LocalTask => ({ access: 'door', run: () => reply });
 
 /** A queue entry: an uninterpreted command, or a task that takes the place of one. */
-type Waiting = readonly string[] | DoorTask;
+type QueueEntry = readonly string[] | LocalTask;
 
-const weigh = (waiting: Waiting): number => {
-  if (!Array.isArray(waiting)) return 0;
+const weigh = (queueEntry: QueueEntry): number => {
+  if (!Array.isArray(queueEntry)) return 0;
   let bytes = 0;
-  for (const word of waiting as readonly string[]) bytes += word.length;
+  for (const word of queueEntry as readonly string[]) bytes += word.length;
   return bytes;
 };
 
@@ -50,18 +50,18 @@ const weigh = (waiting: Waiting): number => {
  * run. So SELECT, AUTH and MULTI apply to the commands after them, even in a pipeline.
  */
 export class TaskQueue {
-  #waiting: Waiting[] = [];
+  #queueEntry: QueueEntry[] = [];
   /** Tasks that are interpreted but have not run. */
   #ready: Task[] = [];
   #bytes = 0;
   /** Number of queued commands that must not reach the store, and get `#refusal` instead. */
   #refused = 0;
-  #refusal: DoorTask | undefined;
+  #refusal: LocalTask | undefined;
 
   constructor(private readonly interpret: (words: readonly string[]) => Task) {}
 
   get length(): number {
-    return this.#waiting.length + this.#ready.length;
+    return this.#queueEntry.length + this.#ready.length;
   }
 
   /** Total bytes of the commands that are not interpreted yet. */
@@ -69,22 +69,23 @@ export class TaskQueue {
     return this.#bytes;
   }
 
-  push(waiting: Waiting): void {
-    this.#waiting.push(waiting);
-    this.#bytes += weigh(waiting);
+  push(queueEntry: QueueEntry): void {
+    this.#queueEntry.push(queueEntry);
+    this.#bytes += weigh(queueEntry);
   }
 
   /** Dequeues one local task, or the longest run of store tasks that can be batched. The queue must not be empty. */
-  take(): readonly [DoorTask] | readonly StoreTask[] {
+  take(): readonly [LocalTask] | readonly StoreTask[] {
     // Fast path: most clients send a command only after the reply to the previous one.
-    if (this.#waiting.length === 1 && this.#ready.length === 0) return [this.#next(this.#waiting.pop()!)] as [DoorTask] | [StoreTask];
+    if (this.#queueEntry.length === 1 && this.#ready.length === 0)
+      return [this.#next(this.#queueEntry.pop()!)] as [LocalTask] | [StoreTask];
     const batch = new Batch();
     let used = 0;
     while (!batch.isFull) {
-      const task = this.#ready.pop() ?? (used < this.#waiting.length ? this.#next(this.#waiting[used++]!) : undefined);
+      const task = this.#ready.pop() ?? (used < this.#queueEntry.length ? this.#next(this.#queueEntry[used++]!) : undefined);
       if (task === undefined) break;
       if (task.access === 'door' && batch.tasks.length === 0) {
-        this.#waiting.splice(0, used);
+        this.#queueEntry.splice(0, used);
         return [task];
       }
       if (task.access === 'door' || !batch.add(task)) {
@@ -92,7 +93,7 @@ export class TaskQueue {
         break;
       }
     }
-    this.#waiting.splice(0, used);
+    this.#queueEntry.splice(0, used);
     return batch.tasks;
   }
 
@@ -103,22 +104,22 @@ export class TaskQueue {
 
   /** Answers every queued command that is bound for the store with `reply`, instead of running it. */
   refuse(reply: Reply): void {
-    this.#refusal = answer(reply);
-    this.#refused = this.#waiting.length;
+    this.#refusal = replyTask(reply);
+    this.#refused = this.#queueEntry.length;
     this.#ready = this.#ready.map((task) => (isForStore(task) ? this.#refusal! : task));
   }
 
   clear(): void {
-    this.#waiting = [];
+    this.#queueEntry = [];
     this.#ready = [];
     this.#bytes = 0;
   }
 
-  #next(waiting: Waiting): Task {
-    this.#bytes -= weigh(waiting);
+  #next(queueEntry: QueueEntry): Task {
+    this.#bytes -= weigh(queueEntry);
     const refused = this.#refused > 0;
     if (refused) this.#refused--;
-    const task = 'run' in waiting ? waiting : this.interpret(waiting);
+    const task = 'run' in queueEntry ? queueEntry : this.interpret(queueEntry);
     return refused && isForStore(task) ? this.#refusal! : task;
   }
 }

@@ -1,5 +1,5 @@
 import { Failure, OK, type Reply } from '../store/reply.js';
-import { type DoorCommand, doorCommandsOf } from './door-command.js';
+import { type LocalCommand, localCommandsOf } from './local-command.js';
 import type { Session } from './session.js';
 
 const multi = (_args: readonly string[], { transaction }: Session): Reply => {
@@ -19,10 +19,10 @@ const unwatch = (_args: readonly string[], { transaction }: Session): Reply => {
   return OK;
 };
 
-const transactions = doorCommandsOf('transactions');
+const transactions = localCommandsOf('transactions');
 
 /** The transaction commands: MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
-export const TRANSACTION_COMMANDS: readonly DoorCommand[] = [
+export const TRANSACTION_COMMANDS: readonly LocalCommand[] = [
   transactions('MULTI', 1, 'fast', multi, 'queues what follows'),
   // This handler runs only outside a transaction. Within one, `interpret` sends EXEC to the store.
   transactions('EXEC', 1, '', () => new Failure('ERR EXEC without MULTI'), 'does at once what is queued'),

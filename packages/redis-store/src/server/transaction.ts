@@ -2,8 +2,8 @@ import { Failure, OK, type Reply, Status } from '../store/reply.js';
 import { type Call, requestSize, type Transaction } from '../store/request.js';
 import { CHECK_KEYS, WATCH_KEYS } from '../store/watch-commands.js';
 import { LIMITS } from './limits.js';
-import { shaped } from './reply-shape.js';
-import { type DoorReply, NO_ARRAY } from './resp.js';
+import { shapeReply } from './reply-shape.js';
+import { NULL_ARRAY, type ServerReply } from './resp.js';
 import type { Task } from './tasks.js';
 
 const QUEUED = new Status('QUEUED');
@@ -11,11 +11,11 @@ const ABORTED = new Failure('EXECABORT Transaction discarded because of previous
 
 /** A queued store command. If `answer` is set, the server uses its result instead of the store's reply. */
 export interface QueuedCall extends Call {
-  readonly answer?: () => DoorReply;
+  readonly answer?: () => ServerReply;
 }
 
 /** A command queued by MULTI: a store command, or a function that the server calls after the store has executed the others. */
-export type Queued = QueuedCall | (() => DoorReply | Promise<DoorReply>);
+export type QueuedCommand = QueuedCall | (() => ServerReply | Promise<ServerReply>);
 
 /** A WATCH. `check` is the call with which EXEC verifies its keys, and is absent until the store has answered. */
 interface Watch {
@@ -26,7 +26,7 @@ interface Watch {
  * The MULTI … EXEC state of one connection. Commands are queued here, and EXEC sends them as one command, so that they execute atomically.
  */
 export class TransactionState {
-  #queued: Queued[] | undefined;
+  #queuedCommand: QueuedCommand[] | undefined;
   #bytes = 0;
   #broken = false;
   /** The watches that must still hold at EXEC. */
@@ -40,12 +40,12 @@ export class TransactionState {
   subscribes = false;
 
   get open(): boolean {
-    return this.#queued !== undefined;
+    return this.#queuedCommand !== undefined;
   }
 
   /** Number of queued commands; -1 if no transaction is open. */
   get length(): number {
-    return this.#queued?.length ?? -1;
+    return this.#queuedCommand?.length ?? -1;
   }
 
   /**
@@ -77,19 +77,19 @@ export class TransactionState {
   }
 
   begin(): void {
-    this.#queued = [];
+    this.#queuedCommand = [];
   }
 
-  queue(queued: Queued): Reply {
+  queue(queued: QueuedCommand): Reply {
     if (typeof queued === 'object') this.#bytes += requestSize(queued);
-    if (this.#bytes > LIMITS.commandBytes || this.#queued!.length >= LIMITS.words)
+    if (this.#bytes > LIMITS.commandBytes || this.#queuedCommand!.length >= LIMITS.words)
       return this.fail(new Failure(`ERR transaction too large: at most ${LIMITS.commandBytes} bytes and ${LIMITS.words} commands`));
-    this.#queued!.push(queued);
+    this.#queuedCommand!.push(queued);
     return QUEUED;
   }
 
   /** Queues a command that the server runs locally. */
-  queueAtDoor(run: () => DoorReply | Promise<DoorReply>): Reply {
+  queueAtDoor(run: () => ServerReply | Promise<ServerReply>): Reply {
     return this.queue(() => {
       this.isExecuting = true;
       try {
@@ -104,7 +104,7 @@ export class TransactionState {
   fail(failure: Failure): Failure {
     if (this.open) {
       this.#broken = true;
-      this.#queued = [];
+      this.#queuedCommand = [];
       this.#bytes = 0;
     }
     return failure;
@@ -112,17 +112,17 @@ export class TransactionState {
 
   /** Closes the transaction, and returns the task for EXEC. */
   take(): Task {
-    const [queued, broken, watched, subscribes] = [this.#queued!, this.#broken, this.#watched, this.subscribes];
+    const [queued, broken, watched, subscribes] = [this.#queuedCommand!, this.#broken, this.#watched, this.subscribes];
     this.close();
     if (broken) return { access: 'door', run: () => ABORTED };
     const checks = watched.flatMap(({ check }) => check ?? []);
-    return checks.length < watched.length ? { access: 'door', run: () => NO_ARRAY } : execution(queued, checks, subscribes);
+    return checks.length < watched.length ? { access: 'door', run: () => NULL_ARRAY } : execution(queued, checks, subscribes);
   }
 
   /** Closes the transaction and clears all watches. */
   close(): void {
     this.unwatch();
-    this.#queued = undefined;
+    this.#queuedCommand = undefined;
     this.#bytes = 0;
     this.#broken = false;
     this.subscribes = false;
@@ -130,7 +130,7 @@ export class TransactionState {
   }
 }
 
-const execution = (queued: readonly Queued[], watched: readonly Call[], subscribes: boolean): Task => {
+const execution = (queued: readonly QueuedCommand[], watched: readonly Call[], subscribes: boolean): Task => {
   const calls = queued.filter((each) => typeof each === 'object');
   // A transaction that subscribes always goes to the store: only then does the connection hold back messages, which must not precede the
   // confirmation.
@@ -143,19 +143,19 @@ const execution = (queued: readonly Queued[], watched: readonly Call[], subscrib
     // A local command such as SELECT may change the meaning of the next command, so the batch ends here.
     alone: calls.length < queued.length,
     finish: (reply) => {
-      if (reply === null) return NO_ARRAY;
+      if (reply === null) return NULL_ARRAY;
       return Array.isArray(reply) ? answersTo(queued, reply) : reply;
     },
   };
 };
 
 /** Builds the reply to EXEC: merges the store's replies with the replies of local commands, in queue order. */
-const answersTo = (queued: readonly Queued[], replies: readonly Reply[]): DoorReply | Promise<DoorReply> => {
+const answersTo = (queued: readonly QueuedCommand[], replies: readonly Reply[]): ServerReply | Promise<ServerReply> => {
   let next = 0;
   const answers = queued.map((each) => {
     if (typeof each === 'function') return each();
     const reply = replies[next++]!;
-    return each.answer?.() ?? shaped(each, reply);
+    return each.answer?.() ?? shapeReply(each, reply);
   });
-  return answers.some((each) => each instanceof Promise) ? Promise.all(answers) : (answers as DoorReply[]);
+  return answers.some((each) => each instanceof Promise) ? Promise.all(answers) : (answers as ServerReply[]);
 };

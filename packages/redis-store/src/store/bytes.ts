@@ -1,5 +1,5 @@
 /** Writes numbers and latin1 strings into one buffer whose size is known. */
-export class Writer {
+export class ByteWriter {
   #at = 0;
 
   constructor(readonly bytes: Buffer) {}
@@ -43,11 +43,11 @@ export const varintSize = (value: number): number => {
   return size;
 };
 
-/** Returns the number of bytes that `Writer.text` writes for a string. */
+/** Returns the number of bytes that `ByteWriter.text` writes for a string. */
 export const textSize = (text: string): number => varintSize(text.length) + text.length;
 
-/** Decodes the output of `Writer`, and throws on malformed input. Returned values share no memory with the buffer. */
-export class Reader {
+/** Decodes the output of `ByteWriter`, and throws on malformed input. Returned values share no memory with the buffer. */
+export class ByteReader {
   #at = 0;
   readonly #bytes: Buffer;
 
@@ -92,26 +92,26 @@ export class Reader {
 }
 
 /** Decodes an entire buffer with `read`. Throws if any bytes are left over. */
-export const whole = <T>(bytes: Uint8Array, read: (reader: Reader) => T): T => {
-  const reader = new Reader(bytes);
-  const value = read(reader);
-  reader.end();
+export const decodeAll = <T>(bytes: Uint8Array, read: (byteReader: ByteReader) => T): T => {
+  const byteReader = new ByteReader(bytes);
+  const value = read(byteReader);
+  byteReader.end();
   return value;
 };
 
 /**
  * Reads a count, and then that many items. The array is preallocated, because an empty array grows to a capacity of 17 on its first write.
  */
-export const list = <T>(reader: Reader, read: (reader: Reader) => T): T[] => {
-  const items = new Array<T>(reader.count());
-  for (let i = 0; i < items.length; i++) items[i] = read(reader);
+export const readList = <T>(byteReader: ByteReader, read: (byteReader: ByteReader) => T): T[] => {
+  const items = new Array<T>(byteReader.count());
+  for (let i = 0; i < items.length; i++) items[i] = read(byteReader);
   return items;
 };
 
 /** Concatenates self-delimiting encodings, prefixed with their count. */
-export const counted = (parts: readonly Uint8Array[]): Buffer => {
-  const writer = new Writer(Buffer.allocUnsafe(parts.reduce((size, { length }) => size + length, varintSize(parts.length))));
-  writer.varint(parts.length);
-  for (const part of parts) writer.raw(part);
-  return writer.bytes;
+export const concatWithCount = (parts: readonly Uint8Array[]): Buffer => {
+  const byteWriter = new ByteWriter(Buffer.allocUnsafe(parts.reduce((size, { length }) => size + length, varintSize(parts.length))));
+  byteWriter.varint(parts.length);
+  for (const part of parts) byteWriter.raw(part);
+  return byteWriter.bytes;
 };

@@ -14,29 +14,29 @@ import { TOO_MUCH_WORK, TooMuchWork } from './work-limit.js';
 export type Access = 'write' | 'read' | 'local';
 
 /** The positions of a command's keys, counting its name as word 0: the first, the last (-1 for the last word), and the step. */
-export type KeyPlaces = readonly [first: number, last: number, step: number];
+export type KeyPositions = readonly [first: number, last: number, step: number];
 
-export const NO_KEYS: KeyPlaces = [0, 0, 0];
-export const ONE_KEY: KeyPlaces = [1, 1, 1];
-export const TWO_KEYS: KeyPlaces = [1, 2, 1];
-export const ALL_KEYS: KeyPlaces = [1, -1, 1];
-export const KEYS_AND_VALUES: KeyPlaces = [1, -1, 2];
+export const NO_KEYS: KeyPositions = [0, 0, 0];
+export const ONE_KEY: KeyPositions = [1, 1, 1];
+export const TWO_KEYS: KeyPositions = [1, 2, 1];
+export const ALL_KEYS: KeyPositions = [1, -1, 1];
+export const KEYS_AND_VALUES: KeyPositions = [1, -1, 2];
 
 /** Returns the keys among a command's arguments, or none if it has no fixed key positions. */
-export const keysAt = ([first, last, step]: KeyPlaces, args: readonly string[]): readonly string[] => {
+export const keysAt = ([first, last, step]: KeyPositions, args: readonly string[]): readonly string[] => {
   if (first === 0) return [];
   const end = last < 0 ? args.length + 1 + last : last;
   return args.filter((_word, i) => i + 1 >= first && i + 1 <= end && (i + 1 - first) % step === 0);
 };
 
 /** The metadata of a store or server command, as COMMAND INFO, COMMAND DOCS and the README show it. */
-export interface CommandFacts {
+export interface CommandMetadata {
   readonly name: string;
   /** The Redis arity: the number of words including the name; -n means n or more. */
   readonly arity: number;
   /** The Redis command group, such as `string`, `generic` or `server`. */
   readonly group: string;
-  readonly keys: KeyPlaces;
+  readonly keys: KeyPositions;
   /** A short phrase that describes the command. */
   readonly summary: string;
   /** The Redis command flags, such as `write`, `readonly` and `fast`. */
@@ -44,7 +44,7 @@ export interface CommandFacts {
 }
 
 /** A command that the state machine executes. */
-export interface StoreCommand extends CommandFacts {
+export interface StoreCommand extends CommandMetadata {
   /** The opcode in the log and on the wire. It is never reused for another command or for different behaviour. */
   readonly op: number;
   readonly rules: Rules;
@@ -61,7 +61,7 @@ export const storeCommandsOf =
     name: string,
     arity: number,
     access: Access,
-    keys: KeyPlaces,
+    keys: KeyPositions,
     run: StoreCommand['run'],
     summary: string,
     flags: readonly string[] = [access === 'write' ? 'write' : 'readonly'],
@@ -79,7 +79,7 @@ export const perform = ({ run }: StoreCommand, args: readonly string[], keys: Ke
 };
 
 /** True if a command accepts `args` arguments. An incomplete key-value pair also counts as an arity error, as in Redis. */
-export const takes = ({ name, arity }: Pick<CommandFacts, 'name' | 'arity'>, args: number): boolean =>
+export const acceptsArgumentCount = ({ name, arity }: Pick<CommandMetadata, 'name' | 'arity'>, args: number): boolean =>
   (arity < 0 ? args + 1 >= -arity : args + 1 === arity) && hasWholePairs(name, args);
 
 const hasWholePairs = (name: string, args: number): boolean => {

@@ -1,13 +1,13 @@
 import { BIT_COMMANDS } from './bits/commands.js';
 import { ALL_KEYS, KEYS_AND_VALUES, NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf, TWO_KEYS } from './command.js';
-import { lcs } from './common-text.js';
 import * as expiry from './expiry.js';
 import { RULES_2_FORMAT, SCRIPTS_FORMAT, TYPES_FORMAT } from './format.js';
 import * as hashes from './hashes.js';
 import * as introspection from './introspection.js';
 import * as keys from './keys.js';
+import { lcs } from './lcs.js';
 import { LIST_COMMANDS } from './lists/commands.js';
-import { FIRST, FOURTH, SECOND, THIRD } from './lua/editions.js';
+import { FIRST_EDITION, FOURTH_EDITION, SECOND_EDITION, THIRD_EDITION } from './lua/editions.js';
 import * as moves from './moves.js';
 import { PUBLISH } from './publishing.js';
 import * as ranges from './ranges.js';
@@ -21,7 +21,7 @@ import { PEER_MESSAGE } from './subscribers.js';
 import { CHECK_KEYS, WATCH_KEYS } from './watch-commands.js';
 
 /** True if the reply may contain values, and can therefore be large. */
-export const answersValues = (command: StoreCommand, args: readonly string[]): boolean =>
+export const returnsValues = (command: StoreCommand, args: readonly string[]): boolean =>
   /^(GET|MGET|GETDEL|SCAN|GETEX|GETSET|GETRANGE|SUBSTR|HGET|HMGET|HGETALL|HKEYS|HVALS|HSCAN|HRANDFIELD|KEYS|SORT|SORT_RO|LCS|EVAL|EVALSHA|EVAL_RO|EVALSHA_RO)$/.test(
     command.name,
   ) ||
@@ -37,12 +37,12 @@ const generic = storeCommandsOf('generic');
 const server = storeCommandsOf('server');
 
 const scripting = storeCommandsOf('scripting');
-const [first, second] = [FIRST, SECOND].map((edition) => scriptCommands(() => RELEASED_COMMANDS, edition)) as [
+const [first, second] = [FIRST_EDITION, SECOND_EDITION].map((edition) => scriptCommands(() => LEGACY_SCRIPT_COMMANDS, edition)) as [
   ScriptCommands,
   ScriptCommands,
 ];
-const scripts = scriptCommands(() => STORE_COMMANDS, THIRD);
-const fourth = scriptCommands(() => STORE_COMMANDS, FOURTH);
+const scripts = scriptCommands(() => STORE_COMMANDS, THIRD_EDITION);
+const fourth = scriptCommands(() => STORE_COMMANDS, FOURTH_EDITION);
 /** Flags of script commands. Their keys are movable, because they follow a key count. */
 const SCRIPT = ['noscript', 'movablekeys'];
 
@@ -191,7 +191,7 @@ const FIRST_NEW_OP = 82;
 export const needsNewFormat = ({ op }: StoreCommand): boolean => op >= FIRST_NEW_OP;
 
 /** The commands that are available to scripts of the first two editions. */
-const RELEASED_COMMANDS: ReadonlyMap<string, StoreCommand> = byName(VERSION_1.filter((each) => !needsNewFormat(each)));
+const LEGACY_SCRIPT_COMMANDS: ReadonlyMap<string, StoreCommand> = byName(VERSION_1.filter((each) => !needsNewFormat(each)));
 
 /**
  * Returns the four script commands of an earlier release, starting at opcode `op`. They are needed while nodes of that release may still

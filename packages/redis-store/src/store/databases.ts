@@ -1,25 +1,25 @@
-import { Audience } from './audience.js';
-import { mixed } from './fingerprint.js';
+import { avalanche } from './fingerprint.js';
 import { Keyspace } from './keyspace.js';
-import { DATABASES } from './limits.js';
-import type { OverdueKeys } from './overdue.js';
+import { KeyspaceStats } from './keyspace-stats.js';
+import { DATABASE_COUNT } from './limits.js';
+import { LocalListeners } from './local-listeners.js';
+import type { OverdueKeyPolicy } from './overdue.js';
 import { ScriptCache } from './script-cache.js';
 import { Subscribers } from './subscribers.js';
-import { Tally } from './tally.js';
-import { Versions, type WatchedKey } from './watches.js';
+import { VersionGenerator, type WatchedKey } from './watches.js';
 
 /** The store's numbered Redis databases: keyspaces that share one log time. A database is allocated on first use. */
 export class Databases {
   #time = 0;
   #seed = 0;
-  readonly #versions = new Versions();
-  readonly #all: (Keyspace | undefined)[] = new Array(DATABASES).fill(undefined);
+  readonly #versionGenerator = new VersionGenerator();
+  readonly #all: (Keyspace | undefined)[] = new Array(DATABASE_COUNT).fill(undefined);
 
-  readonly overdue: OverdueKeys = { action: 'ignore' };
-  readonly tally = new Tally();
+  readonly overdue: OverdueKeyPolicy = { action: 'ignore' };
+  readonly tally = new KeyspaceStats();
 
   /** The blocked clients and pub/sub listeners that this replica notifies. */
-  audience = new Audience();
+  audience = new LocalListeners();
   /** Messages that the current command has published, which are not delivered yet. */
   #published: (readonly [channel: string, message: string])[] = [];
 
@@ -62,8 +62,8 @@ export class Databases {
     let [a, b] = [0, 0];
     for (const [number, { lanes }] of this.used()) {
       // Database 0 is not mixed, so that a store that uses only that database has the digest of its keyspace.
-      a = (a + (number === 0 ? lanes[0] : mixed(lanes[0] ^ number))) | 0;
-      b = (b + (number === 0 ? lanes[1] : mixed(lanes[1] ^ number))) | 0;
+      a = (a + (number === 0 ? lanes[0] : avalanche(lanes[0] ^ number))) | 0;
+      b = (b + (number === 0 ? lanes[1] : avalanche(lanes[1] ^ number))) | 0;
     }
     return [a, b].map((lane) => (lane >>> 0).toString(16).padStart(8, '0')).join('');
   }
@@ -76,7 +76,7 @@ export class Databases {
 
   /** Sets the log slot of the commands that follow, which determines watch versions and the random seed. */
   enter(slot: number): void {
-    this.#versions.at(slot);
+    this.#versionGenerator.at(slot);
     this.seed(slot);
   }
 
@@ -96,7 +96,7 @@ export class Databases {
   /** Returns the next number from the deterministic RNG, in [0, 2^32). */
   chance(): number {
     this.#seed = (this.#seed + 0x9e3779b9) | 0;
-    return mixed(this.#seed) >>> 0;
+    return avalanche(this.#seed) >>> 0;
   }
 
   publish(channel: string, message: string): void {
@@ -152,7 +152,7 @@ export class Databases {
   }
 
   #empty(): Keyspace {
-    const keys = new Keyspace(this.#versions, this.overdue, this.tally, (key) => this.audience.awaited.written(key));
+    const keys = new Keyspace(this.#versionGenerator, this.overdue, this.tally, (key) => this.audience.awaited.written(key));
     keys.setTime(this.#time);
     keys.recordTo(this.#undo);
     return keys;

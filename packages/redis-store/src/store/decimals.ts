@@ -2,8 +2,8 @@
  * Number of decimal places for INCRBYFLOAT, which uses exact fixed-point decimals with 17 places. So rounding never differs between
  * machines, and 0.1 + 0.2 is 0.3.
  */
-const PLACES = 17;
-const ONE = 10n ** BigInt(PLACES);
+const DECIMAL_PLACES = 17;
+const FIXED_POINT_SCALE = 10n ** BigInt(DECIMAL_PLACES);
 /** Max number of digits before the decimal point. It is far beyond practical use, and bounds the cost of a command. */
 const MAX_EXPONENT = 308;
 
@@ -16,7 +16,7 @@ export const parseDecimal = (text: string): bigint | undefined => {
   const [, sign, whole = '', fraction = '', exponent = '0'] = match;
   const digits = whole + fraction;
   if (digits === '') return undefined;
-  const shift = PLACES + Number(exponent) - fraction.length;
+  const shift = DECIMAL_PLACES + Number(exponent) - fraction.length;
   if (whole.length + Number(exponent) > MAX_EXPONENT) return /[1-9]/.test(digits) ? undefined : 0n;
   const exact = shift >= 0 ? BigInt(digits) * 10n ** BigInt(shift) : rounded(digits, -shift);
   return sign === '-' ? -exact : exact;
@@ -34,6 +34,6 @@ const rounded = (digits: string, cut: number): bigint => {
 /** Formats a decimal as Redis does: without an exponent or trailing zeros. */
 export const formatDecimal = (decimal: bigint): string => {
   const size = decimal < 0n ? -decimal : decimal;
-  const fraction = (size % ONE).toString().padStart(PLACES, '0').replace(/0+$/, '');
-  return `${decimal < 0n ? '-' : ''}${size / ONE}${fraction === '' ? '' : `.${fraction}`}`;
+  const fraction = (size % FIXED_POINT_SCALE).toString().padStart(DECIMAL_PLACES, '0').replace(/0+$/, '');
+  return `${decimal < 0n ? '-' : ''}${size / FIXED_POINT_SCALE}${fraction === '' ? '' : `.${fraction}`}`;
 };

@@ -7,19 +7,19 @@ const INFINITY = /^([+-]?)inf(?:inity)?$/i;
 /** Hexadecimal digits beyond these are below the precision of a double. */
 const MAX_HEX_DIGITS = 32;
 
-interface Parsed {
+interface ParsedDouble {
   readonly value: number;
   /** False if a finite number became infinite, or a nonzero one became zero. */
   readonly isInRange: boolean;
 }
 
-const rounded = (value: number, digits: string): Parsed => ({
+const rounded = (value: number, digits: string): ParsedDouble => ({
   value,
   isInRange: Number.isFinite(value) && (value !== 0 || !/[^0.]/.test(digits)),
 });
 
 /** Parses the whole string like C's `strtod`, but rejects leading whitespace and NaN. */
-export const readDouble = (text: string): Parsed | undefined => {
+export const readDouble = (text: string): ParsedDouble | undefined => {
   const decimal = DECIMAL.exec(text);
   if (decimal !== null) return rounded(Number(text), decimal[1]!);
   const infinity = INFINITY.exec(text);

@@ -1,17 +1,17 @@
 import type { Collection } from './collections/collection.js';
-import { Deadlines } from './deadlines.js';
+import { DeadlineHeap } from './deadline-heap.js';
 import type { Entry } from './entry.js';
-import { Packed } from './packed.js';
-import type { PackedText } from './records.js';
+import type { PackedText } from './record-block.js';
+import { StringArena } from './string-arena.js';
 import { type Page, Trie } from './trie.js';
 
 /** An immutable view of the entries at one point in time. Both collections can be iterated repeatedly. */
-export interface Frozen {
+export interface FrozenEntries {
   readonly packed: Iterable<PackedText>;
   readonly others: Iterable<Entry>;
 }
 
-class Other implements Entry {
+class TrieEntry implements Entry {
   readonly key: string;
   readonly hash: number;
   readonly value: string | Collection;
@@ -36,9 +36,9 @@ class Other implements Entry {
  * trie.
  */
 export class Entries {
-  readonly #packed = new Packed();
-  readonly #others = new Trie<Other>();
-  readonly #deadlines = new Deadlines<Other>({
+  readonly #stringArena = new StringArena();
+  readonly #others = new Trie<TrieEntry>();
+  readonly #deadlineHeap = new DeadlineHeap<TrieEntry>({
     before,
     placeOf: ({ place }) => place,
     setPlace: (other, place) => {
@@ -48,7 +48,7 @@ export class Entries {
   #collections = 0;
 
   get size(): number {
-    return this.#packed.size + this.#others.size;
+    return this.#stringArena.size + this.#others.size;
   }
 
   /** Number of entries that hold a collection. */
@@ -58,36 +58,36 @@ export class Entries {
 
   /** Number of entries that have a deadline. */
   get expiring(): number {
-    return this.#packed.expiring + this.#deadlines.size;
+    return this.#stringArena.expiring + this.#deadlineHeap.size;
   }
 
   /** The earliest deadline. */
   get nextDeadline(): number | undefined {
-    const [one, other] = [this.#packed.nextDeadline, this.#deadlines.first?.deadline];
+    const [one, other] = [this.#stringArena.nextDeadline, this.#deadlineHeap.first?.deadline];
     return one === undefined || other === undefined ? (one ?? other) : Math.min(one, other);
   }
 
   /** The entry with the earliest deadline. Ties go to the smaller key. */
   get nextToExpire(): Entry | undefined {
-    const [one, other] = [this.#packed.nextToExpire, this.#deadlines.first];
+    const [one, other] = [this.#stringArena.nextToExpire, this.#deadlineHeap.first];
     return one === undefined || (other !== undefined && before(other, one)) ? other : one;
   }
 
   /** Returns up to `most` entries whose deadline is at or before `time`. */
   due(time: number, most: number): readonly Entry[] {
-    const packed = this.#packed.due(time, most);
-    return [...packed, ...this.#deadlines.due(({ deadline }) => deadline! <= time, most - packed.length)];
+    const packed = this.#stringArena.due(time, most);
+    return [...packed, ...this.#deadlineHeap.due(({ deadline }) => deadline! <= time, most - packed.length)];
   }
 
   get(key: string, hash: number): Entry | undefined {
-    return this.#packed.get(key, hash) ?? this.#others.get(key, hash);
+    return this.#stringArena.get(key, hash) ?? this.#others.get(key, hash);
   }
 
   /** Inserts or replaces an entry. Returns the previous entry of its key. */
   set(entry: Entry): Entry | undefined {
-    const packed = this.#packed.take(entry.key, entry.hash);
-    if (this.#packed.add(entry)) return packed ?? this.#deleteOther(entry.key, entry.hash);
-    const other = new Other(entry);
+    const packed = this.#stringArena.take(entry.key, entry.hash);
+    if (this.#stringArena.add(entry)) return packed ?? this.#deleteOther(entry.key, entry.hash);
+    const other = new TrieEntry(entry);
     const previous = this.#others.set(other);
     this.#count(other, 1);
     if (previous !== undefined) this.#count(previous, -1);
@@ -96,17 +96,17 @@ export class Entries {
 
   /** Adds a packed string for a key that does not exist yet. Returns false if it cannot be packed, and must be added with `set`. */
   addText(text: PackedText, hash: number, a: number, b: number): boolean {
-    return this.#packed.addText(text, hash, a, b);
+    return this.#stringArena.addText(text, hash, a, b);
   }
 
   /** Deletes a key, and returns its entry. */
   delete(key: string, hash: number): Entry | undefined {
-    return this.#packed.take(key, hash) ?? this.#deleteOther(key, hash);
+    return this.#stringArena.take(key, hash) ?? this.#deleteOther(key, hash);
   }
 
   /** Returns a view of all entries that later writes do not affect. */
-  freeze(): Frozen {
-    return { packed: this.#packed.freeze(), others: this.#others.freeze() };
+  freeze(): FrozenEntries {
+    return { packed: this.#stringArena.freeze(), others: this.#others.freeze() };
   }
 
   /**
@@ -114,7 +114,7 @@ export class Entries {
    * when its keys total `bytes`.
    */
   page(from: number, count: number, bytes: number): Page<Entry> {
-    const pages = [this.#packed.page(from, count, bytes), this.#others.page(from, count, bytes)];
+    const pages = [this.#stringArena.page(from, count, bytes), this.#others.page(from, count, bytes)];
     // Both pages are complete only up to the hash at which the shorter one ends.
     const end = Math.min(...pages.map(({ next }) => next || 2 ** 32));
     const entries = pages.flatMap((page) => page.entries.filter(({ hash }) => hash >>> 0 < end));
@@ -128,11 +128,11 @@ export class Entries {
     return other;
   }
 
-  #count(other: Other, sign: 1 | -1): void {
+  #count(other: TrieEntry, sign: 1 | -1): void {
     if (typeof other.value !== 'string') this.#collections += sign;
     if (other.deadline === undefined) return;
-    if (sign > 0) this.#deadlines.add(other);
-    else this.#deadlines.remove(other);
+    if (sign > 0) this.#deadlineHeap.add(other);
+    else this.#deadlineHeap.remove(other);
   }
 }
 

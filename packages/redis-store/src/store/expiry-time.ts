@@ -16,17 +16,17 @@ export const deadlineFrom = (amount: string, { scale, from }: TimeUnit, now: num
   return Number.isSafeInteger(at) ? at : undefined;
 };
 
-const MAX = 2n ** 63n - 1n;
+const MAX_INT64 = 2n ** 63n - 1n;
 
 /**
  * Converts `amount` to log time (ms). Returns undefined beyond 64 bits, which is also Redis's limit. Deadlines are exact for 285,000 years,
  * and later ones are clamped to that.
  */
-export const farDeadlineFrom = (amount: string, { scale, from }: TimeUnit, now: number): number | undefined | Failure => {
+export const wideDeadlineFrom = (amount: string, { scale, from }: TimeUnit, now: number): number | undefined | Failure => {
   const count = parseInteger(amount);
   if (count === undefined) return NOT_AN_INTEGER;
   const ms = BigInt(count) * BigInt(scale);
   const at = ms + (from === 'now' ? BigInt(now) : 0n);
-  if (ms > MAX || ms < -MAX - 1n || at > MAX) return undefined;
+  if (ms > MAX_INT64 || ms < -MAX_INT64 - 1n || at > MAX_INT64) return undefined;
   return Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, Number(at)));
 };

@@ -1,4 +1,4 @@
-import { deadlineFrom, farDeadlineFrom, type TimeUnit } from './expiry-time.js';
+import { deadlineFrom, type TimeUnit, wideDeadlineFrom } from './expiry-time.js';
 import type { Keyspace } from './keyspace.js';
 import { Failure, type Reply } from './reply.js';
 
@@ -12,7 +12,7 @@ type Run = (keys: Keyspace, args: readonly string[]) => Reply;
 
 /** Builds EXPIRE and its variants: `key time [NX|XX|GT|LT]`. */
 const expiring =
-  (command: string, unit: TimeUnit, deadline: typeof farDeadlineFrom): Run =>
+  (command: string, unit: TimeUnit, deadline: typeof wideDeadlineFrom): Run =>
   (keys, [key, amount, ...words]) => {
     const condition = parseCondition(words);
     if (condition instanceof Failure) return condition;
@@ -26,13 +26,13 @@ const expiring =
   };
 
 /** EXPIRE as the first release executed it. */
-export const releasedExpire = expiring('expire', SECONDS, deadlineFrom);
+export const legacyExpire = expiring('expire', SECONDS, deadlineFrom);
 /** PEXPIRE as the first release executed it. */
-export const releasedPexpire = expiring('pexpire', MILLISECONDS, deadlineFrom);
-export const expire = expiring('expire', SECONDS, farDeadlineFrom);
-export const pexpire = expiring('pexpire', MILLISECONDS, farDeadlineFrom);
-export const expireat = expiring('expireat', UNIX_SECONDS, farDeadlineFrom);
-export const pexpireat = expiring('pexpireat', UNIX_MILLISECONDS, farDeadlineFrom);
+export const legacyPexpire = expiring('pexpire', MILLISECONDS, deadlineFrom);
+export const expire = expiring('expire', SECONDS, wideDeadlineFrom);
+export const pexpire = expiring('pexpire', MILLISECONDS, wideDeadlineFrom);
+export const expireat = expiring('expireat', UNIX_SECONDS, wideDeadlineFrom);
+export const pexpireat = expiring('pexpireat', UNIX_MILLISECONDS, wideDeadlineFrom);
 
 export const persist = (keys: Keyspace, [key]: readonly string[]): Reply => {
   const entry = keys.get(key!);

@@ -1,6 +1,6 @@
 import type { Collection } from './collections/collection.js';
-import { Fingerprint, mixed } from './fingerprint.js';
-import { type Item, ordered, type Page, pageOfFew, Trie } from './trie.js';
+import { avalanche, Fingerprint } from './fingerprint.js';
+import { type Item, ordered, type Page, smallCollectionPage, Trie } from './trie.js';
 import { chargeBytes, chargeReads, chargeWrite } from './work.js';
 
 /** A field of a hash. It is immutable: a write creates a new one. */
@@ -12,12 +12,12 @@ export interface Field extends Item {
 }
 
 /** Max number of fields that are kept as a list in insertion order, which clients display. Larger hashes use a trie, in hash order. */
-const MAX_LIST = 64;
+const MAX_LIST_FIELDS = 64;
 
 const fingerprint = new Fingerprint();
 
 const fieldOf = (key: string, value: string): Field => {
-  const hash = mixed(fingerprint.start(key).a);
+  const hash = avalanche(fingerprint.start(key).a);
   const { a, b } = fingerprint.feed(value);
   return { key, hash, value, a, b };
 };
@@ -50,7 +50,7 @@ export class Fields implements Collection {
     chargeReads(1);
     chargeBytes(name.length);
     const list = this.#list;
-    if (list === undefined) return this.#trie!.get(name, mixed(fingerprint.start(name).a))?.value;
+    if (list === undefined) return this.#trie!.get(name, avalanche(fingerprint.start(name).a))?.value;
     const index = placeOf(name, list);
     return index < 0 ? undefined : list[index]!.value;
   }
@@ -95,12 +95,12 @@ export class Fields implements Collection {
     return (this.#list ?? this.#trie!.freeze())[Symbol.iterator]();
   }
 
-  /** Returns a page for HSCAN, using `ordered` for a trie and `pageOfFew` for a list. */
+  /** Returns a page for HSCAN, using `ordered` for a trie and `smallCollectionPage` for a list. */
   page(from: number, count: number): Page<Field> {
     const trie = this.#trie;
     const options = { bytesOf: ({ key, value }: Field) => key.length + value.length };
     return trie === undefined
-      ? pageOfFew([...this.all()], this.bytes, from, options)
+      ? smallCollectionPage([...this.all()], this.bytes, from, options)
       : ordered((...page) => trie.page(...page), from, count, options);
   }
 
@@ -124,7 +124,7 @@ export class Fields implements Collection {
       return previous;
     }
     list.push(field);
-    if (list.length > MAX_LIST) {
+    if (list.length > MAX_LIST_FIELDS) {
       this.#trie = new Trie();
       for (const each of list) this.#trie.set(each);
       this.#list = undefined;
@@ -138,9 +138,9 @@ export class Fields implements Collection {
       return index < 0 ? undefined : this.#list.splice(index, 1)[0];
     }
     const trie = this.#trie!;
-    const taken = trie.delete(name, mixed(fingerprint.start(name).a));
+    const taken = trie.delete(name, avalanche(fingerprint.start(name).a));
     // The representation must depend only on the size, so that a replica that restored this hash from a snapshot has the same one.
-    if (trie.size <= MAX_LIST) {
+    if (trie.size <= MAX_LIST_FIELDS) {
       this.#list = [...trie.sorted()];
       this.#trie = undefined;
     }
@@ -150,7 +150,7 @@ export class Fields implements Collection {
   #count({ key, value, a, b }: Field, sign: 1 | -1): void {
     chargeWrite(key.length + value.length);
     this.bytes += sign * (key.length + value.length);
-    this.a = (this.a + sign * mixed(a)) | 0;
-    this.b = (this.b + sign * mixed(b)) | 0;
+    this.a = (this.a + sign * avalanche(a)) | 0;
+    this.b = (this.b + sign * avalanche(b)) | 0;
   }
 }

@@ -1,6 +1,6 @@
 /** Scratch buffer into which long strings are copied in chunks, because bytes are faster to read than chars. */
-const ROOM = Buffer.allocUnsafeSlow(16 * 1024);
-const LONG = 1024;
+const SCRATCH_BUFFER = Buffer.allocUnsafeSlow(16 * 1024);
+const MIN_BUFFERED_CHARS = 1024;
 
 /**
  * An incremental 64-bit hash in two 32-bit lanes (FNV-1a with two primes). It can be resumed, so APPEND hashes only the new bytes. The
@@ -47,7 +47,7 @@ export class Fingerprint {
 
   /** Feeds a latin1 string, one byte per char. */
   feed(text: string): this {
-    if (text.length >= LONG) return this.#feedLong(text);
+    if (text.length >= MIN_BUFFERED_CHARS) return this.#feedLong(text);
     let { a, b } = this;
     for (let i = 0; i < text.length; i++) {
       const code = text.charCodeAt(i);
@@ -60,7 +60,8 @@ export class Fingerprint {
   }
 
   #feedLong(text: string): this {
-    for (let at = 0; at < text.length; at += ROOM.length) this.feedBytes(ROOM, 0, ROOM.write(text.slice(at, at + ROOM.length), 'latin1'));
+    for (let at = 0; at < text.length; at += SCRATCH_BUFFER.length)
+      this.feedBytes(SCRATCH_BUFFER, 0, SCRATCH_BUFFER.write(text.slice(at, at + SCRATCH_BUFFER.length), 'latin1'));
     return this;
   }
 
@@ -70,7 +71,7 @@ export class Fingerprint {
 }
 
 /** Mixes a lane so that every input bit affects all 32 output bits (murmur3's finalizer). */
-export const mixed = (lane: number): number => {
+export const avalanche = (lane: number): number => {
   let x = lane ^ (lane >>> 16);
   x = Math.imul(x, 0x85ebca6b);
   x ^= x >>> 13;

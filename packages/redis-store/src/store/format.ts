@@ -3,15 +3,15 @@ import type { Call, Request, Requests } from './request.js';
 
 /**
  * The original encoding of commands, in the log and on the wire. A replica that cannot decode a command would diverge. So everything that
- * old nodes support is still written in this format, byte for byte, and only new features use `NEW`.
+ * old nodes support is still written in this format, byte for byte, and only new features use `NEW_FORMAT`.
  */
-export const OLD = 1;
+export const OLD_FORMAT = 1;
 /**
- * The encoding for requests that `OLD` cannot express. It must not be proposed until the log has been upgraded to its second format (`SYNOD
+ * The encoding for requests that `OLD_FORMAT` cannot express. It must not be proposed until the log has been upgraded to its second format (`SYNOD
  * UPGRADE`).
  */
-export const NEW = 2;
-export type Format = typeof OLD | typeof NEW;
+export const NEW_FORMAT = 2;
+export type Format = typeof OLD_FORMAT | typeof NEW_FORMAT;
 
 /** The first format of the protocol's log whose nodes all support the second edition of scripts. */
 export const SCRIPTS_FORMAT = 5;
@@ -28,9 +28,9 @@ export const RULES_2_FORMAT = 8;
 const LAST_OLD_OP = 23;
 
 /** Max expiry argument, in seconds or milliseconds, that nodes of the old format can represent. */
-const FAR = 9e12;
+const MAX_OLD_EXPIRY_ARGUMENT = 9e12;
 
-const isFar = (word: string | undefined): boolean => Math.abs(Number(word)) > FAR;
+const isFar = (word: string | undefined): boolean => Math.abs(Number(word)) > MAX_OLD_EXPIRY_ARGUMENT;
 
 /**
  * Returns the opcode with which nodes of the old format execute exactly the same command for these arguments, or undefined if there is
@@ -62,4 +62,4 @@ const isOld = ({ command, args, database }: Call): boolean => !database && oldOp
 export const isOldRequest = (request: Request): boolean => ('command' in request ? isOld(request) : request.transaction.every(isOld));
 
 /** Returns the oldest format that can encode all the requests. */
-export const formatOf = (requests: Requests): Format => (requests.every(isOldRequest) ? OLD : NEW);
+export const formatOf = (requests: Requests): Format => (requests.every(isOldRequest) ? OLD_FORMAT : NEW_FORMAT);

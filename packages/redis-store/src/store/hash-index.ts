@@ -1,13 +1,13 @@
 /** Number of slots in a bucket, indexed by the low bits of a hash. */
-const SLOTS = 512;
-const MASK = SLOTS - 1;
+const BUCKET_SLOTS = 512;
+const SLOT_MASK = BUCKET_SLOTS - 1;
 /** Max number of entries in a bucket. A full bucket is split, which keeps probe sequences short. */
-const FULL = 384;
+const MAX_BUCKET_ENTRIES = 384;
 /** Max directory entries per bucket. Only very similar hashes would need more. */
-const MAX_SPREAD = 32;
+const MAX_DIRECTORY_PER_BUCKET = 32;
 
 /** An index entry: a key's hash and the location of its record. */
-export interface Place {
+export interface IndexEntry {
   /** The hash, as an unsigned integer. */
   readonly hash: number;
   readonly location: number;
@@ -15,7 +15,7 @@ export interface Place {
 
 /** A linear-probing table of hashes that share their high bits, each with its location. A location of 0 marks a free slot. */
 class Bucket {
-  readonly slots = new Uint32Array(2 * SLOTS);
+  readonly slots = new Uint32Array(2 * BUCKET_SLOTS);
   size = 0;
 
   constructor(
@@ -24,8 +24,8 @@ class Bucket {
   ) {}
 
   add(hash: number, location: number): void {
-    let slot = hash & MASK;
-    while (this.slots[2 * slot + 1] !== 0) slot = (slot + 1) & MASK;
+    let slot = hash & SLOT_MASK;
+    while (this.slots[2 * slot + 1] !== 0) slot = (slot + 1) & SLOT_MASK;
     this.#put(slot, hash, location);
     this.size++;
   }
@@ -33,11 +33,11 @@ class Bucket {
   /** Removes an entry by backward-shift deletion: later entries that it had displaced move into the gap. */
   remove(hash: number, location: number): void {
     const { slots } = this;
-    let hole = hash & MASK;
-    while (slots[2 * hole + 1] !== location) hole = (hole + 1) & MASK;
-    for (let slot = (hole + 1) & MASK; slots[2 * slot + 1] !== 0; slot = (slot + 1) & MASK) {
-      const wanted = slots[2 * slot]! & MASK;
-      if (((slot - wanted) & MASK) < ((slot - hole) & MASK)) continue;
+    let hole = hash & SLOT_MASK;
+    while (slots[2 * hole + 1] !== location) hole = (hole + 1) & SLOT_MASK;
+    for (let slot = (hole + 1) & SLOT_MASK; slots[2 * slot + 1] !== 0; slot = (slot + 1) & SLOT_MASK) {
+      const wanted = slots[2 * slot]! & SLOT_MASK;
+      if (((slot - wanted) & SLOT_MASK) < ((slot - hole) & SLOT_MASK)) continue;
       this.#put(hole, slots[2 * slot]!, slots[2 * slot + 1]!);
       hole = slot;
     }
@@ -66,7 +66,7 @@ export class HashIndex {
   /** Returns the location of a key's record, or 0 if there is none. */
   find(hash: number, key: string): number {
     const { slots } = this.#bucket(hash);
-    for (let slot = hash & MASK; ; slot = (slot + 1) & MASK) {
+    for (let slot = hash & SLOT_MASK; ; slot = (slot + 1) & SLOT_MASK) {
       const location = slots[2 * slot + 1]!;
       if (location === 0 || (slots[2 * slot] === hash >>> 0 && this.matches(location, key))) return location;
     }
@@ -75,7 +75,7 @@ export class HashIndex {
   /** Adds an entry. Returns false if it does not fit, because too many hashes are equal or nearly equal. */
   add(hash: number, location: number): boolean {
     for (let bucket = this.#bucket(hash); ; bucket = this.#bucket(hash)) {
-      if (bucket.size < FULL) {
+      if (bucket.size < MAX_BUCKET_ENTRIES) {
         bucket.add(hash, location);
         return true;
       }
@@ -88,10 +88,10 @@ export class HashIndex {
   }
 
   /** Returns the entries of one bucket from hash `from` on, in hash order, and the hash at which the next bucket starts. */
-  range(from: number): { readonly places: readonly Place[]; readonly end: number } {
+  range(from: number): { readonly places: readonly IndexEntry[]; readonly end: number } {
     const { slots, depth } = this.#bucket(from);
-    const places: Place[] = [];
-    for (let slot = 0; slot < SLOTS; slot++) {
+    const places: IndexEntry[] = [];
+    for (let slot = 0; slot < BUCKET_SLOTS; slot++) {
       const [hash, location] = [slots[2 * slot]!, slots[2 * slot + 1]!];
       if (location !== 0 && hash >= from) places.push({ hash, location });
     }
@@ -109,12 +109,12 @@ export class HashIndex {
 
   #divide(bucket: Bucket, hash: number): boolean {
     if (bucket.depth === this.#depth) {
-      if (this.#directory.length >= MAX_SPREAD * this.#buckets) return false;
+      if (this.#directory.length >= MAX_DIRECTORY_PER_BUCKET * this.#buckets) return false;
       this.#directory = this.#directory.flatMap((each) => [each, each]);
       this.#depth++;
     }
     const halves = [new Bucket(bucket.depth + 1), new Bucket(bucket.depth + 1)] as const;
-    for (let slot = 0; slot < SLOTS; slot++) {
+    for (let slot = 0; slot < BUCKET_SLOTS; slot++) {
       const location = bucket.slots[2 * slot + 1]!;
       if (location === 0) continue;
       const each = bucket.slots[2 * slot]!;

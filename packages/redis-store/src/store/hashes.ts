@@ -1,10 +1,10 @@
 import type { Databases } from './databases.js';
 import { formatDecimal, isInfinite, parseDecimal } from './decimals.js';
-import { checkPickCount, draw } from './draw.js';
 import { type Field, Fields } from './fields.js';
 import { add, parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from './limits.js';
+import { checkPickCount, randomSample } from './random-sample.js';
 import { Failure, NOT_A_FLOAT, NOT_AN_INTEGER, OK, REPLY_TOO_LARGE, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE } from './reply.js';
 import { parseScan, scanReply } from './scan-options.js';
 
@@ -55,12 +55,12 @@ const everything =
   };
 
 /** Bytes that a string takes in a message in addition to its content. */
-const STRING_OVERHEAD = 2;
+const STRING_OVERHEAD_BYTES = 2;
 
 const fitsReply = (fields: Fields, of: (field: Field) => readonly string[]): boolean => {
   let room = MAX_REPLY_BYTES;
   for (const field of fields) {
-    for (const { length } of of(field)) room -= length + STRING_OVERHEAD;
+    for (const { length } of of(field)) room -= length + STRING_OVERHEAD_BYTES;
     if (room < 0) return false;
   }
   return true;
@@ -126,7 +126,7 @@ export const hrandfield = (keys: Keyspace, [key, amount, word, ...rest]: Words, 
   if (fields === undefined) return amount === undefined ? null : [];
   const tooMany = checkPickCount(count, 'fields', word !== undefined);
   if (tooMany !== undefined) return tooMany;
-  const picked = draw(fields, Number(count), databases);
+  const picked = randomSample(fields, Number(count), databases);
   if (amount === undefined) return picked[0]!.key;
   const bytes = picked.reduce((sum, field) => sum + field.key.length + field.value.length, 0);
   return bytes > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : picked.flatMap((field) => (word === undefined ? [field.key] : nameAndValue(field)));

@@ -3,7 +3,7 @@ import type { Entry } from './entry.js';
 import { filterByGlob } from './glob.js';
 import { parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
-import { DATABASES, MAX_REPLY_BYTES } from './limits.js';
+import { DATABASE_COUNT, MAX_REPLY_BYTES } from './limits.js';
 import { Failure, NOT_AN_INTEGER, OK, REPLY_TOO_LARGE, type Reply, replyWeight, Status, SYNTAX_ERROR } from './reply.js';
 import { hasLegacyRules } from './rules.js';
 import { parseScan, scanReply } from './scan-options.js';
@@ -50,7 +50,7 @@ export const parseDatabase = (text: string): number | Failure => {
   const number = parseInteger(text);
   if (number === undefined) return NOT_AN_INTEGER;
   if ((number < -(2 ** 31) || number >= 2 ** 31) && !hasLegacyRules()) return NOT_AN_INT32;
-  return number >= 0 && number < DATABASES ? Number(number) : NO_DATABASE;
+  return number >= 0 && number < DATABASE_COUNT ? Number(number) : NO_DATABASE;
 };
 const NOT_AN_INT32 = new Failure('ERR value is out of range, value must between -2147483648 and 2147483647');
 const NO_DATABASE = new Failure(`ERR DB index is out of range`);

@@ -1,14 +1,14 @@
-import type { Collection, Kind } from './collections/collection.js';
-import { Entries, type Frozen } from './entries.js';
+import type { Collection, CollectionClass } from './collections/collection.js';
+import { Entries, type FrozenEntries } from './entries.js';
 import { type Entry, type StringEntry, WrongType } from './entry.js';
-import { Fingerprint, mixed } from './fingerprint.js';
-import { MAX_EXPIRED_AT_ONCE, MAX_PAGE_BYTES } from './limits.js';
-import { Overdue, type OverdueKeys } from './overdue.js';
+import { avalanche, Fingerprint } from './fingerprint.js';
+import type { KeyspaceStats } from './keyspace-stats.js';
+import { MAX_EXPIRED_KEYS_PER_ADVANCE, MAX_PAGE_BYTES } from './limits.js';
+import { OverdueKeyError, type OverdueKeyPolicy } from './overdue.js';
 import { PagedString } from './paged-string.js';
-import type { PackedText } from './records.js';
-import type { Tally } from './tally.js';
+import type { PackedText } from './record-block.js';
 import { ordered, type Page } from './trie.js';
-import { type Versions, Watches } from './watches.js';
+import { type VersionGenerator, Watches } from './watches.js';
 import { chargeBytes, chargeReads } from './work.js';
 
 /** True if the entry holds a stream. Blocked group consumers must be woken when a stream is removed. */
@@ -37,13 +37,13 @@ export class Keyspace {
   readonly watches: Watches;
 
   constructor(
-    versions: Versions,
-    private readonly overdue: OverdueKeys,
-    private readonly tally: Tally,
+    versionGenerator: VersionGenerator,
+    private readonly overdue: OverdueKeyPolicy,
+    private readonly keyspaceStats: KeyspaceStats,
     /** Called with a key whose collection has changed. */
     private readonly changed: (key: string) => void,
   ) {
-    this.watches = new Watches(versions);
+    this.watches = new Watches(versionGenerator);
   }
 
   /** The log time of the last command or tick, in ms. */
@@ -81,7 +81,7 @@ export class Keyspace {
     chargeBytes(key.length);
     const entry = this.#entries.get(key, this.#locate(key));
     const isThere = entry !== undefined && this.#isThere(entry);
-    this.tally.lookedFor(isThere);
+    this.keyspaceStats.lookedFor(isThere);
     return isThere ? entry : undefined;
   }
 
@@ -95,9 +95,9 @@ export class Keyspace {
   /**
    * Returns the collection of a key for reading, or undefined if the key does not exist. Throws `WrongType` if the key holds another type.
    */
-  held<C extends Collection>(kind: Kind<C>, key: string): C | undefined {
+  held<C extends Collection>(collectionClass: CollectionClass<C>, key: string): C | undefined {
     const value = this.get(key)?.value;
-    if (value === undefined || value instanceof kind) return value;
+    if (value === undefined || value instanceof collectionClass) return value;
     throw new WrongType();
   }
 
@@ -119,11 +119,16 @@ export class Keyspace {
    * Modifies a key's collection with `work`. Creates the collection if needed, and deletes it if it ends up empty, unless it `staysEmpty`.
    * With `quietly`, blocked clients are not woken. Throws `WrongType` if the key holds another type.
    */
-  change<C extends Collection, T>(kind: Kind<C>, key: string, work: (collection: C) => T, how: 'telling' | 'quietly' = 'telling'): T {
+  change<C extends Collection, T>(
+    collectionClass: CollectionClass<C>,
+    key: string,
+    work: (collection: C) => T,
+    how: 'telling' | 'quietly' = 'telling',
+  ): T {
     const entry = this.get(key);
     const value = entry?.value;
-    if (value !== undefined && !(value instanceof kind)) throw new WrongType();
-    const current = value ?? new kind(this.#owner);
+    if (value !== undefined && !(value instanceof collectionClass)) throw new WrongType();
+    const current = value ?? new collectionClass(this.#owner);
     const collection = current.owner === this.#owner ? current : (current.successor(this.#owner) as C);
     const result = work(collection);
     this.#isQuiet = how === 'quietly';
@@ -181,7 +186,7 @@ export class Keyspace {
   advance(time: number): void {
     this.#time = Math.max(this.#time, time);
     if (this.watches.size > 0) this.watches.lapse(this.#time);
-    for (let swept = 0; swept < MAX_EXPIRED_AT_ONCE; swept++) {
+    for (let swept = 0; swept < MAX_EXPIRED_KEYS_PER_ADVANCE; swept++) {
       const next = this.#entries.nextDeadline;
       if (next === undefined || next > this.#time) return;
       this.#expire(this.#entries.nextToExpire!.key);
@@ -205,7 +210,7 @@ export class Keyspace {
     const { bytes, from, keyLength, valueLength } = text;
     const deadline = text.deadline < 0 ? undefined : text.deadline;
     const valueFrom = from + keyLength;
-    const hash = mixed(this.#fingerprint.startBytes(bytes, from, valueFrom).a);
+    const hash = avalanche(this.#fingerprint.startBytes(bytes, from, valueFrom).a);
     const { a, b } = this.#fingerprint.feedBytes(bytes, valueFrom, valueFrom + valueLength);
     if (this.#entries.addText(text, hash, a, b)) this.#count({ a, b, deadline }, 1);
     else this.restore(bytes.toString('latin1', from, valueFrom), bytes.toString('latin1', valueFrom, valueFrom + valueLength), deadline);
@@ -234,7 +239,7 @@ export class Keyspace {
     this.#owner = {};
   }
 
-  freeze(): Frozen {
+  freeze(): FrozenEntries {
     this.#owner = {};
     return this.#entries.freeze();
   }
@@ -242,14 +247,14 @@ export class Keyspace {
   /** True if the entry is visible to the current command. An expired entry is handled as `overdue` specifies. */
   #isThere(entry: Entry): boolean {
     if (this.#alive(entry)) return true;
-    if (this.overdue.action === 'stop') throw new Overdue();
+    if (this.overdue.action === 'stop') throw new OverdueKeyError();
     if (this.overdue.action === 'remove') this.#expire(entry.key);
     return false;
   }
 
   #expire(key: string): void {
     this.delete(key);
-    this.tally.expired++;
+    this.keyspaceStats.expired++;
   }
 
   #alive({ deadline }: Entry): boolean {
@@ -267,7 +272,7 @@ export class Keyspace {
       this.#keyA = fingerprint.a;
       this.#keyB = fingerprint.b;
     }
-    return mixed(fingerprint.a);
+    return avalanche(fingerprint.a);
   }
 
   /** Feeds a value into the fingerprint, continuing from the key that `#locate` has hashed. */
@@ -299,7 +304,7 @@ export class Keyspace {
 
   #count({ a, b, deadline }: Pick<Entry, 'a' | 'b' | 'deadline'>, sign: 1 | -1): void {
     const at = deadline === undefined ? 0 : deadline ^ Math.imul(deadline / 2 ** 32, 0x9e3779b1);
-    this.#digestA = (this.#digestA + sign * mixed(a ^ at)) | 0;
-    this.#digestB = (this.#digestB + sign * mixed(b ^ mixed(at))) | 0;
+    this.#digestA = (this.#digestA + sign * avalanche(a ^ at)) | 0;
+    this.#digestB = (this.#digestB + sign * avalanche(b ^ avalanche(at))) | 0;
   }
 }

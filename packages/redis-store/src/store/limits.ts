@@ -4,7 +4,7 @@
  */
 
 /** Number of Redis databases, which are numbered from 0. */
-export const DATABASES = 16;
+export const DATABASE_COUNT = 16;
 
 /** Max bytes of a value, including one grown by APPEND. */
 export const MAX_VALUE_BYTES = 4 << 20;
@@ -42,7 +42,7 @@ export const MAX_TRANSACTION_STEPS = 50_000_000;
 export const MAX_SCRIPT_CACHE_BYTES = 8 << 20;
 
 /** Log time in ms for which a key stays watched after its last WATCH. After that, EXEC treats the key as changed. */
-export const WATCH_TIME = 300_000;
+export const WATCH_TTL_MS = 300_000;
 
 /** Max number of watched keys per database. Beyond it, the least recently watched keys count as changed. */
 export const MAX_WATCHED_KEYS = 100_000;
@@ -51,4 +51,4 @@ export const MAX_WATCHED_KEYS = 100_000;
  * Max number of expired keys that one `advance` removes: about 5 ms on a slow machine. An expired key is already invisible to commands, so
  * removal is only cleanup.
  */
-export const MAX_EXPIRED_AT_ONCE = 1_000;
+export const MAX_EXPIRED_KEYS_PER_ADVANCE = 1_000;

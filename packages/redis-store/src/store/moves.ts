@@ -4,7 +4,7 @@ import type { Keyspace } from './keyspace.js';
 import { Failure, OK, type Reply, SYNTAX_ERROR } from './reply.js';
 
 const NO_SUCH_KEY = new Failure('ERR no such key');
-const SAME_PLACE = new Failure('ERR source and destination objects are the same');
+const SAME_SOURCE_AND_TARGET = new Failure('ERR source and destination objects are the same');
 
 /** `RENAME from to`. The key keeps its deadline. */
 export const rename = (keys: Keyspace, [from, to]: readonly string[]): Reply => {
@@ -29,7 +29,7 @@ export const move = (keys: Keyspace, [key, to]: readonly string[], databases: Da
   const number = parseDatabase(to!);
   if (number instanceof Failure) return number;
   const target = databases.at(number);
-  if (target === keys) return SAME_PLACE;
+  if (target === keys) return SAME_SOURCE_AND_TARGET;
   const entry = keys.get(key!);
   if (entry === undefined || target.get(key!) !== undefined) return 0;
   target.set(key!, keys.share(entry), entry.deadline);
@@ -49,7 +49,7 @@ export const copy = (keys: Keyspace, [from, to, ...words]: readonly string[], da
       target = databases.at(number);
     } else return SYNTAX_ERROR;
   }
-  if (from === to && target === keys) return SAME_PLACE;
+  if (from === to && target === keys) return SAME_SOURCE_AND_TARGET;
   const entry = keys.get(from!);
   if (entry === undefined || (!replace && target.get(to!) !== undefined)) return 0;
   target.set(to!, keys.share(entry), entry.deadline);

@@ -1,6 +1,6 @@
 import type { Collection } from './collections/collection.js';
 import { Sequence } from './collections/sequence.js';
-import { Fingerprint, mixed } from './fingerprint.js';
+import { avalanche, Fingerprint } from './fingerprint.js';
 import { chargeBytes, chargeWrite } from './work.js';
 
 /** Size of a page. It affects the digest, so all replicas must use the same size. */
@@ -92,8 +92,8 @@ export class PagedString implements Collection, StringView {
     chargeWrite(page.length);
     const { a, b } = fingerprint.start(String(index)).feed(page);
     this.bytes += sign * page.length;
-    this.a = (this.a + sign * mixed(a)) | 0;
-    this.b = (this.b + sign * mixed(b)) | 0;
+    this.a = (this.a + sign * avalanche(a)) | 0;
+    this.b = (this.b + sign * avalanche(b)) | 0;
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Codec } from '@synod/core';
-import { counted, list, type Reader, textSize, varintSize, Writer, whole } from './bytes.js';
+import { type ByteReader, ByteWriter, concatWithCount, decodeAll, readList, textSize, varintSize } from './bytes.js';
 import { Failure, OK, type Reply, Status } from './reply.js';
 
 const VERSION = 1;
@@ -8,31 +8,31 @@ const [NIL, OKAY, STATUS, FAILURE, BULK, INTEGER, NEGATIVE, BIG, ARRAY] = [0, 1,
 /** The codec for replies: a version byte, then an array of replies. Each reply is a tag followed by its payload. */
 export const repliesCodec: Codec<readonly Reply[]> = {
   encode(replies) {
-    const writer = new Writer(Buffer.allocUnsafe(1 + replySize(replies)));
-    writer.u8(VERSION);
-    writeReply(writer, replies);
-    return writer.bytes;
+    const byteWriter = new ByteWriter(Buffer.allocUnsafe(1 + replySize(replies)));
+    byteWriter.u8(VERSION);
+    writeReply(byteWriter, replies);
+    return byteWriter.bytes;
   },
-  decode: (bytes) => whole(bytes, readReplies),
+  decode: (bytes) => decodeAll(bytes, readReplies),
   // The encoding is self-delimiting, so a batch is a count followed by its items.
   batch: {
-    join: counted,
+    join: concatWithCount,
     encodeAll(batches) {
       let size = varintSize(batches.length);
       for (const replies of batches) size += 1 + replySize(replies);
-      const writer = new Writer(Buffer.allocUnsafe(size));
-      writer.varint(batches.length);
+      const byteWriter = new ByteWriter(Buffer.allocUnsafe(size));
+      byteWriter.varint(batches.length);
       for (const replies of batches) {
-        writer.u8(VERSION);
-        writeReply(writer, replies);
+        byteWriter.u8(VERSION);
+        writeReply(byteWriter, replies);
       }
-      return writer.bytes;
+      return byteWriter.bytes;
     },
-    decodeAll: (bytes) => whole(bytes, (reader) => list(reader, readReplies)),
+    decodeAll: (bytes) => decodeAll(bytes, (reader) => readList(reader, readReplies)),
   },
 };
 
-const readReplies = (reader: Reader): readonly Reply[] => {
+const readReplies = (reader: ByteReader): readonly Reply[] => {
   const version = reader.u8();
   if (version !== VERSION) throw new Error(`replies of format ${version}; this node reads format ${VERSION}`);
   const replies = readReply(reader);
@@ -52,29 +52,29 @@ const replySize = (reply: Reply): number => {
   return size;
 };
 
-const writeReply = (writer: Writer, reply: Reply): void => {
-  if (reply === null) writer.u8(NIL!);
-  else if (reply === OK) writer.u8(OKAY!);
-  else if (typeof reply === 'string') writeText(writer, BULK!, reply);
+const writeReply = (byteWriter: ByteWriter, reply: Reply): void => {
+  if (reply === null) byteWriter.u8(NIL!);
+  else if (reply === OK) byteWriter.u8(OKAY!);
+  else if (typeof reply === 'string') writeText(byteWriter, BULK!, reply);
   else if (typeof reply === 'number') {
-    writer.u8(reply < 0 ? NEGATIVE! : INTEGER!);
-    writer.varint(Math.abs(reply));
-  } else if (typeof reply === 'bigint') writeText(writer, BIG!, String(reply));
-  else if (reply instanceof Status) writeText(writer, STATUS!, reply.status);
-  else if (reply instanceof Failure) writeText(writer, FAILURE!, reply.error);
+    byteWriter.u8(reply < 0 ? NEGATIVE! : INTEGER!);
+    byteWriter.varint(Math.abs(reply));
+  } else if (typeof reply === 'bigint') writeText(byteWriter, BIG!, String(reply));
+  else if (reply instanceof Status) writeText(byteWriter, STATUS!, reply.status);
+  else if (reply instanceof Failure) writeText(byteWriter, FAILURE!, reply.error);
   else {
-    writer.u8(ARRAY!);
-    writer.varint(reply.length);
-    for (const each of reply) writeReply(writer, each);
+    byteWriter.u8(ARRAY!);
+    byteWriter.varint(reply.length);
+    for (const each of reply) writeReply(byteWriter, each);
   }
 };
 
-const writeText = (writer: Writer, tag: number, text: string): void => {
-  writer.u8(tag);
-  writer.text(text);
+const writeText = (byteWriter: ByteWriter, tag: number, text: string): void => {
+  byteWriter.u8(tag);
+  byteWriter.text(text);
 };
 
-const readReply = (reader: Reader): Reply => {
+const readReply = (reader: ByteReader): Reply => {
   const tag = reader.u8();
   switch (tag) {
     case NIL:
@@ -94,7 +94,7 @@ const readReply = (reader: Reader): Reply => {
     case BIG:
       return BigInt(reader.text());
     case ARRAY:
-      return list(reader, readReply);
+      return readList(reader, readReply);
     default:
       throw new Error(`unknown reply tag ${tag}`);
   }

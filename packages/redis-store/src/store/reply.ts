@@ -15,7 +15,7 @@ export class Failure {
 }
 
 /** The error of a script that was stopped and rolled back at a limit that Redis does not have. */
-export class Stopped extends Failure {}
+export class ScriptLimitFailure extends Failure {}
 
 export const OK = new Status('OK');
 export const WRONG_TYPE = new Failure('WRONGTYPE Operation against a key holding the wrong kind of value');

@@ -1,9 +1,9 @@
 import type { Codec } from '@synod/core';
-import { counted, list, type Reader, textSize, varintSize, Writer, whole } from './bytes.js';
-import { type StoreCommand, takes } from './command.js';
+import { type ByteReader, ByteWriter, concatWithCount, decodeAll, readList, textSize, varintSize } from './bytes.js';
+import { acceptsArgumentCount, type StoreCommand } from './command.js';
 import { COMMAND_OF_OP } from './commands.js';
-import { type Format, formatOf, NEW, OLD, oldOp } from './format.js';
-import { DATABASES } from './limits.js';
+import { type Format, formatOf, NEW_FORMAT, OLD_FORMAT, oldOp } from './format.js';
+import { DATABASE_COUNT } from './limits.js';
 
 /** One command with its arguments. */
 export interface Call {
@@ -27,22 +27,24 @@ export type Requests = readonly Request[];
 const EXEC = 0;
 
 /** Size in bytes from which copying a command dominates its cost. */
-const LARGE = 64 * 1024;
+const LARGE_COMMAND_BYTES = 64 * 1024;
 
 /**
  * Allocates the buffer for an encoded command. A large one gets a spare byte in front for the command count, so that it can become a batch
  * of one without a copy.
  */
-const roomFor = (size: number): Buffer => (size < LARGE ? Buffer.allocUnsafe(size) : Buffer.allocUnsafeSlow(1 + size).subarray(1));
+const roomFor = (size: number): Buffer =>
+  size < LARGE_COMMAND_BYTES ? Buffer.allocUnsafe(size) : Buffer.allocUnsafeSlow(1 + size).subarray(1);
 
 const joined = (parts: readonly Uint8Array[]): Buffer => {
-  const [{ buffer, byteOffset, length } = NOTHING] = parts;
-  if (parts.length !== 1 || length < LARGE || byteOffset !== 1 || buffer.byteLength !== 1 + length) return counted(parts);
-  const whole = Buffer.from(buffer);
-  whole[0] = 1;
-  return whole;
+  const [{ buffer, byteOffset, length } = EMPTY_BYTES] = parts;
+  if (parts.length !== 1 || length < LARGE_COMMAND_BYTES || byteOffset !== 1 || buffer.byteLength !== 1 + length)
+    return concatWithCount(parts);
+  const decodeAll = Buffer.from(buffer);
+  decodeAll[0] = 1;
+  return decodeAll;
 };
-const NOTHING = new Uint8Array(0);
+const EMPTY_BYTES = new Uint8Array(0);
 
 /**
  * The codec for requests: `format, count, request…`. A request is a call, or `0, call count, call…` for a transaction. A call is `op,
@@ -51,54 +53,57 @@ const NOTHING = new Uint8Array(0);
 export const requestsCodec: Codec<Requests> = {
   encode(requests) {
     const format = formatOf(requests);
-    const writer = new Writer(roomFor(requestsSize(requests, format)));
-    writer.u8(format);
-    writer.varint(requests.length);
+    const byteWriter = new ByteWriter(roomFor(requestsSize(requests, format)));
+    byteWriter.u8(format);
+    byteWriter.varint(requests.length);
     for (const request of requests) {
-      if ('command' in request) writeCall(writer, request, format);
+      if ('command' in request) writeCall(byteWriter, request, format);
       else {
-        writer.u8(EXEC);
-        writer.varint(request.transaction.length);
-        for (const call of request.transaction) writeCall(writer, call, format);
+        byteWriter.u8(EXEC);
+        byteWriter.varint(request.transaction.length);
+        for (const call of request.transaction) writeCall(byteWriter, call, format);
       }
     }
-    return writer.bytes;
+    return byteWriter.bytes;
   },
-  decode: (bytes) => whole(bytes, readRequests),
-  describe: (requests) => requests.slice(0, MAX_DESCRIBED).map(requestText).join('; '),
+  decode: (bytes) => decodeAll(bytes, readRequests),
+  describe: (requests) => requests.slice(0, MAX_DESCRIBED_ITEMS).map(requestText).join('; '),
   // The encoding is self-delimiting, so a batch is a count followed by its items.
   batch: {
     join: joined,
-    encodeAll: (values) => counted(values.map(requestsCodec.encode)),
-    decodeAll: (bytes) => whole(bytes, (reader) => list(reader, readRequests)),
+    encodeAll: (values) => concatWithCount(values.map(requestsCodec.encode)),
+    decodeAll: (bytes) => decodeAll(bytes, (reader) => readList(reader, readRequests)),
   },
 };
 
 /** Max number of requests, calls or arguments in a description. More would not fit into a message anyway. */
-const MAX_DESCRIBED = 50;
+const MAX_DESCRIBED_ITEMS = 50;
 const MAX_DESCRIBED_CHARACTERS = 100;
 
 const wordText = (word: string): string =>
   JSON.stringify(word.length > MAX_DESCRIBED_CHARACTERS ? `${word.slice(0, MAX_DESCRIBED_CHARACTERS)}…` : word);
 
 const callText = ({ command, args, database = 0 }: Call): string =>
-  [...(database === 0 ? [] : [`(db ${database})`]), command.name, ...args.slice(0, MAX_DESCRIBED).map(wordText)].join(' ');
+  [...(database === 0 ? [] : [`(db ${database})`]), command.name, ...args.slice(0, MAX_DESCRIBED_ITEMS).map(wordText)].join(' ');
 
 const requestText = (request: Request): string =>
-  'command' in request ? callText(request) : ['MULTI', ...request.transaction.slice(0, MAX_DESCRIBED).map(callText), 'EXEC'].join('; ');
+  'command' in request
+    ? callText(request)
+    : ['MULTI', ...request.transaction.slice(0, MAX_DESCRIBED_ITEMS).map(callText), 'EXEC'].join('; ');
 
-const readRequests = (reader: Reader): Requests => {
+const readRequests = (reader: ByteReader): Requests => {
   const format = reader.u8();
-  if (format !== OLD && format !== NEW) throw new Error(`commands of format ${format}; this node reads formats ${OLD} and ${NEW}`);
-  return list(reader, format === OLD ? readOldRequest : readNewRequest);
+  if (format !== OLD_FORMAT && format !== NEW_FORMAT)
+    throw new Error(`commands of format ${format}; this node reads formats ${OLD_FORMAT} and ${NEW_FORMAT}`);
+  return readList(reader, format === OLD_FORMAT ? readOldRequest : readNewRequest);
 };
 
-const readRequest = (reader: Reader, format: Format): Request => {
+const readRequest = (reader: ByteReader, format: Format): Request => {
   const op = reader.varint();
-  return op === EXEC ? { transaction: list(reader, (calls) => readCall(calls, calls.varint(), format)) } : readCall(reader, op, format);
+  return op === EXEC ? { transaction: readList(reader, (calls) => readCall(calls, calls.varint(), format)) } : readCall(reader, op, format);
 };
-const readOldRequest = (reader: Reader): Request => readRequest(reader, OLD);
-const readNewRequest = (reader: Reader): Request => readRequest(reader, NEW);
+const readOldRequest = (reader: ByteReader): Request => readRequest(reader, OLD_FORMAT);
+const readNewRequest = (reader: ByteReader): Request => readRequest(reader, NEW_FORMAT);
 
 const requestsSize = (requests: Requests, format: Format): number => {
   let size = 1 + varintSize(requests.length);
@@ -107,7 +112,7 @@ const requestsSize = (requests: Requests, format: Format): number => {
 };
 
 /** Returns an upper bound on a request's size in bytes, on the wire and in the log. */
-export const requestSize = (request: Request, format: Format = NEW): number => {
+export const requestSize = (request: Request, format: Format = NEW_FORMAT): number => {
   if ('command' in request) return callSize(request, format);
   let size = 1 + varintSize(request.transaction.length);
   for (const call of request.transaction) size += callSize(call, format);
@@ -115,26 +120,26 @@ export const requestSize = (request: Request, format: Format = NEW): number => {
 };
 
 const callSize = ({ command, args }: Call, format: Format): number => {
-  let size = varintSize(command.op) + (format === NEW ? 1 : 0) + varintSize(args.length);
+  let size = varintSize(command.op) + (format === NEW_FORMAT ? 1 : 0) + varintSize(args.length);
   for (const arg of args) size += textSize(arg);
   return size;
 };
 
-const writeCall = (writer: Writer, { command, args, database = 0 }: Call, format: Format): void => {
-  writer.varint(oldOp(command, args) ?? command.op);
-  if (format === NEW) writer.u8(database);
-  writer.varint(args.length);
-  for (const arg of args) writer.text(arg);
+const writeCall = (byteWriter: ByteWriter, { command, args, database = 0 }: Call, format: Format): void => {
+  byteWriter.varint(oldOp(command, args) ?? command.op);
+  if (format === NEW_FORMAT) byteWriter.u8(database);
+  byteWriter.varint(args.length);
+  for (const arg of args) byteWriter.text(arg);
 };
 
-const readCall = (reader: Reader, op: number, format: Format): Call => {
+const readCall = (reader: ByteReader, op: number, format: Format): Call => {
   const command = COMMAND_OF_OP[op];
   if (command === undefined) throw new Error(`unknown command number ${op}`);
-  const database = format === NEW ? reader.u8() : 0;
-  if (database >= DATABASES) throw new Error(`database ${database}, where there are ${DATABASES}`);
-  const args = list(reader, readText);
-  if (!takes(command, args.length)) throw new Error(`${command.name} with ${args.length} arguments`);
+  const database = format === NEW_FORMAT ? reader.u8() : 0;
+  if (database >= DATABASE_COUNT) throw new Error(`database ${database}, where there are ${DATABASE_COUNT}`);
+  const args = readList(reader, readText);
+  if (!acceptsArgumentCount(command, args.length)) throw new Error(`${command.name} with ${args.length} arguments`);
   return { command, args, database };
 };
 
-const readText = (reader: Reader): string => reader.text();
+const readText = (reader: ByteReader): string => reader.text();

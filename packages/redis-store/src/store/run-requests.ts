@@ -1,16 +1,16 @@
 import { perform } from './command.js';
-import { answersValues, needsNewFormat } from './commands.js';
+import { needsNewFormat, returnsValues } from './commands.js';
 import type { Databases } from './databases.js';
 import { MAX_REPLY_BYTES, MAX_TRANSACTION_STEPS, SHORT_SCRIPT_STEPS } from './limits.js';
-import { Overdue } from './overdue.js';
-import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, Stopped } from './reply.js';
+import { OverdueKeyError } from './overdue.js';
+import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, ScriptLimitFailure } from './reply.js';
 import type { Call, Request, Requests } from './request.js';
 import { withRules } from './rules.js';
 import { CHECK_KEYS } from './watch-commands.js';
 import { chargedSteps, takeChargedSteps } from './work.js';
 
 /** The write commands that only free memory. */
-const REMOVING: ReadonlySet<string> = new Set(['DEL', 'UNLINK', 'GETDEL', 'HDEL', 'FLUSHDB', 'FLUSHALL']);
+const REMOVAL_COMMANDS: ReadonlySet<string> = new Set(['DEL', 'UNLINK', 'GETDEL', 'HDEL', 'FLUSHDB', 'FLUSHALL']);
 
 const TRANSACTION_TOO_LONG = new Failure(
   `EXECABORT Transaction discarded because its commands took more than ${MAX_TRANSACTION_STEPS} steps, which would block all nodes: split it into smaller transactions; nothing happened`,
@@ -21,7 +21,7 @@ export const callsIn = (requests: Requests): readonly Call[] =>
   requests.flatMap((request) => ('command' in request ? [request] : request.transaction));
 
 /** True if the write requests only remove data. Checked when memory is low. */
-export const onlyRemove = (requests: Requests): boolean => callsIn(requests).every(({ command }) => REMOVING.has(command.name));
+export const onlyRemove = (requests: Requests): boolean => callsIn(requests).every(({ command }) => REMOVAL_COMMANDS.has(command.name));
 
 /** Throws if any request may write, and so cannot run as a query. */
 export const checkQuery = (requests: Requests): void => {
@@ -37,7 +37,7 @@ const checkRead = ({ command }: Call): void => {
 
 /**
  * Executes requests in order, and returns their replies. It stops early if the replies are large, the requests have taken long, or a query
- * finds an `Overdue` key. Requests without a reply were not executed.
+ * finds an `OverdueKeyError` key. Requests without a reply were not executed.
  */
 export const runRequests = (requests: Requests, databases: Databases): readonly Reply[] => {
   const replies: Reply[] = [];
@@ -49,7 +49,7 @@ export const runRequests = (requests: Requests, databases: Databases): readonly 
     try {
       reply = run(request, databases);
     } catch (error) {
-      if (error instanceof Overdue) return replies;
+      if (error instanceof OverdueKeyError) return replies;
       throw error;
     }
     steps -= databases.scriptSteps + databases.commandSteps;
@@ -85,8 +85,8 @@ const runCalls = (calls: readonly Call[], databases: Databases, undo?: () => voi
   for (const call of calls) {
     const stepsBefore = databases.commandSteps;
     // Once the reply is too large, skip the calls that would add values to it. The other calls still run.
-    const reply = room <= 0 && answersValues(call.command, call.args) ? REPLY_TOO_LARGE : execute(call, databases);
-    if (undo !== undefined && reply instanceof Stopped) {
+    const reply = room <= 0 && returnsValues(call.command, call.args) ? REPLY_TOO_LARGE : execute(call, databases);
+    if (undo !== undefined && reply instanceof ScriptLimitFailure) {
       undo();
       return new Failure(reply.error.replace('ERR', 'EXECABORT Transaction discarded because'));
     }

@@ -1,4 +1,4 @@
-import { deadlineFrom, farDeadlineFrom, type TimeUnit } from './expiry-time.js';
+import { deadlineFrom, type TimeUnit, wideDeadlineFrom } from './expiry-time.js';
 import { Failure, SYNTAX_ERROR } from './reply.js';
 
 /** The condition on the key's current value under which SET takes effect. */
@@ -51,7 +51,7 @@ export const parseSetOptions = (
     else return SYNTAX_ERROR;
   }
   if (time === undefined) return { condition, expiry, answer };
-  const at = (edition === 'released' ? deadlineFrom : farDeadlineFrom)(time.amount, time.unit, now);
+  const at = (edition === 'released' ? deadlineFrom : wideDeadlineFrom)(time.amount, time.unit, now);
   if (at instanceof Failure) return at;
   return at === undefined || Number(time.amount) <= 0
     ? new Failure("ERR invalid expire time in 'set' command")

@@ -1,8 +1,8 @@
-import { collectionReader, markOf, writeCollection } from './collections/forms.js';
+import { type ChunkDecoder, ChunkReader, ChunkWriter } from './chunks.js';
+import { collectionReader, typeTagOf, writeCollection } from './collections/codecs.js';
 import { Databases } from './databases.js';
-import type { Frozen } from './entries.js';
+import type { FrozenEntries } from './entries.js';
 import type { Keyspace } from './keyspace.js';
-import { PieceReader, PieceWriter, type Reading } from './pieces.js';
 import type { Announcement } from './subscribers.js';
 
 /**
@@ -15,7 +15,7 @@ import type { Announcement } from './subscribers.js';
  *   Only logs with version 2 of the rules have announcements.
  *
  * An entry consists of the lengths of key and value (u32), the deadline or -1, the key, and the value. A collection has a type tag in place
- * of the value's length, and its contents in place of the value (`forms.ts`). All other numbers are f64.
+ * of the value's length, and its contents in place of the value (`codecs.ts`). All other numbers are f64.
  *
  * SKV1 holds only the strings of database 0. It is written whenever it can represent the state, for nodes that read no other format.
  */
@@ -25,7 +25,7 @@ interface FrozenDatabase {
   readonly collections: number;
   readonly number: number;
   readonly size: number;
-  readonly entries: Frozen;
+  readonly entries: FrozenEntries;
 }
 
 /**
@@ -44,14 +44,18 @@ export const writeSnapshot = (databases: Databases): Iterable<Uint8Array> => {
   return { [Symbol.iterator]: () => pieces(frozen, others, time) };
 };
 
-interface Others {
+interface AuxiliaryState {
   readonly scripts: readonly string[];
   readonly watched: ReturnType<Databases['watched']>;
   readonly subscribers: readonly Announcement[];
 }
 
-function* pieces(databases: readonly FrozenDatabase[], { scripts, watched, subscribers }: Others, time: number): Generator<Uint8Array> {
-  const writer = new PieceWriter();
+function* pieces(
+  databases: readonly FrozenDatabase[],
+  { scripts, watched, subscribers }: AuxiliaryState,
+  time: number,
+): Generator<Uint8Array> {
+  const writer = new ChunkWriter();
   const isOld =
     scripts.length + watched.length + subscribers.length === 0 &&
     databases.every(({ number, collections }) => number === 0 && collections === 0);
@@ -72,7 +76,7 @@ function* pieces(databases: readonly FrozenDatabase[], { scripts, watched, subsc
     for (const entry of entries.others) {
       const { key, value, deadline } = entry;
       writer.u32(key.length);
-      writer.u32(typeof value === 'string' ? value.length : markOf(value));
+      writer.u32(typeof value === 'string' ? value.length : typeTagOf(value));
       writer.f64(deadline ?? -1);
       writer.text(key);
       if (typeof value === 'string') writer.text(value);
@@ -106,7 +110,7 @@ function* pieces(databases: readonly FrozenDatabase[], { scripts, watched, subsc
 
 /** Incrementally decodes the chunks from `writeSnapshot`, and throws on other input. Chunk boundaries do not matter. */
 export class SnapshotReader {
-  readonly #reading = read(new PieceReader());
+  readonly #reading = read(new ChunkReader());
   #state: IteratorResult<undefined, Databases> = this.#reading.next();
 
   add(piece: Uint8Array): void {
@@ -127,7 +131,7 @@ export const readSnapshot = (pieces: Iterable<Uint8Array>): Databases => {
   return reader.end();
 };
 
-function* read(reader: PieceReader): Reading<Databases> {
+function* read(reader: ChunkReader): ChunkDecoder<Databases> {
   yield* reader.need(OLD!.length + 8);
   const magic = reader.text(OLD!.length);
   if (magic !== OLD && magic !== NEW && magic !== WITH_SUBSCRIBERS) throw new Error('not a snapshot of this store');
@@ -147,17 +151,17 @@ function* read(reader: PieceReader): Reading<Databases> {
   return databases;
 }
 
-function* readNumber(reader: PieceReader): Reading<number> {
+function* readNumber(reader: ChunkReader): ChunkDecoder<number> {
   yield* reader.need(8);
   return reader.f64();
 }
 
-function* readText(reader: PieceReader, length: number): Reading<string> {
+function* readText(reader: ChunkReader, length: number): ChunkDecoder<string> {
   yield* reader.need(length);
   return reader.text(length);
 }
 
-function* readEntries(reader: PieceReader, keys: Keyspace): Reading<void> {
+function* readEntries(reader: ChunkReader, keys: Keyspace): ChunkDecoder<void> {
   for (let left = yield* readNumber(reader); left > 0; left--) {
     left -= readPacked(reader, keys, left);
     if (left === 0) return;
@@ -174,7 +178,7 @@ function* readEntries(reader: PieceReader, keys: Keyspace): Reading<void> {
  * Restores up to `most` consecutive string entries that are completely buffered, and returns their number. This is a separate function
  * because V8 optimizes such a loop, but not within a generator.
  */
-const readPacked = (reader: PieceReader, keys: Keyspace, most: number): number => {
+const readPacked = (reader: ChunkReader, keys: Keyspace, most: number): number => {
   for (let count = 0; count < most; count++) {
     const text = reader.nextText();
     if (text === undefined) return count;
@@ -183,7 +187,7 @@ const readPacked = (reader: PieceReader, keys: Keyspace, most: number): number =
   return most;
 };
 
-function* readWatched(reader: PieceReader, databases: Databases): Reading<void> {
+function* readWatched(reader: ChunkReader, databases: Databases): ChunkDecoder<void> {
   yield* reader.need(5 * 8);
   const { watches } = databases.at(reader.f64());
   const [version, until, present, length] = [reader.f64(), reader.f64(), reader.f64() === 1, reader.f64()];

@@ -7,7 +7,7 @@ import { List } from './lists/list.js';
 import { type StringView, viewOf } from './paged-string.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from './reply.js';
 import { hasLegacyRules } from './rules.js';
-import { Members } from './sets/members.js';
+import { SetMembers } from './sets/members.js';
 import { parseScore } from './sorted-sets/scores.js';
 import { SortedSet } from './sorted-sets/sorted-set.js';
 import { chargeBytes, chargeReads } from './work.js';
@@ -81,14 +81,14 @@ const itemsOf = (keys: Keyspace, key: string): Words => {
   const value = keys.get(key)?.value;
   if (value === undefined) return [];
   if (value instanceof List) return [...value.items()];
-  if (value instanceof Members) return value.all().toSorted();
+  if (value instanceof SetMembers) return value.all().toSorted();
   if (value instanceof SortedSet) return Array.from(value.items(), (item) => item.key);
   throw new WrongType();
 };
 
 const compare = <T extends string | number>(one: T, other: T): number => (one < other ? -1 : one > other ? 1 : 0);
 
-const NO_WEIGHT = new Failure("ERR One or more scores can't be converted into double");
+const INVALID_SORT_WEIGHT = new Failure("ERR One or more scores can't be converted into double");
 
 const sorted = (keys: Keyspace, items: Words, { by, descending, byText }: Order): Words | Failure => {
   if (by !== undefined) limitWork({ size: 0, bytes: replyWeight(items) + items.length * by.length });
@@ -103,7 +103,7 @@ const sorted = (keys: Keyspace, items: Words, { by, descending, byText }: Order)
     item,
     score: weight === null || weight === '' ? 0 : parseScore(hasLegacyRules() ? weight : weight.replace(/^[ \t-\r]+/, '')),
   }));
-  if (scored.some(({ score }) => score === undefined)) return NO_WEIGHT;
+  if (scored.some(({ score }) => score === undefined)) return INVALID_SORT_WEIGHT;
   return scored.sort((one, other) => sign * (compare(one.score!, other.score!) || compare(one.item, other.item))).map(({ item }) => item);
 };
 

@@ -1,6 +1,6 @@
 import type { At, Restoring, StateMachine, StateMachineCodecs } from '@synod/core';
-import { Audience } from './audience.js';
 import { Databases } from './databases.js';
+import { LocalListeners } from './local-listeners.js';
 import { repliesCodec } from './replies-codec.js';
 import type { Reply } from './reply.js';
 import { type Requests, requestsCodec } from './request.js';
@@ -18,7 +18,7 @@ export abstract class StoreMachine implements StateMachine<Requests, readonly Re
   readonly resultsAreOwn = true;
 
   /** `audience` holds the blocked clients and pub/sub listeners that this machine notifies. */
-  constructor(audience = new Audience()) {
+  constructor(audience = new LocalListeners()) {
     audience.awaited.isFed = true;
     this.databases.audience = audience;
   }

@@ -1,6 +1,6 @@
 import { formatDecimal, isInfinite, parseDecimal } from './decimals.js';
 import type { Entry, StringEntry } from './entry.js';
-import { farDeadlineFrom, type TimeUnit } from './expiry-time.js';
+import { type TimeUnit, wideDeadlineFrom } from './expiry-time.js';
 import { add, negate, parseInteger } from './integers.js';
 import type { Keyspace } from './keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from './limits.js';
@@ -39,7 +39,7 @@ const setAs =
   };
 
 /** SET as the first release executed it. */
-export const releasedSet = setAs('released');
+export const legacySet = setAs('released');
 export const set = setAs('current');
 
 const hasValue = (entry: Entry | undefined, text: string): boolean => {
@@ -48,8 +48,8 @@ const hasValue = (entry: Entry | undefined, text: string): boolean => {
 };
 
 /** Max bytes of a value that are read to parse it as a number. No valid number is this long. */
-const NUMERAL_BYTES = 512;
-const numeralOf = (value: StringView): string => value.slice(0, NUMERAL_BYTES);
+const MAX_NUMERAL_BYTES = 512;
+const numeralOf = (value: StringView): string => value.slice(0, MAX_NUMERAL_BYTES);
 
 const holds = (condition: Condition, entry: Entry | undefined): boolean => {
   if (condition === 'always') return true;
@@ -69,7 +69,7 @@ export const delex = (keys: Keyspace, [key, word, value]: readonly string[]): Re
 const setWithTime =
   (command: string, unit: TimeUnit) =>
   (keys: Keyspace, [key, amount, value]: readonly string[]): Reply => {
-    const at = farDeadlineFrom(amount!, unit, keys.time);
+    const at = wideDeadlineFrom(amount!, unit, keys.time);
     if (at instanceof Failure) return at;
     if (at === undefined || Number(amount) <= 0) return new Failure(`ERR invalid expire time in '${command}' command`);
     if (value!.length > MAX_VALUE_BYTES) return VALUE_TOO_LARGE;
@@ -103,7 +103,7 @@ export const getex = (keys: Keyspace, [key, word, amount, ...rest]: readonly str
   if (entry === undefined) return null;
   if (persist) keys.expireAt(entry, undefined);
   if (unit !== undefined) {
-    const at = farDeadlineFrom(amount!, unit, keys.time);
+    const at = wideDeadlineFrom(amount!, unit, keys.time);
     if (at instanceof Failure) return at;
     if (at === undefined || Number(amount) <= 0) return new Failure("ERR invalid expire time in 'getex' command");
     keys.expireAt(entry, at);

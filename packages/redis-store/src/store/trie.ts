@@ -63,18 +63,18 @@ export const ordered = <T extends Item>(
 };
 
 /** Returns a page of a small collection: all its elements, as in Redis, unless their `bytes` are too many for one page. */
-export const pageOfFew = <T extends Item>(all: T[], bytes: number, from: number, options?: PageOptions<T>): Page<T> =>
+export const smallCollectionPage = <T extends Item>(all: T[], bytes: number, from: number, options?: PageOptions<T>): Page<T> =>
   bytes <= MAX_PAGE_BYTES || hasLegacyRules()
     ? { entries: all, next: 0 }
     : ordered(() => ({ entries: all.filter(({ hash }) => hash >>> 0 >= from), next: 0 }), from, all.length, options);
 
 const byHashAndKey = (x: Item, y: Item): number => (x.hash >>> 0) - (y.hash >>> 0) || (x.key < y.key ? -1 : 1);
 
-const BITS = 5;
-const TOP = 32 - BITS;
+const BITS_PER_LEVEL = 5;
+const ROOT_SHIFT = 32 - BITS_PER_LEVEL;
 /** The shift of the deepest level. Its leaves are never split, because their hashes are almost equal. */
-const DEEPEST = TOP - 5 * BITS;
-const LEAF_SIZE = 16;
+const DEEPEST_SHIFT = ROOT_SHIFT - 5 * BITS_PER_LEVEL;
+const MAX_LEAF_ENTRIES = 16;
 
 class Branch<T> {
   constructor(
@@ -96,7 +96,7 @@ class Leaf<T> {
   }
 }
 
-const emptyBranch = <T>(edition: number): Branch<T> => new Branch(edition, new Array(1 << BITS).fill(undefined), 0);
+const emptyBranch = <T>(edition: number): Branch<T> => new Branch(edition, new Array(1 << BITS_PER_LEVEL).fill(undefined), 0);
 
 /**
  * A copy-on-write hash trie of keys: 32-way branches that consume five bits per level from the top, over leaves of up to 16 entries.
@@ -120,7 +120,7 @@ export class Trie<T extends Item> {
 
   get(key: string, hash: number): T | undefined {
     let node: Branch<T> | Leaf<T> | undefined = this.#root;
-    for (let shift = TOP; node instanceof Branch; shift -= BITS) node = node.children[(hash >>> shift) & 31];
+    for (let shift = ROOT_SHIFT; node instanceof Branch; shift -= BITS_PER_LEVEL) node = node.children[(hash >>> shift) & 31];
     if (node === undefined) return undefined;
     const index = indexOf(node.entries, key, hash);
     return index < 0 ? undefined : node.entries[index];
@@ -155,7 +155,7 @@ export class Trie<T extends Item> {
   /** Inserts or replaces an entry. Returns the previous entry of its key. */
   set(entry: T): T | undefined {
     let branch = (this.#root = this.#owned(this.#root));
-    for (let shift = TOP; ; shift -= BITS) {
+    for (let shift = ROOT_SHIFT; ; shift -= BITS_PER_LEVEL) {
       const slot = (entry.hash >>> shift) & 31;
       const child = branch.children[slot];
       if (child === undefined) {
@@ -166,7 +166,7 @@ export class Trie<T extends Item> {
       if (child instanceof Leaf) {
         const { entries } = child;
         const index = indexOf(entries, entry.key, entry.hash);
-        if (index >= 0 || entries.length < LEAF_SIZE || shift === DEEPEST) {
+        if (index >= 0 || entries.length < MAX_LEAF_ENTRIES || shift === DEEPEST_SHIFT) {
           const own = this.#ownedLeaf(child);
           branch.children[slot] = own;
           if (index < 0) {
@@ -179,7 +179,7 @@ export class Trie<T extends Item> {
           return previous;
         }
       }
-      const below = child instanceof Leaf ? this.#split(child, shift - BITS) : this.#owned(child);
+      const below = child instanceof Leaf ? this.#split(child, shift - BITS_PER_LEVEL) : this.#owned(child);
       branch.children[slot] = below;
       branch = below;
     }
@@ -189,7 +189,7 @@ export class Trie<T extends Item> {
   delete(key: string, hash: number): T | undefined {
     if (this.get(key, hash) === undefined) return undefined;
     let branch = (this.#root = this.#owned(this.#root));
-    for (let shift = TOP; ; shift -= BITS) {
+    for (let shift = ROOT_SHIFT; ; shift -= BITS_PER_LEVEL) {
       const slot = (hash >>> shift) & 31;
       const child = branch.children[slot]!;
       branch.size--;
@@ -226,7 +226,7 @@ export class Trie<T extends Item> {
         const start = base + slot * width;
         if (child instanceof Branch) {
           if (child.size === 0) continue;
-          const next = visit(child, shift - BITS, start);
+          const next = visit(child, shift - BITS_PER_LEVEL, start);
           if (next > 0) return next;
         } else if (child !== undefined) {
           for (const entry of child.entries) {
@@ -239,13 +239,13 @@ export class Trie<T extends Item> {
       }
       return 0;
     };
-    return { entries, next: visit(this.#root, TOP, 0) % 2 ** 32 };
+    return { entries, next: visit(this.#root, ROOT_SHIFT, 0) % 2 ** 32 };
   }
 
   /** Increments the sizes of the branches on the path to `hash`, which must belong to this edition. */
   #countAdded(hash: number): void {
     let node: Branch<T> | Leaf<T> | undefined = this.#root;
-    for (let shift = TOP; node instanceof Branch; shift -= BITS) {
+    for (let shift = ROOT_SHIFT; node instanceof Branch; shift -= BITS_PER_LEVEL) {
       node.size++;
       node = node.children[(hash >>> shift) & 31];
     }

@@ -1,10 +1,10 @@
-import { MAX_WATCHED_KEYS, WATCH_TIME } from './limits.js';
+import { MAX_WATCHED_KEYS, WATCH_TTL_MS } from './limits.js';
 
 /**
  * Generates unique versions for watched keys. They derive from the log slot, so all replicas generate the same ones, regardless of the
  * snapshot they were restored from.
  */
-export class Versions {
+export class VersionGenerator {
   #slot = -1;
   #last = 0;
 
@@ -19,7 +19,7 @@ export class Versions {
   }
 }
 
-interface Watched {
+interface WatchEntry {
   readonly version: number;
   /** True if the key existed when it got this version. */
   readonly present: boolean;
@@ -27,7 +27,7 @@ interface Watched {
   readonly until: number;
 }
 
-export interface WatchedKey extends Watched {
+export interface WatchedKey extends WatchEntry {
   readonly key: string;
 }
 
@@ -38,9 +38,9 @@ export interface WatchedKey extends Watched {
  */
 export class Watches {
   /** The watched keys, in order of expiry. */
-  readonly #keys = new Map<string, Watched>();
+  readonly #keys = new Map<string, WatchEntry>();
 
-  constructor(private readonly versions: Versions) {}
+  constructor(private readonly versionGenerator: VersionGenerator) {}
 
   get size(): number {
     return this.#keys.size;
@@ -51,9 +51,9 @@ export class Watches {
     this.lapse(time);
     const known = this.#keys.get(key);
     // The key may have expired since. That is not a write, but it is a change for clients that saw the key.
-    const version = known === undefined || known.present !== present ? this.versions.next() : known.version;
+    const version = known === undefined || known.present !== present ? this.versionGenerator.next() : known.version;
     this.#keys.delete(key);
-    this.#keys.set(key, { version, present, until: time + WATCH_TIME });
+    this.#keys.set(key, { version, present, until: time + WATCH_TTL_MS });
     for (const oldest of this.#keys.keys()) {
       if (this.#keys.size <= MAX_WATCHED_KEYS) break;
       this.#keys.delete(oldest);
@@ -64,7 +64,7 @@ export class Watches {
   /** Records that a key was written or deleted. */
   changed(key: string, present: boolean): void {
     const known = this.#keys.get(key);
-    if (known !== undefined) this.#keys.set(key, { version: this.versions.next(), present, until: known.until });
+    if (known !== undefined) this.#keys.set(key, { version: this.versionGenerator.next(), present, until: known.until });
   }
 
   isUnchanged(key: string, version: number, present: boolean, time: number): boolean {

@@ -1,6 +1,6 @@
-import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, authorityFrom, connected, placeFrom } from '../operator/connect.js';
-import { endWith, endWithReader, readOptions, serveWithoutOutput, UsageError, wordsLast } from '../program.js';
-import { secretIn } from '../secrets.js';
+import { ACCESS_HELP, ACCESS_OPTIONS, accessFrom, addressFrom, connectToStore, readCaCertificate } from '../operator/connect.js';
+import { exitOnBrokenPipe, exitWithError, ignoreOutputErrors, positionalsLast, readOptions, UsageError } from '../program.js';
+import { readSecret } from '../secrets.js';
 import { Copy } from './copy.js';
 import { CLIENT_OPTIONS, Endpoint } from './endpoint.js';
 import { connectToUrl, parseRedisUrl } from './redis-url.js';
@@ -39,23 +39,23 @@ const OPTIONS = {
 
 /** Runs `redis-store import` or `redis-store export`. */
 export const runTransfer = async (direction: 'import' | 'export'): Promise<void> => {
-  endWithReader();
+  exitOnBrokenPipe();
   try {
-    const { values, words } = readOptions(OPTIONS, wordsLast(OPTIONS));
+    const { values, words } = readOptions(OPTIONS, positionalsLast(OPTIONS));
     if (values.help) return console.log(HELP);
     if (words.length !== 1) throw new UsageError(`${direction} takes one URL, such as redis://127.0.0.1:6379; see --help`);
     const url = parseRedisUrl(words[0]!);
     const caFile = values['redis-cacert'];
     if (caFile !== undefined && !url.isTls) throw new UsageError('--redis-cacert needs TLS: start the URL with rediss://');
-    const password = url.password ?? secretIn(process.env, 'REDIS_PASSWORD');
-    const [place, access] = [placeFrom(values), await accessFrom(values)];
+    const password = url.password ?? readSecret(process.env, 'REDIS_PASSWORD');
+    const [place, access] = [addressFrom(values), await accessFrom(values)];
     const redis = await connectToUrl(
       { ...url, ...(password && { password }) },
-      caFile === undefined ? undefined : authorityFrom(caFile, '--redis-cacert'),
+      caFile === undefined ? undefined : readCaCertificate(caFile, '--redis-cacert'),
     );
-    const store = new Endpoint(await connected(place, { ...access, ...CLIENT_OPTIONS }), `the store at ${place.host}:${place.port}`);
+    const store = new Endpoint(await connectToStore(place, { ...access, ...CLIENT_OPTIONS }), `the store at ${place.host}:${place.port}`);
     const [source, target] = direction === 'import' ? [redis, store] : [store, redis];
-    serveWithoutOutput();
+    ignoreOutputErrors();
     await new Copy(source, target, {
       database: url.database,
       replace: values.replace,
@@ -68,6 +68,6 @@ export const runTransfer = async (direction: 'import' | 'export'): Promise<void>
   } catch (error) {
     // Flush stdout before exiting, because a long list of keys may still be buffered for the pipe.
     await new Promise((resolve) => process.stdout.write('', resolve));
-    endWith(error);
+    exitWithError(error);
   }
 };

@@ -1,5 +1,5 @@
 import { oneLine } from '@synod/core/text';
-import { DATABASES } from '../store/limits.js';
+import { DATABASE_COUNT } from '../store/limits.js';
 import { Compatibility } from './compatibility.js';
 import { type Endpoint, isTooLarge, type Value } from './endpoint.js';
 import { commandsFor, differenceOf, readKey } from './keys.js';
@@ -116,7 +116,7 @@ export class Copy {
     if (this.options.database !== undefined) return [this.options.database];
     const listed = [...(await this.source.info()).keys()].filter((name) => /^db\d+$/.test(name)).map((name) => Number(name.slice(2)));
     const databases = new Set(listed);
-    for (let database = 0; database < DATABASES; database++)
+    for (let database = 0; database < DATABASE_COUNT; database++)
       if ((await this.source.tryCall('SELECT', String(database))) !== undefined) databases.add(database);
     return [...databases].sort((a, b) => a - b);
   }

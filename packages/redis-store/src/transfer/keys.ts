@@ -15,7 +15,7 @@ type Content =
 export type KeyData = Content & { readonly expiresAt: string | undefined };
 
 /** Max bytes of a command that adds elements. Only a command with a single element may be larger. */
-const COMMAND_BYTES = 256 << 10;
+const MAX_COMMAND_BYTES = 256 << 10;
 /**
  * Max difference between expiry times that count as equal. It allows for clock skew, and for old servers that report only the remaining
  * time.
@@ -128,7 +128,7 @@ function* batched<T>(name: string, key: string, elements: Iterable<T>, wordsOf: 
   for (const element of elements) {
     const more = wordsOf(element);
     const size = more.reduce((sum, { length }) => sum + length + 16, 0);
-    if (words.length > 0 && bytes + size > COMMAND_BYTES) {
+    if (words.length > 0 && bytes + size > MAX_COMMAND_BYTES) {
       yield [name, key, ...words];
       [words, bytes] = [[], 0];
     }

@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
-import { type Access, oneShotClient } from '../cluster/node-info.js';
+import { type ClientAccess, oneShotClient } from '../cluster/node-info.js';
 import { UsageError } from '../program.js';
-import type { ListenAt } from '../server/redis-server.js';
+import type { ListenAddress } from '../server/redis-server.js';
 import { CLIENT_OPTIONS, Endpoint } from './endpoint.js';
 
-export interface RedisUrl extends ListenAt, Pick<Access, 'username' | 'password'> {
+export interface RedisUrl extends ListenAddress, Pick<ClientAccess, 'username' | 'password'> {
   readonly isTls: boolean;
   readonly database: number | undefined;
 }

@@ -1,10 +1,10 @@
 import { type QueryOptions, RefusedError, type ReplicatedClient, type SubmitOptions, UnknownOutcomeError } from '@synod/core';
 import type { StoreClient } from '../server/backend.js';
-import { NEW } from '../store/format.js';
+import { NEW_FORMAT } from '../store/format.js';
 import type { Reply } from '../store/reply.js';
 import type { Requests } from '../store/request.js';
 
-/** The client of a store without a log, whose machine is a `StampedMachine`. */
+/** The client of a store without a log, whose machine is a `TimestampedMachine`. */
 export class UnorderedClient implements StoreClient {
   constructor(private readonly replicated: ReplicatedClient<Requests, readonly Reply[], Requests, readonly Reply[]>) {}
 
@@ -23,6 +23,6 @@ export class UnorderedClient implements StoreClient {
 
   /** Returns the fixed format: a store without a log has only one, so there is nothing to upgrade. */
   async upgrade(): Promise<number> {
-    return NEW;
+    return NEW_FORMAT;
   }
 }

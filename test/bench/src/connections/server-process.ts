@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { endWithUs } from '../../../../packages/redis-store/dist/cluster/end-with-us.js';
 import { findProgram } from '../../../../packages/redis-store/dist/cluster/find-program.js';
+import { killOnExit } from '../../../../packages/redis-store/dist/cluster/kill-on-exit.js';
 
 /** ms that a server may take until it serves. */
 const PATIENCE = 60_000;
@@ -24,7 +24,7 @@ export class ServerProcess {
     // In a process group of its own: Ctrl-C must not end it before its clients.
     const child = spawn(path, args, { stdio: ['ignore', 'pipe', 'pipe'], detached: true });
     await once(child, 'spawn');
-    endWithUs(child);
+    killOnExit(child);
     const server = new ServerProcess(child);
     if (ready === undefined) return server;
     const late = setTimeout(() => child.kill('SIGKILL'), PATIENCE);

@@ -2,10 +2,10 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '../../../../packages/redis-store/dist/cluster/free-ports.js';
 import { NatsServer } from '../../../../packages/redis-store/dist/cluster/nats-server.js';
-import { askInfo, oneShotClient } from '../../../../packages/redis-store/dist/cluster/node-info.js';
+import { fetchInfo, oneShotClient } from '../../../../packages/redis-store/dist/cluster/node-info.js';
 import { NodeProcess } from '../../../../packages/redis-store/dist/cluster/node-process.js';
 import { hasLeader } from '../../../../packages/redis-store/dist/config.js';
-import { UNGUARDED } from '../../../../packages/redis-store/dist/environment-guards.js';
+import { NO_SECURITY_ENV } from '../../../../packages/redis-store/dist/environment-guards.js';
 import { agreementOf } from '../agreements.js';
 import type { StoreParts } from '../contender.js';
 import type { Served, Server } from './served.js';
@@ -44,7 +44,7 @@ export const startStore = async (
   }));
   const config = { cluster: 'bench', ...agreementOf(protocol), transport, ...servers, storage, data: 'data', nodes };
   writeFileSync(configFile, JSON.stringify(config));
-  const processes = ids.map((id) => new NodeProcess({ id, configFile, says: () => {}, environment: UNGUARDED }));
+  const processes = ids.map((id) => new NodeProcess({ id, configFile, says: () => {}, environment: NO_SECURITY_ENV }));
   await Promise.all(processes.map(({ listening }) => listening));
   const served = processes.map((node, i) => {
     const port = redis[i]!;
@@ -70,4 +70,4 @@ const cpuAt = async (port: number): Promise<number> => {
 };
 
 const leaderAt = (port: number): Promise<string> =>
-  until('the store had no leader', async () => (await askInfo({ host: '127.0.0.1', port }))?.leader || undefined);
+  until('the store had no leader', async () => (await fetchInfo({ host: '127.0.0.1', port }))?.leader || undefined);

@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { endWith, endWithReader, FAILED } from '../../../../packages/redis-store/dist/program.js';
+import { EXIT_FAILURE, exitOnBrokenPipe, exitWithError } from '../../../../packages/redis-store/dist/program.js';
 import { ABOUT } from '../about.js';
 import { INTERRUPTED } from '../interrupted.js';
 import { MUTANTS } from '../mutants/index.js';
@@ -64,7 +64,7 @@ const run = async (options: ExploreOptions): Promise<number> => {
     const found = await exploreOne(protocol, (minutes * 60_000) / protocols.length, options, explorers);
     if (found !== undefined) {
       console.log(json ? JSON.stringify(found) : storyOf(found, planted));
-      return FAILED;
+      return EXIT_FAILURE;
     }
     if (interrupted) return INTERRUPTED;
   }
@@ -72,12 +72,12 @@ const run = async (options: ExploreOptions): Promise<number> => {
   return 0;
 };
 
-endWithReader();
+exitOnBrokenPipe();
 try {
   const options = readExploreOptions();
   if (options.help) console.log(HELP);
   else if (options.list) console.log(listing());
   else process.exitCode = await run(options);
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

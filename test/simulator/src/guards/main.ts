@@ -3,7 +3,14 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { endWith, endWithReader, FAILED, onlyOptions, UsageError, wholeNumberFrom } from '../../../../packages/redis-store/dist/program.js';
+import {
+  EXIT_FAILURE,
+  exitOnBrokenPipe,
+  exitWithError,
+  onlyOptions,
+  UsageError,
+  wholeNumberFrom,
+} from '../../../../packages/redis-store/dist/program.js';
 import { tell } from '../tell.js';
 import { guardsIn } from './find.js';
 import { Journal, type NumberedGuard, type Plan, write } from './journal.js';
@@ -132,12 +139,12 @@ const run = async (): Promise<number> => {
   }
   for (const test of journal.failing) tell(`fails with all guards, and judges none: ${test}`);
   tell(`${guards.length} guards, ${left.length} that nobody misses`);
-  return left.length === 0 ? 0 : FAILED;
+  return left.length === 0 ? 0 : EXIT_FAILURE;
 };
 
-endWithReader();
+exitOnBrokenPipe();
 try {
   process.exitCode = await run();
 } catch (error) {
-  endWith(error);
+  exitWithError(error);
 }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { KINDS, type Kind, SubscriptionCounts } from '../../store/subscription-counts.js';
 import type { StoreClient } from '../backend.js';
 import { LIMITS } from '../limits.js';
-import type { Place } from '../settings.js';
+import type { ClientAddress } from '../settings.js';
 import { encodePeerMessage, type PeerMessageOf } from './peer-channel.js';
 
 /** Timeout for the local replica to execute an announcement, and for the fallback read if that fails. */
@@ -11,7 +11,7 @@ const DEADLINE_MS = 5_000;
 /**
  * Callback for a subscription change. Gets true at the log position where the change takes effect, or false if the cluster did not answer.
  */
-export type Confirm = (isConfirmed: boolean) => void;
+export type ConfirmCallback = (isConfirmed: boolean) => void;
 
 export interface AnnouncerOptions {
   readonly node: string;
@@ -20,7 +20,7 @@ export interface AnnouncerOptions {
   readonly isEnabled: () => boolean;
   /** Returns the current format of the log. */
   readonly format: () => number;
-  readonly address: () => Omit<Place, 'id'> | undefined;
+  readonly address: () => Omit<ClientAddress, 'id'> | undefined;
 }
 
 /**
@@ -31,14 +31,14 @@ export class Announcer {
   readonly run = randomBytes(8).toString('hex');
   readonly #counts = new SubscriptionCounts();
   readonly #changed = { channels: new Set<string>(), patterns: new Set<string>() };
-  #waiting: Confirm[] = [];
+  #waiting: ConfirmCallback[] = [];
   #sequence = 0;
   #needsSync = true;
   #isDue = true;
   /** The format of the log at the last `flush`. */
   #format = 0;
   #isSending = false;
-  #inFlight: { readonly sequence: number; readonly settle: Confirm } | undefined;
+  #inFlight: { readonly sequence: number; readonly settle: ConfirmCallback } | undefined;
 
   constructor(private readonly options: AnnouncerOptions) {}
 
@@ -56,7 +56,7 @@ export class Announcer {
   }
 
   /** Sends any pending announcement. `confirm` callbacks run in the order in which they were passed. */
-  flush(confirm?: Confirm): void {
+  flush(confirm?: ConfirmCallback): void {
     const format = this.options.format();
     // The replicated state ignores announcements from before an upgrade.
     if (format !== this.#format) this.repeatAll(false);
@@ -82,7 +82,7 @@ export class Announcer {
     for (let isSent = true; this.#waiting.length > 0 || (isSent && this.#isDue); ) {
       const waiting = this.#waiting;
       this.#waiting = [];
-      const confirmAll: Confirm = (isConfirmed) => {
+      const confirmAll: ConfirmCallback = (isConfirmed) => {
         for (const confirm of waiting) confirm(isConfirmed);
       };
       isSent = await this.#announce(() => confirmAll(true));
@@ -138,7 +138,7 @@ export class Announcer {
     const { node, client, address, format } = this.options;
     const sequence = ++this.#sequence;
     return new Promise((resolve) => {
-      const settle: Confirm = (isExecuted) => {
+      const settle: ConfirmCallback = (isExecuted) => {
         if (this.#inFlight?.sequence !== sequence) return;
         this.#inFlight = undefined;
         clearTimeout(timeout);

@@ -1,9 +1,9 @@
 import type { At, Restoring } from '@synod/core';
 import { Subject } from 'rxjs';
 import { z } from 'zod';
-import type { Audience } from '../../store/audience.js';
 import { STORE_COMMANDS } from '../../store/commands.js';
 import { RULES_2_FORMAT } from '../../store/format.js';
+import type { LocalListeners } from '../../store/local-listeners.js';
 import { KeyValueMachine } from '../../store/machine.js';
 import type { Reply } from '../../store/reply.js';
 import type { Requests } from '../../store/request.js';
@@ -75,10 +75,10 @@ export class ObservedMachine extends KeyValueMachine {
   readonly #countedNodes = (): readonly Origin[] => this.databases.subscribers.active();
 
   constructor(
-    audience: Audience | undefined,
+    localListeners: LocalListeners | undefined,
     private readonly channel: PeerChannel,
   ) {
-    super(audience);
+    super(localListeners);
     channel.countedNodes = this.#countedNodes;
   }
 

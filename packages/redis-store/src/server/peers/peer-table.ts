@@ -1,13 +1,13 @@
 import type { Member } from '@synod/core';
 import { SubscriptionCounts } from '../../store/subscription-counts.js';
-import type { Place } from '../settings.js';
+import type { ClientAddress } from '../settings.js';
 import type { PeerMessageOf } from './peer-channel.js';
 
 interface Peer {
   readonly run: string;
   readonly counts: SubscriptionCounts;
   sequence: number;
-  address: Omit<Place, 'id'> | undefined;
+  address: Omit<ClientAddress, 'id'> | undefined;
   /** The peer's liveness. `returned` means that it is reachable again, but has not confirmed its counts since. */
   state: 'up' | 'down' | 'returned';
 }
@@ -53,7 +53,7 @@ export class PeerTable {
     for (const [node, { state, counts }] of this.#peers) if (state === 'up') yield [node, counts];
   }
 
-  addressOf(id: string): Place | undefined {
+  addressOf(id: string): ClientAddress | undefined {
     const address = this.#peers.get(id)?.address;
     return address && { id, ...address };
   }

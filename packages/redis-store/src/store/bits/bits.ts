@@ -81,13 +81,13 @@ export const bitcount = (keys: Keyspace, [key, first, last, unit, ...rest]: Word
   let count = 0;
   for (let at = from; at < to; ) {
     const isWhole = (at & 7) === 0 && at + 8 <= to;
-    count += isWhole ? ONES[bytes.charCodeAt(at >> 3)]! : bitAt(bytes, at);
+    count += isWhole ? POPCOUNT[bytes.charCodeAt(at >> 3)]! : bitAt(bytes, at);
     at += isWhole ? 8 : 1;
   }
   return count;
 };
 /** Popcount table: the number of 1 bits in each byte value. */
-const ONES = Uint8Array.from({ length: 256 }, (_, byte) => byte.toString(2).replaceAll('0', '').length);
+const POPCOUNT = Uint8Array.from({ length: 256 }, (_, byte) => byte.toString(2).replaceAll('0', '').length);
 
 /**
  * `BITPOS key 0|1 [first [last [BYTE|BIT]]]`. Returns the offset of the first matching bit. Without `last`, the value is treated as padded

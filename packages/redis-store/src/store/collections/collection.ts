@@ -23,4 +23,4 @@ export interface Collection {
 }
 
 /** The class of a collection, with which a command states the type that it expects a key to hold. */
-export type Kind<C extends Collection> = new (owner: object) => C;
+export type CollectionClass<C extends Collection> = new (owner: object) => C;

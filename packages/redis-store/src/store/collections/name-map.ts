@@ -1,18 +1,18 @@
-import { Fingerprint, mixed } from '../fingerprint.js';
+import { avalanche, Fingerprint } from '../fingerprint.js';
 import { type Item, Trie } from '../trie.js';
 import { chargeReads } from '../work.js';
 
-interface Named<T> extends Item {
+interface NamedValue<T> extends Item {
   readonly value: T;
 }
 
 const fingerprint = new Fingerprint();
 
-const hashOf = (name: string): number => mixed(fingerprint.start(name).a);
+const hashOf = (name: string): number => avalanche(fingerprint.start(name).a);
 
 /** A map from names to immutable values that is copied in constant time. */
 export class NameMap<T> {
-  readonly #trie: Trie<Named<T>>;
+  readonly #trie: Trie<NamedValue<T>>;
 
   /** Starts with the contents of `before`, which must not be changed afterwards. */
   constructor(before?: NameMap<T>) {

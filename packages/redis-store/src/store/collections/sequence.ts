@@ -1,9 +1,9 @@
 import { chargeReads } from '../work.js';
 
 /** Max number of items or children in a node. A node with more is split. */
-const FULL = 32;
+const MAX_NODE_ENTRIES = 32;
 /** A node with fewer items or children than this is merged with a sibling, if the result has spare capacity. */
-const SPARSE = FULL / 4;
+const MIN_NODE_ENTRIES = MAX_NODE_ENTRIES / 4;
 
 /** A tree node. `parts` holds items at height 0, and child nodes above that. */
 class Node<T> {
@@ -17,7 +17,7 @@ class Node<T> {
 }
 
 /** The position of an item within a node: the child that contains it, and its index in that child. */
-interface Place {
+interface ChildPosition {
   readonly child: number;
   readonly at: number;
 }
@@ -144,9 +144,9 @@ export class Sequence<T> {
       if (beside !== undefined) node.parts.splice(child + 1, 0, beside);
     }
     node.size++;
-    if (node.parts.length <= FULL) return undefined;
+    if (node.parts.length <= MAX_NODE_ENTRIES) return undefined;
     // Split unevenly at either end, so that a sequence that grows at only one end is left with full nodes.
-    const cut = index === 0 ? 1 : index === node.size - 1 ? FULL : FULL / 2;
+    const cut = index === 0 ? 1 : index === node.size - 1 ? MAX_NODE_ENTRIES : MAX_NODE_ENTRIES / 2;
     const parts = node.parts.splice(cut);
     const size = node.height === 0 ? parts.length : (parts as Node<T>[]).reduce((sum, part) => sum + part.size, 0);
     node.size -= size;
@@ -161,14 +161,14 @@ export class Sequence<T> {
     node.parts[child] = below;
     const removed = this.#removeBelow(below, at);
     if (below.parts.length === 0) node.parts.splice(child, 1);
-    else if (below.parts.length < SPARSE) this.#join(node, Math.min(child, node.parts.length - 2));
+    else if (below.parts.length < MIN_NODE_ENTRIES) this.#join(node, Math.min(child, node.parts.length - 2));
     return removed;
   }
 
   /** Merges the child at `first` with the next one, if the result has spare capacity. */
   #join({ parts }: Node<T>, first: number): void {
     const [one, other] = [parts[first], parts[first + 1]] as [Node<T> | undefined, Node<T> | undefined];
-    if (one === undefined || other === undefined || one.parts.length + other.parts.length > FULL / 2) return;
+    if (one === undefined || other === undefined || one.parts.length + other.parts.length > MAX_NODE_ENTRIES / 2) return;
     parts.splice(first, 2, new Node(this.#edition, one.height, [...one.parts, ...other.parts], one.size + other.size));
   }
 }
@@ -183,7 +183,7 @@ const takeAt = <P>(parts: P[], index: number): P | undefined =>
   index === 0 ? parts.shift() : index === parts.length - 1 ? parts.pop() : parts.splice(index, 1)[0];
 
 /** Finds the child that contains `index`. The index after the last item belongs to the last child. */
-const placeIn = <T>({ parts, size }: Node<T>, index: number): Place => {
+const placeIn = <T>({ parts, size }: Node<T>, index: number): ChildPosition => {
   let child = 0;
   let at = index;
   // Most changes are at an end, so search from the nearer one.

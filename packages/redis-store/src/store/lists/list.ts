@@ -1,16 +1,16 @@
 import type { Collection } from '../collections/collection.js';
 import { Sequence } from '../collections/sequence.js';
-import { Fingerprint, mixed } from '../fingerprint.js';
+import { avalanche, Fingerprint } from '../fingerprint.js';
 import { chargeWrite } from '../work.js';
 
 /**
  * Number of chars from each end of an element that go into the fingerprint of adjacent pairs, so that a change need not read a long
  * neighbour in full.
  */
-const GLANCE = 32;
+const FINGERPRINT_EDGE_CHARS = 32;
 
 /** Max number of items and bytes for which Redis keeps a list in a single listpack. */
-const COMPACT = { items: 128, bytes: 8 << 10 } as const;
+const LISTPACK_LIMITS = { items: 128, bytes: 8 << 10 } as const;
 
 const fingerprint = new Fingerprint();
 
@@ -36,7 +36,7 @@ export class List implements Collection {
   }
 
   get encoding(): string {
-    return this.size <= COMPACT.items && this.bytes <= COMPACT.bytes ? 'listpack' : 'quicklist';
+    return this.size <= LISTPACK_LIMITS.items && this.bytes <= LISTPACK_LIMITS.bytes ? 'listpack' : 'quicklist';
   }
 
   /** Returns the element at `index`, or undefined if the index is out of range. */
@@ -100,10 +100,12 @@ export class List implements Collection {
   }
 
   #add(a: number, b: number, sign: 1 | -1): void {
-    this.a = (this.a + sign * mixed(a)) | 0;
-    this.b = (this.b + sign * mixed(b)) | 0;
+    this.a = (this.a + sign * avalanche(a)) | 0;
+    this.b = (this.b + sign * avalanche(b)) | 0;
   }
 }
 
 const glance = (text: string): string =>
-  text.length <= 2 * GLANCE ? text : `${text.slice(0, GLANCE)}${text.length}${text.slice(-GLANCE)}`;
+  text.length <= 2 * FINGERPRINT_EDGE_CHARS
+    ? text
+    : `${text.slice(0, FINGERPRINT_EDGE_CHARS)}${text.length}${text.slice(-FINGERPRINT_EDGE_CHARS)}`;

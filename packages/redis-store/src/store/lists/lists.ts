@@ -181,7 +181,7 @@ const BAD_RANK = new Failure(
   "ERR RANK can't be zero: use 1 to start from the first match, 2 from the second ... or use negative to start from the end of the list",
 );
 
-const FAR_RANK = new Failure('ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807');
+const RANK_OUT_OF_RANGE = new Failure('ERR value is out of range, value must between -9223372036854775807 and 9223372036854775807');
 
 /** `LPOS key text [RANK r] [COUNT n] [MAXLEN n]`. */
 export const lpos = (keys: Keyspace, [key, text, ...words]: Words): Reply => {
@@ -194,7 +194,7 @@ export const lpos = (keys: Keyspace, [key, text, ...words]: Words): Reply => {
     if (option === 'RANK') {
       if (given === undefined) return NOT_AN_INTEGER;
       if (value === 0) return BAD_RANK;
-      if (negate(given) === undefined) return FAR_RANK;
+      if (negate(given) === undefined) return RANK_OUT_OF_RANGE;
       rank = value;
     } else if (value < 0) return new Failure(`ERR ${option} can't be negative`);
     else if (option === 'COUNT') count = value;

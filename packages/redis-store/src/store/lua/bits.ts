@@ -3,7 +3,7 @@ import { NUMBER, STRING } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 
 /** Adding this to a double and subtracting it again rounds to the nearest integer. */
-const ROUNDING = 1.5 * 2 ** 52;
+const ROUNDING_BIAS = 1.5 * 2 ** 52;
 
 const DOUBLE = Buffer.alloc(8);
 
@@ -40,8 +40,8 @@ const argumentsOf = (name: string, least: number): ((...called: Parameters<HostF
     const count = Math.max(least, api.lua_gettop(state));
     const given = Array.from({ length: count }, (_, i) => {
       if (!isNumber(lua, state, i + 1)) throw new LuaError(`bad argument #${i + 1} to '${name}' (number expected)`);
-      const shifted = api.lua_tonumber(state, i + 1) + ROUNDING;
-      return hasLegacyRules() ? (shifted - ROUNDING) | 0 : lowWordOf(shifted);
+      const shifted = api.lua_tonumber(state, i + 1) + ROUNDING_BIAS;
+      return hasLegacyRules() ? (shifted - ROUNDING_BIAS) | 0 : lowWordOf(shifted);
     });
     return given as [number, ...number[]];
   };

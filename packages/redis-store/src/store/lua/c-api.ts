@@ -61,8 +61,8 @@ export interface LuaApi {
 export const [NIL, BOOLEAN, POINTER, NUMBER, STRING, TABLE, FUNCTION] = [0, 1, 2, 3, 4, 5, 6] as const;
 
 /** The pseudo-index of the table of globals. */
-export const GLOBALS = -10_002;
+export const GLOBALS_INDEX = -10_002;
 /** The pseudo-index of a C closure's first upvalue. */
-export const FIRST_UPVALUE = GLOBALS - 1;
+export const FIRST_UPVALUE = GLOBALS_INDEX - 1;
 /** The pseudo-index of a C closure's second upvalue, if it has one. */
-export const BOUND = FIRST_UPVALUE - 1;
+export const SECOND_UPVALUE = FIRST_UPVALUE - 1;

@@ -1,13 +1,13 @@
-import { releasedWhyAbsent, whyAbsent } from '../absent-commands.js';
 import { MAX_SCRIPT_STEPS, SHORT_SCRIPT_STEPS } from '../limits.js';
 import { type Failure, type Reply, Status } from '../reply.js';
-import { ADDITION } from './addition.js';
+import { legacyUnsupportedReason, unsupportedReason } from '../unsupported-commands.js';
 import { BIT_FUNCTIONS } from './bits.js';
-import { problemInFirstLine } from './first-line.js';
-import type { HostFunction, Texts } from './interpreter.js';
+import { CMSGPACK, CMSGPACK_FUNCTIONS } from './cmsgpack.js';
+import type { HostFunction, StringSettings } from './interpreter.js';
 import { json, read, write } from './json.js';
-import { PACKING, PACKING_FUNCTIONS } from './packing.js';
 import { PRELUDE, preludeWith } from './prelude.js';
+import { PRELUDE_EXTENSION } from './prelude-extension.js';
+import { validateShebang } from './shebang.js';
 import { STRUCT, STRUCT_FUNCTIONS } from './struct.js';
 import { WIDE_INTEGER_FUNCTIONS, WIDE_INTEGERS } from './wide-integers.js';
 
@@ -19,7 +19,7 @@ export interface Edition {
   readonly prelude: string;
   /** Additional host functions that the prelude needs. */
   readonly functions: Readonly<Record<string, HostFunction>>;
-  readonly texts: Texts;
+  readonly texts: StringSettings;
   /** Max steps for the scripts of one request. */
   readonly steps: number;
   /** True if a script that fails for lack of memory is rolled back. */
@@ -40,29 +40,29 @@ export interface Edition {
  * String handling of the first two editions. Nodes without the size limit exhaust their steps on a string of this size, at one step per 64
  * bytes returned to Lua.
  */
-const RELEASED_TEXTS: Texts = { way: 'in blocks', most: 64 * SHORT_SCRIPT_STEPS };
+const LEGACY_STRING_SETTINGS: StringSettings = { way: 'in blocks', most: 64 * SHORT_SCRIPT_STEPS };
 
 /** The first edition of the script environment. */
-export const FIRST: Edition = {
+export const FIRST_EDITION: Edition = {
   prelude: PRELUDE,
   functions: {},
   undoesWithoutMemory: false,
   steps: SHORT_SCRIPT_STEPS,
-  texts: RELEASED_TEXTS,
+  texts: LEGACY_STRING_SETTINGS,
   problemIn: () => undefined,
   isQuick: false,
   seeded: false,
   words: {},
-  whyAbsent: releasedWhyAbsent,
+  whyAbsent: legacyUnsupportedReason,
 };
 
 /** The second edition. Adds `bit`, a configurable `cjson`, a seeded `math.random`, PING and ECHO. */
-export const SECOND: Edition = {
-  prelude: preludeWith(ADDITION),
+export const SECOND_EDITION: Edition = {
+  prelude: preludeWith(PRELUDE_EXTENSION),
   functions: { ...BIT_FUNCTIONS, json, read, write },
   undoesWithoutMemory: false,
   steps: SHORT_SCRIPT_STEPS,
-  texts: RELEASED_TEXTS,
+  texts: LEGACY_STRING_SETTINGS,
   problemIn: () => undefined,
   isQuick: false,
   seeded: true,
@@ -70,29 +70,29 @@ export const SECOND: Edition = {
     PING: ([text = new Status('PONG'), ...more]) => (more.length > 0 ? undefined : text),
     ECHO: ([text, ...more]) => (more.length > 0 ? undefined : text),
   },
-  whyAbsent: releasedWhyAbsent,
+  whyAbsent: legacyUnsupportedReason,
 };
 
 /** The third edition. Adds the commands of all data types, and `cmsgpack`. */
-export const THIRD: Edition = {
-  ...SECOND,
-  prelude: preludeWith(`${ADDITION}${PACKING}`),
-  functions: { ...SECOND.functions, ...PACKING_FUNCTIONS },
+export const THIRD_EDITION: Edition = {
+  ...SECOND_EDITION,
+  prelude: preludeWith(`${PRELUDE_EXTENSION}${CMSGPACK}`),
+  functions: { ...SECOND_EDITION.functions, ...CMSGPACK_FUNCTIONS },
   texts: { way: 'in place', most: 32 << 20 },
   undoesWithoutMemory: true,
   steps: MAX_SCRIPT_STEPS,
   isQuick: true,
-  problemIn: problemInFirstLine,
-  whyAbsent,
+  problemIn: validateShebang,
+  whyAbsent: unsupportedReason,
 };
 
 /**
  * The fourth edition. Adds Redis's 64-bit integers, `struct`, and a budget for library work. It runs with version 2 of the rules
  * (`rules.ts`).
  */
-export const FOURTH: Edition = {
-  ...THIRD,
-  prelude: preludeWith(`${ADDITION}${PACKING}${WIDE_INTEGERS}${STRUCT}`),
-  functions: { ...THIRD.functions, ...WIDE_INTEGER_FUNCTIONS, ...STRUCT_FUNCTIONS },
-  texts: { ...THIRD.texts, isMetered: true },
+export const FOURTH_EDITION: Edition = {
+  ...THIRD_EDITION,
+  prelude: preludeWith(`${PRELUDE_EXTENSION}${CMSGPACK}${WIDE_INTEGERS}${STRUCT}`),
+  functions: { ...THIRD_EDITION.functions, ...WIDE_INTEGER_FUNCTIONS, ...STRUCT_FUNCTIONS },
+  texts: { ...THIRD_EDITION.texts, isMetered: true },
 };

@@ -4,16 +4,16 @@ import { instantiate, type Meter } from './instantiate.js';
 import { FUEL_PER_CALLBACK, startMetering } from './metering.js';
 
 /** Number of Lua instructions between two checks of the step budget. */
-const HOOK_EVERY = 1000;
-const COUNT = 8;
+const HOOK_INTERVAL_INSTRUCTIONS = 1000;
+const LUA_MASKCOUNT = 8;
 /**
  * How many bytes past the last block in use the C allocator may have written. It grows the heap 64 KiB at a time, and writes bookkeeping at
  * the new end.
  */
-const MARGIN = 80 << 10;
+const HEAP_MARGIN_BYTES = 80 << 10;
 
 /** Size in bytes of the scratch buffer through which short strings are copied into Lua. */
-const SCRATCH = 4 << 10;
+const SCRATCH_BYTES = 4 << 10;
 
 /** Units of fuel per step of library work. A step is about 20 ns. */
 const FUEL_PER_STEP = 8;
@@ -40,7 +40,7 @@ export class LuaError extends Error {
 }
 
 /** Settings for copying strings into and out of Lua's memory. */
-export interface Texts {
+export interface StringSettings {
   /**
    * Whether each string is passed in an allocated block of its own, or through a scratch buffer. Blocks are slower, but affect the
    * addresses of later allocations, so released editions must keep using them.
@@ -56,7 +56,7 @@ export interface Texts {
 }
 
 /** A snapshot of Lua's memory. */
-export interface Image {
+export interface MemoryImage {
   readonly data: Buffer;
   readonly heap: Buffer;
   /** Steps used to reach this image from the initial one. */
@@ -78,7 +78,7 @@ export class Interpreter {
    */
   readonly #stack: { readonly base: number; readonly end: number };
   /** The initial image, taken after the prelude has run. */
-  readonly #first: Image;
+  readonly #first: MemoryImage;
   readonly #functions: readonly HostFunction[];
   readonly #names: readonly string[];
   /** Table index of the single C function that dispatches to all host functions. */
@@ -107,7 +107,7 @@ export class Interpreter {
   constructor(
     functions: Readonly<Record<string, HostFunction>>,
     prelude: string,
-    private readonly texts: Texts,
+    private readonly stringSettings: StringSettings,
   ) {
     const meter: Meter = {
       onCopy: (bytes) => {
@@ -117,7 +117,7 @@ export class Interpreter {
         this.#librarySteps -= ERROR_STEPS;
       },
     };
-    this.api = instantiate(texts.isMetered ? meter : undefined);
+    this.api = instantiate(stringSettings.isMetered ? meter : undefined);
     const { api } = this;
     this.#bytes = Buffer.from(api.memory.buffer);
     this.#stack = { base: api.emscripten_stack_get_base(), end: api.emscripten_stack_get_end() };
@@ -125,13 +125,13 @@ export class Interpreter {
     this.#names = Object.keys(functions);
     const [call, hook, allocate, refuel] = install(api.__indirect_function_table, {
       call: (state) => this.#call(state),
-      hook: () => this.spend(HOOK_EVERY),
+      hook: () => this.spend(HOOK_INTERVAL_INSTRUCTIONS),
       allocate: (_data, block, oldSize, newSize) => this.#allocate(block, oldSize, newSize),
       refuel: () => this.charge(FUEL_PER_CALLBACK / FUEL_PER_STEP),
     });
     this.#caller = call!;
     this.#steps = Number.POSITIVE_INFINITY;
-    this.#scratch = texts.way === 'in place' ? this.#allocate(0, 0, SCRATCH) : 0;
+    this.#scratch = stringSettings.way === 'in place' ? this.#allocate(0, 0, SCRATCH_BYTES) : 0;
     this.state = api.lua_newstate(allocate!, 0);
     api.luaL_openlibs(this.state);
     this.load(this.state, prelude, 'prelude');
@@ -143,8 +143,8 @@ export class Interpreter {
       api.lua_rawset(this.state, -3);
     }
     if (api.lua_pcall(this.state, 1, 1, 0) !== 0) throw new Error(`prelude: ${this.text(this.state, -1)}`);
-    api.lua_sethook(this.state, hook!, COUNT, HOOK_EVERY);
-    if (texts.isMetered) startMetering(api.memory.buffer, refuel!);
+    api.lua_sethook(this.state, hook!, LUA_MASKCOUNT, HOOK_INTERVAL_INSTRUCTIONS);
+    if (stringSettings.isMetered) startMetering(api.memory.buffer, refuel!);
     this.#given = this.#steps = this.#librarySteps = 0;
     this.#first = this.image();
   }
@@ -165,11 +165,11 @@ export class Interpreter {
   }
 
   /** Takes a snapshot of the current memory. */
-  image(): Image {
+  image(): MemoryImage {
     const { base: stackBase, end: stackEnd } = this.#stack;
     return {
       data: Buffer.from(this.#bytes.subarray(0, stackEnd)),
-      heap: Buffer.from(this.#bytes.subarray(stackBase, Math.min(this.#bytes.length, this.#top + MARGIN))),
+      heap: Buffer.from(this.#bytes.subarray(stackBase, Math.min(this.#bytes.length, this.#top + HEAP_MARGIN_BYTES))),
       steps: this.#given - this.#steps,
       librarySteps: this.#given - this.#librarySteps,
     };
@@ -188,7 +188,7 @@ export class Interpreter {
 
   /** Charges steps for library work. Editions without metering do not limit it. */
   charge(steps: number): void {
-    if (!this.texts.isMetered) return;
+    if (!this.stringSettings.isMetered) return;
     this.#librarySteps -= steps;
     // Do not throw during `realloc`: it may already have written beyond `#top`, and the next script would see these bytes.
     if (!this.#isAllocating) this.spend(0);
@@ -205,7 +205,7 @@ export class Interpreter {
 
   /** Pushes a string onto the stack, one byte per char, as everywhere in the store. */
   pushText(state: number, text: string): void {
-    if (this.#scratch > 0 && text.length <= SCRATCH) {
+    if (this.#scratch > 0 && text.length <= SCRATCH_BYTES) {
       this.spend(text.length >> 6);
       this.#bytes.write(text, this.#scratch, 'latin1');
       this.api.lua_pushlstring(state, this.#scratch, text.length);
@@ -249,7 +249,7 @@ export class Interpreter {
   /** Like `text`, but caches a long string, so that a script that searches or parses it repeatedly has it copied only once. */
   subject(state: number, index: number): string {
     const { api } = this;
-    if (!this.texts.isMetered || api.lua_type(state, index) !== STRING || api.lua_objlen(state, index) < MIN_CACHED_BYTES)
+    if (!this.stringSettings.isMetered || api.lua_type(state, index) !== STRING || api.lua_objlen(state, index) < MIN_CACHED_BYTES)
       return this.text(state, index);
     const start = api.lua_tolstring(state, index, 0);
     if (this.#subject?.start !== start) this.#subject = { start, text: this.text(state, index) };
@@ -263,7 +263,7 @@ export class Interpreter {
 
   #read(start: number, end: number): string {
     this.#takenOut += end - start;
-    if (this.#takenOut > this.texts.most) throw new OutOfSteps();
+    if (this.#takenOut > this.stringSettings.most) throw new OutOfSteps();
     this.charge((end - start) >> 3);
     return this.#bytes.toString('latin1', start, end);
   }
@@ -316,7 +316,7 @@ export class Interpreter {
     }
   }
 
-  #restore({ data, heap }: Image): void {
+  #restore({ data, heap }: MemoryImage): void {
     const stackBase = this.#stack.base;
     // `stackRestore` uses fuel, so call it before the counter is restored, and with an unlimited budget in case the last script exhausted
     // its own.
@@ -326,7 +326,7 @@ export class Interpreter {
     data.copy(this.#bytes, 0);
     heap.copy(this.#bytes, stackBase);
     // The C allocator expects memory that it has not used yet to be zero.
-    this.#bytes.fill(0, end, Math.max(end, Math.min(this.#bytes.length, this.#top + MARGIN)));
-    this.#top = end - MARGIN;
+    this.#bytes.fill(0, end, Math.max(end, Math.min(this.#bytes.length, this.#top + HEAP_MARGIN_BYTES)));
+    this.#top = end - HEAP_MARGIN_BYTES;
   }
 }

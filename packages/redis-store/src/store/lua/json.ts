@@ -1,4 +1,4 @@
-import { BOOLEAN, BOUND, NUMBER, POINTER, STRING, TABLE } from './c-api.js';
+import { BOOLEAN, NUMBER, POINTER, SECOND_UPVALUE, STRING, TABLE } from './c-api.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 import { FORMAT_STEPS, numberText } from './values.js';
 
@@ -98,7 +98,7 @@ export const json: HostFunction = (lua, state) => {
 };
 
 const setting = ({ api }: Interpreter, state: number, place: number): number | boolean | 'null' => {
-  api.lua_rawgeti(state, BOUND, place);
+  api.lua_rawgeti(state, SECOND_UPVALUE, place);
   const type = api.lua_type(state, -1);
   const value = type === NUMBER ? api.lua_tonumber(state, -1) : type === STRING ? 'null' : api.lua_toboolean(state, -1) === 1;
   api.lua_settop(state, -2);
@@ -149,7 +149,7 @@ const encodeTop = (lua: Interpreter, state: number, depth: number, settings: Jso
   }
 };
 
-const quotedTop = (lua: Interpreter, state: number): string => quoted(lua.text(state, -1), (steps) => lua.charge(steps));
+const quotedTop = (lua: Interpreter, state: number): string => quoteString(lua.text(state, -1), (steps) => lua.charge(steps));
 
 const numberIn = (lua: Interpreter, state: number, { digits, odd }: JsonSettings): string => {
   const value = lua.api.lua_tonumber(state, -1);
@@ -204,7 +204,7 @@ const arrayLength = (lua: Interpreter, state: number, { convert, ratio, safe }: 
 };
 
 /** Encodes a JSON string literal. Bytes above 127 are not escaped. */
-export const quoted = (text: string, charge: (steps: number) => void): string => {
+export const quoteString = (text: string, charge: (steps: number) => void): string => {
   const json = JSON.stringify(text).replaceAll('/', '\\/').replaceAll('\x7f', '\\u007f');
   charge(ESCAPE_STEPS * (json.length - text.length - 2));
   return json;

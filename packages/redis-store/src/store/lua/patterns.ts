@@ -237,7 +237,7 @@ const isOfClass = (code: number, name: string): boolean => {
 };
 
 /** Max needle length that V8 searches for in linear time. A longer needle can take the product of both lengths. */
-const MAX_NEEDLE = 64;
+const MAX_NEEDLE_CHARS = 64;
 
 /** `text.indexOf(needle, start)`, charging for the characters that it compares. */
 export const findPlain = (text: string, needle: string, start: number, spend: (steps: number) => void): number => {
@@ -245,7 +245,7 @@ export const findPlain = (text: string, needle: string, start: number, spend: (s
     spend((text.length - start) >> 3);
     return text.indexOf(needle, start);
   }
-  const head = needle.slice(0, MAX_NEEDLE);
+  const head = needle.slice(0, MAX_NEEDLE_CHARS);
   for (let from = start; ; ) {
     const at = text.indexOf(head, from);
     spend(((at < 0 ? text.length : at) - from + needle.length) >> 3);

@@ -5,7 +5,7 @@
  * Replicas of different versions must get the same results, down to the point at which memory is exhausted. So this source stays as
  * released, byte for byte, and new features go into the addition.
  */
-const FOUND = `
+const PRELUDE_HEAD = `
 local host = ...
 local type, tostring, select, error, pcall_ = type, tostring, select, error, pcall
 local getinfo, loadstring_, concat = debug.getinfo, loadstring, table.concat
@@ -94,7 +94,7 @@ cjson = { encode = host.encode, decode = host.decode, null = host.null() }
 
 `;
 
-const HANDLED = `setmetatable(_G, {
+const PRELUDE_TAIL = `setmetatable(_G, {
   __index = function(_, name)
     error("Script attempted to access nonexistent global variable '" .. tostring(name) .. "'", 2)
   end,
@@ -116,6 +116,6 @@ end
 `;
 
 /** Returns the prelude with `addition`: Lua source that extends or overrides the script environment. */
-export const preludeWith = (addition: string): string => `${FOUND}${addition}${HANDLED}`;
+export const preludeWith = (addition: string): string => `${PRELUDE_HEAD}${addition}${PRELUDE_TAIL}`;
 
 export const PRELUDE = preludeWith('');

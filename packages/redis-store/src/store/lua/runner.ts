@@ -1,20 +1,20 @@
-import { perform, type StoreCommand, takes } from '../command.js';
+import { acceptsArgumentCount, perform, type StoreCommand } from '../command.js';
 import type { Databases } from '../databases.js';
 import { parseDatabase } from '../keys.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES, MAX_VALUE_BYTES } from '../limits.js';
-import { Failure, OK, REPLY_TOO_LARGE, type Reply, replyWeight, Stopped, VALUE_TOO_LARGE } from '../reply.js';
+import { Failure, OK, REPLY_TOO_LARGE, type Reply, replyWeight, ScriptLimitFailure, VALUE_TOO_LARGE } from '../reply.js';
 import { hasLegacyRules } from '../rules.js';
 import { SHA1_STEPS, sha1 } from '../script-cache.js';
-import { GLOBALS, NUMBER, STRING } from './c-api.js';
+import { GLOBALS_INDEX, NUMBER, STRING } from './c-api.js';
 import { chargedCommand } from './command-cost.js';
-import { CompiledScripts } from './compiled.js';
+import { CompiledScripts } from './compiled-scripts.js';
 import type { Edition } from './editions.js';
 import { type HostFunction, Interpreter, LuaError, OutOfSteps } from './interpreter.js';
 import { decode, encode } from './json.js';
-import { QuickScripts, type Translated } from './quick/quick-scripts.js';
-import { Unsure } from './quick/unsure.js';
-import { TEXT_FUNCTIONS } from './text-functions.js';
+import { STRING_FUNCTIONS } from './string-functions.js';
+import { Bailout } from './transpiler/bailout.js';
+import { type TranspiledScript, TranspiledScripts } from './transpiler/transpiled-scripts.js';
 import { argumentText, field, pushReply, topAsReply } from './values.js';
 
 export interface Script {
@@ -26,10 +26,10 @@ export interface Script {
 }
 
 /** Max number of cached command names, as scripts spell them. */
-const MAX_SPELLINGS = 1_000;
+const MAX_CACHED_COMMAND_NAMES = 1_000;
 
 /** A command that a script can call, with the properties that are checked on each call. */
-interface Callable {
+interface CallableCommand {
   readonly command: StoreCommand;
   readonly writes: boolean;
   readonly isForbidden: boolean;
@@ -46,11 +46,11 @@ const isBlocking = (args: readonly string[]): boolean => {
 };
 
 /** Stack index of the error handler, which the prelude leaves at the bottom of the stack. */
-const HANDLER = 1;
+const ERROR_HANDLER_INDEX = 1;
 
-const tooLong = (steps: number): Stopped =>
-  new Stopped(`ERR the script took more than ${steps} steps, with those before it in its transaction; nothing happened`);
-const TOO_LARGE = new Stopped('ERR the script and its arguments need more than the 12 MiB that a script has; nothing happened');
+const tooLong = (steps: number): ScriptLimitFailure =>
+  new ScriptLimitFailure(`ERR the script took more than ${steps} steps, with those before it in its transaction; nothing happened`);
+const TOO_LARGE = new ScriptLimitFailure('ERR the script and its arguments need more than the 12 MiB that a script has; nothing happened');
 
 const WRONG_ARITY = new Failure('ERR Wrong number of args calling Redis command from script');
 const NOT_IN_SCRIPTS = new Failure('ERR This Redis command is not allowed from script');
@@ -64,8 +64,8 @@ export class ScriptRunner {
   #readonly = false;
   readonly #compiled = new CompiledScripts();
   /** Cache of commands, by name as scripts spell it. */
-  readonly #callable = new Map<string, Callable>();
-  readonly #quick = new QuickScripts((name, args) => this.#perform(name, args));
+  readonly #callable = new Map<string, CallableCommand>();
+  readonly #quick = new TranspiledScripts((name, args) => this.#perform(name, args));
 
   constructor(
     private readonly commands: () => ReadonlyMap<string, StoreCommand>,
@@ -98,7 +98,7 @@ export class ScriptRunner {
   }
 
   /** Runs a transpiled script. If it bails out, rolls back its effects and returns undefined. */
-  #runQuickly(quick: Translated, { keys, args }: Script): Reply | undefined {
+  #runQuickly(quick: TranspiledScript, { keys, args }: Script): Reply | undefined {
     const databases = this.#databases;
     const database = this.#keys;
     return databases.tentatively((undo) => {
@@ -112,7 +112,7 @@ export class ScriptRunner {
       } catch (error) {
         undo();
         this.#keys = database;
-        if (error instanceof Unsure) return undefined;
+        if (error instanceof Bailout) return undefined;
         throw error;
       }
       if (replyWeight(reply) <= MAX_REPLY_BYTES) return reply;
@@ -162,7 +162,7 @@ export class ScriptRunner {
   get #interpreter(): Interpreter {
     const { functions, prelude, texts } = this.edition;
     this.#lua ??= new Interpreter(
-      { ...TEXT_FUNCTIONS, encode, decode, null: pushNull, spend, sha1hex, call: this.#call, pcall: this.#pcall, ...functions },
+      { ...STRING_FUNCTIONS, encode, decode, null: pushNull, spend, sha1hex, call: this.#call, pcall: this.#pcall, ...functions },
       prelude,
       texts,
     );
@@ -191,10 +191,10 @@ export class ScriptRunner {
     for (const [name, words] of [['KEYS', keys] as const, ['ARGV', args] as const]) {
       lua.pushText(state, name);
       pushReply(lua, state, words);
-      lua.api.lua_rawset(state, GLOBALS);
+      lua.api.lua_rawset(state, GLOBALS_INDEX);
     }
     if (this.edition.seeded) this.#seed(lua, state);
-    if (lua.api.lua_pcall(state, 0, 1, HANDLER) === 0) return topAsReply(lua, state);
+    if (lua.api.lua_pcall(state, 0, 1, ERROR_HANDLER_INDEX) === 0) return topAsReply(lua, state);
     if (lua.api.lua_type(state, -1) === STRING) return new Failure(`ERR ${lua.text(state, -1)}`);
     const [error, where] = [field(lua, state, 'err'), field(lua, state, 'where')];
     return new Failure(`${error ?? 'ERR unknown error'} script: ${sha1(source)}, on ${where ?? '?'}.`);
@@ -204,7 +204,7 @@ export class ScriptRunner {
   #seed(lua: Interpreter, state: number): void {
     const { api } = lua;
     lua.pushText(state, 'math');
-    api.lua_rawget(state, GLOBALS);
+    api.lua_rawget(state, GLOBALS_INDEX);
     lua.pushText(state, 'randomseed');
     api.lua_rawget(state, -2);
     // The C function takes a seed of 31 bits.
@@ -248,7 +248,7 @@ export class ScriptRunner {
     const found = this.#callable.get(word) ?? this.#find(word);
     if (found === undefined) return this.#besides(word.toUpperCase(), args);
     const { command, writes, isForbidden, mayBlock } = found;
-    if (!takes(command, args.length)) return WRONG_ARITY;
+    if (!acceptsArgumentCount(command, args.length)) return WRONG_ARITY;
     if (isForbidden) return NOT_IN_SCRIPTS;
     if (mayBlock && isBlocking(args)) return new Failure(`ERR ${word.toLowerCase()} command is not allowed with BLOCK option from scripts`);
     if (this.#readonly && writes) return new Failure('ERR Write commands are not allowed from read-only scripts.');
@@ -256,12 +256,12 @@ export class ScriptRunner {
   }
 
   /** Looks up a command by its name as a script spells it, and caches the result. */
-  #find(word: string): Callable | undefined {
+  #find(word: string): CallableCommand | undefined {
     const command = this.commands().get(word.toUpperCase());
     if (command === undefined) return undefined;
     const { name, flags } = command;
     const found = { command, writes: flags.includes('write'), isForbidden: flags.includes('noscript'), mayBlock: /^XREAD/.test(name) };
-    if (this.#callable.size < MAX_SPELLINGS) this.#callable.set(word, found);
+    if (this.#callable.size < MAX_CACHED_COMMAND_NAMES) this.#callable.set(word, found);
     return found;
   }
 

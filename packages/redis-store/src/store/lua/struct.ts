@@ -8,7 +8,7 @@ struct = { pack = host.struct_pack, unpack = host.struct_unpack, size = host.str
 
 const SIZES: Readonly<Record<string, number>> = { b: 1, B: 1, h: 2, H: 2, l: 8, L: 8, T: 8, f: 4, d: 8, x: 1, s: 0, c: 1, i: 4, I: 4 };
 const MAX_INTEGER_BYTES = 32;
-const MAX_ALIGNMENT = 8;
+const MAX_ALIGNMENT_BYTES = 8;
 const OPTION_STEPS = 20;
 
 interface Field {
@@ -45,7 +45,7 @@ function* fieldsOf(lua: Interpreter, state: number, name: string): Generator<Fie
       yield { letter, size, isLittleEndian, alignment: letter === 'c' || size === 0 ? 1 : Math.min(size, maxAlignment) };
     } else if (letter === '<' || letter === '>') isLittleEndian = letter === '<';
     else if (letter === '!') {
-      maxAlignment = count ?? MAX_ALIGNMENT;
+      maxAlignment = count ?? MAX_ALIGNMENT_BYTES;
       if (maxAlignment === 0 || (maxAlignment & (maxAlignment - 1)) !== 0)
         throw new LuaError(`alignment ${maxAlignment} is not a power of 2`);
     } else if (letter !== ' ' && !(name === 'size' && /[a-z0-9]/i.test(letter)))

@@ -1,4 +1,4 @@
-import { BOUND, NUMBER, STRING, TABLE } from './c-api.js';
+import { NUMBER, SECOND_UPVALUE, STRING, TABLE } from './c-api.js';
 import { toInt, toLong, toPosition, toUnsignedLong } from './c-integers.js';
 import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
 
@@ -30,7 +30,7 @@ const ADAPTER_STEPS = 10;
 
 const callOriginal = (lua: Interpreter, state: number): number => {
   lua.spend(ADAPTER_STEPS);
-  return lua.callInPlace(state, BOUND);
+  return lua.callInPlace(state, SECOND_UPVALUE);
 };
 
 const converting =
@@ -51,12 +51,12 @@ const ranging =
   (lua, state) => {
     const [from = 1, to = lengthOf(lua, state)] = [convert(lua, state, first, toInt), convert(lua, state, first + 1, toInt)];
     // Both functions fail early on a range that is much longer than the table.
-    lua.spend(Math.max(0, Math.min(to - from, lengthOf(lua, state) + MAX_C_STACK)));
+    lua.spend(Math.max(0, Math.min(to - from, lengthOf(lua, state) + MAX_C_STACK_VALUES)));
     return callOriginal(lua, state);
   };
 
 /** Max number of values that a C function can return. */
-const MAX_C_STACK = 8000;
+const MAX_C_STACK_VALUES = 8000;
 
 const insert: HostFunction = (lua, state) => {
   const position = lua.api.lua_gettop(state) === 3 ? convert(lua, state, 2, toInt) : undefined;

@@ -3,10 +3,10 @@ import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
 import { limitWork, repeated, totalOf } from '../work-limit.js';
-import { Members } from './members.js';
+import { SetMembers } from './members.js';
 
 type Words = readonly string[];
-type Sets = readonly (Members | undefined)[];
+type Sets = readonly (SetMembers | undefined)[];
 
 /** Combines several sets; a missing set is empty. The members come in an order that depends only on the state. */
 type Combination = (sets: Sets) => Iterable<string>;
@@ -47,7 +47,7 @@ export const countUpTo = (items: Iterable<unknown>, limit: number): number => {
   return count;
 };
 
-const setsOf = (keys: Keyspace, names: Words): Sets => names.map((key) => keys.held(Members, key));
+const setsOf = (keys: Keyspace, names: Words): Sets => names.map((key) => keys.held(SetMembers, key));
 
 const answering =
   (combine: Combination) =>
@@ -63,7 +63,7 @@ const storing =
     const members = [...combine(setsOf(keys, names))];
     keys.delete(to!);
     if (members.length > 0)
-      keys.change(Members, to!, (set) => {
+      keys.change(SetMembers, to!, (set) => {
         for (const member of members) set.add(member);
       });
     return members.length;

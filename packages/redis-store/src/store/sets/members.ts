@@ -1,14 +1,14 @@
 import type { Collection } from '../collections/collection.js';
 import { Fields } from '../fields.js';
 import { parseInteger } from '../integers.js';
-import { type Page, pageOfFew } from '../trie.js';
+import { type Page, smallCollectionPage } from '../trie.js';
 
 /** Max size of a set of integers that Redis encodes as an `intset`. */
-const MAX_INTEGERS = 512;
-const MAX_COMPACT = 128;
+const MAX_INTSET_ENTRIES = 512;
+const MAX_LISTPACK_ENTRIES = 128;
 
 /** The value of a Redis set, stored as hash fields without values. */
-export class Members implements Collection {
+export class SetMembers implements Collection {
   readonly type = 'set';
   readonly staysEmpty = false;
 
@@ -34,8 +34,8 @@ export class Members implements Collection {
   }
 
   get encoding(): string {
-    if (this.size <= MAX_INTEGERS && this.all().every((member) => parseInteger(member) !== undefined)) return 'intset';
-    return this.size <= MAX_COMPACT ? 'listpack' : 'hashtable';
+    if (this.size <= MAX_INTSET_ENTRIES && this.all().every((member) => parseInteger(member) !== undefined)) return 'intset';
+    return this.size <= MAX_LISTPACK_ENTRIES ? 'listpack' : 'hashtable';
   }
 
   has(member: string): boolean {
@@ -71,12 +71,14 @@ export class Members implements Collection {
     for (const { key } of this.fields) yield key;
   }
 
-  /** Returns a page for SSCAN, using `pageOfFew` for a set that Redis would encode compactly, and `ordered` otherwise. */
+  /** Returns a page for SSCAN, using `smallCollectionPage` for a set that Redis would encode compactly, and `ordered` otherwise. */
   page(from: number, count: number): Page<{ readonly key: string }> {
-    return this.size <= MAX_COMPACT ? pageOfFew([...this.fields.all()], this.bytes, from) : this.fields.page(from, count);
+    return this.size <= MAX_LISTPACK_ENTRIES
+      ? smallCollectionPage([...this.fields.all()], this.bytes, from)
+      : this.fields.page(from, count);
   }
 
-  successor(owner: object): Members {
-    return new Members(owner, this.fields.successor(owner));
+  successor(owner: object): SetMembers {
+    return new SetMembers(owner, this.fields.successor(owner));
   }
 }

@@ -3,9 +3,9 @@ import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
 import { countUpTo } from '../sets/combining.js';
-import { Members } from '../sets/members.js';
+import { SetMembers } from '../sets/members.js';
 import { type Extent, limitWork, repeated, totalOf } from '../work-limit.js';
-import { parseScore, told } from './scores.js';
+import { membersReply, parseScore } from './scores.js';
 import { SortedSet } from './sorted-set.js';
 
 type Words = readonly string[];
@@ -80,7 +80,7 @@ const difference: Combination = ([first, ...others]) => {
   return remaining;
 };
 
-const plainOperand = (set: Members, score: number): Operand => ({
+const plainOperand = (set: SetMembers, score: number): Operand => ({
   size: set.size,
   bytes: set.bytes,
   scoreOf: (member) => (set.has(member) ? score : undefined),
@@ -104,7 +104,9 @@ const sortedOperand = (set: SortedSet, weight: number): Operand => ({
 const operandsOf = (keys: Keyspace, { names, weights }: Options): readonly Operand[] =>
   names.map((name, i) => {
     const [value, weight] = [keys.get(name)?.value, weights[i] ?? 1];
-    return value instanceof Members ? plainOperand(value, weight) : sortedOperand(keys.held(SortedSet, name) ?? new SortedSet({}), weight);
+    return value instanceof SetMembers
+      ? plainOperand(value, weight)
+      : sortedOperand(keys.held(SortedSet, name) ?? new SortedSet({}), weight);
   });
 
 /** Parses `numkeys key … [WEIGHTS n …] [AGGREGATE SUM|MIN|MAX] [WITHSCORES]`. `open` matches the options that the command accepts. */
@@ -145,7 +147,7 @@ const answering =
   (keys: Keyspace, words: Words): Reply => {
     const options = parseOptions(command, words, open);
     if (options instanceof Failure) return options;
-    const replies = told(combined(keys, combine, options).items(), options.withScores);
+    const replies = membersReply(combined(keys, combine, options).items(), options.withScores);
     return replyWeight(replies) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : replies;
   };
 

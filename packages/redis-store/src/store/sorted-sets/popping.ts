@@ -3,7 +3,7 @@ import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
 import { checkTimeout } from '../timeouts.js';
-import { told } from './scores.js';
+import { membersReply } from './scores.js';
 import { SortedSet } from './sorted-set.js';
 
 type Words = readonly string[];
@@ -15,7 +15,7 @@ const popped = (keys: Keyspace, key: string, extreme: Extreme, count: number): r
   const set = keys.held(SortedSet, key);
   if (set === undefined) return [];
   const taken = Math.min(count, set.size);
-  const replies = told(extreme === 'lowest' ? set.items(0, taken) : set.backwards(set.size - taken), true);
+  const replies = membersReply(extreme === 'lowest' ? set.items(0, taken) : set.backwards(set.size - taken), true);
   if (replyWeight(replies) > MAX_REPLY_BYTES) return REPLY_TOO_LARGE;
   if (taken > 0)
     keys.change(SortedSet, key, (own) => {

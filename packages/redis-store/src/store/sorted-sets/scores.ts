@@ -3,7 +3,7 @@ import { parseDigits } from '../integers.js';
 import { Failure, type Reply } from '../reply.js';
 import { hasLegacyRules } from '../rules.js';
 import { chargeSteps } from '../work.js';
-import type { Scored, SortedSet } from './sorted-set.js';
+import type { ScoredMember, SortedSet } from './sorted-set.js';
 
 /** Parses a score. Returns undefined if it is not a number, or is beyond the range of a double. */
 export const parseScore = (text: string): number | undefined => {
@@ -33,24 +33,24 @@ export const scoreText = (score: number): string => {
 /** A half-open range of ranks in a sorted set. */
 export type Span = readonly [from: number, to: number];
 
-const NO_SCORES = new Failure('ERR min or max is not a float');
-const NO_TEXTS = new Failure('ERR min or max not valid string range item');
+const INVALID_SCORE_RANGE = new Failure('ERR min or max is not a float');
+const INVALID_LEX_RANGE = new Failure('ERR min or max not valid string range item');
 
 /** Parses two bounds of one kind, and returns the ranks of the members between them. */
-export type Between = (set: SortedSet, min: string, max: string) => Span | Failure;
+export type RangeSelector = (set: SortedSet, min: string, max: string) => Span | Failure;
 
-const spanOf = (set: SortedSet, isBelow: (item: Scored) => boolean, isWithin: (item: Scored) => boolean): Span => {
+const spanOf = (set: SortedSet, isBelow: (item: ScoredMember) => boolean, isWithin: (item: ScoredMember) => boolean): Span => {
   const from = set.countWhile(isBelow);
   return [from, Math.max(from, set.countWhile(isWithin))];
 };
 
 /** Selects by score. A bound is `1.5` (inclusive), `(1.5` (exclusive), `-inf` or `+inf`. */
-export const byScore: Between = (set, min, max) => {
+export const byScore: RangeSelector = (set, min, max) => {
   const above = min.startsWith('(');
   const below = max.startsWith('(');
   const least = parseBound(above ? min.slice(1) : min);
   const most = parseBound(below ? max.slice(1) : max);
-  if (least === undefined || most === undefined) return NO_SCORES;
+  if (least === undefined || most === undefined) return INVALID_SCORE_RANGE;
   return spanOf(
     set,
     ({ score }) => (above ? score <= least : score < least),
@@ -59,11 +59,11 @@ export const byScore: Between = (set, min, max) => {
 };
 
 /** Selects lexicographically. A bound is `[a` (inclusive), `(a` (exclusive), or `-` or `+` for the ends. */
-export const byText: Between = (set, min, max) => {
-  if (!/^([-+]$|[[(])/.test(min) || !/^([-+]$|[[(])/.test(max)) return NO_TEXTS;
+export const byLex: RangeSelector = (set, min, max) => {
+  if (!/^([-+]$|[[(])/.test(min) || !/^([-+]$|[[(])/.test(max)) return INVALID_LEX_RANGE;
   const comesBefore =
     (bound: string, withItself: boolean) =>
-    ({ key }: Scored): boolean => {
+    ({ key }: ScoredMember): boolean => {
       if (bound === '-' || bound === '+') return bound === '+';
       const text = bound.slice(1);
       return key < text || (key === text && withItself);
@@ -72,5 +72,5 @@ export const byText: Between = (set, min, max) => {
 };
 
 /** Formats members as a flat reply, optionally with each followed by its score. */
-export const told = (items: Iterable<Scored>, withScores: boolean): Reply[] =>
+export const membersReply = (items: Iterable<ScoredMember>, withScores: boolean): Reply[] =>
   Array.from(items).flatMap(({ key, score }) => (withScores ? [key, scoreText(score)] : [key]));

@@ -4,15 +4,15 @@ import { MAX_REPLY_BYTES } from '../limits.js';
 import { rangeOf } from '../lists/lists.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, SYNTAX_ERROR } from '../reply.js';
 import { store } from './combining.js';
-import { type Between, byScore, byText, scoreText } from './scores.js';
-import { type Scored, SortedSet } from './sorted-set.js';
+import { byLex, byScore, type RangeSelector, scoreText } from './scores.js';
+import { type ScoredMember, SortedSet } from './sorted-set.js';
 
 type Words = readonly string[];
 
 const EMPTY = new SortedSet({});
 
 /** How the bounds of a range are interpreted; undefined for ranks. */
-type By = Between | undefined;
+type RangeKind = RangeSelector | undefined;
 
 const byPlace = (set: SortedSet, first: string, last: string, reversed: boolean): readonly [number, number] | Failure => {
   const [one, other] = [parseInteger(first), parseInteger(last)];
@@ -22,7 +22,7 @@ const byPlace = (set: SortedSet, first: string, last: string, reversed: boolean)
 };
 
 interface Options {
-  readonly by: By;
+  readonly by: RangeKind;
   readonly reversed: boolean;
   readonly withScores: boolean;
   readonly skip: number;
@@ -45,17 +45,17 @@ const parseOptions = (words: Words, open: RegExp, given: Pick<Options, 'by' | 'r
       if (from === undefined || count === undefined) return NOT_AN_INTEGER;
       [skip, most] = [Number(from), Number(count)];
       i += 2;
-    } else by = option === 'BYSCORE' ? byScore : byText;
+    } else by = option === 'BYSCORE' ? byScore : byLex;
   }
   if (most !== -1 && by === undefined)
     return new Failure('ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX');
-  if (withScores && by === byText) return new Failure('ERR syntax error, WITHSCORES not supported in combination with BYLEX');
+  if (withScores && by === byLex) return new Failure('ERR syntax error, WITHSCORES not supported in combination with BYLEX');
   return { by, reversed, withScores, skip, most };
 };
 
 /** The selected members of a sorted set, in reply order. */
 interface Selection {
-  readonly items: Iterable<Scored>;
+  readonly items: Iterable<ScoredMember>;
   readonly withScores: boolean;
 }
 
@@ -99,8 +99,8 @@ export const zrange = ranging(/^(BYSCORE|BYLEX|REV|LIMIT|WITHSCORES)$/, { by: un
 export const zrevrange = ranging(/^WITHSCORES$/, { by: undefined, reversed: true });
 export const zrangebyscore = ranging(/^(LIMIT|WITHSCORES)$/, { by: byScore, reversed: false });
 export const zrevrangebyscore = ranging(/^(LIMIT|WITHSCORES)$/, { by: byScore, reversed: true });
-export const zrangebylex = ranging(/^LIMIT$/, { by: byText, reversed: false });
-export const zrevrangebylex = ranging(/^LIMIT$/, { by: byText, reversed: true });
+export const zrangebylex = ranging(/^LIMIT$/, { by: byLex, reversed: false });
+export const zrevrangebylex = ranging(/^LIMIT$/, { by: byLex, reversed: true });
 
 /** `ZRANGESTORE to key first last [options]`. Stores the result of ZRANGE. */
 export const zrangestore = (keys: Keyspace, [to, ...words]: Words): Reply => {
@@ -112,20 +112,20 @@ export const zrangestore = (keys: Keyspace, [to, ...words]: Words): Reply => {
 };
 
 const counting =
-  (between: Between) =>
+  (rangeSelector: RangeSelector) =>
   (keys: Keyspace, [key, min, max]: Words): Reply => {
-    const span = between(keys.held(SortedSet, key!) ?? EMPTY, min!, max!);
+    const span = rangeSelector(keys.held(SortedSet, key!) ?? EMPTY, min!, max!);
     return span instanceof Failure ? span : span[1] - span[0];
   };
 
 export const zcount = counting(byScore);
-export const zlexcount = counting(byText);
+export const zlexcount = counting(byLex);
 
 const removing =
-  (between: Between) =>
+  (rangeSelector: RangeSelector) =>
   (keys: Keyspace, [key, min, max]: Words): Reply => {
     const set = keys.held(SortedSet, key!);
-    const span = between(set ?? EMPTY, min!, max!);
+    const span = rangeSelector(set ?? EMPTY, min!, max!);
     if (span instanceof Failure) return span;
     const [from, to] = span;
     if (set === undefined || from === to) return 0;
@@ -139,4 +139,4 @@ const removing =
 
 export const zremrangebyrank = removing((set, first, last) => byPlace(set, first, last, false));
 export const zremrangebyscore = removing(byScore);
-export const zremrangebylex = removing(byText);
+export const zremrangebylex = removing(byLex);

@@ -1,18 +1,18 @@
 import type { Collection } from '../collections/collection.js';
 import { Sequence } from '../collections/sequence.js';
-import { Fingerprint, mixed } from '../fingerprint.js';
-import { type Item, ordered, type Page, pageOfFew, Trie } from '../trie.js';
+import { avalanche, Fingerprint } from '../fingerprint.js';
+import { type Item, ordered, type Page, smallCollectionPage, Trie } from '../trie.js';
 import { chargeBytes, chargeReads, chargeWrite } from '../work.js';
 
 /** A member with its score. It is immutable: a write creates a new one. */
-export interface Scored extends Item {
+export interface ScoredMember extends Item {
   readonly score: number;
 }
 
 /** Max size of a set whose members are found by linear search. Larger sets use a trie. */
-const FEW = 32;
-const MAX_COMPACT = 128;
-const MAX_COMPACT_TEXT = 64;
+const MAX_LINEAR_SEARCH_MEMBERS = 32;
+const MAX_LISTPACK_ENTRIES = 128;
+const MAX_LISTPACK_VALUE_BYTES = 64;
 
 const fingerprint = new Fingerprint();
 
@@ -20,22 +20,23 @@ const fingerprint = new Fingerprint();
 const number = new Float64Array(1);
 const halves = new Int32Array(number.buffer);
 
-const comesBefore = (one: Scored, other: Scored): boolean => one.score < other.score || (one.score === other.score && one.key < other.key);
+const comesBefore = (one: ScoredMember, other: ScoredMember): boolean =>
+  one.score < other.score || (one.score === other.score && one.key < other.key);
 
 /** The value of a Redis sorted set: members ordered by score, and by their bytes for equal scores. */
 export class SortedSet implements Collection {
   readonly type = 'zset';
   readonly staysEmpty = false;
-  readonly #order: Sequence<Scored>;
+  readonly #order: Sequence<ScoredMember>;
   /** Index by member name; undefined while the set is small. */
-  #byMember: Trie<Scored> | undefined;
+  #byMember: Trie<ScoredMember> | undefined;
   a = 0;
   b = 0;
   bytes = 0;
 
   constructor(
     readonly owner: object,
-    order?: Sequence<Scored>,
+    order?: Sequence<ScoredMember>,
   ) {
     this.#order = new Sequence(order);
   }
@@ -45,8 +46,8 @@ export class SortedSet implements Collection {
   }
 
   get encoding(): string {
-    if (this.size > MAX_COMPACT) return 'skiplist';
-    for (const { key } of this.items()) if (key.length > MAX_COMPACT_TEXT) return 'skiplist';
+    if (this.size > MAX_LISTPACK_ENTRIES) return 'skiplist';
+    for (const { key } of this.items()) if (key.length > MAX_LISTPACK_VALUE_BYTES) return 'skiplist';
     return 'listpack';
   }
 
@@ -60,7 +61,7 @@ export class SortedSet implements Collection {
     return found && this.#placeOf(found);
   }
 
-  at(rank: number): Scored | undefined {
+  at(rank: number): ScoredMember | undefined {
     return this.#order.at(rank);
   }
 
@@ -69,10 +70,10 @@ export class SortedSet implements Collection {
     const previous = this.#find(member);
     if (previous?.score === score) return false;
     if (previous !== undefined) this.#take(this.#placeOf(previous));
-    const item: Scored = { key: member, hash: mixed(fingerprint.start(member).a), score };
+    const item: ScoredMember = { key: member, hash: avalanche(fingerprint.start(member).a), score };
     this.#order.insert(this.#placeOf(item), item);
     this.#byMember?.set(item);
-    if (this.#byMember === undefined && this.size > FEW) {
+    if (this.#byMember === undefined && this.size > MAX_LINEAR_SEARCH_MEMBERS) {
       this.#byMember = new Trie();
       // Avoid `items`, which charges steps: whether the trie must be built differs between replicas.
       for (let rank = 0; rank < this.size; rank++) this.#byMember.set(this.at(rank)!);
@@ -89,34 +90,34 @@ export class SortedSet implements Collection {
   }
 
   /** Removes and returns the member with this rank, which must exist. */
-  removeAt(rank: number): Scored {
+  removeAt(rank: number): ScoredMember {
     const item = this.#take(rank);
     this.#byMember?.delete(item.key, item.hash);
     return item;
   }
 
   /** Yields the members in a range of ranks, from the lowest score up; see `Sequence.items`. */
-  items(from?: number, to?: number): Iterable<Scored> {
+  items(from?: number, to?: number): Iterable<ScoredMember> {
     return this.#order.items(from, to);
   }
 
-  backwards(from?: number, to?: number): Iterable<Scored> {
+  backwards(from?: number, to?: number): Iterable<ScoredMember> {
     return this.#order.backwards(from, to);
   }
 
   /** Returns the number of leading members that satisfy `isBefore`; see `Sequence.countWhile`. */
-  countWhile(isBefore: (item: Scored) => boolean): number {
+  countWhile(isBefore: (item: ScoredMember) => boolean): number {
     return this.#order.countWhile(isBefore);
   }
 
   /**
-   * Returns a page for ZSCAN, using `pageOfFew` for a set that Redis would encode compactly, and otherwise `ordered`, by the members'
+   * Returns a page for ZSCAN, using `smallCollectionPage` for a set that Redis would encode compactly, and otherwise `ordered`, by the members'
    * hashes.
    */
-  page(from: number, count: number): Page<Scored> {
-    const byMember = this.size > MAX_COMPACT ? this.#byMember : undefined;
+  page(from: number, count: number): Page<ScoredMember> {
+    const byMember = this.size > MAX_LISTPACK_ENTRIES ? this.#byMember : undefined;
     return byMember === undefined
-      ? pageOfFew([...this.items()], this.bytes, from)
+      ? smallCollectionPage([...this.items()], this.bytes, from)
       : ordered((...page) => byMember.page(...page), from, count);
   }
 
@@ -129,10 +130,10 @@ export class SortedSet implements Collection {
     return set;
   }
 
-  #find(member: string): Scored | undefined {
+  #find(member: string): ScoredMember | undefined {
     chargeReads(1);
     chargeBytes(member.length);
-    if (this.#byMember !== undefined) return this.#byMember.get(member, mixed(fingerprint.start(member).a));
+    if (this.#byMember !== undefined) return this.#byMember.get(member, avalanche(fingerprint.start(member).a));
     for (let rank = 0; rank < this.size; rank++) {
       const item = this.at(rank)!;
       if (item.key === member) return item;
@@ -140,23 +141,23 @@ export class SortedSet implements Collection {
     return undefined;
   }
 
-  #placeOf(item: Scored): number {
+  #placeOf(item: ScoredMember): number {
     return this.#order.countWhile((each) => comesBefore(each, item));
   }
 
-  #take(rank: number): Scored {
+  #take(rank: number): ScoredMember {
     const item = this.#order.remove(rank);
     this.#count(item, -1);
     return item;
   }
 
-  #count({ key, score }: Scored, sign: 1 | -1): void {
+  #count({ key, score }: ScoredMember, sign: 1 | -1): void {
     const { a, b } = fingerprint.start(key);
     number[0] = score;
-    const bits = mixed(halves[0]! ^ mixed(halves[1]!));
+    const bits = avalanche(halves[0]! ^ avalanche(halves[1]!));
     chargeWrite(key.length);
     this.bytes += sign * key.length;
-    this.a = (this.a + sign * mixed(a ^ bits)) | 0;
-    this.b = (this.b + sign * mixed(b ^ bits)) | 0;
+    this.a = (this.a + sign * avalanche(a ^ bits)) | 0;
+    this.b = (this.b + sign * avalanche(b ^ bits)) | 0;
   }
 }

@@ -1,11 +1,11 @@
 import type { Databases } from '../databases.js';
-import { checkPickCount, draw } from '../draw.js';
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
+import { checkPickCount, randomSample } from '../random-sample.js';
 import { Failure, NOT_AN_INTEGER, REPLY_TOO_LARGE, type Reply, replyWeight, SYNTAX_ERROR } from '../reply.js';
 import { parseMemberScan, scanReply } from '../scan-options.js';
-import { scoreText, told } from './scores.js';
+import { membersReply, scoreText } from './scores.js';
 import { SortedSet } from './sorted-set.js';
 
 type Words = readonly string[];
@@ -53,7 +53,7 @@ export const zscan = (keys: Keyspace, [key, cursor, ...words]: Words): Reply => 
   const set = keys.held(SortedSet, key!);
   const { from, count, pattern } = options;
   if (set === undefined || from >= 2 ** 32) return ['0', []];
-  return scanReply(set.page(from, count), pattern, (entry) => told([entry], true));
+  return scanReply(set.page(from, count), pattern, (entry) => membersReply([entry], true));
 };
 
 /** `ZRANDMEMBER key [count [WITHSCORES]]`. With a negative count, members may repeat. */
@@ -65,8 +65,8 @@ export const zrandmember = (keys: Keyspace, [key, amount, word, ...rest]: Words,
   if (tooMany !== undefined) return tooMany;
   const set = keys.held(SortedSet, key!);
   if (set === undefined) return amount === undefined ? null : [];
-  const picked = draw(set, Number(count), databases);
+  const picked = randomSample(set, Number(count), databases);
   if (amount === undefined) return picked[0]!.key;
-  const replies = told(picked, word !== undefined);
+  const replies = membersReply(picked, word !== undefined);
   return replyWeight(replies) > MAX_REPLY_BYTES ? REPLY_TOO_LARGE : replies;
 };

@@ -1,11 +1,11 @@
 import { type Integer, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { Failure, type Reply, SYNTAX_ERROR } from '../reply.js';
-import { toldEntry } from './answers.js';
+import type { ConsumerGroup, PendingEntry } from './consumer-group.js';
 import { asCounter, plus } from './counters.js';
-import type { Group, Pending } from './group.js';
-import { changeGroup, noKeyOrGroup } from './groups.js';
+import { changeGroup, noKeyOrGroup } from './group-commands.js';
 import { BAD_ID, FIRST_ID, idText, isBefore, parseBound, parseId, type StreamId } from './ids.js';
+import { entryReply } from './replies.js';
 import { Stream } from './stream.js';
 
 type Words = readonly string[];
@@ -50,7 +50,7 @@ const parseClaim = (words: Words, now: number): Claim | Failure => {
   return claim;
 };
 
-const taken = (pending: Pending | undefined, id: StreamId, consumer: string, { at, deliveries, idsAlone }: Claim): Pending => ({
+const taken = (pending: PendingEntry | undefined, id: StreamId, consumer: string, { at, deliveries, idsAlone }: Claim): PendingEntry => ({
   ...{ id, consumer, at },
   deliveries: deliveries ?? plus(pending?.deliveries ?? 0, idsAlone ? 0 : 1),
 });
@@ -73,21 +73,21 @@ export const xclaim = (keys: Keyspace, [key, name, consumer, wait, ...words]: Wo
       const isFree = pending === undefined ? claim.force : keys.time - pending.at >= least;
       if (entry === undefined || !isFree) return [];
       group.give(taken(pending, id, consumer!, claim), keys.time);
-      return [claim.idsAlone ? idText(id) : toldEntry(entry)];
+      return [claim.idsAlone ? idText(id) : entryReply(entry)];
     });
   });
 };
 
 /** Max pending entries that XAUTOCLAIM examines per entry of its COUNT. */
-const LOOKS = 10;
+const AUTOCLAIM_ATTEMPTS_PER_ENTRY = 10;
 
 /** Returns the pending entries that one call of XAUTOCLAIM may examine, in id order. */
-const within = (group: Group, from: StreamId, most: number): readonly Pending[] => {
-  const found: Pending[] = [];
+const within = (group: ConsumerGroup, from: StreamId, most: number): readonly PendingEntry[] => {
+  const found: PendingEntry[] = [];
   for (const pending of group.pending(from)) {
     found.push(pending);
     // Collect one extra entry, as the cursor for the next call.
-    if (found.length > most * LOOKS) break;
+    if (found.length > most * AUTOCLAIM_ATTEMPTS_PER_ENTRY) break;
   }
   return found;
 };
@@ -118,7 +118,7 @@ export const xautoclaim = (keys: Keyspace, [key, name, consumer, wait, start, ..
     let looked = 0;
     const found = within(group, from, most);
     for (const pending of found) {
-      if (given.length + gone.length >= most || looked >= most * LOOKS) break;
+      if (given.length + gone.length >= most || looked >= most * AUTOCLAIM_ATTEMPTS_PER_ENTRY) break;
       looked++;
       const entry = stream.find(pending.id);
       if (entry === undefined) {
@@ -126,7 +126,7 @@ export const xautoclaim = (keys: Keyspace, [key, name, consumer, wait, start, ..
         gone.push(idText(pending.id));
       } else if (keys.time - pending.at >= least) {
         group.give(taken(pending, pending.id, consumer!, claim), keys.time);
-        given.push(idsAlone ? idText(pending.id) : toldEntry(entry));
+        given.push(idsAlone ? idText(pending.id) : entryReply(entry));
       }
     }
     return [idText(found[looked]?.id ?? FIRST_ID), given, gone];

@@ -1,7 +1,7 @@
 import { NO_KEYS, ONE_KEY, type StoreCommand, storeCommandsOf } from '../command.js';
 import * as claiming from './claiming.js';
+import * as groups from './group-commands.js';
 import * as groupReading from './group-reading.js';
-import * as groups from './groups.js';
 import * as info from './info.js';
 import { xread } from './reading.js';
 import * as streams from './streams.js';

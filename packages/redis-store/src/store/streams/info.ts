@@ -1,11 +1,11 @@
 import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { Failure, NOT_AN_INTEGER, type Reply, Status, SYNTAX_ERROR, wrongArity } from '../reply.js';
-import { toldEntries, toldEntry } from './answers.js';
-import type { Group } from './group.js';
-import { noGroup, noKeyOrGroup } from './groups.js';
+import type { ConsumerGroup } from './consumer-group.js';
+import { noGroup, noKeyOrGroup } from './group-commands.js';
 import { FIRST_ID, idText, isBefore, parseBound } from './ids.js';
 import { lagOf } from './progress.js';
+import { entriesReply, entryReply } from './replies.js';
 import { Stream } from './stream.js';
 
 type Words = readonly string[];
@@ -13,7 +13,7 @@ type Words = readonly string[];
 /** Flattens an object into alternating names and values. */
 const flat = (facts: Readonly<Record<string, Reply>>): Reply => Object.entries(facts).flat();
 
-const overview = (group: Group): Reply => {
+const overview = (group: ConsumerGroup): Reply => {
   if (group.size === 0) return [0, null, null, null];
   const busy = group.consumers().filter(([, { pending }]) => pending > 0);
   return [
@@ -63,14 +63,14 @@ const briefly = (stream: Stream): Reply => {
   return flat({
     ...factsOf(stream),
     groups: stream.groupCount,
-    'first-entry': first === undefined ? null : toldEntry(first),
-    'last-entry': last === undefined ? null : toldEntry(last),
+    'first-entry': first === undefined ? null : entryReply(first),
+    'last-entry': last === undefined ? null : entryReply(last),
   });
 };
 
 /** Builds the reply of XINFO STREAM FULL, with up to `most` items in each list of entries. */
 const fully = (stream: Stream, most: number): Reply => {
-  const entries = toldEntries(stream.entries(0, Math.min(stream.size, most)), most);
+  const entries = entriesReply(stream.entries(0, Math.min(stream.size, most)), most);
   if (entries instanceof Failure) return entries;
   return flat({ ...factsOf(stream), entries, groups: stream.groups().map(([name, group]) => groupInFull(name, group, stream, most)) });
 };
@@ -82,7 +82,7 @@ const firstOf = <T>(items: Iterable<T>, max: number): readonly T[] => {
   return found;
 };
 
-const groupInFull = (name: string, group: Group, stream: Stream, most: number): Reply => {
+const groupInFull = (name: string, group: ConsumerGroup, stream: Stream, most: number): Reply => {
   const pending = firstOf(group.pending(FIRST_ID), most).map(({ id, consumer, at, deliveries }) => [idText(id), consumer, at, deliveries]);
   const consumers = group.consumers().map(([consumer, { seenAt, activeAt = -1, pending: count }]) =>
     flat({
@@ -104,7 +104,7 @@ const groupsOf = (stream: Stream): Reply =>
     }),
   );
 
-const consumersOf = (group: Group, now: number): Reply =>
+const consumersOf = (group: ConsumerGroup, now: number): Reply =>
   group
     .consumers()
     .map(([name, { pending, seenAt, activeAt }]) =>

@@ -1,7 +1,7 @@
 import type { Integer } from '../integers.js';
 import { hasLegacyRules } from '../rules.js';
+import type { ConsumerGroup } from './consumer-group.js';
 import { plus } from './counters.js';
-import type { Group } from './group.js';
 import { FIRST_ID, isBefore, type StreamId } from './ids.js';
 import type { Stream } from './stream.js';
 
@@ -21,16 +21,16 @@ const countUpTo = ({ added, size, last, first, deleted }: Stream, id: StreamId):
 };
 
 /** Advances the group's last delivered id to `id`, unless it is already further. */
-export const advance = (group: Group, stream: Stream, id: StreamId): void => {
-  if (!isBefore(group.last, id)) return;
-  const read = group.read === undefined || hasGapsFrom(stream, id) ? countUpTo(stream, id) : plus(group.read, 1);
+export const advance = (consumerGroup: ConsumerGroup, stream: Stream, id: StreamId): void => {
+  if (!isBefore(consumerGroup.last, id)) return;
+  const read = consumerGroup.read === undefined || hasGapsFrom(stream, id) ? countUpTo(stream, id) : plus(consumerGroup.read, 1);
   // A snapshot stores a negative count as unknown.
-  group.read = read !== undefined && read < 0 && !hasLegacyRules() ? undefined : read;
-  group.last = id;
+  consumerGroup.read = read !== undefined && read < 0 && !hasLegacyRules() ? undefined : read;
+  consumerGroup.last = id;
 };
 
 /** Returns the number of entries not yet delivered to the group, or null if it cannot be determined. */
-export const lagOf = ({ last, read }: Group, stream: Stream): Integer | null => {
+export const lagOf = ({ last, read }: ConsumerGroup, stream: Stream): Integer | null => {
   if (stream.size === 0) return 0;
   const isKnown = !hasGapsFrom(stream, last);
   if (isKnown && isBefore(last, stream.first)) return stream.size;

@@ -2,14 +2,14 @@ import { parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_REPLY_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR } from '../reply.js';
-import { entryBytes, fitting, toldEntry } from './answers.js';
 import { after, BAD_ID, parseId } from './ids.js';
+import { entriesThatFit, entryBytes, entryReply } from './replies.js';
 import { Stream } from './stream.js';
 
 type Words = readonly string[];
 
 /** The parsed arguments of XREAD or XREADGROUP. */
-export interface Reading {
+export interface ReadOptions {
   /** Max number of entries per stream; undefined for no limit. */
   readonly count: number | undefined;
   /** The BLOCK timeout in ms: 0 waits indefinitely, and undefined does not block. */
@@ -25,12 +25,14 @@ export interface Reading {
 const onlyGroups = (option: string): Failure =>
   new Failure(`ERR The ${option} option is only supported by XREADGROUP. You called XREAD instead.`);
 const NO_GROUP = new Failure('ERR Missing GROUP option for XREADGROUP');
-const ONLY_NEW = new Failure('ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.');
+const NEW_ID_NEEDS_GROUP = new Failure(
+  'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
+);
 
 /** Parses `[GROUP name consumer] [COUNT n] [BLOCK ms] [NOACK] STREAMS key … id …`. */
-export const parseReading = (words: Words, command: 'XREAD' | 'XREADGROUP'): Reading | Failure => {
+export const parseReadOptions = (words: Words, command: 'XREAD' | 'XREADGROUP'): ReadOptions | Failure => {
   const grouped = command === 'XREADGROUP';
-  let group: Reading['group'];
+  let group: ReadOptions['group'];
   let [count, block, settled, at] = [undefined as number | undefined, undefined as number | undefined, false, 0];
   for (; at < words.length && !/^STREAMS$/i.test(words[at]!); at++) {
     const option = words[at]!.toUpperCase();
@@ -66,23 +68,23 @@ export const parseReading = (words: Words, command: 'XREAD' | 'XREADGROUP'): Rea
  * id, so it yields nothing.
  */
 export const xread = (keys: Keyspace, args: Words): Reply => {
-  const reading = parseReading(args, 'XREAD');
+  const reading = parseReadOptions(args, 'XREAD');
   if (reading instanceof Failure) return reading;
   const found: Reply[] = [];
   let room = MAX_REPLY_BYTES;
   for (const [i, key] of reading.keys.entries()) {
     const text = reading.ids[i]!;
     const id = parseId(text);
-    if (id === undefined && text !== '$') return text === '>' ? ONLY_NEW : BAD_ID;
+    if (id === undefined && text !== '$') return text === '>' ? NEW_ID_NEEDS_GROUP : BAD_ID;
     const stream = keys.held(Stream, key);
     const next = id && after(id);
     if (stream === undefined || next === undefined) continue;
     const from = stream.countBefore(next);
     if (from === stream.size) continue;
-    const entries = fitting(stream.entries(from), reading.count ?? Number.POSITIVE_INFINITY, room);
+    const entries = entriesThatFit(stream.entries(from), reading.count ?? Number.POSITIVE_INFINITY, room);
     for (const entry of entries) room -= entryBytes(entry);
     if (room < 0 && found.length > 0) break;
-    found.push([key, entries.map(toldEntry)]);
+    found.push([key, entries.map(entryReply)]);
   }
   return found.length === 0 ? null : found;
 };

@@ -1,11 +1,11 @@
 import type { Collection } from '../collections/collection.js';
 import { NameMap } from '../collections/name-map.js';
 import { Sequence } from '../collections/sequence.js';
-import { Fingerprint, mixed } from '../fingerprint.js';
+import { avalanche, Fingerprint } from '../fingerprint.js';
 import type { Integer } from '../integers.js';
 import { chargeWrite } from '../work.js';
+import type { ConsumerGroup } from './consumer-group.js';
 import { plus } from './counters.js';
-import type { Group } from './group.js';
 import { FIRST_ID, isBefore, type StreamId } from './ids.js';
 
 export interface StreamEntry {
@@ -15,17 +15,17 @@ export interface StreamEntry {
 }
 
 /** A stream entry with its precomputed fingerprint lanes. */
-interface Kept extends StreamEntry {
+interface StoredEntry extends StreamEntry {
   readonly a: number;
   readonly b: number;
 }
 
 const fingerprint = new Fingerprint();
 
-const kept = ({ id, fields }: StreamEntry): Kept => {
+const kept = ({ id, fields }: StreamEntry): StoredEntry => {
   fingerprint.resume(spread(0, id), lowWord(id.seq));
   for (const text of fields) fingerprint.feed(text).end();
-  return { id, fields, a: mixed(fingerprint.a), b: mixed(fingerprint.b) };
+  return { id, fields, a: avalanche(fingerprint.a), b: avalanche(fingerprint.b) };
 };
 
 const lowWord = (value: Integer): number => (typeof value === 'number' ? value | 0 : Number(BigInt.asIntN(32, value)));
@@ -33,7 +33,7 @@ const highWord = (value: Integer): number => Math.floor(Number(value) / 2 ** 32)
 
 /** Mixes an id into a lane of a fingerprint. */
 const spread = (lane: number, { ms, seq }: StreamId): number =>
-  mixed(mixed(mixed(lane ^ lowWord(ms)) ^ highWord(ms)) ^ lowWord(seq) ^ highWord(seq));
+  avalanche(avalanche(avalanche(lane ^ lowWord(ms)) ^ highWord(ms)) ^ lowWord(seq) ^ highWord(seq));
 
 /**
  * The value of a Redis stream: entries in id order, and consumer groups. The key remains when the last entry is deleted, because later
@@ -43,7 +43,7 @@ export class Stream implements Collection {
   readonly type = 'stream';
   readonly staysEmpty = true;
   readonly encoding = 'stream';
-  readonly #entries: Sequence<Kept>;
+  readonly #entries: Sequence<StoredEntry>;
   /** The id of the last entry ever added. */
   last: StreamId = FIRST_ID;
   bytes = 0;
@@ -52,14 +52,14 @@ export class Stream implements Collection {
   /** The highest id that was deleted, not counting trimming. */
   deleted: StreamId = FIRST_ID;
   /** The consumer groups by name; most streams have none. A group in this map is never modified: see `changeGroup`. */
-  #groups: NameMap<Group> | undefined;
+  #groups: NameMap<ConsumerGroup> | undefined;
   /** `#a` and `#b` are the fingerprint sums over entries and groups. */
   #a = 0;
   #b = 0;
 
   constructor(
     readonly owner: object,
-    entries?: Sequence<Kept>,
+    entries?: Sequence<StoredEntry>,
   ) {
     this.#entries = new Sequence(entries);
   }
@@ -119,7 +119,7 @@ export class Stream implements Collection {
   }
 
   /** Returns the consumer groups, sorted by name. */
-  groups(): readonly (readonly [name: string, group: Group])[] {
+  groups(): readonly (readonly [name: string, group: ConsumerGroup])[] {
     return this.#groups?.sorted() ?? [];
   }
 
@@ -127,11 +127,11 @@ export class Stream implements Collection {
     return this.#groups?.size ?? 0;
   }
 
-  group(name: string): Group | undefined {
+  group(name: string): ConsumerGroup | undefined {
     return this.#groups?.get(name);
   }
 
-  setGroup(name: string, group: Group | undefined): void {
+  setGroup(name: string, group: ConsumerGroup | undefined): void {
     this.#groups ??= new NameMap();
     const previous = this.#groups.set(name, group);
     if (previous !== undefined) this.#countGroup(name, previous, -1);
@@ -139,7 +139,7 @@ export class Stream implements Collection {
   }
 
   /** Replaces an existing group with a copy that `work` has modified. */
-  changeGroup<T>(name: string, work: (group: Group) => T): T {
+  changeGroup<T>(name: string, work: (group: ConsumerGroup) => T): T {
     const group = this.group(name)!.successor();
     const result = work(group);
     this.setGroup(name, group);
@@ -158,13 +158,13 @@ export class Stream implements Collection {
     return stream;
   }
 
-  #countGroup(name: string, group: Group, sign: 1 | -1): void {
+  #countGroup(name: string, group: ConsumerGroup, sign: 1 | -1): void {
     const { a, b } = fingerprint.start(name);
-    this.#a = (this.#a + sign * mixed(a ^ group.a)) | 0;
-    this.#b = (this.#b + sign * mixed(b ^ group.b)) | 0;
+    this.#a = (this.#a + sign * avalanche(a ^ group.a)) | 0;
+    this.#b = (this.#b + sign * avalanche(b ^ group.b)) | 0;
   }
 
-  #count({ fields, a, b }: Kept, sign: 1 | -1): void {
+  #count({ fields, a, b }: StoredEntry, sign: 1 | -1): void {
     for (const { length } of fields) {
       chargeWrite(length);
       this.bytes += sign * length;

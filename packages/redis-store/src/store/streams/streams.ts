@@ -2,41 +2,41 @@ import { type Integer, parseInteger } from '../integers.js';
 import type { Keyspace } from '../keyspace.js';
 import { MAX_VALUE_BYTES } from '../limits.js';
 import { Failure, NOT_AN_INTEGER, type Reply, SYNTAX_ERROR, VALUE_TOO_LARGE, wrongArity } from '../reply.js';
-import { toldEntries } from './answers.js';
 import { after, BAD_ID, idText, isBefore, parseBound, parseId, type StreamId } from './ids.js';
+import { entriesReply } from './replies.js';
 import { Stream } from './stream.js';
-import { parseStreamOptions, parseTrimming, surplus, trim } from './trimming.js';
+import { parseStreamOptions, parseTrimStrategy, surplus, trim } from './trimming.js';
 
 type Words = readonly string[];
 
-const NOT_LATER = new Failure('ERR The ID specified in XADD is equal or smaller than the target stream top item');
-const ZERO = new Failure('ERR The ID specified in XADD must be greater than 0-0');
+const ID_NOT_INCREASING = new Failure('ERR The ID specified in XADD is equal or smaller than the target stream top item');
+const ID_IS_ZERO = new Failure('ERR The ID specified in XADD must be greater than 0-0');
 const EXHAUSTED = new Failure('ERR The stream has exhausted the last possible ID, unable to add more items');
 
 /** The id requested for a new entry: `*`, `ms-*`, or a complete id. */
-type WantedId = StreamId | { readonly ms: Integer | undefined };
+type RequestedId = StreamId | { readonly ms: Integer | undefined };
 
-const ANY: WantedId = { ms: undefined };
+const AUTO_ID: RequestedId = { ms: undefined };
 
-const parseWanted = (text: string): WantedId | Failure => {
-  if (text === '*') return ANY;
+const parseWanted = (text: string): RequestedId | Failure => {
+  if (text === '*') return AUTO_ID;
   const open = /^([^-]+)-\*$/.exec(text)?.[1];
   const id = parseId(open ?? text);
   if (id === undefined) return BAD_ID;
   if (open !== undefined) return { ms: id.ms };
-  return id.ms === 0 && id.seq === 0 ? ZERO : id;
+  return id.ms === 0 && id.seq === 0 ? ID_IS_ZERO : id;
 };
 
 /** Returns the id for a new entry, or an error if it would not be greater than the last id. `now` is log time. */
-const nextId = (wanted: WantedId, { last }: Stream, now: number): StreamId | Failure => {
-  if ('seq' in wanted) return isBefore(last, wanted) ? wanted : NOT_LATER;
+const nextId = (wanted: RequestedId, { last }: Stream, now: number): StreamId | Failure => {
+  if ('seq' in wanted) return isBefore(last, wanted) ? wanted : ID_NOT_INCREASING;
   const { ms = isBefore(last, { ms: now, seq: 0 }) ? now : last.ms } = wanted;
   if (ms === last.ms) {
     const next = after(last) ?? EXHAUSTED;
     // An explicit `ms-*` must not overflow into the next millisecond.
-    return next instanceof Failure || wanted.ms === undefined || next.ms === ms ? next : NOT_LATER;
+    return next instanceof Failure || wanted.ms === undefined || next.ms === ms ? next : ID_NOT_INCREASING;
   }
-  return ms > last.ms ? { ms, seq: 0 } : NOT_LATER;
+  return ms > last.ms ? { ms, seq: 0 } : ID_NOT_INCREASING;
 };
 
 /** `XADD key [NOMKSTREAM] [MAXLEN|MINID …] id name value …`. */
@@ -65,7 +65,7 @@ export const xadd = (keys: Keyspace, words: Words): Reply => {
 
 export const xtrim = (keys: Keyspace, words: Words): Reply => {
   const key = words[0];
-  const trimming = parseTrimming(words);
+  const trimming = parseTrimStrategy(words);
   if (trimming instanceof Failure) return trimming;
   const stream = keys.held(Stream, key!);
   if (stream === undefined || surplus(stream, trimming) === 0) return 0;
@@ -109,7 +109,7 @@ const ranging =
     if (most <= 0) return null;
     const behind = after(to);
     const span = [stream.countBefore(from), behind === undefined ? stream.size : stream.countBefore(behind)] as const;
-    return toldEntries(reversed ? stream.backwards(...span) : stream.entries(...span), Number(most));
+    return entriesReply(reversed ? stream.backwards(...span) : stream.entries(...span), Number(most));
   };
 
 export const xrange = ranging(false);

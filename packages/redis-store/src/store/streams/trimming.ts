@@ -4,14 +4,14 @@ import { BAD_ID, parseId, type StreamId } from './ids.js';
 import type { Stream } from './stream.js';
 
 /** How to trim a stream: `keep` is the number of newest entries to keep, or the min id. At most `most` entries are removed. */
-export interface Trimming {
+export interface TrimStrategy {
   readonly keep: number | StreamId;
   readonly most: number;
 }
 
 /** The options before the id of XADD, or after the key of XTRIM. */
 export interface StreamOptions {
-  readonly trimming: Trimming | undefined;
+  readonly trimming: TrimStrategy | undefined;
   /** True if the stream may be created; false with NOMKSTREAM. */
   readonly creates: boolean;
   /** Index of the first argument after the options. */
@@ -60,7 +60,7 @@ export const parseStreamOptions = (words: readonly string[]): StreamOptions | Fa
 };
 
 /** Parses the arguments of XTRIM, which must be a trimming strategy and nothing else. */
-export const parseTrimming = (words: readonly string[]): Trimming | Failure => {
+export const parseTrimStrategy = (words: readonly string[]): TrimStrategy | Failure => {
   const options = parseStreamOptions(words);
   if (options instanceof Failure) return options;
   if (options.end < words.length || !options.creates) return SYNTAX_ERROR;
@@ -68,11 +68,11 @@ export const parseTrimming = (words: readonly string[]): Trimming | Failure => {
 };
 
 /** Returns the number of leading entries that trimming would remove. */
-export const surplus = (stream: Stream, { keep, most }: Trimming): number =>
+export const surplus = (stream: Stream, { keep, most }: TrimStrategy): number =>
   Math.min(most, typeof keep === 'number' ? Math.max(0, stream.size - keep) : stream.countBefore(keep));
 
 /** Trims a stream, and returns the number of entries removed. */
-export const trim = (stream: Stream, trimming: Trimming): number => {
+export const trim = (stream: Stream, trimming: TrimStrategy): number => {
   const count = surplus(stream, trimming);
   for (let i = 0; i < count; i++) stream.removeAt(0);
   return count;

@@ -1,0 +1,55 @@
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { KvConfig } from '../config.js';
+
+/**
+ * The contents of `running.json`, which a store that runs all its nodes writes next to their data. A second start uses it to name the
+ * running store.
+ */
+interface RunFile {
+  readonly pid: number;
+  /** The addresses at which the store serves Redis clients. */
+  readonly redis: readonly string[];
+}
+
+const noteIn = ({ data }: KvConfig): string => join(data, 'running.json');
+
+/** Writes `running.json` for this process. */
+export const writeRunFile = (config: KvConfig): void => {
+  if (config.storage === 'memory') return;
+  const redis = config.nodes.flatMap(({ redis }) => (redis === undefined ? [] : [`${redis.host}:${redis.port}`]));
+  mkdirSync(config.data, { recursive: true });
+  writeFileSync(noteIn(config), JSON.stringify({ pid: process.pid, redis } satisfies RunFile));
+};
+
+/** Deletes `running.json` if this process wrote it. */
+export const removeRunFile = (config: KvConfig): void => {
+  if (noted(config)?.pid === process.pid) rmSync(noteIn(config), { force: true });
+};
+
+/**
+ * Describes the store that is using this data directory. Call it only if the data is locked, which proves that a store is running. Returns
+ * undefined if there is no `running.json`, or if its process is gone.
+ */
+export const describeRunningStore = (config: KvConfig): string | undefined => {
+  const note = noted(config);
+  if (note === undefined || !isAlive(note.pid)) return undefined;
+  const { pid, redis } = note;
+  return `It runs already on these data, ${config.data}: PID ${pid}${redis.length === 0 ? '' : `, Redis on ${redis.join(', ')}`}. Use it, or stop it (Ctrl-C there, or kill ${pid}); to have a second store beside it, give that another "data" in a file of its own (--config)`;
+};
+
+const noted = (config: KvConfig): RunFile | undefined => {
+  try {
+    return JSON.parse(readFileSync(noteIn(config), 'utf8')) as RunFile;
+  } catch {
+    return undefined;
+  }
+};
+
+const isAlive = (pid: number): boolean => {
+  try {
+    return process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+};

@@ -1,0 +1,50 @@
+import { acceptorsOf, type KvConfig, majorityOf, type NodeConfig } from '../config.js';
+import type { ListenAddress } from '../server/redis-server.js';
+import { commandText, synodText } from './command-text.js';
+import { formatHostPort } from './operator-addresses.js';
+
+/**
+ * Returns the TLS and authentication options for a client command. They prompt for the password, so that it appears neither on screen nor
+ * in a list of commands.
+ */
+const entryOf = ({ redis = {} }: KvConfig): string => {
+  const [user] = Object.keys(redis.users ?? {});
+  const isOpenTo = redis.requirepass !== undefined || redis.users?.default !== undefined ? 'all' : user;
+  const name = isOpenTo === 'all' || isOpenTo === undefined ? '' : ` --user ${isOpenTo}`;
+  return `${redis.tls === undefined ? '' : ' --tls --insecure'}${name}${isOpenTo === undefined ? '' : ' --askpass'}`;
+};
+
+const tryIt = (config: KvConfig, doors: readonly [ListenAddress, ListenAddress]): string => {
+  const entry = entryOf(config);
+  const [at, other] = doors.map(({ host, port }) => `${host === '127.0.0.1' ? '' : `-h ${host} `}-p ${port}${entry}`);
+  const lines = (program: string): string => `  ${program} ${at} SET greeting hello\n  ${program} ${other} GET greeting\n`;
+  const tls = config.redis?.tls;
+  if (tls?.ca !== undefined) return `Redis clients need a certificate of an authority in ${tls.ca}.\n`;
+  const first = `Try, with any Redis client:\n${lines('redis-cli')}`;
+  // The bundled client verifies the server and would need the CA, so it is not suggested with TLS.
+  return tls === undefined ? `${first}or, if there is no redis-cli here:\n${lines(commandText('cli'))}` : first;
+};
+
+/**
+ * Returns the getting-started text that `npm start` prints once the store is serving. It uses only the nodes in `listening`, because
+ * another program may be using the ports of a node that did not start.
+ */
+export const gettingStartedText = (config: KvConfig, listening: readonly NodeConfig[]): string => {
+  const doors = listening.flatMap(({ redis }) => (redis === undefined ? [] : [redis]));
+  const [first, second = first] = doors as [ListenAddress?, ListenAddress?];
+  const stop = 'Ctrl-C stops all nodes; the data stays, and the next start goes on from there.\n';
+  if (first === undefined) return stop;
+  const operators = listening.flatMap(({ operator }) => operator ?? []);
+  const acceptors = acceptorsOf(config);
+  const need = majorityOf(acceptors);
+  return `
+${tryIt(config, [first, second!])}${
+  operators.length === 0
+    ? ''
+    : `See it live, in a browser: http://${formatHostPort(operators[0]!)}
+What is wrong, if anything is:
+  ${synodText()} why --at ${operators.map(({ host, port }) => `${host}:${port}`).join(',')}
+`
+}Any node takes any command.${need < acceptors.length ? ` Kill one (kill -9 PID) and go on: ${need} of ${acceptors.length} are enough.` : ''}
+${stop}`;
+};

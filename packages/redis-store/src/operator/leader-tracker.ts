@@ -1,0 +1,24 @@
+import type { NodeEvent } from '@synod/core';
+import { compareParsedBallots, type ParsedBallot, parseBallotText } from './ballot-text.js';
+
+/** Tracks the current leader from the events of all nodes. The highest ballot wins, no matter which node reports it. */
+export class LeaderTracker {
+  #highest: ParsedBallot = { era: 0, round: 0, node: '' };
+
+  /** `changed` is called with the first leader, and at every change of leader. */
+  constructor(private readonly changed: (leader: string) => void) {}
+
+  /** The current leader; empty until there is one. */
+  get leader(): string {
+    return this.#highest.node;
+  }
+
+  hear({ event, ballot }: NodeEvent): void {
+    if (event !== 'leading' && event !== 'following') return;
+    const told = parseBallotText(String(ballot));
+    if (told === undefined || compareParsedBallots(told, this.#highest) < 0) return;
+    const isOther = told.node !== this.leader;
+    this.#highest = told;
+    if (isOther) this.changed(told.node);
+  }
+}

@@ -1,0 +1,110 @@
+import type { NodeEvent } from '@synod/core';
+import { asyncScheduler, Observable, type SchedulerLike, type Subscription } from 'rxjs';
+
+/** Interval in ms between summaries of a recurring event. */
+const SUMMARY_INTERVAL_MS = 30_000;
+/** Time in ms to wait for stragglers after a peer has reconnected. The transport reports drops a second late. */
+const RECONNECT_GRACE_MS = 1_500;
+
+/** A recurring event: emitted the first time, and counted since. */
+interface RecurringEvent {
+  readonly event: NodeEvent;
+  /** When the event was last emitted. `count` is the number of occurrences since. */
+  told: number;
+  count: number;
+  /** True if the peer has reconnected, and the final summary is scheduled. */
+  ending: boolean;
+  timer?: Subscription;
+}
+
+/**
+ * An RxJS operator that throttles recurring events, such as the frames that a node drops for as long as a peer is down. It emits the first
+ * event, then a summary every 30 s (with `count` and `seconds`), and a last one when the peer is back. Each role reports separately that
+ * the node may not vote; that is emitted only once.
+ */
+export const throttleEvents =
+  (scheduler: SchedulerLike = asyncScheduler) =>
+  (events$: Observable<NodeEvent>): Observable<NodeEvent> =>
+    new Observable((subscriber) => {
+      const ongoing = new Map<string, RecurringEvent>();
+      let refused = false;
+
+      const sumUp = (each: RecurringEvent): void => {
+        const { event, count, told } = each;
+        if (count === 0) return;
+        each.count = 0;
+        each.told = scheduler.now();
+        subscriber.next({ ...event, count, seconds: Math.max(1, Math.round((each.told - told) / 1000)) });
+      };
+      const watch = (key: string, each: RecurringEvent): void => {
+        each.timer = scheduler.schedule(() => {
+          if (each.count === 0) ongoing.delete(key);
+          else watch(key, each);
+          sumUp(each);
+        }, SUMMARY_INTERVAL_MS);
+      };
+      const finish = (key: string, each: RecurringEvent): void => {
+        each.timer?.unsubscribe();
+        ongoing.delete(key);
+        sumUp(each);
+      };
+      const connected = (node: unknown): void => {
+        for (const [key, each] of ongoing) {
+          if (each.event.node !== node || each.ending) continue;
+          each.ending = true;
+          each.timer?.unsubscribe();
+          each.timer = scheduler.schedule(() => finish(key, each), RECONNECT_GRACE_MS);
+        }
+      };
+
+      const subscription = events$.subscribe({
+        next: (event) => {
+          if (event.event === 'generation refused') {
+            if (refused) return;
+            refused = true;
+          }
+          const { plain, times } = countedOf(event);
+          const key = keyOf(plain);
+          if (key === undefined) {
+            if (event.status === 'connected') connected(event.node);
+            return subscriber.next(event);
+          }
+          const known = ongoing.get(key);
+          if (known !== undefined) {
+            known.count += times;
+            return;
+          }
+          const fresh: RecurringEvent = { event: plain, told: scheduler.now(), count: 0, ending: false };
+          ongoing.set(key, fresh);
+          watch(key, fresh);
+          subscriber.next(plain);
+        },
+        error: (error) => subscriber.error(error),
+        complete: () => {
+          for (const [key, each] of ongoing) finish(key, each);
+          subscriber.complete();
+        },
+      });
+      return () => {
+        subscription.unsubscribe();
+        for (const { timer } of ongoing.values()) timer?.unsubscribe();
+      };
+    });
+
+/** Returns the key by which a recurring event is counted, or undefined for an event that is not throttled. */
+const keyOf = ({ event, status, node, reason }: NodeEvent): string | undefined =>
+  event === 'session evicted' || (event === 'transport' && (status === 'dropped' || status === 'refused'))
+    ? JSON.stringify([event, status, node, reason])
+    : undefined;
+
+/**
+ * Separates an event from its number of occurrences. The transport aggregates each second's events, and puts the number in `count` or at
+ * the end of the reason.
+ */
+const countedOf = (event: NodeEvent): { readonly plain: NodeEvent; readonly times: number } => {
+  if (typeof event.count === 'number') return { plain: event, times: event.count };
+  const [suffix, times] = / \((\d+) times\)$/.exec(String(event.reason)) ?? [];
+  return suffix === undefined
+    ? { plain: event, times: 1 }
+    : { plain: { ...event, reason: String(event.reason).slice(0, -suffix.length) }, times: Number(times) };
+};

@@ -1,0 +1,43 @@
+import type { Reply } from '../index.js';
+import type { DatabaseQuery } from './dump-key.js';
+
+type Words = readonly string[];
+
+/** Converts an XINFO reply, a flat list of names and values, to an object. */
+const factsOf = (reply: Reply): Readonly<Record<string, Reply>> => {
+  const words = reply as readonly Reply[];
+  return Object.fromEntries(Array.from({ length: words.length / 2 }, (_, i) => [words[2 * i], words[2 * i + 1]]));
+};
+
+/** Yields the commands that recreate a stream, including its consumer groups and their pending entries. */
+export function* dumpStream(key: string, databaseQuery: DatabaseQuery): Iterable<Words> {
+  // A stream can exist without ever having had an entry, so create it through a temporary group.
+  yield ['XGROUP', 'CREATE', key, '', '0', 'MKSTREAM'];
+  yield ['XGROUP', 'DESTROY', key, ''];
+  for (let from = '-'; ; ) {
+    const [entry] = databaseQuery('XRANGE', key, from, '+', 'COUNT', '1') as readonly (readonly [id: string, fields: Words])[];
+    if (entry === undefined) break;
+    const [id, fields] = entry;
+    yield ['XADD', key, id, ...fields];
+    from = `(${id}`;
+  }
+  const stream = factsOf(databaseQuery('XINFO', 'STREAM', key));
+  const [last, added, deleted] = ['last-generated-id', 'entries-added', 'max-deleted-entry-id'].map((name) => String(stream[name]));
+  yield ['XSETID', key, last!, 'ENTRIESADDED', added!, 'MAXDELETEDID', deleted!];
+  for (const group of databaseQuery('XINFO', 'GROUPS', key) as readonly Reply[]) yield* makeGroup(key, factsOf(group), databaseQuery);
+}
+
+function* makeGroup(key: string, group: Readonly<Record<string, Reply>>, databaseQuery: DatabaseQuery): Iterable<Words> {
+  const name = group.name as string;
+  yield ['XGROUP', 'CREATE', key, name, group['last-delivered-id'] as string, 'ENTRIESREAD', String(group['entries-read'] ?? -1)];
+  for (const consumer of databaseQuery('XINFO', 'CONSUMERS', key, name) as readonly Reply[])
+    yield ['XGROUP', 'CREATECONSUMER', key, name, factsOf(consumer).name as string];
+  const pending = databaseQuery('XPENDING', key, name, '-', '+', String(group.pending)) as readonly (readonly [
+    string,
+    string,
+    number,
+    number,
+  ])[];
+  for (const [id, consumer, idle, deliveries] of pending)
+    yield ['XCLAIM', key, name, consumer, '0', id, 'IDLE', String(idle), 'RETRYCOUNT', String(deliveries), 'FORCE', 'JUSTID'];
+}

@@ -1,0 +1,55 @@
+import { acceptsArgumentCount, type CommandMetadata, NO_KEYS } from '../store/command.js';
+import { Failure, Status, wrongArity } from '../store/reply.js';
+import type { ServerReply } from './resp.js';
+import type { ServerState } from './server-state.js';
+import type { Session } from './session.js';
+
+/** The handler of a command that the server executes locally. */
+export type LocalHandler = (args: readonly string[], session: Session, door: ServerState) => ServerReply | Promise<ServerReply>;
+
+/** A local command: the server answers it, and it is not written to the log. */
+export interface LocalCommand extends CommandMetadata {
+  readonly run: LocalHandler;
+  readonly subcommands?: readonly Subcommand[];
+  /** Validates the arguments, independently of any state. MULTI does not queue a command that fails this check. */
+  readonly refusal?: (args: readonly string[]) => Failure | undefined;
+}
+
+export interface Subcommand {
+  readonly name: string;
+  /** The Redis arity, counting both command and subcommand: 2 for `CLIENT ID`. */
+  readonly arity: number;
+  readonly run: LocalHandler;
+}
+
+/** Returns a factory for the command table rows of one group. `flags` are Redis's command flags, separated by spaces. */
+export const localCommandsOf =
+  (group: string) =>
+  (name: string, arity: number, flags: string, run: LocalHandler, summary: string): LocalCommand => ({
+    ...{ name, arity, run, group, summary, keys: NO_KEYS },
+    flags: flags === '' ? [] : flags.split(' '),
+  });
+
+/** Returns a factory for container commands, which only dispatch to their subcommands. */
+export const containerOf =
+  (group: string) =>
+  (name: string, summary: string, subcommands: readonly Subcommand[]): LocalCommand => {
+    const isHelp = ([word, ...args]: readonly string[]): boolean => /^HELP$/i.test(word!) && args.length === 0;
+    const find = (word: string): Subcommand | undefined => subcommands.find((each) => each.name === word.toUpperCase());
+    const refusal = (words: readonly string[]): Failure | undefined => {
+      const [word = ''] = words;
+      const found = find(word);
+      if (isHelp(words) || (found !== undefined && acceptsArgumentCount(found, words.length))) return undefined;
+      return found === undefined
+        ? new Failure(`ERR unknown subcommand '${word.slice(0, 128)}'. Try ${name} HELP.`)
+        : wrongArity(`${name}|${found.name}`);
+    };
+    return {
+      ...{ name, arity: -2, group, summary, subcommands, keys: NO_KEYS, flags: [], refusal },
+      run: (words, session, door) => {
+        if (isHelp(words)) return subcommands.map((each) => new Status(`${name} ${each.name}`));
+        const [word, ...args] = words;
+        return refusal(words) ?? find(word!)!.run(args, session, door);
+      },
+    };
+  };

@@ -1,0 +1,11 @@
+import { BlockedClients } from './blocked-clients.js';
+
+/** A listener that receives published messages in log order. */
+export type MessageListener = (channel: string, message: string) => void;
+
+/** The blocked clients and pub/sub listeners that the local replica notifies. They are not part of the replicated state. */
+export class LocalListeners {
+  /** The clients that are blocked on keys. */
+  readonly awaited = new BlockedClients();
+  readonly hearers = new Set<MessageListener>();
+}

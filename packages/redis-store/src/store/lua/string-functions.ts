@@ -1,0 +1,139 @@
+import { hasLegacyRules } from '../rules.js';
+import { FUNCTION, NIL, NUMBER, STRING, TABLE } from './c-api.js';
+import { toInt, toPosition } from './c-integers.js';
+import { type HostFunction, type Interpreter, LuaError } from './interpreter.js';
+import { findPlain, Matcher, PatternError } from './patterns.js';
+
+/** Matches the characters that are special in a Lua pattern. */
+const MAGIC = /[\^$*+?.([%-]/;
+
+const [MATCH_STEPS, ESCAPE_STEPS] = [20, 5];
+
+const textAt = (lua: Interpreter, state: number, index: number, name: string): string => {
+  const type = lua.api.lua_type(state, index);
+  if (type !== STRING && type !== NUMBER) throw new LuaError(`bad argument #${index} to '${name}' (string expected)`);
+  return index === 1 ? lua.subject(state, index) : lua.text(state, index);
+};
+
+/** Returns an optional argument, converted to an integer as the C code would. */
+const integerAt = (lua: Interpreter, state: number, index: number, convert: (value: number) => number, otherwise: number): number => {
+  if (hasLegacyRules()) return lua.numberOr(state, index, otherwise);
+  return lua.api.lua_type(state, index) <= NIL ? otherwise : convert(lua.api.luaL_checknumber(state, index));
+};
+
+const guarded =
+  (run: HostFunction): HostFunction =>
+  (lua, state) => {
+    try {
+      return run(lua, state);
+    } catch (error) {
+      throw error instanceof PatternError ? new LuaError(error.message) : error;
+    }
+  };
+
+const pushAll = (lua: Interpreter, state: number, values: readonly (string | number)[]): number => {
+  lua.api.lua_checkstack(state, values.length + 2);
+  for (const value of values) {
+    if (typeof value === 'number') lua.api.lua_pushnumber(state, value);
+    else lua.pushText(state, value);
+  }
+  return values.length;
+};
+
+/** Returns the start and end of the first match at or after `start`. */
+export const search = (matcher: Matcher, text: string, pattern: string, start: number): readonly [number, number] | undefined => {
+  const anchored = pattern.startsWith('^');
+  for (let at = start; at <= text.length; at++) {
+    const end = matcher.matchAt(at, anchored ? 1 : 0);
+    if (end >= 0) return [at, end];
+    if (anchored) return undefined;
+  }
+  return undefined;
+};
+
+const finder = (name: 'find' | 'match'): HostFunction =>
+  guarded((lua, state) => {
+    const [text, pattern] = [textAt(lua, state, 1, name), textAt(lua, state, 2, name)];
+    const init = Math.trunc(integerAt(lua, state, 3, toPosition, 1));
+    const start = Math.min(text.length, Math.max(0, init < 0 ? text.length + init : init - 1));
+    const nothing = (): number => {
+      lua.api.lua_pushnil(state);
+      return 1;
+    };
+    if (name === 'find' && (lua.api.lua_toboolean(state, 4) === 1 || !MAGIC.test(pattern))) {
+      const at = findPlain(text, pattern, start, (steps) => lua.spend(steps));
+      return at < 0 ? nothing() : pushAll(lua, state, [at + 1, at + pattern.length]);
+    }
+    const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
+    const found = search(matcher, text, pattern, start);
+    if (found === undefined) return nothing();
+    const [from, to] = found;
+    return pushAll(lua, state, name === 'find' ? [from + 1, to, ...matcher.captures(from, to, false)] : matcher.captures(from, to, true));
+  });
+
+/**
+ * One step of `string.gmatch`. Takes `(text, pattern, from)`, and returns the position after the next match, followed by its captures.
+ * Returns nothing if there is no match.
+ */
+const seek: HostFunction = guarded((lua, state) => {
+  const [text, pattern] = [textAt(lua, state, 1, 'gmatch'), textAt(lua, state, 2, 'gmatch')];
+  const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
+  for (let at = lua.api.lua_tonumber(state, 3) - 1; at <= text.length; at++) {
+    const end = matcher.matchAt(at, 0);
+    if (end >= 0) return pushAll(lua, state, [(end === at ? end + 1 : end) + 1, ...matcher.captures(at, end, true)]);
+  }
+  return 0;
+});
+
+const gsub: HostFunction = guarded((lua, state) => {
+  const [text, pattern] = [textAt(lua, state, 1, 'gsub'), textAt(lua, state, 2, 'gsub')];
+  const type = lua.api.lua_type(state, 3);
+  if (type !== STRING && type !== NUMBER && type !== TABLE && type !== FUNCTION)
+    throw new LuaError("bad argument #3 to 'gsub' (string/function/table expected)");
+  const most = integerAt(lua, state, 4, toInt, Number.POSITIVE_INFINITY);
+  const anchored = pattern.startsWith('^');
+  const matcher = new Matcher(text, pattern, (steps) => lua.spend(steps));
+  let [result, count, at] = ['', 0, 0];
+  while (count < most) {
+    const end = matcher.matchAt(at, anchored ? 1 : 0);
+    if (end >= 0) {
+      count++;
+      result += replacement(lua, state, type, text.slice(at, end), matcher.captures(at, end, true));
+      lua.charge(MATCH_STEPS);
+      if (hasLegacyRules()) lua.spend(result.length >> 16);
+    }
+    if (end > at) at = end;
+    else if (at < text.length) result += text[at++];
+    else break;
+    if (anchored) break;
+  }
+  return pushAll(lua, state, [result + text.slice(at), count]);
+});
+
+const replacement = (lua: Interpreter, state: number, type: number, match: string, captures: readonly (string | number)[]): string => {
+  const { api } = lua;
+  if (type === STRING || type === NUMBER)
+    return lua.text(state, 3).replace(/%([\s\S])?/g, (_, char?: string) => {
+      lua.charge(ESCAPE_STEPS);
+      if (char === undefined || !/[0-9]/.test(char)) return char ?? '';
+      const capture = char === '0' ? match : captures[Number(char) - 1];
+      if (capture === undefined) throw new LuaError('invalid capture index');
+      lua.charge(String(capture).length >> 1);
+      return String(capture);
+    });
+  api.lua_pushvalue(state, 3);
+  if (type === FUNCTION) api.lua_call(state, pushAll(lua, state, captures), 1);
+  else {
+    pushAll(lua, state, captures.slice(0, 1));
+    api.lua_gettable(state, -2);
+  }
+  const found = api.lua_type(state, -1);
+  const isKept = api.lua_toboolean(state, -1) === 0;
+  if (!isKept && found !== STRING && found !== NUMBER) throw new LuaError('invalid replacement value (no string, number, false or nil)');
+  const text = isKept ? match : lua.text(state, -1);
+  api.lua_settop(state, type === FUNCTION ? -2 : -3);
+  return text;
+};
+
+/** Metered replacements for Lua's pattern functions: `string.find`, `match`, `gmatch` (through `seek`) and `gsub`. */
+export const STRING_FUNCTIONS: Readonly<Record<string, HostFunction>> = { find: finder('find'), match: finder('match'), seek, gsub };

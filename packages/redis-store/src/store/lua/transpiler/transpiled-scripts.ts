@@ -1,0 +1,122 @@
+import { MAX_VALUE_BYTES } from '../../limits.js';
+import { Failure, OK, type Reply, replyWeight, Status } from '../../reply.js';
+import { chargedCommand } from '../command-cost.js';
+import { argumentText, toInteger } from '../values.js';
+import { Bailout, bailOut } from './bailout.js';
+import { Budget } from './budget.js';
+import { type Library, libraryWith, replyOf } from './library.js';
+import { type CallResult, checkFormattable, operationsWith } from './operations.js';
+import { type Callable, NULL, Table, type Value } from './table.js';
+import { Translator } from './translator.js';
+
+/** Max total chars of the scripts whose translations are cached. */
+const MAX_CACHED_SOURCE_CHARS = 8 << 20;
+
+/** Max nesting depth of tables in a reply. */
+const MAX_DEPTH = 50;
+
+/** A script compiled to a JavaScript function of `KEYS` and `ARGV`. */
+export type TranspiledScript = (keys: Table, args: Table) => CallResult;
+
+/**
+ * The fast path for scripts: transpiles Lua to JavaScript, which V8 compiles to machine code that is several times as fast as the
+ * interpreter. A script either behaves exactly as in Lua, or bails out to the interpreter. That choice depends only on the script and the
+ * state, so it is identical at every replica.
+ */
+export class TranspiledScripts {
+  readonly #budget = new Budget();
+  readonly #operations: Readonly<Record<string, unknown>>;
+  readonly #library: Library;
+  /** LRU cache of translations by source, with the most recently used last; undefined for scripts that only the interpreter can run. */
+  readonly #translated = new Map<string, TranspiledScript | undefined>();
+  #size = 0;
+  readonly #spend = (steps: number): void => this.#budget.spend(steps);
+
+  /** `perform` executes a store command, which charges its own steps. */
+  constructor(private readonly perform: (name: string | undefined, args: readonly string[]) => Reply) {
+    const call: Callable = (...words) => {
+      const reply = this.#command(words);
+      // Fall back to the interpreter on an error, because Lua adds the position in the script.
+      return reply instanceof Failure ? bailOut() : valueFrom(reply);
+    };
+    this.#library = libraryWith(this.#budget, call, (...words) => valueFrom(this.#command(words)));
+    this.#operations = operationsWith(this.#budget, this.#library.string as Readonly<Record<string, Value>>);
+  }
+
+  /** Steps used by the last script. */
+  get spent(): number {
+    return this.#budget.spent;
+  }
+
+  get(source: string): TranspiledScript | undefined {
+    if (this.#translated.has(source)) {
+      const known = this.#translated.get(source);
+      this.#translated.delete(source);
+      this.#translated.set(source, known);
+      return known;
+    }
+    const body = Translator.translate(source, this.#library, Object.keys(this.#operations));
+    const translated =
+      body === undefined ? undefined : (new Function('lua', 'library', body)(this.#operations, this.#library) as TranspiledScript);
+    this.#translated.set(source, translated);
+    this.#size += source.length;
+    for (const [oldest] of this.#translated) {
+      if (this.#size <= MAX_CACHED_SOURCE_CHARS) break;
+      this.#translated.delete(oldest);
+      this.#size -= oldest.length;
+    }
+    return translated;
+  }
+
+  /** Runs a transpiled script with at most `steps` steps. Throws `Bailout` if the interpreter must run it instead. */
+  run(script: TranspiledScript, keys: readonly string[], args: readonly string[], steps: number): Reply {
+    this.#budget.begin(steps);
+    try {
+      const returned = script(new Table(keys.slice()), new Table(args.slice()));
+      return this.#replyFrom(Array.isArray(returned) ? returned[0] : (returned as Value), 0);
+    } catch (error) {
+      // A `TypeError` means that the script called a value that is not a function.
+      throw error instanceof TypeError ? new Bailout() : error;
+    }
+  }
+
+  /** Executes a command for a script. Converts `words` to strings in place, since the array is not shared. */
+  #command(words: Value[]): Reply {
+    let bytes = 0;
+    for (let i = 0; i < words.length; i++) {
+      const word = words[i];
+      const text = typeof word === 'string' ? word : typeof word === 'number' ? argumentText(checkFormattable(word)) : bailOut();
+      if (text.length > MAX_VALUE_BYTES) bailOut();
+      bytes += text.length;
+      words[i] = text;
+    }
+    const reply = chargedCommand(bytes, this.#spend, () => this.perform(words.shift() as string | undefined, words as string[]));
+    this.#budget.take(replyWeight(reply));
+    return reply;
+  }
+
+  /** Converts a Lua value to a reply: numbers are truncated to integers, and an array ends before its first nil. */
+  #replyFrom(value: Value, depth: number): Reply {
+    // Charge for each visit, because one table may be referenced many times.
+    this.#budget.spend(10);
+    if (typeof value === 'string') return value;
+    if (typeof value === 'number') return toInteger(value);
+    if (typeof value === 'boolean') return value ? 1 : null;
+    if (!(value instanceof Table)) return value === undefined || value === NULL ? null : bailOut();
+    if (depth === MAX_DEPTH) bailOut();
+    const [error, status] = [value.get('err'), value.get('ok')];
+    if (typeof error === 'string') return new Failure(error);
+    if (typeof status === 'string') return status === OK.status ? OK : new Status(status);
+    const replies: Reply[] = [];
+    for (let next = value.get(1); next !== undefined; next = value.get(replies.length + 1)) replies.push(this.#replyFrom(next, depth + 1));
+    return replies;
+  }
+}
+
+const valueFrom = (reply: Reply): Value => {
+  if (typeof reply === 'string' || typeof reply === 'number') return reply;
+  if (reply === null) return false;
+  if (typeof reply === 'bigint') return Number(reply);
+  if (reply instanceof Status) return replyOf('ok', reply.status);
+  return reply instanceof Failure ? replyOf('err', reply.error) : new Table(reply.map(valueFrom));
+};

@@ -1,0 +1,61 @@
+import type { Databases } from './databases.js';
+import type { Integer } from './integers.js';
+import { Failure } from './reply.js';
+import { hasLegacyRules } from './rules.js';
+import { chargeReads } from './work.js';
+
+type Random = Pick<Databases, 'chance'>;
+
+/** A collection whose elements have ranks that depend only on its logical state. */
+interface RankedCollection<T> {
+  readonly size: number;
+  at(rank: number): T | undefined;
+}
+
+const MAX_REPEATED_PICKS = 100_000;
+
+/** Returns an error if `count` asks for too many fields or members. `withValues` means that the reply has two items per pick. */
+export const checkPickCount = (count: Integer, what: 'fields' | 'members', withValues: boolean): Failure | undefined => {
+  if (count < -MAX_REPEATED_PICKS) return new Failure(`ERR value is out of range: at most ${MAX_REPEATED_PICKS} ${what}`);
+  return withValues && count >= 2 ** 62 && !hasLegacyRules() ? new Failure('ERR value is out of range') : undefined;
+};
+
+/** The cost of one random pick, in element reads. */
+const READS_PER_PICK = 10;
+
+/**
+ * Picks `count` distinct elements, or all if there are fewer. With a negative count, picks `-count` elements that may repeat. Each pick takes
+ * logarithmic time.
+ */
+export const randomSample = <T>(from: RankedCollection<T>, count: number, random: Random): T[] => {
+  const { size } = from;
+  const length = count < 0 ? -count : Math.min(count, size);
+  chargeReads(READS_PER_PICK * length);
+  if (count < 0 || length === 1) return Array.from({ length }, () => from.at(random.chance() % size)!);
+  const remaining = new RemainingRanks(size);
+  return Array.from({ length }, (_, taken) => from.at(remaining.take(random.chance() % (size - taken)))!);
+};
+
+/** The ranks that were not drawn yet: a sparse Fenwick tree, in which node `i` covers the `i & -i` ranks below `i`. */
+class RemainingRanks {
+  /** For each tree node, the number of its ranks that were taken. */
+  readonly #taken = new Map<number, number>();
+
+  constructor(private readonly size: number) {}
+
+  /** Removes and returns the `nth` remaining rank. */
+  take(nth: number): number {
+    let [rank, skip] = [0, nth];
+    for (let width = 2 ** (31 - Math.clz32(this.size)); width > 0; width >>= 1) {
+      const node = rank + width;
+      if (node > this.size) continue;
+      const taken = this.#taken.get(node) ?? 0;
+      if (width - taken > skip) this.#taken.set(node, taken + 1);
+      else {
+        rank = node;
+        skip -= width - taken;
+      }
+    }
+    return rank;
+  }
+}

@@ -1,0 +1,163 @@
+import { NameMap } from '../collections/name-map.js';
+import { Sequence } from '../collections/sequence.js';
+import { avalanche, Fingerprint } from '../fingerprint.js';
+import type { Integer } from '../integers.js';
+import { chargeWrite } from '../work.js';
+import { FIRST_ID, idText, isBefore, type StreamId } from './ids.js';
+
+/** An entry that was delivered to a consumer and is not acknowledged yet. */
+export interface PendingEntry {
+  readonly id: StreamId;
+  readonly consumer: string;
+  /** Log time (ms) of the last delivery. */
+  readonly at: number;
+  /** Number of deliveries. */
+  readonly deliveries: Integer;
+}
+
+export interface Consumer {
+  /** Log time (ms) of the consumer's last request. */
+  readonly seenAt: number;
+  /** Log time (ms) of the last delivery to the consumer; undefined if there was none. */
+  readonly activeAt: number | undefined;
+  /** Number of entries that the consumer has not acknowledged. */
+  readonly pending: number;
+}
+
+const fingerprint = new Fingerprint();
+
+/** A consumer group of a stream, with its consumers and its pending entries list. Each entry is delivered to one of the consumers. */
+export class ConsumerGroup {
+  #pending = new Sequence<PendingEntry>();
+  /** The pending entries, ordered by consumer and then by id. */
+  #byConsumer = new Sequence<PendingEntry>();
+  #consumers = new NameMap<Consumer>();
+  #a = 0;
+  #b = 0;
+
+  constructor(
+    /** The id of the last entry delivered to the group. */
+    public last: StreamId,
+    /** Number of entries that were added to the stream up to `last`; undefined if unknown. */
+    public read: Integer | undefined,
+  ) {}
+
+  get a(): number {
+    return (this.#a + avalanche(fingerprint.start(`${idText(this.last)} ${this.read}`).a)) | 0;
+  }
+
+  get b(): number {
+    return this.#b;
+  }
+
+  /** Number of pending entries. */
+  get size(): number {
+    return this.#pending.size;
+  }
+
+  /** Returns the consumers, sorted by name. */
+  consumers(): readonly (readonly [name: string, consumer: Consumer])[] {
+    return this.#consumers.sorted();
+  }
+
+  get consumerCount(): number {
+    return this.#consumers.size;
+  }
+
+  consumer(name: string): Consumer | undefined {
+    return this.#consumers.get(name);
+  }
+
+  /** Returns the pending entries from this id on, in id order. */
+  pending(from: StreamId): Iterable<PendingEntry> {
+    return this.#pending.items(this.#placeOf(from));
+  }
+
+  /** The pending entries of one consumer from this id on, in the order of ids. */
+  pendingOf(consumer: string, from: StreamId): Iterable<PendingEntry> {
+    const end = this.#byConsumer.countWhile((each) => each.consumer <= consumer);
+    return this.#byConsumer.items(this.#placeByConsumer(consumer, from), end);
+  }
+
+  /** The pending entry with this rank in the order of ids. */
+  at(rank: number): PendingEntry | undefined {
+    return this.#pending.at(rank);
+  }
+
+  find(id: StreamId): PendingEntry | undefined {
+    const found = this.#pending.at(this.#placeOf(id));
+    return found !== undefined && !isBefore(id, found.id) ? found : undefined;
+  }
+
+  /** Records a request by a consumer, and creates the consumer if it is new. */
+  see(name: string, now: number): void {
+    this.setConsumer(name, { activeAt: undefined, pending: 0, ...this.#consumers.get(name), seenAt: now });
+  }
+
+  /** Makes an entry pending for `pending.consumer`, taking it from any previous consumer. */
+  give(pending: PendingEntry, now: number): void {
+    this.settle(pending.id);
+    this.#pending.insert(this.#placeOf(pending.id), pending);
+    this.#byConsumer.insert(this.#placeByConsumer(pending.consumer, pending.id), pending);
+    this.#countPending(pending, 1);
+    const { seenAt = now, pending: count = 0 } = this.#consumers.get(pending.consumer) ?? {};
+    this.setConsumer(pending.consumer, { seenAt, activeAt: now, pending: count + 1 });
+  }
+
+  /** Removes an entry from the pending list. Returns true if it was pending. */
+  settle(id: StreamId): boolean {
+    const found = this.find(id);
+    if (found === undefined) return false;
+    this.#countPending(this.#pending.remove(this.#placeOf(id)), -1);
+    this.#byConsumer.remove(this.#placeByConsumer(found.consumer, id));
+    const consumer = this.#consumers.get(found.consumer)!;
+    this.setConsumer(found.consumer, { ...consumer, pending: consumer.pending - 1 });
+    return true;
+  }
+
+  /** Deletes a consumer and its pending entries. */
+  dismiss(name: string): void {
+    for (const { id } of [...this.pendingOf(name, FIRST_ID)]) this.settle(id);
+    this.setConsumer(name, undefined);
+  }
+
+  setConsumer(name: string, consumer: Consumer | undefined): void {
+    const previous = this.#consumers.set(name, consumer);
+    if (previous !== undefined) this.#countConsumer(name, previous, -1);
+    if (consumer !== undefined) this.#countConsumer(name, consumer, 1);
+  }
+
+  /** Returns a copy-on-write copy. This group must not be modified afterwards. */
+  successor(): ConsumerGroup {
+    const consumerGroup = new ConsumerGroup(this.last, this.read);
+    consumerGroup.#pending = new Sequence(this.#pending);
+    consumerGroup.#byConsumer = new Sequence(this.#byConsumer);
+    consumerGroup.#consumers = new NameMap(this.#consumers);
+    consumerGroup.#a = this.#a;
+    consumerGroup.#b = this.#b;
+    return consumerGroup;
+  }
+
+  #placeOf(id: StreamId): number {
+    return this.#pending.countWhile((each) => isBefore(each.id, id));
+  }
+
+  #placeByConsumer(consumer: string, id: StreamId): number {
+    return this.#byConsumer.countWhile((each) => each.consumer < consumer || (each.consumer === consumer && isBefore(each.id, id)));
+  }
+
+  #countPending({ id, consumer, at, deliveries }: PendingEntry, sign: 1 | -1): void {
+    this.#count(`${idText(id)} ${at} ${deliveries} ${consumer}`, sign);
+  }
+
+  #countConsumer(name: string, { seenAt, activeAt }: Consumer, sign: 1 | -1): void {
+    this.#count(`${seenAt} ${activeAt} ${name}`, sign);
+  }
+
+  #count(text: string, sign: 1 | -1): void {
+    chargeWrite(text.length);
+    const { a, b } = fingerprint.start(text);
+    this.#a = (this.#a + sign * avalanche(a)) | 0;
+    this.#b = (this.#b + sign * avalanche(b)) | 0;
+  }
+}

@@ -1,0 +1,41 @@
+import { MAX_REPLY_BYTES } from '../limits.js';
+import { type Failure, REPLY_TOO_LARGE, type Reply } from '../reply.js';
+import { idText } from './ids.js';
+import type { StreamEntry } from './stream.js';
+
+/** Formats a stream entry as a reply: its id and its fields. */
+export const entryReply = ({ id, fields }: StreamEntry): Reply => [idText(id), fields];
+
+/** Approximate bytes that an entry's id takes in a reply. */
+const ID_BYTES = 24;
+
+/** Estimates the bytes that an entry takes in a reply. */
+export const entryBytes = ({ fields }: StreamEntry): number => fields.reduce((sum, { length }) => sum + length + 2, ID_BYTES);
+
+/**
+ * Returns up to `most` leading entries that fit in `bytes`, but at least one. This suits readers that continue from the last entry they
+ * received.
+ */
+export const entriesThatFit = (entries: Iterable<StreamEntry>, most: number, bytes: number): readonly StreamEntry[] => {
+  const found: StreamEntry[] = [];
+  let room = bytes;
+  for (const entry of entries) {
+    room -= entryBytes(entry);
+    if (found.length >= most || (room < 0 && found.length > 0)) break;
+    found.push(entry);
+  }
+  return found;
+};
+
+/** Formats up to `most` entries as a reply. Returns an error if it would be too large. */
+export const entriesReply = (entries: Iterable<StreamEntry>, most: number): Reply[] | Failure => {
+  const replies: Reply[] = [];
+  let room = MAX_REPLY_BYTES;
+  for (const entry of entries) {
+    room -= entryBytes(entry);
+    if (room < 0) return REPLY_TOO_LARGE;
+    replies.push(entryReply(entry));
+    if (replies.length >= most) break;
+  }
+  return replies;
+};
