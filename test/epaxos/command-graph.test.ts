@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Command, NO_OP } from '../../packages/epaxos/src/command.js';
-import { extendTo, noneOf, type Prefixes } from '../../packages/epaxos/src/instances.js';
+import { emptyPrefixes, extendTo, type Prefixes } from '../../packages/epaxos/src/instances.js';
 import { CommandGraph } from '../../packages/epaxos/src/learner/command-graph.js';
 
 const MEMBERS = 3;
@@ -53,7 +53,7 @@ test('decisions that come one owner after the other take a few looks each, howev
   for (let owner = 0; owner < MEMBERS; owner++)
     for (let instance = owner; instance < count; instance += MEMBERS) {
       // All that came before it.
-      const dependencies = noneOf(MEMBERS).map((_, place) => Math.ceil((instance - place) / MEMBERS));
+      const dependencies = emptyPrefixes(MEMBERS).map((_, place) => Math.ceil((instance - place) / MEMBERS));
       const decided = {
         command,
         get dependencies() {
@@ -80,13 +80,13 @@ test('a state that is taken over has what it says, and what was decided besides 
 
 /** Instances, of which each two have an edge one way or the other, as commands that all interfere do. */
 const interfering = fc.array(fc.nat({ max: 2 ** 30 }), { minLength: 1, maxLength: 24 }).map((draws) => {
-  const all = draws.map((_, instance) => ({ instance, dependencies: noneOf(MEMBERS) }));
+  const all = draws.map((_, instance) => ({ instance, dependencies: emptyPrefixes(MEMBERS) }));
   for (const one of all)
     for (const other of all.slice(one.instance + 1))
       if ((((draws[one.instance] as number) >> (other.instance % 30)) & 1) === 1) extendTo(one.dependencies, other.instance);
       else extendTo(other.dependencies, one.instance);
   // An owner has only so many instances.
-  const known = noneOf(MEMBERS);
+  const known = emptyPrefixes(MEMBERS);
   for (const { instance } of all) extendTo(known, instance);
   return all.map(({ instance, dependencies }) => ({
     instance,

@@ -2,9 +2,9 @@ import { type ActorContext, AddressBook, type Effect, Effects } from '@synod/cor
 import { describe, expect, test } from 'vitest';
 import type { Command } from '../../packages/epaxos/src/command.js';
 import type { Calls } from '../../packages/epaxos/src/leader/calls.js';
-import { Guests } from '../../packages/epaxos/src/leader/guests.js';
-import { Hosts } from '../../packages/epaxos/src/leader/hosts.js';
-import type { Carry, Greeted } from '../../packages/epaxos/src/messages.js';
+import { CommandForwarder } from '../../packages/epaxos/src/leader/command-forwarder.js';
+import { ForwardedCommands } from '../../packages/epaxos/src/leader/forwarded-commands.js';
+import type { Forward, ForwardHelloReply } from '../../packages/epaxos/src/messages.js';
 import { Schedule } from './schedule.js';
 
 const DONE = [{ outcome: 'done', value: new Uint8Array(0) }] as const;
@@ -28,7 +28,7 @@ const hosting = (resultBytes = 1024) => {
     if (effect.effect === 'send') told.push(effect.message);
   };
   const clock = { time: 0, now: () => clock.time };
-  const guests = new Guests(clock, new Effects(tell), 7, resultBytes, ({ life, call }) => led.push(`${life}.${call}`));
+  const guests = new ForwardedCommands(clock, new Effects(tell), 7, resultBytes, ({ life, call }) => led.push(`${life}.${call}`));
   const greet = (): void => guests.greet(address);
   const carry = (call: number, { life = 9, guest = 1, floor = 1, until = undefined as number | undefined } = {}): unknown => {
     guests.carry({ kind: 'carry', life: 7, guest, floor, command: commandOf(life, call), until }, address);
@@ -126,9 +126,9 @@ test('an outcome that was meant for an earlier life of the guest is not taken fo
   const ended: number[] = [];
   const carried: number[] = [];
   const told = (effect: Effect): void => {
-    if (effect.effect === 'send' && effect.message.kind === 'carry') carried.push((effect.message as unknown as Carry).command.call);
+    if (effect.effect === 'send' && effect.message.kind === 'carry') carried.push((effect.message as unknown as Forward).command.call);
   };
-  const guestOf = (life: number): Hosts => {
+  const guestOf = (life: number): CommandForwarder => {
     const context = {
       self: book.of('guest', 'g', 'leader'),
       random: { uint32: () => 0 },
@@ -136,13 +136,13 @@ test('an outcome that was meant for an earlier life of the guest is not taken fo
       address: () => host,
     } as unknown as ActorContext;
     const calls = { isPointless: () => false, ended: () => ended.push(life) } as unknown as Calls;
-    const hosts = new Hosts(context, new Effects(told), ['guest', 'host'], calls);
+    const hosts = new CommandForwarder(context, new Effects(told), ['guest', 'host'], calls);
     hosts.lead({ type: 'query', classes: [1], life, call: 1, time: 0, payloads: [new Uint8Array(1)] });
     // Both hear the same greeting: one comes twice.
     hosts.greeted({ kind: 'greeted', life: 7, guest: 2 }, host);
     return hosts;
   };
-  const hosts = [guestOf(8), guestOf(9)][1] as Hosts;
+  const hosts = [guestOf(8), guestOf(9)][1] as CommandForwarder;
   const outcomes = [{ outcome: 'done', value: new Uint8Array(1) }] as const;
   const [before, now] = carried as [number, number];
   hosts.carried({ kind: 'carried', life: 7, guest: 1, call: now, outcomes });
@@ -176,7 +176,7 @@ test('a guest asks for the clock of a host again when it may have drifted, and o
   const host = book.of('host', 'g', 'leader');
   const sent: string[] = [];
   const told = ({ message }: { readonly message: object }): void => {
-    const { kind, until } = message as Carry;
+    const { kind, until } = message as Forward;
     sent.push(until === undefined ? kind : `${kind} until ${until}`);
   };
   const clock = { time: 0, now: () => clock.time };
@@ -184,12 +184,12 @@ test('a guest asks for the clock of a host again when it may have drifted, and o
   const context = { self, random: { uint32: () => 0 }, now: clock.now, address: () => host } as unknown as ActorContext;
   const calls = { isPointless: () => false, awaitedUntil: () => clock.time + 1000 } as unknown as Calls;
   const effects = new Effects((effect) => effect.effect === 'send' && told(effect));
-  const lead = (hosts: Hosts, call: number): string | undefined => {
+  const lead = (hosts: CommandForwarder, call: number): string | undefined => {
     hosts.lead(commandOf(8, call));
     return sent.at(-1);
   };
 
-  const newer = new Hosts(context, effects, ['host'], calls);
+  const newer = new CommandForwarder(context, effects, ['host'], calls);
   lead(newer, 1);
   newer.clockIs({ kind: 'clockIs', life: 7, clock: 50_000 });
   newer.greeted({ kind: 'greeted', life: 7, guest: 1 }, host);
@@ -199,7 +199,7 @@ test('a guest asks for the clock of a host again when it may have drifted, and o
   clock.time = 1001;
   expect(lead(newer, 3)).toBe('greet');
 
-  const older = new Hosts(context, effects, ['host'], calls);
+  const older = new CommandForwarder(context, effects, ['host'], calls);
   lead(older, 1);
   older.greeted({ kind: 'greeted', life: 7, guest: 1 }, host);
   clock.time = 1_000_000;
@@ -209,10 +209,10 @@ test('a guest asks for the clock of a host again when it may have drifted, and o
 describe('a guest whose host is silent', () => {
   const book = new AddressBook(['guest', 'silent', 'other']);
   /** It has given a command to the first host, and takes this greeting for that of another. */
-  const after = (greeting: Pick<Greeted, 'life' | 'guest'>) => {
-    const carried: Carry[] = [];
+  const after = (greeting: Pick<ForwardHelloReply, 'life' | 'guest'>) => {
+    const carried: Forward[] = [];
     const told = (effect: Effect): void => {
-      if (effect.effect === 'send' && effect.message.kind === 'carry') carried.push(effect.message as unknown as Carry);
+      if (effect.effect === 'send' && effect.message.kind === 'carry') carried.push(effect.message as unknown as Forward);
     };
     const self = book.of('guest', 'g', 'leader');
     const context = { self, random: { uint32: () => 0 }, now: () => 0, address: (role: string, node: string) => book.of(node, 'g', role) };
@@ -223,10 +223,15 @@ describe('a guest whose host is silent', () => {
       ended: () => {},
       unknown: ({ call }: Command) => unknown.push(call),
     };
-    const hosts = new Hosts(context as unknown as ActorContext, new Effects(told), ['silent', 'other'], calls as unknown as Calls);
-    const lead = (call: number): Carry => {
+    const hosts = new CommandForwarder(
+      context as unknown as ActorContext,
+      new Effects(told),
+      ['silent', 'other'],
+      calls as unknown as Calls,
+    );
+    const lead = (call: number): Forward => {
       hosts.lead(commandOf(8, call));
-      return carried.at(-1) as Carry;
+      return carried.at(-1) as Forward;
     };
     hosts.greeted({ kind: 'greeted', life: 7, guest: 1 }, book.of('silent', 'g', 'leader'));
     const first = lead(1);

@@ -3,8 +3,8 @@ import { epaxosInvariants } from '@synod/epaxos/simulation';
 import { Acceptor } from '../../packages/epaxos/src/acceptor/acceptor.js';
 import type { EPaxosEvent } from '../../packages/epaxos/src/events.js';
 import { classesOf, type TouchedKeys } from '../../packages/epaxos/src/keys.js';
+import { MAX_LINGER_MS } from '../../packages/epaxos/src/leader/batch-linger.js';
 import { Leader } from '../../packages/epaxos/src/leader/leader.js';
-import { GATHER } from '../../packages/epaxos/src/leader/pace.js';
 import { Learner } from '../../packages/epaxos/src/learner/learner.js';
 import type { AcceptorMessage } from '../../packages/epaxos/src/messages.js';
 import { type EPaxosOptions, type EPaxosSettings, withDefaults } from '../../packages/epaxos/src/options.js';
@@ -73,7 +73,7 @@ export class Schedule extends ScriptedRoles {
 
   #call(node: string, type: 'command' | 'query', text: string, settle: (answer: CallOutcome) => void, key: TouchedKeys = ''): this {
     // So it need not wait for the one before.
-    this.now += GATHER;
+    this.now += MAX_LINGER_MS;
     const [payload, deadline] = [utf8.encode(text), this.now + 1e9];
     this.say(node, 'leader', { kind: 'submit', call: { type, details: classesOf(key), payload, deadline, settle, stopped: () => {} } });
     this.deliver('flush', node, node);

@@ -3,9 +3,9 @@ import { always, calm, type Host, quickDisk, SeededRandom, simulated, World } fr
 import { epaxos } from '@synod/epaxos';
 import { logStorage } from '@synod/storage-file/log';
 import { expect, test } from 'vitest';
-import { Patience } from '../../packages/epaxos/src/acceptor/patience.js';
+import { RecoveryTimers } from '../../packages/epaxos/src/acceptor/recovery-timers.js';
 import type { Command } from '../../packages/epaxos/src/command.js';
-import type { Carry, Greeted } from '../../packages/epaxos/src/messages.js';
+import type { Forward, ForwardHelloReply } from '../../packages/epaxos/src/messages.js';
 import { Schedule } from './schedule.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -113,7 +113,7 @@ test('a node sees again to what another has outbid it for, and left', () => {
 });
 
 test('however often an instance was seen to in vain, it is seen to again within eight times the patience', () => {
-  const patience = new Patience(500, new SeededRandom(1));
+  const patience = new RecoveryTimers(500, new SeededRandom(1));
   let [last, longest] = [0, 0];
   for (let now = 0; now < 300_000; now += 10) {
     if (!patience.isOver(7, now)) continue;
@@ -152,9 +152,9 @@ test('a node asks no longer for a read that nobody waits for any more, and goes 
 
 test('a host asks for the read of a guest until it is answered', () => {
   const s = new Schedule('A,B,C').says('C', 'A', 'leader', { kind: 'greet' });
-  const [greeted] = s.take(({ message }) => message.kind === 'greeted').map(({ message }) => message as Greeted);
-  const { life, guest } = greeted as Greeted;
+  const [greeted] = s.take(({ message }) => message.kind === 'greeted').map(({ message }) => message as ForwardHelloReply);
+  const { life, guest } = greeted as ForwardHelloReply;
   const command: Command = { type: 'read', classes: [1], life: 7, call: 8, time: 0, payloads: [new Uint8Array(0)] };
-  s.says<Carry>('C', 'A', 'leader', { kind: 'carry', life, guest, floor: 8, command }).lose().fire('A', 'resend', 'leader');
+  s.says<Forward>('C', 'A', 'leader', { kind: 'carry', life, guest, floor: 8, command }).lose().fire('A', 'resend', 'leader');
   expect(s.onWire()).toContain('A→B.acceptor survey');
 });

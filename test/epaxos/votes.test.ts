@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { ConflictIndex } from '../../packages/epaxos/src/acceptor/conflict-index.js';
 import { InstanceTable } from '../../packages/epaxos/src/acceptor/instance-table.js';
-import { Interference } from '../../packages/epaxos/src/acceptor/interference.js';
 import { NO_OP } from '../../packages/epaxos/src/command.js';
-import { EVERYTHING } from '../../packages/epaxos/src/keys.js';
+import { WILDCARD_CLASS } from '../../packages/epaxos/src/keys.js';
 import type { PreAccept, Prepare } from '../../packages/epaxos/src/messages.js';
 import { Schedule } from './schedule.js';
 
@@ -96,8 +96,8 @@ test('what is decided here stays so when another state is taken over that has le
 });
 
 test('a no-op waits for nothing, and nothing waits for it', () => {
-  const all = { ...NO_OP, type: 'command', classes: [EVERYTHING] } as const;
-  const interference = new Interference(2);
+  const all = { ...NO_OP, type: 'command', classes: [WILDCARD_CLASS] } as const;
+  const interference = new ConflictIndex(2);
   interference.add(0, NO_OP, [0, 0]);
   expect(interference.before(all)).toEqual([0, 0]);
   interference.add(1, all, [0, 0]);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventText } from '@synod/operator';
 import { expect, onTestFinished, test } from 'vitest';
-import { ask, jsonFrom } from '../../packages/operator/src/command/request.js';
+import { jsonFrom, sendRequest } from '../../packages/operator/src/command/request.js';
 import { run } from '../../packages/operator/src/command/run.js';
 import { whyNotReady } from '../../packages/operator/src/health.js';
 
@@ -85,7 +85,7 @@ test('a node that is suspended in the middle of an answer is not waited for', as
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
   const place = { host: '127.0.0.1', port, text: 'a:7300' };
-  await expect(jsonFrom(place, await ask(place, '/status'), 50)).rejects.toThrow(
+  await expect(jsonFrom(place, await sendRequest(place, '/status'), 50)).rejects.toThrow(
     /^the node at a:7300 broke off its answer: .+ it is suspended/,
   );
 });

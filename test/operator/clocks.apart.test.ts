@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { clock } from '@synod/core';
 import { expect, onTestFinished, test } from 'vitest';
-import { Problem } from '../../packages/operator/src/command/problem.js';
+import { CliError } from '../../packages/operator/src/command/cli-error.js';
 import { answered, called } from './command.js';
 import { threeNodes } from './nodes.js';
 
@@ -32,7 +32,7 @@ test('log time that is behind the clocks is shown, and set right once somebody a
       /^synod: Everything in group counters that was to end within the next (1 h|59 min \d+ s) by log time ends at once: keys that expire, deadlines of state machines, and locks under rules before version 3\. By the clocks of a, b and c it is \d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC; make sure that this is right\. With --yes/,
     ),
   ]);
-  const refused = await answered(['clocks', 'believe', '--at', at()], () => Promise.reject(new Problem(1, 'nothing was changed')));
+  const refused = await answered(['clocks', 'believe', '--at', at()], () => Promise.reject(new CliError(1, 'nothing was changed')));
   expect([refused.exit, refused.errors]).toEqual([1, 'synod: nothing was changed\n']);
   expect(node(leader()).status().groups.counters?.logTimeAhead).toBeLessThan(-HOUR + 60_000);
 

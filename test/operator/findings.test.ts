@@ -4,13 +4,13 @@ import type { AddressInfo } from 'node:net';
 import type { GroupStatus } from '@synod/core';
 import type { OperatorStatus } from '@synod/operator';
 import { expect, onTestFinished, test } from 'vitest';
-import { refuseStrangers } from '../../packages/operator/src/command/cluster/apart.js';
-import type { Answer } from '../../packages/operator/src/command/cluster/look.js';
-import { viewOf } from '../../packages/operator/src/command/cluster/view.js';
-import { EXIT, Problem } from '../../packages/operator/src/command/problem.js';
+import { CliError, EXIT } from '../../packages/operator/src/command/cli-error.js';
+import { viewOf } from '../../packages/operator/src/command/cluster/cluster-view.js';
+import type { StatusResult } from '../../packages/operator/src/command/cluster/fetch-statuses.js';
+import { assertSingleCluster } from '../../packages/operator/src/command/cluster/single-cluster.js';
+import { findingsOf, hasProblems } from '../../packages/operator/src/command/diagnosis/diagnosis.js';
+import { HANGS, NOTHING_LISTENS } from '../../packages/operator/src/command/format.js';
 import { statusText } from '../../packages/operator/src/command/status-text.js';
-import { findingsOf, isWrong } from '../../packages/operator/src/command/why/diagnosis.js';
-import { HANGS, NOTHING_LISTENS } from '../../packages/operator/src/command/words.js';
 import { called } from './command.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -18,7 +18,7 @@ const NO_TIMES = { count: 0, mean: 0 };
 const counters: GroupStatus = { roles: ['acceptor'], leader: 'a', chosen: 7, applied: 7, members: NODES };
 
 /** What a healthy node answers, but for what is changed. */
-const answer = (node: string, changed: Partial<OperatorStatus> = {}, ahead = 0): Answer => ({
+const answer = (node: string, changed: Partial<OperatorStatus> = {}, ahead = 0): StatusResult => ({
   place: { host: node, port: 7300, text: `${node}:7300` },
   clock: { least: ahead - 5, most: ahead + 5 },
   status: {
@@ -42,18 +42,18 @@ const answer = (node: string, changed: Partial<OperatorStatus> = {}, ahead = 0):
 });
 
 /** What comes back where no node answers. */
-const silence = (node: string, why: string): Answer => ({
+const silence = (node: string, why: string): StatusResult => ({
   place: { host: node, port: 7300, text: `${node}:7300` },
-  problem: new Problem(EXIT.nobodyAnswers, `nobody answers at ${node}:7300: ${why}`),
+  problem: new CliError(EXIT.nobodyAnswers, `nobody answers at ${node}:7300: ${why}`),
 });
 
-const foundIn = (...answers: readonly Answer[]) => findingsOf(viewOf(answers));
+const foundIn = (...answers: readonly StatusResult[]) => findingsOf(viewOf(answers));
 
 test('nothing is found where nothing is wrong', () => {
   expect(foundIn(answer('a'), answer('b'), answer('c'))).toEqual([]);
 });
 
-test.each<[string, readonly Answer[], string]>([
+test.each<[string, readonly StatusResult[], string]>([
   ['a wrong clock', [answer('a'), answer('b'), answer('c', {}, 9000)], 'The clock of c is 9.0 s ahead of those of the others.'],
   ['different versions', [answer('a'), answer('b', { version: '1.1.0' })], 'The nodes run different versions: a 1.0.0, b 1.1.0.'],
   [
@@ -137,7 +137,7 @@ test('a refusal counts as long as it is repeated, and leads to the certificates 
     warnings: [{ event: 'transport', status: 'refused', reason: 'from 10.0.0.2: it ended the connection', at: 1_000_000 - ago }],
   });
   expect(foundIn(answer('a', refused(20_000)))).toEqual([]);
-  const adviceTo = (...answers: readonly Answer[]) => foundIn(...answers).find(({ code }) => code === 'REFUSED')?.advice;
+  const adviceTo = (...answers: readonly StatusResult[]) => foundIn(...answers).find(({ code }) => code === 'REFUSED')?.advice;
   expect(adviceTo(answer('a', refused(2_000)), answer('b'))).toMatch(/^Something else speaks to that port/);
   const certificates = [{ name: 'tls.cert', from: 0, until: 1, warning: 'node b has a certificate, tls.cert, that ran out' }];
   expect(adviceTo(answer('a', refused(2_000)), answer('b', { certificates }))).toMatch(/^Look at the certificates of both ends/);
@@ -187,7 +187,7 @@ test('a node that was suspended once, and goes on, is said to have neither too m
 });
 
 test('nodes that hold other states after the same part of the log are told apart, and not those that are behind or of another version', () => {
-  const holding = (node: string, version: string, ...digests: readonly (readonly [number, string])[]): Answer =>
+  const holding = (node: string, version: string, ...digests: readonly (readonly [number, string])[]): StatusResult =>
     answer(node, { version, groups: { counters: { ...counters, digests: digests.map(([at, digest]) => ({ at, digest })) } } });
   const [b, c] = [holding('b', '1.0.0', [1024, 'x'], [1100, 'z']), holding('c', '1.0.0', [1024, 'x'], [1090, 'y'])];
   expect(foundIn(holding('a', '1.0.0', [1024, 'x'], [1080, 'w']), b, c)).toEqual([]);
@@ -203,7 +203,7 @@ test('nodes that hold other states after the same part of the log are told apart
 });
 
 test('nodes whose databases are of different versions are told apart', () => {
-  const by = (node: string, engine?: string): Answer => answer(node, { groups: { counters: { ...counters, engine } } });
+  const by = (node: string, engine?: string): StatusResult => answer(node, { groups: { counters: { ...counters, engine } } });
   expect(foundIn(by('a', 'SQLite 3.50.0'), by('b', 'SQLite 3.50.0'), by('c'))).toEqual([]);
   const [finding, ...others] = foundIn(by('a', 'SQLite 3.50.0'), by('b', 'SQLite 3.53.1'), by('c', 'SQLite 3.50.0'));
   expect(others).toEqual([]);
@@ -338,20 +338,20 @@ test('where a majority lost its data, the node that has some is believed, and no
 });
 
 /** What a node answers that has these members, each at its port from `first` on. */
-const member = (node: string, first: number): Answer =>
+const member = (node: string, first: number): StatusResult =>
   answer(node, {
     members: { list: NODES.map((each, i) => ({ node: each, at: `10.0.0.1:${first + i}`, roles: [], answers: true })), leaving: [] },
   });
 
 test('nodes of different clusters are never put together, and it is said which are whose', () => {
   const [a, b, c] = [answer('a'), answer('b', { cluster: 'test' }), answer('c')];
-  expect(() => refuseStrangers([a, b, c])).toThrow(
+  expect(() => assertSingleCluster([a, b, c])).toThrow(
     /^these are nodes of 2 different clusters; ask one at a time:\n {2}--at a:7300,c:7300 {3}cluster "shop", a, c\n {2}--at b:7300 {3}cluster "test", b\nIf they belong/,
   );
-  expect(() => refuseStrangers([member('a', 7101), member('b', 7201)])).toThrow(/ 2 different clusters/);
-  expect(() => refuseStrangers([member('a', 7101), member('b', 7101), a, c])).not.toThrow();
+  expect(() => assertSingleCluster([member('a', 7101), member('b', 7201)])).toThrow(/ 2 different clusters/);
+  expect(() => assertSingleCluster([member('a', 7101), member('b', 7101), a, c])).not.toThrow();
   const [mine, another] = [answer('a', { identity: '0123456789abcdef' }), answer('b', { identity: 'fedcba9876543210' })];
-  expect(() => refuseStrangers([mine, another, mine])).toThrow(
+  expect(() => assertSingleCluster([mine, another, mine])).toThrow(
     / 2 different clusters.*\n.*\n.*\n.*some run on the data of another cluster/,
   );
 });
@@ -392,7 +392,7 @@ test('a node that takes connections and does not answer stands still, whether th
     const found = findingsOf(view);
     expect(found.map(({ code, nodes }) => [code, nodes])).toEqual([['STANDS_STILL', ['c']]]);
     expect(found[0]?.text).toBe('Node c stands still: c:7300 takes connections, and does not answer.');
-    expect(isWrong(found)).toBe(true);
+    expect(hasProblems(found)).toBe(true);
     expect(statusText(view, found).join('\n')).toMatch(/^c +stands still /m);
   }
 });
@@ -442,9 +442,9 @@ test('without a majority nobody is told to replace members', () => {
 });
 
 test('the lead is moved only to a disk that is much faster, and ports are asked for only if some are missing', () => {
-  const disk = (node: string, mean: number, count = 100): Answer =>
+  const disk = (node: string, mean: number, count = 100): StatusResult =>
     answer(node, { lately: { seconds: 60, syncs: { count, mean }, lag: NO_TIMES, leaderChanges: 0 } });
-  const ofA = (...others: readonly Answer[]) => foundIn(disk('a', 63), ...others).find(({ nodes }) => nodes.includes('a'));
+  const ofA = (...others: readonly StatusResult[]) => foundIn(disk('a', 63), ...others).find(({ nodes }) => nodes.includes('a'));
   expect(ofA(disk('b', 83), disk('c', 90))?.advice).not.toContain('synod transfer');
   expect(ofA(disk('b', 2), disk('c', 90))?.advice).toContain('"synod transfer --to b"');
   expect(ofA(disk('b', 2, 3), disk('c', 2, 3))?.text).toContain('(the others have written too little lately to compare)');

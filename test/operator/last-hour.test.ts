@@ -1,7 +1,7 @@
 import type { Measures, NodeStatus } from '@synod/core';
 import { expect, test } from 'vitest';
-import { LastHour } from '../../packages/operator/src/door/last-hour.js';
-import { quantile } from '../../packages/operator/src/door/quantiles.js';
+import { MetricsHistory } from '../../packages/operator/src/http/metrics-history.js';
+import { quantile } from '../../packages/operator/src/http/quantiles.js';
 
 /** So many durations in each of the first ranges: up to 0.1 ms, 0.2, 0.5, 1, 2, 5 and 10. */
 const ranges = (...counts: readonly number[]): readonly number[] => Array.from({ length: 16 }, (_, i) => counts[i] ?? 0);
@@ -23,7 +23,7 @@ test('a node remembers an hour of all its groups together, and no more', () => {
     measures: () => ({ counts: [], sizes: [], durations: [measured('command', 'x'), measured('command', 'y')] }) as Measures,
     status: () => ({ stateBytes: 7 }) as NodeStatus,
   };
-  const hour = new LastHour(node);
+  const hour = new MetricsHistory(node);
   hour.look();
   expect(hour.all.curves).toMatchObject({ commands: [0], median: [null], slow: [null], state: [7] });
   for (count = 1; count <= 200; count++) hour.look();

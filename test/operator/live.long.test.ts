@@ -2,7 +2,7 @@ import { createServer, type RequestListener, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { Feed } from '../../packages/operator/src/live/feed.js';
-import { statusTextAt } from '../../packages/operator/src/live/others.js';
+import { fetchStatusText } from '../../packages/operator/src/live/peer-status.js';
 import type { HourNews, NodeNews, NodesNews } from '../../packages/playground/src/live/news.js';
 import { freePorts } from '../../packages/redis-store/src/cluster/free-ports.js';
 import { threeNodes } from './nodes.js';
@@ -154,7 +154,7 @@ test('a node that is asked again and again does not gather listeners', async () 
   process.on('warning', hear);
   onTestFinished(() => void process.off('warning', hear));
   const place = { name: 'b', host: '127.0.0.1', port, text: `127.0.0.1:${port}` };
-  for (let times = 0; times < 15; times++) await statusTextAt(place, new AbortController().signal);
+  for (let times = 0; times < 15; times++) await fetchStatusText(place, new AbortController().signal);
   await new Promise(setImmediate);
   expect(warnings).toEqual([]);
 });

@@ -1,8 +1,8 @@
 import type { Durations, Measures, Node, NodeEvent } from '@synod/core';
 import { Subject } from 'rxjs';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { Recent } from '../../packages/operator/src/door/lately.js';
-import { Warnings } from '../../packages/operator/src/door/warnings.js';
+import { StatsWindow } from '../../packages/operator/src/http/stats-window.js';
+import { Warnings } from '../../packages/operator/src/http/warnings.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -13,7 +13,7 @@ const measured = () => {
   const durations = (): Measures['durations'] =>
     Object.entries(sums).map(([name, sum]) => ({ name, ...({ ...sum, longest: 1_000, ranges: [] } as Durations) }));
   const node = { measures: () => ({ counts: [], durations: durations(), sizes: [] }), status: () => ({ state: 'running' }) };
-  const recent = new Recent(node as unknown as Node);
+  const recent = new StatsWindow(node as unknown as Node);
   recent.start();
   const pass = (seconds: number, sync: number, lag: number): void => {
     for (let second = 0; second < seconds; second++) {

@@ -9,8 +9,8 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { recorder } from '@synod/operator';
 import { Subject } from 'rxjs';
 import { expect, onTestFinished, test } from 'vitest';
-import { TraceMemory } from '../../packages/operator/src/recorder/memory.js';
 import { Recorder } from '../../packages/operator/src/recorder/recorder.js';
+import { TraceBuffer } from '../../packages/operator/src/recorder/trace-buffer.js';
 import { TraceFiles } from '../../packages/operator/src/recorder/trace-files.js';
 import { recordingOfTraces } from '../../packages/playground/src/traces/recording.js';
 import { tracesIn } from '../../packages/playground/src/traces/trace.js';
@@ -43,7 +43,7 @@ const vote = (first: number): TracedEvent => {
 };
 
 test('what is recorded stays within its memory, and a rare event outlives thousands of others', () => {
-  const memory = new TraceMemory(MB, false);
+  const memory = new TraceBuffer(MB, false);
   memory.add({ at: 0, node: 'a', event: 'lead', ballot: { round: 1, node: 'a' }, by: ['a', 'b'] } as TracedEvent);
   for (let first = 0; first < 20_000; first++) memory.add(vote(first));
   expect(memory.size).toBeLessThanOrEqual(MB);
@@ -54,7 +54,7 @@ test('what is recorded stays within its memory, and a rare event outlives thousa
 });
 
 test('of events that come all the time, and are not of slots, some are left out', () => {
-  const memory = new TraceMemory(MB, false);
+  const memory = new TraceBuffer(MB, false);
   for (let i = 0; i < 4_000; i++) memory.add({ at: i, node: 'a', event: 'fast path', instance: `b.${i}` } as TracedEvent);
   const told = [...memory.lines()].length;
   expect(told).toBeGreaterThanOrEqual(200);
@@ -62,7 +62,7 @@ test('of events that come all the time, and are not of slots, some are left out'
 });
 
 test('what a fast quorum has chosen is told as it was traced', () => {
-  const memory = new TraceMemory(MB, false);
+  const memory = new TraceBuffer(MB, false);
   const event = { at: 3, event: 'fastChoose', group: 'kv', role: 'leader', ballot: { round: 2, node: 'b', step: -1 }, slot: 17 };
   const entry = { type: 3, time: 4, session: 5, seq: 6, floor: 0 };
   memory.add({ ...event, node: 'a', entry: { ...entry, payload: Uint8Array.of(7) } } as TracedEvent);
@@ -71,7 +71,7 @@ test('what a fast quorum has chosen is told as it was traced', () => {
 
 test('payloads of callers are recorded only if somebody wants that', () => {
   const [without, all] = [false, true].map((keeps) => {
-    const memory = new TraceMemory(MB, keeps);
+    const memory = new TraceBuffer(MB, keeps);
     memory.add(vote(5));
     return JSON.parse([...memory.lines()].join()).entries[0].payload;
   });
@@ -88,7 +88,7 @@ const aNode = () => {
   const [trace$, events$, failure$] = [new Subject<TracedEvent>(), new Subject<NodeEvent>(), new Subject<Error>()];
   const node = { id: 'a', trace$, events$, failure$, status: () => ({ state: 'running', groups: {} }) } as unknown as Node;
   const life = (directory: string, logger: Logger = silentLogger): Recorder =>
-    new Recorder(node, logger, new TraceMemory(MB, false), new TraceFiles(directory, node.id));
+    new Recorder(node, logger, new TraceBuffer(MB, false), new TraceFiles(directory, node.id));
   return { trace$, events$, failure$, life };
 };
 

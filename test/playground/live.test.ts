@@ -1,8 +1,8 @@
 import type { GroupStatus } from '@synod/core';
 import { expect, test } from 'vitest';
-import { viewOf } from '../../packages/operator/src/command/cluster/view.js';
-import type { PastEvent } from '../../packages/operator/src/door/newest.js';
-import type { OperatorStatus } from '../../packages/operator/src/door/status.js';
+import { viewOf } from '../../packages/operator/src/command/cluster/cluster-view.js';
+import type { PastEvent } from '../../packages/operator/src/http/recent-events.js';
+import type { OperatorStatus } from '../../packages/operator/src/http/status.js';
 import { withSameAdvice } from '../../packages/playground/src/live/advice.js';
 import type { Seen } from '../../packages/playground/src/live/cluster.js';
 import { electionsOf } from '../../packages/playground/src/live/elections.js';

@@ -1,7 +1,7 @@
 import type { GroupStatus } from '@synod/core';
 import { expect, test } from 'vitest';
-import { viewOf } from '../../packages/operator/src/command/cluster/view.js';
-import type { OperatorStatus } from '../../packages/operator/src/door/status.js';
+import { viewOf } from '../../packages/operator/src/command/cluster/cluster-view.js';
+import type { OperatorStatus } from '../../packages/operator/src/http/status.js';
 import type { Seen } from '../../packages/playground/src/live/cluster.js';
 import { Watched } from '../../packages/playground/src/live/watched.js';
 

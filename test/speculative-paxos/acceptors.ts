@@ -1,7 +1,7 @@
 import { silentLogger } from '@synod/core';
 import { admitted, type Effect, Effects, type Message, type TraceEvent } from '@synod/core/consensus';
 import { Acceptor } from '../../packages/speculative-paxos/src/acceptor/acceptor.js';
-import { hashesFrom, NO_COMMANDS } from '../../packages/speculative-paxos/src/acceptor/history.js';
+import { EMPTY_LOG_HASH, hashesFrom } from '../../packages/speculative-paxos/src/acceptor/history.js';
 import { Log } from '../../packages/speculative-paxos/src/acceptor/log.js';
 import type { Command } from '../../packages/speculative-paxos/src/command.js';
 import type { AcceptorMessage } from '../../packages/speculative-paxos/src/messages.js';
@@ -26,7 +26,7 @@ export const commandsOf = (names: string): readonly Command[] =>
     payloads: [utf8.encode(name)],
   }));
 
-export const hashOf = (log: string): number => hashesFrom(NO_COMMANDS, commandsOf(log)).at(-1) as number;
+export const hashOf = (log: string): number => hashesFrom(EMPTY_LOG_HASH, commandsOf(log)).at(-1) as number;
 
 /** Of an acceptor that has executed these commands. */
 export const logOf = (names: string, settings: SpeculativePaxosSettings = {}, perform: (effect: Effect) => void = () => {}): Log => {
@@ -89,6 +89,6 @@ export class Acceptors extends ScriptedRoles {
   /** The node is told, perhaps late, what a view began with. */
   hearsOfBeginning(node: string, log: string, view: number): this {
     const commands = commandsOf(log);
-    return this.say(node, 'acceptor', { kind: 'enter', view, order: 'leader', began: 1, first: 0, before: NO_COMMANDS, commands });
+    return this.say(node, 'acceptor', { kind: 'enter', view, order: 'leader', began: 1, first: 0, before: EMPTY_LOG_HASH, commands });
   }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { NO_COMMANDS } from '../../packages/speculative-paxos/src/acceptor/history.js';
+import { EMPTY_LOG_HASH } from '../../packages/speculative-paxos/src/acceptor/history.js';
 import { type Command, sizeOf } from '../../packages/speculative-paxos/src/command.js';
 import { Acceptors, commandsOf, hashOf } from './acceptors.js';
 
@@ -28,7 +28,7 @@ describe('an acceptor that has the state after x and y, and has forgotten these'
   });
 
   test('says how far its log is, and nothing of a part that it has forgotten', () => {
-    const sync = (length: number) => forgetful().answers('A', 'C', { kind: 'sync', view: 0, length, chosen: 0, hash: NO_COMMANDS });
+    const sync = (length: number) => forgetful().answers('A', 'C', { kind: 'sync', view: 0, length, chosen: 0, hash: EMPTY_LOG_HASH });
     expect([sync(1), sync(2)]).toMatchObject([[], [{ kind: 'synced', length: 2, hash: hashOf('xy') }]]);
   });
 });
@@ -52,7 +52,7 @@ test('an acceptor executes no late copy of a command whose outcome its proposer 
 
 describe('an acceptor whose leader asks how far it is', () => {
   const sync = (view: number, length: number) =>
-    new Acceptors('ABC').executes('C', 'xy').answers('B', 'C', { kind: 'sync', view, length, chosen: 0, hash: NO_COMMANDS });
+    new Acceptors('ABC').executes('C', 'xy').answers('B', 'C', { kind: 'sync', view, length, chosen: 0, hash: EMPTY_LOG_HASH });
 
   test('speaks of no more than that has', () => {
     expect([1, 2, 3].map((length) => sync(0, length))).toMatchObject([
@@ -81,7 +81,7 @@ test('commands that the network orders are passed on by nobody who executes them
 
 test('an acceptor that is told twice what is chosen asks for the rest once: otherwise all of that would come twice', () => {
   const nodes = new Acceptors('ABC');
-  const hears = () => nodes.answers('A', 'C', { kind: 'facts', first: 0, before: NO_COMMANDS, commands: [x, y] });
+  const hears = () => nodes.answers('A', 'C', { kind: 'facts', first: 0, before: EMPTY_LOG_HASH, commands: [x, y] });
   expect([hears(), hears()]).toEqual([[{ kind: 'lack', view: 0, chosen: 2 }], []]);
 });
 

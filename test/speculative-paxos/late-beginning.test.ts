@@ -1,6 +1,6 @@
 import type { TraceEvent } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
-import { NO_COMMANDS } from '../../packages/speculative-paxos/src/acceptor/history.js';
+import { EMPTY_LOG_HASH } from '../../packages/speculative-paxos/src/acceptor/history.js';
 import { Acceptors, commandsOf } from './acceptors.js';
 
 test('an acceptor that hears late what a view began with keeps all that it knows to be chosen since', () => {
@@ -39,8 +39,8 @@ test.each(['begin', 'enter', 'sync'])('an acceptor answers "%s" of a view below 
   const nodes = new Acceptors('ABC').executes('C', 'x').fire('B', 'watch', 'acceptor');
   const [said] = nodes.take(({ to, message }) => to.node === 'C' && message.kind === 'begin');
   nodes.say('C', 'acceptor', { kind: 'begin', view: 2, first: 0 }).lose();
-  const beginning = { order: 'leader', began: 1, first: 0, before: NO_COMMANDS, commands: commandsOf('y') };
-  const message = { kind, view: 1, ...beginning, length: 1, chosen: 0, hash: NO_COMMANDS };
+  const beginning = { order: 'leader', began: 1, first: 0, before: EMPTY_LOG_HASH, commands: commandsOf('y') };
+  const message = { kind, view: 1, ...beginning, length: 1, chosen: 0, hash: EMPTY_LOG_HASH };
   nodes.hand({ ...(said as NonNullable<typeof said>), message });
   expect(nodes.wire.map(({ message }) => message)).toEqual([{ kind: 'outdated', promised: 2 }]);
   expect(nodes.gauges('C', 'acceptor')).toMatchObject({ view: 0, executed: 1, takenBack: 0 });
@@ -52,7 +52,7 @@ test('a leader that is told of another log that is chosen counts no acceptors fo
   nodes.deliver('synced', 'B', 'A');
   const late = nodes.take(({ message }) => message.kind === 'synced');
   // B, C and D went on without the others, with y, x, w and z.
-  nodes.say('A', 'acceptor', { kind: 'facts', first: 0, before: NO_COMMANDS, commands: commandsOf('yx') }).executes('A', 'z');
+  nodes.say('A', 'acceptor', { kind: 'facts', first: 0, before: EMPTY_LOG_HASH, commands: commandsOf('yx') }).executes('A', 'z');
   for (const said of late) nodes.hand(said);
   expect([late.length, nodes.gauges('A', 'acceptor')]).toMatchObject([2, { chosen: 2, executed: 3 }]);
 });

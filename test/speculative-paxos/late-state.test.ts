@@ -1,9 +1,9 @@
 import type { Effect } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
-import { recovered } from '../../packages/speculative-paxos/src/acceptor/acceptor-log.js';
-import { Copies } from '../../packages/speculative-paxos/src/acceptor/copies.js';
+import { recoverState } from '../../packages/speculative-paxos/src/acceptor/acceptor-log.js';
 import type { Log } from '../../packages/speculative-paxos/src/acceptor/log.js';
-import { Undoing } from '../../packages/speculative-paxos/src/acceptor/undoing.js';
+import { SnapshotRollback } from '../../packages/speculative-paxos/src/acceptor/snapshot-rollback.js';
+import { UndoRollback } from '../../packages/speculative-paxos/src/acceptor/undo-rollback.js';
 import { logOf, stateAfter } from './acceptors.js';
 
 const placeOf = ({ history, chosen, isInstalling }: Log): unknown => [history.length, chosen, isInstalling];
@@ -62,11 +62,11 @@ test('an acceptor never knows less to be chosen than before', () => {
 test('an acceptor does not begin on what none has written', () => {
   const bytes = Uint8Array.of(99, 0, 0, 0, 0);
   const execution = { restore: () => ({ length: 0, hash: 0 }) };
-  expect(() => recovered({ checkpoint: [bytes], records: [] }, execution)).toThrow('begins otherwise');
-  expect(() => recovered({ records: [bytes] }, execution)).toThrow('99');
+  expect(() => recoverState({ checkpoint: [bytes], records: [] }, execution)).toThrow('begins otherwise');
+  expect(() => recoverState({ records: [bytes] }, execution)).toThrow('99');
 });
 
-test.each([Copies, Undoing])('a state machine goes back behind nothing that is chosen: the node stops (%o)', (Way) => {
+test.each([SnapshotRollback, UndoRollback])('a state machine goes back behind nothing that is chosen: the node stops (%o)', (Way) => {
   const way = new Way({ length: 2 } as never);
   expect(() => way.back(1, logOf('xy').history)).toThrow('cannot go back to slot 1');
 });

@@ -1,15 +1,15 @@
 import type { TraceEvent } from '@synod/core/consensus';
 import { describe, expect, test } from 'vitest';
-import { NO_COMMANDS } from '../../packages/speculative-paxos/src/acceptor/history.js';
-import { Leadership } from '../../packages/speculative-paxos/src/acceptor/leadership.js';
+import { EMPTY_LOG_HASH } from '../../packages/speculative-paxos/src/acceptor/history.js';
 import type { Order } from '../../packages/speculative-paxos/src/acceptor/pick.js';
+import { ProgressTracker } from '../../packages/speculative-paxos/src/acceptor/progress-tracker.js';
 import { placementOf } from '../../packages/speculative-paxos/src/placement.js';
 import { Acceptors, commandsOf, hashOf, logOf } from './acceptors.js';
 
 describe('a leader', () => {
   test('goes on when it is told what it knows', () => {
     const nodes = new Acceptors('ABC').executes('A', 'x').hearsThatAllIsChosen('A', 'x', 0).lose();
-    nodes.says('B', 'A', 'acceptor', { kind: 'facts', first: 0, before: NO_COMMANDS, commands: commandsOf('x') }).lose();
+    nodes.says('B', 'A', 'acceptor', { kind: 'facts', first: 0, before: EMPTY_LOG_HASH, commands: commandsOf('x') }).lose();
     expect(nodes.fire('A', 'tell', 'acceptor').onWire()).toEqual(['A→B.acceptor sync', 'A→C.acceptor sync']);
   });
 
@@ -22,10 +22,10 @@ describe('a leader', () => {
     expect(stands).toEqual([false, true]);
   });
 
-  const leads = (names: string, began: number): Leadership => {
+  const leads = (names: string, began: number): ProgressTracker => {
     const log = logOf('');
     log.replace({ promised: 5, view: 5, order: 'network', began }, 0, commandsOf('xy'));
-    return new Leadership(placementOf({ playing: () => [...names] }), log, 'A', 0);
+    return new ProgressTracker(placementOf({ playing: () => [...names] }), log, 'A', 0);
   };
 
   test('takes for chosen what a majority has of that with which the view began, though the network orders what follows', () => {
@@ -110,7 +110,7 @@ describe('an acceptor that wants to lead', () => {
     const after = (order: Order, ms: number): unknown => {
       view += 3;
       for (const node of 'ABC')
-        nodes.says('A', node, 'acceptor', { kind: 'enter', view, order, began: 0, first: 0, before: NO_COMMANDS, commands: [] });
+        nodes.says('A', node, 'acceptor', { kind: 'enter', view, order, began: 0, first: 0, before: EMPTY_LOG_HASH, commands: [] });
       nodes.now += ms;
       nodes.lose().fire('C', 'watch', 'acceptor').deliver('begin', 'C', '*');
       nodes.deliver('reported', '*', 'C');

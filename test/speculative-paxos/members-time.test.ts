@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { MembersTime } from '../../packages/speculative-paxos/src/proposer/members-time.js';
+import { MedianClock } from '../../packages/speculative-paxos/src/proposer/median-clock.js';
 
 const OWN = 7_000_000;
 
 const timeOf = () => {
   const at = { now: 100 };
-  return { at, time: new MembersTime({ now: () => at.now, wallClock: () => OWN }, 2) };
+  return { at, time: new MedianClock({ now: () => at.now, wallClock: () => OWN }, 2) };
 };
 
 test('commands get the lower median of the clocks that members have told, and what has passed since', () => {

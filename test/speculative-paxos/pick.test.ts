@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hashesFrom, NO_COMMANDS } from '../../packages/speculative-paxos/src/acceptor/history.js';
+import { EMPTY_LOG_HASH, hashesFrom } from '../../packages/speculative-paxos/src/acceptor/history.js';
 import { pick, type Report } from '../../packages/speculative-paxos/src/acceptor/pick.js';
 import type { Command } from '../../packages/speculative-paxos/src/command.js';
 
@@ -20,19 +20,19 @@ const has = (log: string, other: Partial<Report> = {}): Report => ({
   order: 'network',
   began: 0,
   chosen: 0,
-  before: NO_COMMANDS,
+  before: EMPTY_LOG_HASH,
   commands: log.split('').map(commandOf),
   ...other,
 });
 
 const named = (commands: readonly Command[]): string => commands.map(({ origin }) => origin).join('');
 
-const picked = (least: number, ...reports: readonly Report[]): string => named(pick(0, NO_COMMANDS, reports, least));
+const picked = (least: number, ...reports: readonly Report[]): string => named(pick(0, EMPTY_LOG_HASH, reports, least));
 
 /** What a view begins with after a log that is chosen. */
 const pickedAfter = (log: string, ...reports: readonly Report[]): string => named(pick(log.length, hashOf(log), reports, 2));
 
-const hashOf = (log: string): number => hashesFrom(NO_COMMANDS, [...log].map(commandOf)).at(-1) as number;
+const hashOf = (log: string): number => hashesFrom(EMPTY_LOG_HASH, [...log].map(commandOf)).at(-1) as number;
 
 // Of five replicas four choose. Of three that report at least two are among them.
 test('a new view begins with the log that a fast quorum may have, whoever reports first', () => {

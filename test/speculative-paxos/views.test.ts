@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { NO_COMMANDS } from '../../packages/speculative-paxos/src/acceptor/history.js';
+import { EMPTY_LOG_HASH } from '../../packages/speculative-paxos/src/acceptor/history.js';
 import { type Command, sizeOf } from '../../packages/speculative-paxos/src/command.js';
 import { Acceptors, commandsOf, hashOf } from './acceptors.js';
 
@@ -173,8 +173,8 @@ describe('an acceptor that stands for a view', () => {
 const ASKED = {
   deliver: { command: commandsOf('x')[0] },
   begin: { view: 1, first: 0 },
-  enter: { view: 1, order: 'network', began: 1, first: 0, before: NO_COMMANDS, commands: commandsOf('x') },
-  sync: { view: 0, length: 2, chosen: 0, hash: NO_COMMANDS },
+  enter: { view: 1, order: 'network', began: 1, first: 0, before: EMPTY_LOG_HASH, commands: commandsOf('x') },
+  sync: { view: 0, length: 2, chosen: 0, hash: EMPTY_LOG_HASH },
 } as const;
 
 test.each(Object.entries(ASKED))('an acceptor that has lost its data does nothing at "%s"', (kind, asked) => {

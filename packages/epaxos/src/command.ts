@@ -1,5 +1,5 @@
 import { fields } from '@synod/core/consensus';
-import { EVERYTHING } from './keys.js';
+import { WILDCARD_CLASS } from './keys.js';
 
 /** The value decided for an instance: a batch of commands, or of queries, that one node received together. */
 export interface Command {
@@ -27,7 +27,7 @@ export const NO_OP: Command = { type: 'no-op', classes: [], life: 0, call: 0, ti
  * Switches a replicated value to format 8. It interferes with everything, so all replicas switch between the same commands. Earlier releases
  * cannot decode its type, so they never execute what follows it.
  */
-export const UPGRADE: Command = { ...NO_OP, type: 'upgrade', classes: [EVERYTHING] };
+export const UPGRADE: Command = { ...NO_OP, type: 'upgrade', classes: [WILDCARD_CLASS] };
 
 /** Returns the access type that determines which commands a command interferes with. */
 export const accessOf = (type: Command['type']): Exclude<Command['type'], 'upgrade'> => (type === 'upgrade' ? 'command' : type);
@@ -47,6 +47,9 @@ export const commandField = fields.structure<Command>({
 export const sameCommand = (a: Command, b: Command): boolean => a.type === b.type && a.life === b.life && a.call === b.call;
 
 /** Returns the command with copied payloads. Decoded payloads are views into their frame, and would keep the whole frame in memory. */
-export const kept = (command: Command): Command => ({ ...command, payloads: command.payloads.map((payload) => payload.slice()) });
+export const withCopiedPayloads = (command: Command): Command => ({
+  ...command,
+  payloads: command.payloads.map((payload) => payload.slice()),
+});
 
 export const sizeOfPayloads = ({ payloads }: Command): number => payloads.reduce((size, { length }) => size + length, 0);

@@ -13,7 +13,7 @@ export const instanceOf = (owner: number, index: number, members: number): numbe
 /** A set of instances, as one count per member: a count of n stands for that member's first n instances. */
 export type Prefixes = readonly number[];
 
-export const noneOf = (members: number): number[] => new Array<number>(members).fill(0);
+export const emptyPrefixes = (members: number): number[] => new Array<number>(members).fill(0);
 
 export const isWithin = (instance: number, prefixes: Prefixes): boolean =>
   indexOf(instance, prefixes.length) < (prefixes[ownerOf(instance, prefixes.length)] as number);

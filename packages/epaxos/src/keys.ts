@@ -21,23 +21,23 @@ export interface Keys<Command = unknown, Query = unknown> {
 export const KEYS = Symbol.for('@synod/epaxos/keys') as ServiceIdentifier<Keys>;
 
 /** The key class that interferes with every other class. */
-export const EVERYTHING = 0;
+export const WILDCARD_CLASS = 0;
 
 /**
  * Number of classes that keys are hashed into, which bounds the memory for tracking them. Two distinct keys falsely interfere with a
  * probability of one in this number.
  */
-const CLASSES = 65_536;
+const KEY_CLASS_COUNT = 65_536;
 
 /**
  * Max number of key classes per operation, above which it counts as touching all keys. Messages have no space for more, and two such
  * operations would almost always conflict anyway.
  */
-const MOST = 512;
+const MAX_CLASSES_PER_OPERATION = 512;
 
 /** Returns the sorted, distinct classes of the touched keys. */
 export const classesOf = (touched: TouchedKeys): readonly number[] => {
-  if (touched === EVERY_KEY) return [EVERYTHING];
+  if (touched === EVERY_KEY) return [WILDCARD_CLASS];
   return typeof touched === 'string' ? [classOf(touched)] : union(touched.map(classOf));
 };
 
@@ -71,16 +71,16 @@ export const touchedBy = (of: 'command' | 'query', keys: Keys, operation: unknow
 
 /** Returns true if the key classes of two operations overlap. */
 export const interfere = (a: readonly number[], b: readonly number[]): boolean =>
-  a.includes(EVERYTHING) || b.includes(EVERYTHING) || a.some((one) => b.includes(one));
+  a.includes(WILDCARD_CLASS) || b.includes(WILDCARD_CLASS) || a.some((one) => b.includes(one));
 
 /** Merges the key classes of operations that are batched together. */
 export const union = (classes: readonly number[]): readonly number[] => {
   const each = new Set(classes);
-  return each.has(EVERYTHING) || each.size > MOST ? [EVERYTHING] : [...each].sort((a, b) => a - b);
+  return each.has(WILDCARD_CLASS) || each.size > MAX_CLASSES_PER_OPERATION ? [WILDCARD_CLASS] : [...each].sort((a, b) => a - b);
 };
 
 const classOf = (key: string): number => {
   let digest = key.length | 0;
   for (let i = 0; i < key.length; i++) digest = Math.imul(digest ^ key.charCodeAt(i), 0x01000193);
-  return 1 + (((digest ^ (digest >>> 15)) >>> 0) % CLASSES);
+  return 1 + (((digest ^ (digest >>> 15)) >>> 0) % KEY_CLASS_COUNT);
 };

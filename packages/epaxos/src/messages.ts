@@ -47,14 +47,14 @@ export interface Prepare {
   readonly ballot: number;
 }
 /** Asks which instances have touched the given key classes. `call` is the first call in the batch of reads. */
-export interface Survey {
+export interface DependencyQuery {
   readonly kind: 'survey';
   readonly life: number;
   readonly call: number;
   readonly classes: readonly number[];
 }
 /** Asks this node's acceptor to assign its next instance to a command. */
-export interface Lead {
+export interface AssignInstance {
   readonly kind: 'lead';
   readonly command: Command;
 }
@@ -79,13 +79,13 @@ export interface Progress {
   readonly saved: Prefixes;
 }
 /** Sent by this node's learner after it has received a peer's snapshot, to ask for the decisions beyond that snapshot. */
-export interface Recall {
+export interface DecisionsRequest {
   readonly kind: 'recall';
   readonly state: readonly Uint8Array[];
   readonly executed: Prefixes;
 }
 /** Indicates that the sender has more decisions than fit into its catch-up response. */
-export interface More {
+export interface MoreDecisions {
   readonly kind: 'more';
 }
 
@@ -122,19 +122,19 @@ export interface Refused {
   readonly instance: number;
   readonly promised: number;
 }
-/** The reply to `Survey`: the instances that touched the key classes, and their dependencies. */
-export interface Surveyed {
+/** The reply to `DependencyQuery`: the instances that touched the key classes, and their dependencies. */
+export interface DependencyReply {
   readonly kind: 'surveyed';
   readonly life: number;
   readonly call: number;
   readonly dependencies: Prefixes;
 }
-/** The reply to `Lead`: the command has this instance, and the assignment is durable. */
-export interface Led extends Omit<Proposal, 'ballot'> {
+/** The reply to `AssignInstance`: the command has this instance, and the assignment is durable. */
+export interface InstanceAssigned extends Omit<Proposal, 'ballot'> {
   readonly kind: 'led';
 }
-/** The reply to `Lead` if this node may not vote. The command has no instance. */
-export interface NotLed {
+/** The reply to `AssignInstance` if this node may not vote. The command has no instance. */
+export interface AssignRefused {
   readonly kind: 'notLed';
   readonly command: Command;
 }
@@ -158,7 +158,7 @@ export interface Executed {
   readonly outcomes: readonly CallOutcome[];
 }
 /** The outcomes of a batch of reads. */
-export interface Answered {
+export interface ReadResults {
   readonly kind: 'answered';
   readonly command: Command;
   readonly outcomes: readonly CallOutcome[];
@@ -166,7 +166,7 @@ export interface Answered {
 /**
  * Notifies the leader that the learner has installed a peer's snapshot. The instances that it covers were executed, with unknown outcomes.
  */
-export interface Skipped {
+export interface SnapshotInstalled {
   readonly kind: 'skipped';
   readonly executed: Prefixes;
   /** Further instances that the snapshot covers, beyond the `executed` prefixes. */
@@ -175,23 +175,23 @@ export interface Skipped {
 
 // ── between leaders: a guest, which may not vote or is not a member, and the host that leads its commands ──────────────
 
-export interface Greet {
+export interface ForwardHello {
   readonly kind: 'greet';
 }
 /** The host's current clock reading, in ms. Each incarnation has a different clock. */
-export interface ClockIs {
+export interface ClockReading {
   readonly kind: 'clockIs';
   readonly life: number;
   readonly clock: number;
 }
-/** The reply to `Greet`. `guest` is the number by which this incarnation of the host identifies the guest. */
-export interface Greeted {
+/** The reply to `ForwardHello`. `guest` is the number by which this incarnation of the host identifies the guest. */
+export interface ForwardHelloReply {
   readonly kind: 'greeted';
   readonly life: number;
   readonly guest: number;
 }
 /** Asks the host to lead a command for the guest. The guest knows the outcomes of all calls below `floor`. */
-export interface Carry {
+export interface Forward {
   readonly kind: 'carry';
   readonly life: number;
   readonly guest: number;
@@ -200,7 +200,7 @@ export interface Carry {
   /** The callers' deadline on the host's clock. Undefined if the host has never reported its clock. */
   readonly until?: number | undefined;
 }
-export interface Carried {
+export interface ForwardResult {
   readonly kind: 'carried';
   readonly life: number;
   readonly guest: number;
@@ -208,10 +208,10 @@ export interface Carried {
   readonly outcomes: readonly CallOutcome[];
 }
 /**
- * The host's refusal of a `Carry`. With `isLost`, the host does not know whether an earlier incarnation led the command. Otherwise it has
+ * The host's refusal of a `Forward`. With `isLost`, the host does not know whether an earlier incarnation led the command. Otherwise it has
  * not led the command, and never will.
  */
-export interface NotCarried {
+export interface ForwardRefused {
   readonly kind: 'notCarried';
   readonly life: number;
   readonly guest: number;
@@ -237,15 +237,15 @@ export interface Read {
 
 // ── between learners: snapshot transfer to a node that lacks instances that its peers have discarded ───────────────────
 
-/** The reply to `Recall`: the decisions that this node knows beyond a peer's snapshot, by instance. */
-export interface Recalled {
+/** The reply to `DecisionsRequest`: the decisions that this node knows beyond a peer's snapshot, by instance. */
+export interface DecisionsResponse {
   readonly kind: 'recalled';
   readonly state: readonly Uint8Array[];
   readonly decisions: ReadonlyMap<number, Omit<Learn, 'kind' | 'instance'>>;
 }
 
 /** Asks the learner to send a snapshot to the lagging `node`. */
-export interface Help {
+export interface SendSnapshot {
   readonly kind: 'help';
   readonly node: string;
 }
@@ -259,7 +259,7 @@ export interface Checkpointed {
   readonly kind: 'checkpointed';
 }
 /** Notifies the acceptor that the learner's snapshot of the `executed` prefixes is durable. */
-export interface Saved {
+export interface SnapshotSaved {
   readonly kind: 'saved';
   readonly executed: Prefixes;
 }
@@ -269,8 +269,8 @@ type Only<Kind extends Timer['kind']> = { readonly kind: Kind };
 /** A call together with the key classes that it touches. */
 export type KeyedCall = Call<readonly number[]>;
 export type Submit = SubmitCall<readonly number[]>;
-export type Again = AskAgain<readonly number[]>;
-export type Look = LookCall<readonly number[]>;
+export type RetryCall = AskAgain<readonly number[]>;
+export type LocalRead = LookCall<readonly number[]>;
 export type Settled = CallSettled<readonly number[]>;
 
 export type AcceptorMessage =
@@ -280,14 +280,14 @@ export type AcceptorMessage =
   | Commit
   | Prepare
   | Progress
-  | More
-  | Lead
-  | Survey
+  | MoreDecisions
+  | AssignInstance
+  | DependencyQuery
   | Read
-  | Recall
+  | DecisionsRequest
   | CommitFast
   | Outbid
-  | Saved
+  | SnapshotSaved
   | Checkpointed
   | SupportedFormat
   | { readonly kind: 'upgraded' }
@@ -298,32 +298,32 @@ export type LeaderMessage =
   | Accepted
   | Promised
   | Refused
-  | Surveyed
-  | Led
-  | NotLed
+  | DependencyReply
+  | InstanceAssigned
+  | AssignRefused
   | Recover
   | Decided
   | Executed
-  | Answered
-  | Skipped
+  | ReadResults
+  | SnapshotInstalled
   | Submit
-  | Again
+  | RetryCall
   | CallTooLate
-  | Look
-  | Greet
-  | ClockIs
-  | Greeted
-  | Carry
-  | Carried
-  | NotCarried
+  | LocalRead
+  | ForwardHello
+  | ClockReading
+  | ForwardHelloReply
+  | Forward
+  | ForwardResult
+  | ForwardRefused
   | FlushCalls
   | Only<'resend'>;
 export type LearnerMessage =
   | Learn
   | Read
-  | Look
-  | Recalled
-  | Help
+  | LocalRead
+  | DecisionsResponse
+  | SendSnapshot
   | StatePart
   | NextStatePart
   | Checkpointed

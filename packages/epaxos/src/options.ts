@@ -49,10 +49,10 @@ const check = new SettingsCheck('epaxos', ['retry', 'patience'], [], [], {
 export const withDefaults = (settings: EPaxosSettings): EPaxosOptions => check.merged(settings, DEFAULTS);
 
 /** Max size in bytes of a message's fields other than the command: names, keys, and one number per member. */
-const ENVELOPE_BYTES = 4096;
+const MAX_ENVELOPE_BYTES = 4096;
 
 /** Returns the options with `commandBytes` capped to fit a transport with the given max frame size. */
-export const fitted = (options: EPaxosOptions, maxFrameBytes: number): EPaxosOptions => ({
+export const fitToFrameSize = (options: EPaxosOptions, maxFrameBytes: number): EPaxosOptions => ({
   ...options,
-  commandBytes: Math.min(options.commandBytes, Math.max(1, Math.floor(maxFrameBytes / 2) - ENVELOPE_BYTES)),
+  commandBytes: Math.min(options.commandBytes, Math.max(1, Math.floor(maxFrameBytes / 2) - MAX_ENVELOPE_BYTES)),
 });

@@ -3,14 +3,14 @@ import type { Command } from './command.js';
 import type { Prefixes } from './instances.js';
 
 /** Formatters for commands, instances and dependencies in transcripts. */
-export interface Words {
+export interface Formatters {
   readonly command: (command: Command) => string;
   readonly instance: (instance: number) => string;
   readonly after: (dependencies: Prefixes) => string;
 }
 
 /** Builds the phrasebook of Egalitarian Paxos in the paper's terms, using the given formatters for values that depend on the group. */
-export const phrasesWith = ({ command, instance, after }: Words): Phrasebook => {
+export const phrasesWith = ({ command, instance, after }: Formatters): Phrasebook => {
   const told = (fields: Fields): string => command(fields.command as Command);
   const at = (fields: Fields): string => `instance ${instance(fields.instance as number)}`;
   const waits = ({ dependencies }: Fields): string => `after ${after(dependencies as Prefixes)}`;

@@ -15,7 +15,7 @@ import { checkKeys, KEYS, type Keys, touchedBy } from './keys.js';
 import { Leader } from './leader/leader.js';
 import { Learner } from './learner/learner.js';
 import type { AcceptorMessage, Settled } from './messages.js';
-import { type EPaxosSettings, fitted, withDefaults } from './options.js';
+import { type EPaxosSettings, fitToFrameSize, withDefaults } from './options.js';
 import { checkRoles, placementOf } from './placement.js';
 import { StateSalvage } from './salvage.js';
 import { acceptorWire, laterLeaderWire, leaderWire, learnerWire } from './wire.js';
@@ -41,7 +41,7 @@ export function epaxos<Command, Result, Query, Answer>(
  */
 export function epaxos(keys?: Keys<NamedCall, NamedCall>, settings?: EPaxosSettings): ProtocolPart<ReplicatesStateMachine>;
 export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
-  const machine = given[0] === undefined && isKeys(given[1]) ? FORGOTTEN : isPart(given[0]) ? given[0] : undefined;
+  const machine = given[0] === undefined && isKeys(given[1]) ? MISSING_MACHINE : isPart(given[0]) ? given[0] : undefined;
   const [keys, settings = {}] = (machine === undefined ? given : given.slice(1)) as [Keys?, EPaxosSettings?];
   const checked = withDefaults(settings);
   if (keys !== undefined) checkKeys(keys as Partial<Keys>);
@@ -49,7 +49,7 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
   const part = machineProtocolPart(machine ?? 'of the group', {
     scope: '@synod/epaxos',
     placement: placementOf,
-    options: (maxFrameBytes: number) => fitted(checked, maxFrameBytes),
+    options: (maxFrameBytes: number) => fitToFrameSize(checked, maxFrameBytes),
     roles: {
       leader: (context, effects, placement, options) => new Leader(context, effects, placement, options),
       acceptor: (context, effects, placement, options, replicated) =>
@@ -105,7 +105,7 @@ export function epaxos(...given: readonly unknown[]): ProtocolPart<unknown> {
  * Stands in for the machine when an untyped caller passes keys but an undefined machine. It is then rejected like any other invalid
  * machine.
  */
-const FORGOTTEN = {} as StateMachinePart<unknown, unknown, unknown, unknown>;
+const MISSING_MACHINE = {} as StateMachinePart<unknown, unknown, unknown, unknown>;
 
 const isKeys = (given: unknown): boolean => typeof given === 'object' && given !== null && 'command' in given;
 

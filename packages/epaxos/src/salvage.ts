@@ -1,6 +1,6 @@
 import { ConfigurationError, type StateMachine } from '@synod/core';
 import { CalledMachine, codecsOf, type Remains, type Salvage, type Salvaged } from '@synod/core/consensus';
-import { membersIn, recovered } from './acceptor/acceptor-log.js';
+import { inferGroupSize, recoverState } from './acceptor/acceptor-log.js';
 import { CommandGraph, type Execute } from './learner/command-graph.js';
 import { headOf, restore } from './learner/snapshot.js';
 
@@ -19,9 +19,9 @@ export class StateSalvage implements Salvage {
     const acceptor = roles.get('acceptor') ?? { records: [] };
     const snapshot = [...(roles.get('learner')?.checkpoint ?? [])];
     const [head] = snapshot;
-    const members = head === undefined ? membersIn(acceptor) : headOf(head).executed.length;
+    const members = head === undefined ? inferGroupSize(acceptor) : headOf(head).executed.length;
     const graph = new CommandGraph(members);
-    const { table } = recovered(acceptor, members);
+    const { table } = recoverState(acceptor, members);
     const called = new CalledMachine(this.machine, codecsOf(this.machine), 'instance');
     if (head !== undefined) restore(graph, called, snapshot);
     const execute: Execute = (index, { type, payloads, time }) => {

@@ -3,14 +3,16 @@ import { classesField, commandField } from './command.js';
 import {
   type Accept,
   type Accepted,
-  type Carried,
-  type Carry,
-  type ClockIs,
+  type ClockReading,
   type Commit,
-  type Greet,
-  type Greeted,
-  type More,
-  type NotCarried,
+  type DependencyQuery,
+  type DependencyReply,
+  type Forward,
+  type ForwardHello,
+  type ForwardHelloReply,
+  type ForwardRefused,
+  type ForwardResult,
+  type MoreDecisions,
   type PreAccept,
   type PreAccepted,
   type Prepare,
@@ -18,8 +20,6 @@ import {
   type Promised,
   type Refused,
   STATUSES,
-  type Survey,
-  type Surveyed,
 } from './messages.js';
 
 const place = { instance: fields.index, ballot: fields.index };
@@ -33,19 +33,30 @@ const proposal = { ...place, command: commandField, dependencies: prefixesField 
  * Codecs for the messages that each role accepts from other nodes. Their order is part of the wire format. Other messages never leave a
  * node.
  */
-export const acceptorWire: WireMessages<PreAccept | Accept | Commit | Prepare | Survey | Progress | More | Enrol | Enrolled> = {
+export const acceptorWire: WireMessages<
+  PreAccept | Accept | Commit | Prepare | DependencyQuery | Progress | MoreDecisions | Enrol | Enrolled
+> = {
   preAccept: fields.message<PreAccept>('preAccept', proposal),
   accept: fields.message<Accept>('accept', proposal),
   commit: fields.message<Commit>('commit', decision),
   prepare: fields.message<Prepare>('prepare', place),
-  survey: fields.message<Survey>('survey', { ...reads, classes: classesField }),
+  survey: fields.message<DependencyQuery>('survey', { ...reads, classes: classesField }),
   progress: fields.message<Progress>('progress', { committed: prefixesField, saved: prefixesField }),
-  more: fields.message<More>('more', {}),
+  more: fields.message<MoreDecisions>('more', {}),
   ...enrolWire,
 };
 
 export const leaderWire: WireMessages<
-  PreAccepted | Accepted | Promised | Refused | Surveyed | Greet | Greeted | Carry | Carried | NotCarried
+  | PreAccepted
+  | Accepted
+  | Promised
+  | Refused
+  | DependencyReply
+  | ForwardHello
+  | ForwardHelloReply
+  | Forward
+  | ForwardResult
+  | ForwardRefused
 > = {
   preAccepted: fields.message<PreAccepted>('preAccepted', { ...place, dependencies: prefixesField, unchanged: fields.flag }),
   accepted: fields.message<Accepted>('accepted', place),
@@ -56,12 +67,17 @@ export const leaderWire: WireMessages<
     unchanged: fields.flag,
   }),
   refused: fields.message<Refused>('refused', { instance: fields.index, promised: fields.index }),
-  surveyed: fields.message<Surveyed>('surveyed', { ...reads, dependencies: prefixesField }),
-  greet: fields.message<Greet>('greet', {}),
-  greeted: fields.message<Greeted>('greeted', { life: fields.index, guest: fields.index }),
-  carry: fields.message<Omit<Carry, 'until'>>('carry', carry),
-  carried: fields.message<Carried>('carried', { life: fields.index, guest: fields.index, call: fields.index, outcomes: outcomesField }),
-  notCarried: fields.message<NotCarried>('notCarried', {
+  surveyed: fields.message<DependencyReply>('surveyed', { ...reads, dependencies: prefixesField }),
+  greet: fields.message<ForwardHello>('greet', {}),
+  greeted: fields.message<ForwardHelloReply>('greeted', { life: fields.index, guest: fields.index }),
+  carry: fields.message<Omit<Forward, 'until'>>('carry', carry),
+  carried: fields.message<ForwardResult>('carried', {
+    life: fields.index,
+    guest: fields.index,
+    call: fields.index,
+    outcomes: outcomesField,
+  }),
+  notCarried: fields.message<ForwardRefused>('notCarried', {
     life: fields.index,
     guest: fields.index,
     call: fields.index,
@@ -73,8 +89,8 @@ export const leaderWire: WireMessages<
  * Message kinds that older versions do not know. Only ever append, with a version number that no release has used: `fields.since(7, …)`.
  */
 export const laterLeaderWire = {
-  clockIs: fields.since(7, fields.message<ClockIs>('clockIs', { life: fields.index, clock: fields.index })),
-  carry: fields.since(7, fields.newForm(fields.message<Carry>('carry', { ...carry, until: fields.orNone(fields.index) }), 'until')),
-} satisfies WireMessages<ClockIs | Carry>;
+  clockIs: fields.since(7, fields.message<ClockReading>('clockIs', { life: fields.index, clock: fields.index })),
+  carry: fields.since(7, fields.newForm(fields.message<Forward>('carry', { ...carry, until: fields.orNone(fields.index) }), 'until')),
+} satisfies WireMessages<ClockReading | Forward>;
 
 export const learnerWire = stateTransferWire;

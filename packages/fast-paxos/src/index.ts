@@ -15,7 +15,7 @@ export {
   mostVotes,
   type RecoveryRule,
   recovery,
-} from './log/ways.js';
+} from './log/strategies.js';
 export type { VotesFor } from './pick.js';
 export {
   type CrashesTolerated,

@@ -8,7 +8,7 @@ export interface LastVote<Value> {
 }
 
 /** The result of phase 1: the constraint on the value to propose. */
-export interface Picked<Value> {
+export interface PickResult<Value> {
   /** True if only `value` may be proposed, because it may have been chosen. If false, any value may be proposed. */
   readonly forced: boolean;
   /** The forced value, or else the value with the most votes, which is the best one to propose. Undefined if there were no votes. */
@@ -16,7 +16,7 @@ export interface Picked<Value> {
 }
 
 /** An equality test for values, which need not be the same object. */
-export type Same<Value> = (one: Value, other: Value) => boolean;
+export type ValueEquality<Value> = (one: Value, other: Value) => boolean;
 
 /** The votes for one value. */
 export interface VotesFor<Value> {
@@ -24,7 +24,7 @@ export interface VotesFor<Value> {
   readonly voters: ReadonlySet<string>;
 }
 
-const FREE: Picked<never> = { forced: false, value: undefined };
+const FREE: PickResult<never> = { forced: false, value: undefined };
 
 /**
  * Picks the value after phase 1. `told` holds the reply of every acceptor in a phase-1 quorum, which is undefined if that acceptor had not
@@ -33,15 +33,15 @@ const FREE: Picked<never> = { forced: false, value: undefined };
 export const pick = <Value>(
   told: ReadonlyMap<string, LastVote<Value> | undefined>,
   quorum: FastQuorumSystem,
-  same: Same<Value>,
-): Picked<Value> => {
+  valueEquality: ValueEquality<Value>,
+): PickResult<Value> => {
   let highest: Step | undefined;
   for (const vote of told.values())
     if (vote !== undefined && (highest === undefined || compareSteps(vote.at, highest) > 0)) highest = vote.at;
   if (highest === undefined) return FREE;
   const votes = new Map<string, Value>();
   for (const [node, vote] of told) if (vote !== undefined && compareSteps(vote.at, highest) === 0) votes.set(node, vote.value);
-  return pickAt(highest, votes, new Set(told.keys()), quorum, same);
+  return pickAt(highest, votes, new Set(told.keys()), quorum, valueEquality);
 };
 
 /**
@@ -53,9 +53,9 @@ export const pickAt = <Value>(
   votes: ReadonlyMap<string, Value>,
   told: ReadonlySet<string>,
   quorum: FastQuorumSystem,
-  same: Same<Value>,
-): Picked<Value> => {
-  const values = votesByValue(votes, same);
+  valueEquality: ValueEquality<Value>,
+): PickResult<Value> => {
+  const values = votesByValue(votes, valueEquality);
   const [most] = values;
   if (most === undefined) return FREE;
   // A classic step has only one value, which may have been chosen even if only one acceptor reported it.
@@ -69,10 +69,10 @@ export const pickAt = <Value>(
  * Groups votes by value, sorted by descending number of votes. Ties go to the value of the acceptor with the lowest name. The same votes
  * always give the same order, so acceptors agree in uncoordinated recovery.
  */
-export const votesByValue = <Value>(votes: ReadonlyMap<string, Value>, same: Same<Value>): readonly VotesFor<Value>[] => {
+export const votesByValue = <Value>(votes: ReadonlyMap<string, Value>, valueEquality: ValueEquality<Value>): readonly VotesFor<Value>[] => {
   const values: { readonly value: Value; readonly voters: Set<string> }[] = [];
   for (const [node, value] of [...votes].sort(([a], [b]) => (a < b ? -1 : 1))) {
-    const known = values.find((one) => same(one.value, value));
+    const known = values.find((one) => valueEquality(one.value, value));
     if (known === undefined) values.push({ value, voters: new Set([node]) });
     else known.voters.add(node);
   }

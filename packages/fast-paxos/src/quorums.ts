@@ -1,6 +1,6 @@
 import type { QuorumSystem, Quorums } from '@synod/core';
 import { atLeast, onlyMembers, quorumsOf, refuse, wholeNumber } from '@synod/core/consensus';
-import { describeTriple, leastOf, tripleOf } from './triple.js';
+import { describeTriple, findUnsafeTriple, minFatalLosses } from './quorum-intersection.js';
 
 /**
  * A Fast Paxos quorum system. Any two fast quorums and any phase-1 quorum share an acceptor, so phase 1 can find the single value that a
@@ -16,9 +16,9 @@ export interface FastQuorumSystem extends QuorumSystem {
 /** Builds the quorum system of a deployment from its acceptors. Throws `ConfigurationError` (`BAD_QUORUMS`). */
 export type FastQuorums = (members: readonly string[]) => FastQuorumSystem;
 
-type Asks = Pick<FastQuorumSystem, 'isPhase1' | 'isPhase2' | 'isFast'>;
+type QuorumPredicates = Pick<FastQuorumSystem, 'isPhase1' | 'isPhase2' | 'isFast'>;
 
-const system = (members: readonly string[], { isPhase1, isPhase2, isFast }: Asks, fingerprint: string): FastQuorumSystem => ({
+const system = (members: readonly string[], { isPhase1, isPhase2, isFast }: QuorumPredicates, fingerprint: string): FastQuorumSystem => ({
   members,
   isPhase1,
   isPhase2: (nodes, step = 0) => (step < 0 ? isFast(nodes) : isPhase2(nodes)),
@@ -163,7 +163,7 @@ export const fastQuorumsOf = (acceptors: readonly string[], rule: Quorums = fast
     ['fast', made.isFast(all)],
   ] as const)
     if (!enough) refuse(`${made.fingerprint}: all acceptors together are no ${what} quorum, so nothing could ever be chosen`);
-  const triple = tripleOf(made);
+  const triple = findUnsafeTriple(made);
   if (triple !== undefined)
     refuse(`${made.fingerprint}: ${describeTriple(triple)}; who asks the first cannot tell which of two values the others chose`);
   return system(made.members, made, made.fingerprint);
@@ -174,7 +174,7 @@ export const fastQuorumsOf = (acceptors: readonly string[], rule: Quorums = fast
  * different one. Without the name, a protocol that has no fast steps could be given the same quorums, and would misinterpret fast-step
  * votes.
  */
-export const namedAfter = (protocol: string, quorum: FastQuorumSystem): FastQuorumSystem => ({
+export const withProtocolName = (protocol: string, quorum: FastQuorumSystem): FastQuorumSystem => ({
   ...quorum,
   fingerprint: `${protocol} ${quorum.fingerprint}`,
 });
@@ -189,7 +189,7 @@ export interface CrashesTolerated {
 
 /** Computes the crash tolerance of a quorum system. Returns undefined if there are too many acceptors to try every subset. */
 export const crashesTolerated = ({ members, isPhase1, isPhase2, isFast }: FastQuorumSystem): CrashesTolerated | undefined => {
-  const classic = leastOf(members, (alive) => isPhase1(alive) && isPhase2(alive));
-  const fast = leastOf(members, (alive) => isPhase1(alive) && isPhase2(alive) && isFast(alive));
+  const classic = minFatalLosses(members, (alive) => isPhase1(alive) && isPhase2(alive));
+  const fast = minFatalLosses(members, (alive) => isPhase1(alive) && isPhase2(alive) && isFast(alive));
   return classic === undefined || fast === undefined ? undefined : { classic: classic - 1, fast: fast - 1 };
 };

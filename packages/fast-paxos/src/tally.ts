@@ -1,9 +1,9 @@
 import type { Step } from '@synod/core/consensus';
-import { type Picked, pickAt, type Same, type VotesFor, votesByValue } from './pick.js';
+import { type PickResult, pickAt, type ValueEquality, type VotesFor, votesByValue } from './pick.js';
 import type { FastQuorumSystem } from './quorums.js';
 
 /** The last fast step of a ballot, after which the coordinator takes over. */
-const LAST = { step: -1 };
+const LAST_FAST_STEP = { step: -1 };
 
 /** Counts the votes that one node has received for one slot at one fast step. (Lamport, Fast Paxos §2.2; `RULES.md`, rule 4) */
 export class FastTally<Value> {
@@ -13,7 +13,7 @@ export class FastTally<Value> {
 
   constructor(
     private readonly quorum: FastQuorumSystem,
-    private readonly same: Same<Value>,
+    private readonly valueEquality: ValueEquality<Value>,
   ) {}
 
   /** The value that each acceptor voted for. */
@@ -23,7 +23,7 @@ export class FastTally<Value> {
 
   /** The votes grouped by value, in the order of `votesByValue`. */
   get byValue(): readonly VotesFor<Value>[] {
-    return votesByValue(this.#votes, this.same);
+    return votesByValue(this.#votes, this.valueEquality);
   }
 
   get heardAll(): boolean {
@@ -44,9 +44,9 @@ export class FastTally<Value> {
    * The pick for the next step, once a phase-1 quorum has voted at this one. Steps are consecutive, so a vote is equivalent to a promise
    * for the next step. Acceptors that have not voted do not count.
    */
-  get picked(): Picked<Value> | undefined {
+  get picked(): PickResult<Value> | undefined {
     const voters = new Set(this.#votes.keys());
-    return this.quorum.isPhase1(voters) ? pickAt(LAST, this.#votes, voters, this.quorum, this.same) : undefined;
+    return this.quorum.isPhase1(voters) ? pickAt(LAST_FAST_STEP, this.#votes, voters, this.quorum, this.valueEquality) : undefined;
   }
 
   /**
@@ -55,7 +55,7 @@ export class FastTally<Value> {
    */
   add(node: string, value: Value): boolean {
     const before = this.#votes.get(node);
-    if (this.#votes.has(node)) return this.same(before as Value, value);
+    if (this.#votes.has(node)) return this.valueEquality(before as Value, value);
     if (!this.quorum.members.includes(node)) return true;
     this.#votes.set(node, value);
     this.#count();
@@ -77,16 +77,16 @@ export class FastTallies<Value> {
 
   constructor(
     private readonly quorum: FastQuorumSystem,
-    private readonly same: Same<Value>,
+    private readonly valueEquality: ValueEquality<Value>,
   ) {}
 
   at({ step = 0 }: Pick<Step, 'step'>): FastTally<Value> {
     let tally = this.#steps.get(step);
-    if (tally === undefined) this.#steps.set(step, (tally = new FastTally(this.quorum, this.same)));
+    if (tally === undefined) this.#steps.set(step, (tally = new FastTally(this.quorum, this.valueEquality)));
     return tally;
   }
 
   get last(): FastTally<Value> {
-    return this.at(LAST);
+    return this.at(LAST_FAST_STEP);
   }
 }

@@ -1,6 +1,6 @@
 import type { NodeEvent } from '@synod/core';
 import { oneLine } from '@synod/core/text';
-import { spanText, withCommands } from './command/words.js';
+import { spanText, withCommands } from './command/format.js';
 
 /**
  * Formats an event of node `self` as the rest of a sentence that starts with its name: `node a follows b`. Events that do not come from

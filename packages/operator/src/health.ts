@@ -2,9 +2,9 @@ import type { GroupStatus, NodeStatus } from '@synod/core';
 import { oneLine } from '@synod/core/text';
 
 /** Max lag in log entries at which a node still serves callers as they expect, and counts as ready. */
-const CLOSE = 10_000;
+const MAX_READY_LAG_ENTRIES = 10_000;
 /** Max number of groups whose problems are listed in one response. */
-const MOST_TOLD = 5;
+const MAX_LISTED_GROUPS = 5;
 
 /**
  * Readiness check: returns a human-readable reason why this node should not receive callers, or undefined if it is ready. Uses only the
@@ -22,8 +22,8 @@ export const whyNotReady = ({ state, groups, identity }: Pick<NodeStatus, 'state
     return trouble === undefined ? [] : [oneLine(`group ${group}: ${trouble}`)];
   });
   if (troubles.length === 0) return undefined;
-  const more = troubles.length - MOST_TOLD;
-  return [...troubles.slice(0, MOST_TOLD), ...(more > 0 ? [`and ${more} more groups`] : [])].join('\n');
+  const more = troubles.length - MAX_LISTED_GROUPS;
+  return [...troubles.slice(0, MAX_LISTED_GROUPS), ...(more > 0 ? [`and ${more} more groups`] : [])].join('\n');
 };
 
 const troubleOf = ({ quarantined, obstacle, noVote, catchingUp, chosen, applied }: GroupStatus): string | undefined => {
@@ -32,5 +32,5 @@ const troubleOf = ({ quarantined, obstacle, noVote, catchingUp, chosen, applied 
   if (noVote !== undefined) return `this node has no vote: ${noVote}`;
   if (catchingUp !== undefined) return `this node is catching up: ${catchingUp}`;
   const behind = (chosen ?? 0) - (applied ?? chosen ?? 0);
-  return behind > CLOSE ? `this node is catching up, and ${behind} entries behind` : undefined;
+  return behind > MAX_READY_LAG_ENTRIES ? `this node is catching up, and ${behind} entries behind` : undefined;
 };

@@ -1,10 +1,10 @@
 import { ConfigurationError, service } from '@synod/core';
-import { HttpDoor } from './door/http-door.js';
-import { LastHour } from './door/last-hour.js';
-import { Recent } from './door/lately.js';
-import { Newest } from './door/newest.js';
-import { type OperatorStatus, statusOf } from './door/status.js';
-import { Warnings } from './door/warnings.js';
+import { AdminServer } from './http/admin-server.js';
+import { MetricsHistory } from './http/metrics-history.js';
+import { RecentEvents } from './http/recent-events.js';
+import { StatsWindow } from './http/stats-window.js';
+import { type OperatorStatus, statusOf } from './http/status.js';
+import { Warnings } from './http/warnings.js';
 import { Feed } from './live/feed.js';
 import { prometheus } from './metrics/prometheus.js';
 
@@ -46,11 +46,11 @@ export const operator = ({
   const places = Object.entries(nodes).map(([name, place]) => ({ name, text: place, ...placeOf(`nodes.${name}`, place) }));
   return service((node, logger) => {
     const registry = prometheus(() => ({ status: node.status(), measures: node.measures() }));
-    const memory = { recent: new Recent(node), warnings: new Warnings(), newest: new Newest() };
+    const memory = { recent: new StatsWindow(node), warnings: new Warnings(), newest: new RecentEvents() };
     const status = (): OperatorStatus => statusOf(node, memory, notReady?.());
-    const hour = new LastHour(node);
+    const hour = new MetricsHistory(node);
     const feed = new Feed({ self: node.id, status, hour: () => hour.all, others: places.filter(({ name }) => name !== node.id) });
-    const door = new HttpDoor(node, status, hour, registry, feed, at);
+    const door = new AdminServer(node, status, hour, registry, feed, at);
     return {
       start: async () => {
         memory.recent.start();

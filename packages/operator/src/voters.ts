@@ -1,5 +1,5 @@
 import type { Member } from '@synod/core';
-import type { MemberChange } from './member-words.js';
+import type { MemberChange } from './member-messages.js';
 
 const votes = (roles: readonly string[]): boolean => roles.includes('acceptor') || roles.includes('*');
 

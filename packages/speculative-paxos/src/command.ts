@@ -28,7 +28,10 @@ export const commandsField = fields.list(commandField, 46);
 export const nameOf = ({ life, number }: Pick<Command, 'life' | 'number'>): string => `${life}:${number}`;
 
 /** Returns the command with copied payloads. Decoded payloads are views of their frame, and would keep all of it in memory. */
-export const kept = (command: Command): Command => ({ ...command, payloads: command.payloads.map((payload) => payload.slice()) });
+export const withCopiedPayloads = (command: Command): Command => ({
+  ...command,
+  payloads: command.payloads.map((payload) => payload.slice()),
+});
 
 /** Estimates the encoded size of a command in bytes. */
 export const sizeOf = ({ payloads }: Command): number => payloads.reduce((size, { length }) => size + 4 + length, 64);

@@ -46,7 +46,7 @@ export type SpeculativeEvent =
    * A leader counts other acceptors as sharing its log beyond the chosen prefix. Each comes with the hash of the shared prefix, which its
    * log must contain.
    */
-  | { readonly event: 'count'; readonly view: number; readonly same: readonly Counted[] }
+  | { readonly event: 'count'; readonly view: number; readonly same: readonly AcceptorMatch[] }
   /** A proposer has received matching replies for one view from the acceptors in `by`. */
   | {
       readonly event: 'told';
@@ -59,7 +59,7 @@ export type SpeculativeEvent =
   | { readonly event: 'install'; readonly length: number; readonly hash: Hash };
 
 /** An acceptor that a leader counts, with the hash of the log prefix that they share. */
-export interface Counted {
+export interface AcceptorMatch {
   readonly node: string;
   readonly hash: Hash | undefined;
 }

@@ -44,12 +44,12 @@ export interface Probe {
 // ── from acceptors to proposers ────────────────────────────────────────────────────────────────────────────────────────
 
 /** The sender's clock, in ms since 1970. Sent just before `greeted`. */
-export interface TimeIs {
+export interface ClockReading {
   readonly kind: 'timeIs';
   readonly time: number;
 }
 /** The reply to `hello`. `chosen` is a lower bound on the length of the log. */
-export interface Greeted {
+export interface HelloReply {
   readonly kind: 'greeted';
   readonly view: number;
   readonly chosen: number;
@@ -65,16 +65,16 @@ export interface Executed {
   readonly view: number;
   readonly slot: number;
   readonly hash: Hash;
-  readonly needs: (typeof NEEDS)[number];
+  readonly needs: (typeof REPLY_QUORUMS)[number];
   readonly outcomes: readonly CallOutcome[];
 }
 /** The reply to the probe with this number: the sender receives broadcasts. */
-export interface Heard {
+export interface ProbeReply {
   readonly kind: 'heard';
   readonly number: number;
 }
 /** The quorums of matching replies that an `Executed` can require. */
-export const NEEDS = ['fast quorum', 'majority', 'nobody else'] as const;
+export const REPLY_QUORUMS = ['fast quorum', 'majority', 'nobody else'] as const;
 
 // ── between acceptors ──────────────────────────────────────────────────────────────────────────────────────────────────
 
@@ -87,7 +87,7 @@ export interface Sync {
   readonly hash: Hash;
 }
 /** The reply to `sync`: the hash of the sender's first `length` commands. */
-export interface Synced {
+export interface SyncReply {
   readonly kind: 'synced';
   readonly view: number;
   readonly length: number;
@@ -99,27 +99,27 @@ export interface Outdated {
   readonly promised: number;
 }
 /** A catch-up request: the sender lacks the commands after its first `chosen`. `view` is the sender's view. */
-export interface Lack {
+export interface CatchUpRequest {
   readonly kind: 'lack';
   readonly view: number;
   readonly chosen: number;
 }
 /** A catch-up reply: chosen commands from slot `first` on. `before` is the hash of the log before them. */
-export interface Facts {
+export interface CatchUpResponse {
   readonly kind: 'facts';
   readonly first: number;
   readonly before: Hash;
   readonly commands: readonly Command[];
 }
 /** The log of the leader of `view` from slot `first` on. */
-export interface Enter extends Omit<Facts, 'kind'> {
+export interface StartView extends Omit<CatchUpResponse, 'kind'> {
   readonly kind: 'enter';
   readonly view: number;
   readonly order: Order;
   readonly began: number;
 }
 /** The next command in the leader's order, in a view that the leader orders. */
-export interface Follow {
+export interface OrderedCommand {
   readonly kind: 'follow';
   readonly view: number;
   readonly slot: number;
@@ -130,18 +130,18 @@ export interface Follow {
  * Starts a view change (phase 1a): asks an acceptor to promise this view and report its log from slot `first` on. All earlier slots are
  * chosen.
  */
-export interface Begin {
+export interface StartViewChange {
   readonly kind: 'begin';
   readonly view: number;
   readonly first: number;
 }
 /** The reply to `begin` (phase 1b): a promise, with the sender's log. */
-export interface Reported extends Report {
+export interface ViewChangeReply extends Report {
   readonly kind: 'reported';
   readonly view: number;
 }
 /** Rejects `begin` because the sender has truncated its log past `first`. A candidate that lags this far cannot lead. */
-export interface TooFar {
+export interface LogTruncated {
   readonly kind: 'tooFar';
   readonly view: number;
 }
@@ -152,7 +152,16 @@ interface Only<Kind extends string> {
   readonly kind: Kind;
 }
 
-export type ProposerMessage = SubmitCall | AskAgain | TimeIs | Greeted | Executed | Heard | FlushCalls | CallTooLate | Only<'look'>;
+export type ProposerMessage =
+  | SubmitCall
+  | AskAgain
+  | ClockReading
+  | HelloReply
+  | Executed
+  | ProbeReply
+  | FlushCalls
+  | CallTooLate
+  | Only<'look'>;
 export type AcceptorMessage =
   | AdmissionMessage
   | Request
@@ -160,15 +169,15 @@ export type AcceptorMessage =
   | Hello
   | Probe
   | Sync
-  | Synced
+  | SyncReply
   | Outdated
-  | Lack
-  | Facts
-  | Enter
-  | Follow
-  | Begin
-  | Reported
-  | TooFar
+  | CatchUpRequest
+  | CatchUpResponse
+  | StartView
+  | OrderedCommand
+  | StartViewChange
+  | ViewChangeReply
+  | LogTruncated
   | StatePart
   | NextStatePart
   | SupportedFormat

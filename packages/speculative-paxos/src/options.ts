@@ -63,14 +63,14 @@ const check = new SettingsCheck('speculativePaxos', ['retry', 'sync', 'patience'
 export const withDefaults = (settings: SpeculativePaxosSettings): SpeculativePaxosOptions => check.merged(settings, DEFAULTS);
 
 /** Max bytes of a message in addition to its commands. */
-const ENVELOPE_BYTES = 4096;
+const MAX_ENVELOPE_BYTES = 4096;
 
 /**
  * Caps the options for a transport with frames of at most `maxFrameBytes`. The leader of a new view must be able to send the unchosen
  * commands of all `members`.
  */
-export const fitted = (options: SpeculativePaxosOptions, maxFrameBytes: number, members: number): SpeculativePaxosOptions => {
-  const room = Math.max(8, maxFrameBytes - ENVELOPE_BYTES);
+export const fitToFrameSize = (options: SpeculativePaxosOptions, maxFrameBytes: number, members: number): SpeculativePaxosOptions => {
+  const room = Math.max(8, maxFrameBytes - MAX_ENVELOPE_BYTES);
   const windowBytes = Math.min(options.windowBytes, Math.floor(room / (2 * members)));
   return {
     ...options,

@@ -1,6 +1,6 @@
 import type { Fields, Phrasebook } from '@synod/core/tracing';
 import type { Command } from './command.js';
-import type { Counted } from './events.js';
+import type { AcceptorMatch } from './events.js';
 
 const count = (commands: unknown): number => (commands as readonly unknown[]).length;
 
@@ -35,7 +35,7 @@ export const phrasesWith = (tell: (command: Command) => string): Phrasebook => {
       execute: 'executes slot {slot} in view {view}: log {hash}',
       'take back': 'takes back its log from slot {from} on',
       choose: ({ from, hashes }) => `knows that ${count(hashes)} from slot ${from} on are chosen`,
-      count: ({ same }) => `counts on ${(same as readonly Counted[]).map(({ node }) => node).join(', ')}`,
+      count: ({ same }) => `counts on ${(same as readonly AcceptorMatch[]).map(({ node }) => node).join(', ')}`,
       told: 'has the result of slot {slot}, by {needs}',
       install: 'takes over a state after {length}',
     },

@@ -11,7 +11,7 @@ export interface Placement {
 }
 
 /** Returns the majority and fast quorum sizes for the given number of acceptors. */
-export const needed = (acceptors: number): Pick<Placement, 'majority' | 'fast'> => ({
+export const quorumSizes = (acceptors: number): Pick<Placement, 'majority' | 'fast'> => ({
   majority: Math.floor(acceptors / 2) + 1,
   fast: Math.ceil((3 * acceptors) / 4),
 });
@@ -24,7 +24,7 @@ export const placementOf = (topology: Pick<Topology, 'playing'>, rule?: Quorums)
       'Speculative Paxos counts majorities, and three quarters of the nodes: it takes no other quorums',
     );
   const members = [...topology.playing('acceptor')].sort();
-  return { members, ...needed(members.length), quorum: quorumsOf(members) };
+  return { members, ...quorumSizes(members.length), quorum: quorumsOf(members) };
 };
 
 /** Checks that there is a proposer and an acceptor. Throws `ConfigurationError` (`MISSING_ROLE`). */

@@ -11,7 +11,7 @@ import {
 } from '@synod/core/consensus';
 import { Acceptor } from './acceptor/acceptor.js';
 import type { AcceptorMessage } from './messages.js';
-import { fitted, type SpeculativePaxosSettings, withDefaults } from './options.js';
+import { fitToFrameSize, type SpeculativePaxosSettings, withDefaults } from './options.js';
 import { checkRoles, type Placement, placementOf } from './placement.js';
 import { Proposer } from './proposer/proposer.js';
 import { acceptorWire, laterWire, proposerWire } from './wire.js';
@@ -31,7 +31,7 @@ export const speculativePaxos = <Command, Result, Query, Answer>(
   return machineProtocolPart(machine, {
     scope: '@synod/speculative-paxos',
     placement: placementOf,
-    options: (maxFrameBytes: number, { members }: Placement) => fitted(checked, maxFrameBytes, members.length),
+    options: (maxFrameBytes: number, { members }: Placement) => fitToFrameSize(checked, maxFrameBytes, members.length),
     roles: {
       proposer: (context, effects, placement, options) => new Proposer(context, effects, placement, options),
       acceptor: (context, effects, placement, options, replicated) => {

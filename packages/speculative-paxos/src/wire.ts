@@ -14,25 +14,25 @@ import {
 import { ORDERS } from './acceptor/pick.js';
 import { commandField, commandsField } from './command.js';
 import {
-  type Begin,
+  type CatchUpRequest,
+  type CatchUpResponse,
+  type ClockReading,
   type Deliver,
-  type Enter,
   type Executed,
-  type Facts,
-  type Follow,
-  type Greeted,
-  type Heard,
   type Hello,
-  type Lack,
-  NEEDS,
+  type HelloReply,
+  type LogTruncated,
+  type OrderedCommand,
   type Outdated,
   type Probe,
-  type Reported,
+  type ProbeReply,
+  REPLY_QUORUMS,
   type Request,
+  type StartView,
+  type StartViewChange,
   type Sync,
-  type Synced,
-  type TimeIs,
-  type TooFar,
+  type SyncReply,
+  type ViewChangeReply,
 } from './messages.js';
 
 const log = { first: fields.index, before: fields.index, commands: commandsField };
@@ -47,15 +47,15 @@ export const acceptorWire: WireMessages<
   | Deliver
   | Hello
   | Sync
-  | Synced
+  | SyncReply
   | Outdated
-  | Lack
-  | Facts
-  | Enter
-  | Follow
-  | Begin
-  | Reported
-  | TooFar
+  | CatchUpRequest
+  | CatchUpResponse
+  | StartView
+  | OrderedCommand
+  | StartViewChange
+  | ViewChangeReply
+  | LogTruncated
   | StatePart
   | NextStatePart
   | Enrol
@@ -65,14 +65,14 @@ export const acceptorWire: WireMessages<
   deliver: fields.message<Deliver>('deliver', { command: commandField }),
   hello: fields.message<Hello>('hello', {}),
   sync: fields.message<Sync>('sync', { view: fields.index, length: fields.index, chosen: fields.index, hash: fields.index }),
-  synced: fields.message<Synced>('synced', { view: fields.index, length: fields.index, hash: fields.index }),
+  synced: fields.message<SyncReply>('synced', { view: fields.index, length: fields.index, hash: fields.index }),
   outdated: fields.message<Outdated>('outdated', { promised: fields.index }),
-  lack: fields.message<Lack>('lack', { view: fields.index, chosen: fields.index }),
-  facts: fields.message<Facts>('facts', log),
-  enter: fields.message<Enter>('enter', { view: fields.index, order, began: fields.index, ...log }),
-  follow: fields.message<Follow>('follow', { view: fields.index, slot: fields.index, before: fields.index, command: commandField }),
-  begin: fields.message<Begin>('begin', { view: fields.index, first: fields.index }),
-  reported: fields.message<Reported>('reported', {
+  lack: fields.message<CatchUpRequest>('lack', { view: fields.index, chosen: fields.index }),
+  facts: fields.message<CatchUpResponse>('facts', log),
+  enter: fields.message<StartView>('enter', { view: fields.index, order, began: fields.index, ...log }),
+  follow: fields.message<OrderedCommand>('follow', { view: fields.index, slot: fields.index, before: fields.index, command: commandField }),
+  begin: fields.message<StartViewChange>('begin', { view: fields.index, first: fields.index }),
+  reported: fields.message<ViewChangeReply>('reported', {
     view: fields.index,
     last: fields.index,
     order,
@@ -81,20 +81,20 @@ export const acceptorWire: WireMessages<
     before: fields.index,
     commands: commandsField,
   }),
-  tooFar: fields.message<TooFar>('tooFar', { view: fields.index }),
+  tooFar: fields.message<LogTruncated>('tooFar', { view: fields.index }),
   ...stateTransferWire,
   ...enrolWire,
 };
 
-export const proposerWire: WireMessages<Greeted | Executed> = {
-  greeted: fields.message<Greeted>('greeted', { view: fields.index, chosen: fields.index }),
+export const proposerWire: WireMessages<HelloReply | Executed> = {
+  greeted: fields.message<HelloReply>('greeted', { view: fields.index, chosen: fields.index }),
   executed: fields.message<Executed>('executed', {
     life: fields.index,
     number: fields.index,
     view: fields.index,
     slot: fields.index,
     hash: fields.index,
-    needs: fields.oneOf(...NEEDS),
+    needs: fields.oneOf(...REPLY_QUORUMS),
     outcomes: outcomesField,
   }),
 };
@@ -107,7 +107,7 @@ export const laterWire = {
     Probe | SupportedFormat
   >,
   proposer: {
-    heard: fields.message<Heard>('heard', { number: fields.index }),
-    timeIs: fields.since(7, fields.message<TimeIs>('timeIs', { time: fields.index })),
-  } satisfies WireMessages<Heard | TimeIs>,
+    heard: fields.message<ProbeReply>('heard', { number: fields.index }),
+    timeIs: fields.since(7, fields.message<ClockReading>('timeIs', { time: fields.index })),
+  } satisfies WireMessages<ProbeReply | ClockReading>,
 };

@@ -1,7 +1,7 @@
 import { type Entry, EntryType, type Step } from '@synod/core/consensus';
 import { expect, test } from 'vitest';
 import { emptyEntry } from '../../../packages/core/src/replication/log/entry.js';
-import { FastPicks } from '../../../packages/fast-paxos/src/log/picks.js';
+import { FastValuePicker } from '../../../packages/fast-paxos/src/log/fast-value-picker.js';
 
 const batch = (seq: number): Entry => ({ ...emptyEntry(EntryType.Noop, 1), type: EntryType.Batch, seq });
 const [x, y] = [batch(1), batch(2)];
@@ -9,7 +9,7 @@ const at = (round: number, step?: number): Step => ({ round, node: 'A', ...(step
 
 /** What must be proposed, if these acceptors have answered, and have told these votes in one slot. */
 const picked = (told: string, ...votes: readonly (readonly [node: string, at: Step, entry: Entry])[]): readonly Entry[] => {
-  const picks = new FastPicks(() => undefined);
+  const picks = new FastValuePicker(() => undefined);
   for (const [node, ballot, entry] of votes) picks.add(node, { slot: 7, ballot, entry });
   return [...picks.made(new Set(told)).values()];
 };

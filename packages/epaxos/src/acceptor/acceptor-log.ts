@@ -11,27 +11,27 @@ import {
   unknownRecord,
   writeAdmission,
 } from '@synod/core/consensus';
-import { commandField, kept } from '../command.js';
+import { commandField, withCopiedPayloads } from '../command.js';
 import type { Prefixes } from '../instances.js';
 import { STATUSES } from '../messages.js';
 import { prefixesField } from '../wire.js';
+import type { KeyClassAccesses } from './conflict-index.js';
 import { type InstanceState, InstanceTable } from './instance-table.js';
-import type { Touched } from './interference.js';
 
 /** The durable state of an acceptor. */
-export interface Memory {
+export interface DurableState {
   readonly table: InstanceTable;
   readonly admission: AdmissionState;
 }
 
 /** Record types, stored in the first byte of a record. Admission records use 3, 4, 7 and 8. */
-const Kind = { Vote: 1, Head: 2, Promise: 5, Decided: 6, Classes: 9 } as const;
+const RecordKind = { Vote: 1, Head: 2, Promise: 5, Decided: 6, Classes: 9 } as const;
 
-interface Voted extends InstanceState {
+interface VoteRecord extends InstanceState {
   readonly instance: number;
 }
 
-const votedField = fields.structure<Voted>({
+const votedField = fields.structure<VoteRecord>({
   instance: fields.index,
   promised: fields.index,
   voted: fields.index,
@@ -45,7 +45,7 @@ const promiseField = fields.structure<{ readonly instance: number; readonly ball
   ballot: fields.index,
 });
 const classesField = fields.list(
-  fields.structure<Touched & { readonly name: number }>({
+  fields.structure<KeyClassAccesses & { readonly name: number }>({
     name: fields.u32,
     commands: prefixesField as fields.Field<number[]>,
     queries: prefixesField as fields.Field<number[]>,
@@ -61,21 +61,23 @@ const recordOf = <T>(kind: number, field: fields.Field<T>, value: T): Uint8Array
 };
 
 /** Encodes the full state of an instance as a record. */
-export const voteRecord = (instance: number, state: InstanceState): Uint8Array => recordOf(Kind.Vote, votedField, { instance, ...state });
+export const voteRecord = (instance: number, state: InstanceState): Uint8Array =>
+  recordOf(RecordKind.Vote, votedField, { instance, ...state });
 
-export const promiseRecord = (instance: number, ballot: number): Uint8Array => recordOf(Kind.Promise, promiseField, { instance, ballot });
+export const promiseRecord = (instance: number, ballot: number): Uint8Array =>
+  recordOf(RecordKind.Promise, promiseField, { instance, ballot });
 
 /** Encodes a record that marks the instance's last vote as decided. */
-export const decidedRecord = (instance: number): Uint8Array => recordOf(Kind.Decided, fields.index, instance);
+export const decidedRecord = (instance: number): Uint8Array => recordOf(RecordKind.Decided, fields.index, instance);
 
 /** Captures the acceptor's current state as a checkpoint. The chunks are encoded lazily, as they are pulled. */
-export const checkpointOf = ({ table, admission }: Memory): Iterable<Uint8Array> => {
+export const checkpointOf = ({ table, admission }: DurableState): Iterable<Uint8Array> => {
   const head = new ByteWriter(1 + prefixesField.size(table.forgotten) + sizeOfAdmission(admission));
-  head.u8(Kind.Head);
+  head.u8(RecordKind.Head);
   prefixesField.write(table.forgotten, head);
   writeAdmission(admission, head);
   const classes = recordOf(
-    Kind.Classes,
+    RecordKind.Classes,
     classesField,
     Array.from(table.interference.classes, ([name, touched]) => ({ name, ...touched })),
   );
@@ -90,12 +92,12 @@ export const checkpointOf = ({ table, admission }: Memory): Iterable<Uint8Array>
 };
 
 /** Infers the group's size from an acceptor's persisted data. Returns 1 if no record reveals it. */
-export const membersIn = ({ checkpoint = [], records }: RecoveredRole): number => {
+export const inferGroupSize = ({ checkpoint = [], records }: RecoveredRole): number => {
   for (const bytes of [...checkpoint, ...records]) {
     const reader = new ByteReader(bytes);
     const kind = reader.u8();
-    if (kind === Kind.Head) return prefixesField.read(reader).length;
-    if (kind === Kind.Vote) return votedField.read(reader).dependencies.length;
+    if (kind === RecordKind.Head) return prefixesField.read(reader).length;
+    if (kind === RecordKind.Vote) return votedField.read(reader).dependencies.length;
   }
   return 1;
 };
@@ -104,33 +106,33 @@ export const membersIn = ({ checkpoint = [], records }: RecoveredRole): number =
  * Rebuilds an acceptor's state from its checkpoint and records. Throws `MalformedError` for data that no acceptor wrote, and `StorageError`
  * (`UNKNOWN_FORMAT`) for data from a newer version. Both stop the node.
  */
-export const recovered = ({ checkpoint = [], records }: RecoveredRole, members: number): Memory => {
-  const memory: Memory = { table: new InstanceTable(members), admission: noAdmission() };
-  for (const bytes of checkpoint) replay(memory, bytes);
-  for (const bytes of records) replay(memory, bytes);
-  return memory;
+export const recoverState = ({ checkpoint = [], records }: RecoveredRole, members: number): DurableState => {
+  const durableState: DurableState = { table: new InstanceTable(members), admission: noAdmission() };
+  for (const bytes of checkpoint) replay(durableState, bytes);
+  for (const bytes of records) replay(durableState, bytes);
+  return durableState;
 };
 
-const replay = ({ table, admission }: Memory, bytes: Uint8Array): void => {
+const replay = ({ table, admission }: DurableState, bytes: Uint8Array): void => {
   const reader = new ByteReader(bytes);
   const kind = reader.u8();
   switch (kind) {
-    case Kind.Vote: {
+    case RecordKind.Vote: {
       const { instance, ...state } = votedField.read(reader);
-      return table.set(instance, { ...state, command: kept(state.command) });
+      return table.set(instance, { ...state, command: withCopiedPayloads(state.command) });
     }
-    case Kind.Promise: {
+    case RecordKind.Promise: {
       const { instance, ballot } = promiseField.read(reader);
       return table.promise(instance, ballot);
     }
-    case Kind.Decided: {
+    case RecordKind.Decided: {
       const instance = reader.index();
       return table.set(instance, { ...table.get(instance), status: 'committed' });
     }
-    case Kind.Head:
+    case RecordKind.Head:
       table.forget(prefixesField.read(reader) as Prefixes);
       return readAdmission(admission, reader);
-    case Kind.Classes:
+    case RecordKind.Classes:
       for (const { name, ...touched } of classesField.read(reader)) table.interference.restore(name, touched);
       return;
     default:

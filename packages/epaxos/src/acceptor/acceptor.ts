@@ -8,38 +8,38 @@ import {
   UpgradingAdmission,
 } from '@synod/core/consensus';
 import { NO_BALLOT, OWNERS_BALLOT, ownBallotAbove } from '../ballots.js';
-import { type Command, kept, sameCommand, UPGRADE } from '../command.js';
+import { type Command, sameCommand, UPGRADE, withCopiedPayloads } from '../command.js';
 import { covers, isWithin, ownerOf, type Prefixes, union } from '../instances.js';
 import type {
   Accept,
   AcceptorMessage,
+  AssignInstance,
   Commit,
   CommitFast,
+  DecisionsRequest,
+  DependencyQuery,
   EPaxosMessage,
-  Lead,
   LeaderMessage,
-  More,
+  MoreDecisions,
   Outbid,
   PreAccept,
   Prepare,
   Progress,
   Read,
-  Recall,
-  Saved,
-  Survey,
+  SnapshotSaved,
 } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { checkpointOf, decidedRecord, type Memory, promiseRecord, recovered, voteRecord } from './acceptor-log.js';
+import { checkpointOf, type DurableState, decidedRecord, promiseRecord, recoverState, voteRecord } from './acceptor-log.js';
 import { Gossip } from './gossip.js';
 import type { InstanceState, InstanceTable } from './instance-table.js';
-import { Patience } from './patience.js';
+import { RecoveryTimers } from './recovery-timers.js';
 
 /**
  * Max number of undecided instances per member that are watched for recovery at a time. Timers for further instances start only once these
  * are decided. The limit is thus above the number that a node has in flight, and below the number that it misses in a long absence.
  */
-const SEEN_TO = 256;
+const MAX_WATCHED_INSTANCES = 256;
 
 /**
  * The EPaxos acceptor. It votes on the commands of all members, reports their dependencies and stores decisions. It assigns instances to
@@ -48,10 +48,10 @@ const SEEN_TO = 256;
  */
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly admission: UpgradingAdmission;
-  readonly #memory: Memory;
+  readonly #durableState: DurableState;
   readonly #table: InstanceTable;
   readonly #gossip: Gossip;
-  readonly #patience: Patience;
+  readonly #recoveryTimers: RecoveryTimers;
   readonly #self: number;
   /** For each undecided instance, the highest ballot that other acceptors reported having promised. */
   readonly #outbid = new Map<number, number>();
@@ -72,17 +72,17 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     isValue = false,
   ) {
     const { members, quorum } = placement;
-    this.#memory = recovered(context.recovered, members.length);
-    this.#table = this.#memory.table;
+    this.#durableState = recoverState(context.recovered, members.length);
+    this.#table = this.#durableState.table;
     this.#self = members.indexOf(context.self.node);
-    this.#patience = new Patience(options.patience, context.random);
+    this.#recoveryTimers = new RecoveryTimers(options.patience, context.random);
     const upgrader = isValue && options.upgrade === 'automatic' ? { proposeUpgrade: () => this.#proposeUpgrade() } : undefined;
     this.admission = new UpgradingAdmission(
       context,
       effects,
       { acceptors: members, quorum },
       options.retry,
-      this.#memory.admission,
+      this.#durableState.admission,
       upgrader,
     );
     this.#gossip = new Gossip(context, effects, this.#table, placement, options, this.admission);
@@ -94,14 +94,14 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       this.#tellLearner(instance, command, dependencies);
     // A previous incarnation of this node led these instances, so they have no leader. Recover them without delay.
     for (const instance of this.#table.undecided(Number.POSITIVE_INFINITY))
-      if (ownerOf(instance, this.placement.members.length) === this.#self) this.#patience.end(instance);
+      if (ownerOf(instance, this.placement.members.length) === this.#self) this.#recoveryTimers.end(instance);
     this.#show();
     this.watch();
     this.tell();
   }
 
   /** Assigns this node's next instance to one of its commands. */
-  lead({ command }: Lead): void {
+  lead({ command }: AssignInstance): void {
     if (!this.admission.mayVote) return this.#tellLeader({ kind: 'notLed', command });
     const instance = this.#table.next(this.#self);
     const dependencies = this.#table.interference.before(command);
@@ -117,7 +117,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (before.voted < ballot) {
       const own = this.#interfering(instance, command);
       const unchanged = ballot === OWNERS_BALLOT && covers(dependencies, own);
-      const vote = { promised: ballot, voted: ballot, status: 'pre-accepted', command: kept(command), unchanged } as const;
+      const vote = { promised: ballot, voted: ballot, status: 'pre-accepted', command: withCopiedPayloads(command), unchanged } as const;
       this.#vote(instance, { ...vote, dependencies: union(dependencies, own) });
     }
     const answer = this.#table.get(instance);
@@ -130,7 +130,14 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     const before = this.#mayVote(instance, ballot, leader);
     if (before === undefined) return;
     if (before.voted < ballot || before.status !== 'accepted')
-      this.#vote(instance, { promised: ballot, voted: ballot, status: 'accepted', command: kept(command), dependencies, unchanged: false });
+      this.#vote(instance, {
+        promised: ballot,
+        voted: ballot,
+        status: 'accepted',
+        command: withCopiedPayloads(command),
+        dependencies,
+        unchanged: false,
+      });
     this.effects.send(leader, { kind: 'accepted', instance, ballot });
   }
 
@@ -146,7 +153,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
    * Reports the instances that a read must wait for. They are durable before the reply leaves, so no read waits for an instance that is
    * lost in a crash.
    */
-  survey({ life, call, classes }: Survey, leader: Address): void {
+  survey({ life, call, classes }: DependencyQuery, leader: Address): void {
     // An acceptor that has lost its data does not know all of its earlier votes.
     const knowsAll = this.admission.mayVote;
     if (!knowsAll) return;
@@ -159,14 +166,14 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.effects.send(this.context.address('learner'), message);
   }
 
-  recall({ state, executed }: Recall): void {
+  recall({ state, executed }: DecisionsRequest): void {
     const decisions = new Map(this.#table.decidedBeyond(executed));
     this.effects.send(this.context.address('learner'), { kind: 'recalled', state, decisions });
   }
 
   /** Records a decision, which holds regardless of any promise. */
   commit({ instance, command, dependencies }: Commit, from: Address): void {
-    this.#commit(instance, kept(command), dependencies, from.node === this.context.self.node);
+    this.#commit(instance, withCopiedPayloads(command), dependencies, from.node === this.context.self.node);
   }
 
   prepare({ instance, ballot }: Prepare, leader: Address): void {
@@ -179,15 +186,15 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   outbid({ instance, promised }: Outbid): void {
     this.#outbid.set(instance, promised);
     this.#attended.delete(instance);
-    this.#patience.news(instance, this.context.now());
+    this.#recoveryTimers.news(instance, this.context.now());
   }
 
   /** Starts recovery of instances that have been undecided for too long. */
   watch(): void {
     const now = this.context.now();
     if (this.admission.mayVote)
-      for (const instance of this.#table.undecided(SEEN_TO))
-        if (!this.#attended.has(instance) && this.#patience.isOver(instance, now)) this.#recover(instance);
+      for (const instance of this.#table.undecided(MAX_WATCHED_INSTANCES))
+        if (!this.#attended.has(instance) && this.#recoveryTimers.isOver(instance, now)) this.#recover(instance);
     this.#proposeUpgrade();
     this.effects.startTimer('watch', this.options.patience / 2, { kind: 'watch' });
   }
@@ -200,11 +207,11 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (this.#gossip.progress(message, other)) this.#forgot();
   }
 
-  more(message: More, other: Address): void {
+  more(message: MoreDecisions, other: Address): void {
     this.#gossip.more(message, other);
   }
 
-  saved(message: Saved): void {
+  saved(message: SnapshotSaved): void {
     if (this.#gossip.saved(message)) this.#forgot();
   }
 
@@ -232,7 +239,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   #forgot(): void {
     const isOpen = (instance: number): boolean => !isWithin(instance, this.#table.skipped);
-    this.#patience.keep(isOpen);
+    this.#recoveryTimers.keep(isOpen);
     for (const seen of [this.#outbid, this.#attended]) for (const instance of seen.keys()) if (!isOpen(instance)) seen.delete(instance);
     this.#show();
   }
@@ -279,7 +286,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   #promise(instance: number, ballot: number): void {
     this.#table.promise(instance, ballot);
-    this.#patience.news(instance, this.context.now());
+    this.#recoveryTimers.news(instance, this.context.now());
     this.#persist(promiseRecord(instance, ballot));
     this.admission.used();
     if (this.context.tracing) this.effects.trace({ event: 'promise', instance, ballot });
@@ -287,7 +294,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   #vote(instance: number, vote: InstanceState): void {
     this.#table.set(instance, vote);
-    this.#patience.news(instance, this.context.now());
+    this.#recoveryTimers.news(instance, this.context.now());
     this.#persist(voteRecord(instance, vote));
     this.admission.used();
     if (tracesAt(this.context, instance)) this.effects.trace({ event: 'vote', instance, ...vote });
@@ -302,7 +309,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#table.set(instance, state);
     this.#persist(isVote && before.status !== 'unknown' ? decidedRecord(instance) : voteRecord(instance, state));
     if (tracesAt(this.context, instance)) this.effects.trace({ event: 'commit', instance, command, dependencies });
-    this.#patience.decided(instance);
+    this.#recoveryTimers.decided(instance);
     this.#outbid.delete(instance);
     this.#attended.delete(instance);
     // The decision is persisted above, so it is durable before any message reveals it. Recovery relies on that.
@@ -321,7 +328,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (this.#checkpointing || this.#written < this.options.logBytes) return;
     this.#checkpointing = true;
     this.#written = 0;
-    this.effects.checkpoint(checkpointOf(this.#memory), { kind: 'checkpointed' });
+    this.effects.checkpoint(checkpointOf(this.#durableState), { kind: 'checkpointed' });
   }
 
   #tellLeader(message: LeaderMessage): void {

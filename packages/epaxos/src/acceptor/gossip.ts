@@ -1,16 +1,16 @@
 import type { ActorContext, Address, Effects } from '@synod/core/consensus';
 import { sizeOfPayloads } from '../command.js';
-import { covers, noneOf, type Prefixes } from '../instances.js';
-import type { EPaxosMessage, More, Progress, Saved } from '../messages.js';
+import { covers, emptyPrefixes, type Prefixes } from '../instances.js';
+import type { EPaxosMessage, MoreDecisions, Progress, SnapshotSaved } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import { majorityOf, type Placement } from '../placement.js';
 import type { InstanceTable } from './instance-table.js';
 
 /** Max number of decisions in one catch-up response, and max total size of their payloads in bytes. */
-const ANSWER = { instances: 256, bytes: 256 * 1024 };
+const CATCH_UP_LIMITS = { instances: 256, bytes: 256 * 1024 };
 
 /** The gossip interval while nothing is undecided, as a multiple of `retry`. */
-const IDLE = 10;
+const IDLE_INTERVAL_FACTOR = 10;
 
 /**
  * Anti-entropy gossip and log compaction between acceptors. Each acceptor reports its decided prefixes to one peer at a time, and a peer
@@ -58,7 +58,7 @@ export class Gossip {
     // Do not use the `obstacle` gauge: enrolment resets it on every retry.
     this.context.gauges.silence = this.#obstacle();
     const waits = !covers(this.table.decided, this.table.known);
-    this.effects.startTimer('tell', waits ? this.options.retry : IDLE * this.options.retry, { kind: 'tell' });
+    this.effects.startTimer('tell', waits ? this.options.retry : IDLE_INTERVAL_FACTOR * this.options.retry, { kind: 'tell' });
   }
 
   /**
@@ -66,7 +66,7 @@ export class Gossip {
    * it is down.
    */
   #obstacle(): string | undefined {
-    const patience = 2 * IDLE * this.options.retry * this.#others.length;
+    const patience = 2 * IDLE_INTERVAL_FACTOR * this.options.retry * this.#others.length;
     const isSilent = ([, heard]: readonly [string, number]): boolean => this.context.now() - heard > patience;
     // A peer that has lost its data still gossips, but does not vote.
     const withoutVote = Object.keys((this.context.gauges.refuses as Readonly<Record<string, string>> | undefined) ?? {});
@@ -77,7 +77,9 @@ export class Gossip {
   }
 
   #tell(other: Address): void {
-    const saved = this.admission.mayVote ? (this.#saved.get(this.context.self.node) as Prefixes) : noneOf(this.placement.members.length);
+    const saved = this.admission.mayVote
+      ? (this.#saved.get(this.context.self.node) as Prefixes)
+      : emptyPrefixes(this.placement.members.length);
     const committed = this.table.decided.slice();
     this.#told.set(other.node, committed);
     this.effects.send(other, { kind: 'progress', committed, saved });
@@ -94,8 +96,8 @@ export class Gossip {
   #sendMissing(committed: Prefixes, other: Address): void {
     // The peer lacks decisions that this acceptor does not have, so it needs a snapshot.
     if (!covers(committed, this.table.skipped)) this.effects.send(this.context.address('learner'), { kind: 'help', node: other.node });
-    let left = ANSWER.instances;
-    let bytes = ANSWER.bytes;
+    let left = CATCH_UP_LIMITS.instances;
+    let bytes = CATCH_UP_LIMITS.bytes;
     for (const [instance, { command, dependencies }] of this.table.decidedBeyond(committed)) {
       this.effects.send(other, { kind: 'commit', instance, command, dependencies });
       bytes -= sizeOfPayloads(command);
@@ -115,14 +117,14 @@ export class Gossip {
     this.#ahead.set(node, saved);
   }
 
-  more(_: More, other: Address): void {
+  more(_: MoreDecisions, other: Address): void {
     // Ask for more only after making progress. Otherwise the peer also lacks the first missing decision, or has discarded it, and would
     // repeat the same response forever.
     if (!covers(this.#told.get(other.node) ?? [], this.table.decided)) this.#tell(other);
   }
 
   /** Records a durable snapshot of this node's learner. Returns true if instances were skipped or discarded. */
-  saved({ executed }: Saved): boolean {
+  saved({ executed }: SnapshotSaved): boolean {
     this.#saved.set(this.context.self.node, executed);
     // If the snapshot covers instances that are not decided here, it was installed from another node.
     const skips = !covers(this.table.decided, executed);

@@ -1,7 +1,7 @@
 import { type Command, NO_OP, sizeOfPayloads } from '../command.js';
-import { extend, extendTo, instanceOf, noneOf, ownerOf, type Prefixes } from '../instances.js';
+import { emptyPrefixes, extend, extendTo, instanceOf, ownerOf, type Prefixes } from '../instances.js';
 import type { Status } from '../messages.js';
-import { Interference } from './interference.js';
+import { ConflictIndex } from './conflict-index.js';
 
 /** An acceptor's promise and vote for one instance. Immutable, because checkpoints are written incrementally. */
 export interface InstanceState {
@@ -21,7 +21,7 @@ export interface InstanceState {
 
 /** The instances that an acceptor knows of, and the interference between them. */
 export class InstanceTable {
-  readonly interference: Interference;
+  readonly interference: ConflictIndex;
   /** Prefixes of the instances that are known to exist. */
   readonly known: number[];
   /** Prefixes in which every instance is decided. */
@@ -38,12 +38,12 @@ export class InstanceTable {
   readonly #unknown: InstanceState;
 
   constructor(readonly members: number) {
-    this.interference = new Interference(members);
-    this.known = noneOf(members);
-    this.decided = noneOf(members);
-    this.skipped = noneOf(members);
-    this.forgotten = noneOf(members);
-    const dependencies = noneOf(members);
+    this.interference = new ConflictIndex(members);
+    this.known = emptyPrefixes(members);
+    this.decided = emptyPrefixes(members);
+    this.skipped = emptyPrefixes(members);
+    this.forgotten = emptyPrefixes(members);
+    const dependencies = emptyPrefixes(members);
     this.#unknown = { promised: 0, voted: 0, status: 'unknown', command: NO_OP, dependencies, unchanged: false };
   }
 

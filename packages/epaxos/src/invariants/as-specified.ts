@@ -1,7 +1,7 @@
 import type { Address, Envelope, RecoveredRole, TraceEvent } from '@synod/core/consensus';
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
 import { Follower } from '@synod/core/specification';
-import { recovered } from '../acceptor/acceptor-log.js';
+import { recoverState } from '../acceptor/acceptor-log.js';
 import { OWNERS_BALLOT } from '../ballots.js';
 import type { EPaxosEvent } from '../events.js';
 import { isWithin, ownerOf } from '../instances.js';
@@ -41,7 +41,7 @@ class AsSpecified implements Observer {
   recovered({ node }: Address, role: RecoveredRole): void {
     const at = this.#members.indexOf(node);
     if (at < 0) return;
-    const { table } = recovered(role, this.#members.length);
+    const { table } = recoverState(role, this.#members.length);
     const { instances } = this.#follower.state;
     for (const [name, instance] of Object.entries(instances)) {
       if (isWithin(Number(name), table.forgotten)) continue;

@@ -1,6 +1,6 @@
 import type { Address, Envelope, RecoveredRole, TraceEvent } from '@synod/core/consensus';
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
-import { recovered } from '../acceptor/acceptor-log.js';
+import { recoverState } from '../acceptor/acceptor-log.js';
 import type { InstanceState } from '../acceptor/instance-table.js';
 import { NO_BALLOT } from '../ballots.js';
 import type { EPaxosEvent } from '../events.js';
@@ -19,11 +19,11 @@ export const durableReply: Invariant = {
 };
 
 /** An acceptor's progress on one instance. */
-type Step = Pick<InstanceState, 'promised' | 'voted' | 'status'>;
+type InstanceProgress = Pick<InstanceState, 'promised' | 'voted' | 'status'>;
 
-const NOTHING: Step = { promised: NO_BALLOT, voted: NO_BALLOT, status: 'unknown' };
+const NO_PROGRESS: InstanceProgress = { promised: NO_BALLOT, voted: NO_BALLOT, status: 'unknown' };
 
-const isBehind = (known: Step, told: Step): boolean =>
+const isBehind = (known: InstanceProgress, told: InstanceProgress): boolean =>
   known.status !== 'committed' &&
   (told.status === 'committed' ||
     known.promised < told.promised ||
@@ -35,7 +35,7 @@ class DurableReply implements Observer {
   readonly hears = ['promised', 'preAccepted', 'accepted', 'commit'];
   #members = 0;
   /** The progress that each acceptor has reported to other nodes, by acceptor and instance. */
-  readonly #told = new Map<string, Map<number, Step>>();
+  readonly #told = new Map<string, Map<number, InstanceProgress>>();
   /** For each acceptor, a description of the state that its current incarnation lacked at startup. */
   readonly #missing = new Map<string, string>();
 
@@ -46,7 +46,7 @@ class DurableReply implements Observer {
     // Ignore messages within a node, because a crash erases them along with the node's other volatile state.
     if (role !== 'acceptor' || to.node === node) return;
     const told = this.#toldBy(node);
-    const { promised, voted, status } = told.get(answer.instance) ?? NOTHING;
+    const { promised, voted, status } = told.get(answer.instance) ?? NO_PROGRESS;
     if (status === 'committed') return;
     if (answer.kind === 'commit') told.set(answer.instance, { promised, voted, status: 'committed' });
     else if (answer.kind === 'promised') told.set(answer.instance, { promised: Math.max(promised, answer.ballot), voted, status });
@@ -59,10 +59,10 @@ class DurableReply implements Observer {
   recovered({ node }: Address, role: RecoveredRole): void {
     this.#missing.delete(node);
     if (this.#members === 0) return;
-    const { table } = recovered(role, this.#members);
+    const { table } = recoverState(role, this.#members);
     for (const [instance, told] of this.#toldBy(node)) {
       if (isWithin(instance, table.forgotten)) continue;
-      const known = table.states.get(instance) ?? NOTHING;
+      const known = table.states.get(instance) ?? NO_PROGRESS;
       if (isBehind(known, told))
         this.#missing.set(node, `${node} told of ${words(instance, told)}, and its next life begins with ${words(instance, known)}`);
     }
@@ -78,12 +78,12 @@ class DurableReply implements Observer {
     if (missing !== undefined) this.report(`${missing}; yet it ${event.event}s`);
   }
 
-  #toldBy(node: string): Map<number, Step> {
+  #toldBy(node: string): Map<number, InstanceProgress> {
     let told = this.#told.get(node);
     if (told === undefined) this.#told.set(node, (told = new Map()));
     return told;
   }
 }
 
-const words = (instance: number, { promised, voted, status }: Step): string =>
+const words = (instance: number, { promised, voted, status }: InstanceProgress): string =>
   `instance ${instance} ${status} at ballot ${voted}, and ballot ${promised} promised`;

@@ -1,14 +1,14 @@
 import type { ActorContext, Address, Effects } from '@synod/core/consensus';
 import { OWNERS_BALLOT } from '../ballots.js';
 import { type Command, NO_OP } from '../command.js';
-import { isWithin, noneOf, type Prefixes, union } from '../instances.js';
-import type { Accepted, EPaxosMessage, Led, PreAccepted, Promised, Recover, Refused } from '../messages.js';
+import { emptyPrefixes, isWithin, type Prefixes, union } from '../instances.js';
+import type { Accepted, EPaxosMessage, InstanceAssigned, PreAccepted, Promised, Recover, Refused } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import { fastQuorumOf, majorityOf, type Placement } from '../placement.js';
 import { pick, type Report } from './pick.js';
 
 /** An acceptor's reply to a pre-accept. */
-type Opinion = Pick<PreAccepted, 'dependencies' | 'unchanged'>;
+type PreAcceptReply = Pick<PreAccepted, 'dependencies' | 'unchanged'>;
 
 interface Attempt {
   readonly instance: number;
@@ -19,7 +19,7 @@ interface Attempt {
   dependencies: Prefixes;
   /** The replies received in each phase, by member index. */
   readonly reports: Map<number, Report>;
-  readonly opinions: Map<number, Opinion>;
+  readonly opinions: Map<number, PreAcceptReply>;
   readonly accepted: Set<number>;
   /** Start time in ms. */
   readonly begunAt: number;
@@ -47,7 +47,7 @@ export class Attempts {
   ) {
     this.#acceptors = placement.members.map((node) => context.address('acceptor', node));
     this.#self = placement.members.indexOf(context.self.node);
-    this.#skipped = noneOf(placement.members.length);
+    this.#skipped = emptyPrefixes(placement.members.length);
   }
 
   get size(): number {
@@ -62,7 +62,7 @@ export class Attempts {
     return this.#isUnheard;
   }
 
-  led({ instance, command, dependencies }: Led): void {
+  led({ instance, command, dependencies }: InstanceAssigned): void {
     const attempt = this.#begin(instance, OWNERS_BALLOT, 'pre-accept', command, dependencies);
     attempt.opinions.set(this.#self, { dependencies, unchanged: true });
     this.#send(attempt);
@@ -73,7 +73,7 @@ export class Attempts {
     // This node's acceptor learns of an installed snapshot only once it is durable, so it may ask to recover an instance that the snapshot
     // covers.
     if (isWithin(instance, this.#skipped)) return;
-    this.#send(this.#begin(instance, ballot, 'prepare', NO_OP, noneOf(this.placement.members.length)));
+    this.#send(this.#begin(instance, ballot, 'prepare', NO_OP, emptyPrefixes(this.placement.members.length)));
   }
 
   promised({ instance, ballot, ...report }: Promised, { node }: Address): void {

@@ -1,12 +1,12 @@
 import { type ActorContext, BatchedCalls, because, type CallBatch, type CallOutcome, type Effects } from '@synod/core/consensus';
 import type { Command } from '../command.js';
-import { EVERYTHING, union } from '../keys.js';
+import { union, WILDCARD_CLASS } from '../keys.js';
 import type { EPaxosMessage, KeyedCall } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
-import { Pace } from './pace.js';
+import { BatchLinger } from './batch-linger.js';
 
 /** The route by which a command gets an instance. */
-export interface Way {
+export interface CommandRoute {
   lead(command: Command): void;
   /** Returns true if too much is in flight to start another instance (backpressure). */
   isFull(): boolean;
@@ -14,8 +14,8 @@ export interface Way {
   giveUp(call: number): boolean;
 }
 
-const NOT_HEARD_OF = because('refused', 'it was decided that it does not happen, since nobody who answered had heard of it');
-const NOT_LED = because('refused', 'no answer in time, and the node that was to lead it did not begin');
+const REFUSED_AS_UNSEEN = because('refused', 'it was decided that it does not happen, since nobody who answered had heard of it');
+const REFUSED_AS_NOT_LED = because('refused', 'no answer in time, and the node that was to lead it did not begin');
 
 /**
  * Batches and tracks this node's calls. The calls of one turn are led together, with commands, queries and reads in separate batches. A
@@ -23,8 +23,8 @@ const NOT_LED = because('refused', 'no answer in time, and the node that was to 
  * once, without sessions in the replicated state.
  */
 export class Calls {
-  readonly waiting: BatchedCalls<readonly number[], Together>;
-  readonly #paces = { command: new Pace(), query: new Pace(), read: new Pace() };
+  readonly waiting: BatchedCalls<readonly number[], BatchType>;
+  readonly #paces = { command: new BatchLinger(), query: new BatchLinger(), read: new BatchLinger() };
 
   /** `life` identifies this leader's incarnation. */
   constructor(
@@ -32,12 +32,12 @@ export class Calls {
     private readonly effects: Effects<EPaxosMessage>,
     options: EPaxosOptions,
     private readonly life: number,
-    private readonly way: Way,
+    private readonly commandRoute: CommandRoute,
   ) {
     this.waiting = new BatchedCalls(context, effects, options, {
       typeOf,
       begin: (type, { first }, calls) => this.#begin(type, first, calls),
-      giveUp: ({ first }) => way.giveUp(first),
+      giveUp: ({ first }) => commandRoute.giveUp(first),
     });
   }
 
@@ -45,7 +45,7 @@ export class Calls {
   flush(): void {
     const now = this.context.now();
     this.waiting.flush((type) => {
-      if (type !== 'read' && this.way.isFull()) return false;
+      if (type !== 'read' && this.commandRoute.isFull()) return false;
       const wait = this.#paces[type].left(now);
       if (wait > 0) this.effects.startTimer(`flush ${type}`, wait, { kind: 'flush' });
       return wait === 0;
@@ -64,12 +64,12 @@ export class Calls {
 
   /** Handles a batch that was not executed: leads it again if a caller is still waiting, and otherwise refuses it. */
   lost(command: Command): void {
-    if (this.waiting.isAwaited(batchOf(command))) this.way.lead(command);
-    else this.never(command, NOT_HEARD_OF);
+    if (this.waiting.isAwaited(batchOf(command))) this.commandRoute.lead(command);
+    else this.never(command, REFUSED_AS_UNSEEN);
   }
 
   /** Refuses a batch that no caller waits for, since not executing it is better than executing it late. */
-  never(command: Command, why = NOT_LED): void {
+  never(command: Command, why = REFUSED_AS_NOT_LED): void {
     this.waiting.ended(
       command.call,
       command.payloads.map(() => why),
@@ -88,18 +88,18 @@ export class Calls {
     this.flush();
   }
 
-  #begin(type: Together, call: number, calls: readonly KeyedCall[]): void {
+  #begin(type: BatchType, call: number, calls: readonly KeyedCall[]): void {
     const classes = union(calls.flatMap(({ details }) => details));
     const time = Math.max(0, Math.floor(this.context.wallClock()));
     this.#paces[type].begin(call, this.context.now());
-    this.way.lead({ type, classes, life: this.life, call, time, payloads: calls.map(({ payload }) => payload) });
+    this.commandRoute.lead({ type, classes, life: this.life, call, time, payloads: calls.map(({ payload }) => payload) });
   }
 }
 
 /** The batch types. Only calls of the same type are led together. */
-type Together = 'command' | 'query' | 'read';
+type BatchType = 'command' | 'query' | 'read';
 
-const typeOf = ({ type, details }: KeyedCall): Together =>
-  type === 'query' && details.length <= 1 && !details.includes(EVERYTHING) ? 'read' : type;
+const typeOf = ({ type, details }: KeyedCall): BatchType =>
+  type === 'query' && details.length <= 1 && !details.includes(WILDCARD_CLASS) ? 'read' : type;
 
 const batchOf = ({ call, payloads }: Command): CallBatch => ({ first: call, size: payloads.length });

@@ -3,36 +3,36 @@ import type { Command } from '../command.js';
 import { isWithin } from '../instances.js';
 import type {
   Accepted,
-  Again,
-  Answered,
-  Carried,
-  Carry,
-  ClockIs,
+  AssignRefused,
+  ClockReading,
   Decided,
+  DependencyReply,
   EPaxosMessage,
   Executed,
-  Greet,
-  Greeted,
+  Forward,
+  ForwardHello,
+  ForwardHelloReply,
+  ForwardRefused,
+  ForwardResult,
+  InstanceAssigned,
   LeaderMessage,
-  Led,
-  Look,
-  NotCarried,
-  NotLed,
+  LocalRead,
   PreAccepted,
   Promised,
+  ReadResults,
   Recover,
   Refused,
-  Skipped,
+  RetryCall,
+  SnapshotInstalled,
   Submit,
-  Surveyed,
 } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import type { Placement } from '../placement.js';
-import { Ahead } from './ahead.js';
 import { Attempts } from './attempts.js';
+import { CallersAheadTracker } from './callers-ahead-tracker.js';
 import { Calls } from './calls.js';
-import { Guests } from './guests.js';
-import { Hosts } from './hosts.js';
+import { CommandForwarder } from './command-forwarder.js';
+import { ForwardedCommands } from './forwarded-commands.js';
 import { Reads } from './reads.js';
 
 /**
@@ -46,10 +46,10 @@ export class Leader implements Role<LeaderMessage> {
   readonly #life: number;
   readonly #attempts: Attempts;
   readonly #calls: Calls;
-  readonly #hosts: Hosts;
-  readonly #guests: Guests;
+  readonly #commandForwarder: CommandForwarder;
+  readonly #forwardedCommands: ForwardedCommands;
   readonly #reads: Reads;
-  readonly #ahead: Ahead;
+  readonly #callersAheadTracker: CallersAheadTracker;
   /** The commands that this node leads, by instance, until they are executed. */
   readonly #led = new Map<number, Command>();
 
@@ -64,15 +64,15 @@ export class Leader implements Role<LeaderMessage> {
     this.#life = (context.random.uint32() % 2 ** 20) * 2 ** 32 + context.random.uint32();
     this.#attempts = new Attempts(context, effects, placement, options);
     this.#reads = new Reads(context, effects, placement, options.callers);
-    this.#ahead = new Ahead(this.#life);
+    this.#callersAheadTracker = new CallersAheadTracker(this.#life);
     const way = {
       lead: (command: Command) => this.#lead(command),
       isFull: () => this.#isFull,
-      giveUp: (call: number) => this.#hosts.giveUp(call),
+      giveUp: (call: number) => this.#commandForwarder.giveUp(call),
     };
     this.#calls = new Calls(context, effects, options, this.#life, way);
-    this.#hosts = new Hosts(context, effects, members, this.#calls);
-    this.#guests = new Guests(context, effects, this.#life, options.commandBytes, (command) => {
+    this.#commandForwarder = new CommandForwarder(context, effects, members, this.#calls);
+    this.#forwardedCommands = new ForwardedCommands(context, effects, this.#life, options.commandBytes, (command) => {
       if (context.tracing) effects.trace({ event: 'carry', command });
       this.#lead(command);
     });
@@ -92,7 +92,7 @@ export class Leader implements Role<LeaderMessage> {
     this.#calls.flush();
   }
 
-  again(message: Again): void {
+  again(message: RetryCall): void {
     this.#calls.waiting.again(message);
   }
 
@@ -104,47 +104,47 @@ export class Leader implements Role<LeaderMessage> {
    * Serves a local read from this node's learner. Falls back to a regular query if this node is not a member, or has executed less than its
    * callers have seen.
    */
-  look(message: Look): void {
-    if (this.#isMember && !this.#ahead.isAhead) this.effects.send(this.context.address('learner'), message);
+  look(message: LocalRead): void {
+    if (this.#isMember && !this.#callersAheadTracker.isAhead) this.effects.send(this.context.address('learner'), message);
     else this.#calls.waiting.submit({ kind: 'submit', call: message.call });
   }
 
-  greet(_: Greet, guest: Address): void {
-    if (this.#isMember) this.#guests.greet(guest);
+  greet(_: ForwardHello, guest: Address): void {
+    if (this.#isMember) this.#forwardedCommands.greet(guest);
   }
 
-  clockIs(message: ClockIs): void {
-    this.#hosts.clockIs(message);
+  clockIs(message: ClockReading): void {
+    this.#commandForwarder.clockIs(message);
   }
 
-  greeted(message: Greeted, host: Address): void {
-    this.#hosts.greeted(message, host);
+  greeted(message: ForwardHelloReply, host: Address): void {
+    this.#commandForwarder.greeted(message, host);
   }
 
-  carry(message: Carry, guest: Address): void {
-    if (!this.#isFull) this.#guests.carry(message, guest);
+  carry(message: Forward, guest: Address): void {
+    if (!this.#isFull) this.#forwardedCommands.carry(message, guest);
   }
 
-  carried(message: Carried): void {
-    this.#ahead.told();
-    this.#hosts.carried(message);
+  carried(message: ForwardResult): void {
+    this.#callersAheadTracker.told();
+    this.#commandForwarder.carried(message);
   }
 
-  notCarried(message: NotCarried): void {
-    this.#hosts.notCarried(message);
+  notCarried(message: ForwardRefused): void {
+    this.#commandForwarder.notCarried(message);
   }
 
   // ── instances ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  led(message: Led): void {
+  led(message: InstanceAssigned): void {
     // An upgrade has no caller, and the acceptor retries it.
     if (message.command.type !== 'upgrade') this.#led.set(message.instance, message.command);
     this.#attempts.led(message);
   }
 
-  notLed({ command }: NotLed): void {
-    if (this.#isOwn(command)) this.#hosts.lead(command);
-    else this.#guests.notLed(command, false);
+  notLed({ command }: AssignRefused): void {
+    if (this.#isOwn(command)) this.#commandForwarder.lead(command);
+    else this.#forwardedCommands.notLed(command, false);
   }
 
   recover(message: Recover): void {
@@ -173,7 +173,7 @@ export class Leader implements Role<LeaderMessage> {
     if (command === undefined || !isNoOp) return;
     this.#led.delete(instance);
     if (this.#isOwn(command)) this.#calls.lost(command);
-    else this.#guests.leadAgain(command);
+    else this.#forwardedCommands.leadAgain(command);
   }
 
   executed({ instance, command, outcomes }: Executed): void {
@@ -181,34 +181,36 @@ export class Leader implements Role<LeaderMessage> {
     this.#tell(command, outcomes);
   }
 
-  surveyed(message: Surveyed, from: Address): void {
+  surveyed(message: DependencyReply, from: Address): void {
     const read = this.#reads.surveyed(message, from);
     if (read !== undefined) this.effects.send(this.context.address('acceptor'), { kind: 'read', ...read });
   }
 
-  answered({ command, outcomes }: Answered): void {
-    this.#ahead.answered(command);
+  answered({ command, outcomes }: ReadResults): void {
+    this.#callersAheadTracker.answered(command);
     this.#tell(command, outcomes);
   }
 
-  skipped({ executed, beyond }: Skipped): void {
+  skipped({ executed, beyond }: SnapshotInstalled): void {
     this.#attempts.skipped(executed);
     for (const [instance, command] of this.#led) {
       if (!isWithin(instance, executed) && !beyond.includes(instance)) continue;
       this.#led.delete(instance);
       if (this.#isOwn(command)) this.#calls.unknown(command);
-      else this.#guests.notLed(command, true);
+      else this.#forwardedCommands.notLed(command, true);
     }
   }
 
   resend(): void {
     this.#attempts.resend();
-    this.#reads.resend((command) => this.#isOwn(command) && !this.#ahead.isSurvey(command) && this.#calls.isPointless(command));
-    const survey = this.#isMember ? this.#ahead.survey() : undefined;
+    this.#reads.resend(
+      (command) => this.#isOwn(command) && !this.#callersAheadTracker.isSurvey(command) && this.#calls.isPointless(command),
+    );
+    const survey = this.#isMember ? this.#callersAheadTracker.survey() : undefined;
     if (survey !== undefined) this.#reads.begin(survey);
     // This node may have gained its vote, so try to lead the waiting commands locally.
-    if (this.#isMember) for (const command of this.#hosts.takeWaiting()) this.#lead(command);
-    this.#hosts.resend();
+    if (this.#isMember) for (const command of this.#commandForwarder.takeWaiting()) this.#lead(command);
+    this.#commandForwarder.resend();
     this.#calls.flush();
     this.context.gauges.open = this.#attempts.size;
     this.context.gauges.waiting = this.#calls.waiting.size;
@@ -228,13 +230,13 @@ export class Leader implements Role<LeaderMessage> {
   }
 
   #lead(command: Command): void {
-    if (!this.#isMember) this.#hosts.lead(command);
+    if (!this.#isMember) this.#commandForwarder.lead(command);
     else if (command.type === 'read') this.#reads.begin(command);
     else this.effects.send(this.context.address('acceptor'), { kind: 'lead', command });
   }
 
   #tell(command: Command, outcomes: readonly CallOutcome[]): void {
     if (this.#isOwn(command)) this.#calls.ended(command, outcomes);
-    else this.#guests.ended(command, outcomes);
+    else this.#forwardedCommands.ended(command, outcomes);
   }
 }

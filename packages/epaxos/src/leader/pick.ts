@@ -1,6 +1,6 @@
 import { OWNERS_BALLOT } from '../ballots.js';
 import { type Command, NO_OP } from '../command.js';
-import { noneOf, ownerOf, type Prefixes, union } from '../instances.js';
+import { emptyPrefixes, ownerOf, type Prefixes, union } from '../instances.js';
 import type { Promised } from '../messages.js';
 
 /** One acceptor's last vote, as reported in its promise. */
@@ -28,7 +28,7 @@ export const pick = (instance: number, reports: ReadonlyMap<number, Report>, mem
   if (accepted !== undefined) return { rule: 'accepted', phase: 'accept', command: accepted.command, dependencies: accepted.dependencies };
   const first = newest.find(({ status }) => status === 'pre-accepted');
   // (e) No acceptor in the quorum has seen a command.
-  if (first === undefined) return { rule: 'nothing', phase: 'accept', command: NO_OP, dependencies: noneOf(members) };
+  if (first === undefined) return { rule: 'nothing', phase: 'accept', command: NO_OP, dependencies: emptyPrefixes(members) };
   // (c) The owner may have committed the command on the fast path, unless it is in the quorum: it would have reported that decision.
   const unchanged = newest.filter((one) => one.unchanged);
   const [same] = unchanged;

@@ -1,7 +1,7 @@
 import type { ActorContext, Address, Effects } from '@synod/core/consensus';
 import type { Command } from '../command.js';
-import { noneOf, type Prefixes, union } from '../instances.js';
-import type { EPaxosMessage, Surveyed } from '../messages.js';
+import { emptyPrefixes, type Prefixes, union } from '../instances.js';
+import type { DependencyReply, EPaxosMessage } from '../messages.js';
 import { majorityOf, type Placement } from '../placement.js';
 
 interface Read {
@@ -34,7 +34,7 @@ export class Reads {
   }
 
   begin(command: Command): void {
-    const read: Read = { command, told: new Set(), dependencies: noneOf(this.placement.members.length) };
+    const read: Read = { command, told: new Set(), dependencies: emptyPrefixes(this.placement.members.length) };
     this.#reads.set(nameOf(command), read);
     const [oldest] = this.#reads.keys();
     if (this.#reads.size > this.most && oldest !== undefined) this.#reads.delete(oldest);
@@ -42,7 +42,7 @@ export class Reads {
   }
 
   /** Records an acceptor's reply. Once a majority has replied, returns the read with the instances that must be executed before it. */
-  surveyed({ life, call, dependencies }: Surveyed, { node }: Address): Omit<Read, 'told'> | undefined {
+  surveyed({ life, call, dependencies }: DependencyReply, { node }: Address): Omit<Read, 'told'> | undefined {
     const name = nameOf({ life, call });
     const read = this.#reads.get(name);
     if (read === undefined) return undefined;

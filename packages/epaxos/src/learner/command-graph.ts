@@ -1,5 +1,5 @@
 import type { Command } from '../command.js';
-import { extend, extendTo, indexOf, instanceOf, isWithin, noneOf, ownerOf, type Prefixes } from '../instances.js';
+import { emptyPrefixes, extend, extendTo, indexOf, instanceOf, isWithin, ownerOf, type Prefixes } from '../instances.js';
 
 export interface Decision {
   readonly command: Command;
@@ -9,7 +9,7 @@ export interface Decision {
 /**
  * The progress of a reachability search from one instance: `all` is reachable so far, and everything in `lookedAt` is visited and decided.
  */
-interface Reach {
+interface ReachabilitySearch {
   readonly all: number[];
   readonly lookedAt: number[];
 }
@@ -21,7 +21,7 @@ interface Reach {
 export type Execute = (instance: number, command: Command, circle: number) => void;
 
 /** An instance on the depth-first search path. `owner` is the member whose instances among the dependencies are visited next. */
-interface Step {
+interface SearchFrame {
   readonly instance: number;
   readonly dependencies: Prefixes;
   /** The instance's discovery index. */
@@ -46,14 +46,14 @@ export class CommandGraph {
   /** For each undecided instance, the instances that were found to be blocked on it. */
   readonly #blocked = new Map<number, number[]>();
   /** The saved search progress of each blocked instance. */
-  readonly #reaches = new Map<number, Reach>();
+  readonly #reaches = new Map<number, ReachabilitySearch>();
   /** For each waiting instance, the later instances of the same owner to examine once it is executed. */
   readonly #behind = new Map<number, number[]>();
   /** Instances to examine next, because the instance that they were queued on has been executed. */
   #freed: number[] = [];
 
   constructor(private readonly members: number) {
-    this.executed = noneOf(members);
+    this.executed = emptyPrefixes(members);
   }
 
   /** The instances executed out of order, sorted for a snapshot. */
@@ -154,7 +154,7 @@ export class CommandGraph {
    */
   #executeAll(all: Prefixes, execute: Execute): void {
     const stack: number[] = [];
-    const path: Step[] = [];
+    const path: SearchFrame[] = [];
     const foundAt = new Map<number, number>();
     const unfound = this.executed.slice();
     const oldest = this.executed.slice();

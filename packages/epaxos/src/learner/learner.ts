@@ -14,7 +14,7 @@ import {
 } from '@synod/core/consensus';
 import { sizeOfPayloads } from '../command.js';
 import { covers, isWithin, ownerOf } from '../instances.js';
-import type { EPaxosMessage, Help, Learn, LearnerMessage, Look, Read, Recalled } from '../messages.js';
+import type { DecisionsResponse, EPaxosMessage, Learn, LearnerMessage, LocalRead, Read, SendSnapshot } from '../messages.js';
 import type { EPaxosOptions } from '../options.js';
 import type { Placement } from '../placement.js';
 import { CommandGraph, type Execute } from './command-graph.js';
@@ -85,12 +85,12 @@ export class Learner implements Role<LearnerMessage> {
     this.#answer();
   }
 
-  look({ call }: Look): void {
+  look({ call }: LocalRead): void {
     this.effects.send(this.context.address('client'), { kind: 'settled', call, answer: this.#called.query(call.payload) });
   }
 
   /** Starts a snapshot transfer to a node that lacks instances that this node has discarded. */
-  help({ node }: Help): void {
+  help({ node }: SendSnapshot): void {
     this.#transfers.help(this.context.address('learner', node), () => snapshotOf(this.#graph, this.#called));
   }
 
@@ -110,7 +110,7 @@ export class Learner implements Role<LearnerMessage> {
    * with any that only the other node executed, since one of two interfering commands waits for the other. A node can therefore catch up
    * under any load.
    */
-  recalled({ state, decisions }: Recalled): void {
+  recalled({ state, decisions }: DecisionsResponse): void {
     if (this.#isFrozen) return;
     const { executed, beyond } = headOf(state[0] as Uint8Array);
     // This node has caught up in the meantime.

@@ -8,7 +8,7 @@ import { interfere, KEYS, type Keys, touchedBy } from '../keys.js';
  * Number of recent commands and queries that each new command is checked against. Each pair of commands costs four executions on a copied
  * state.
  */
-const TRIED = { commands: 4, queries: 16 };
+const RECENT_CHECK_COUNTS = { commands: 4, queries: 16 };
 
 /**
  * A part that checks a state machine's key functions in simulations and tests. Add it to `group` next to the protocol.
@@ -22,7 +22,7 @@ export const checkedKeys = (): ContainerModule =>
     onActivation(STATE_MACHINE, (context, machine) => checked(machine, context.get(KEYS)));
   });
 
-interface Done {
+interface ExecutedCommand {
   readonly command: unknown;
   readonly at: At;
   readonly classes: readonly number[];
@@ -32,10 +32,10 @@ interface Done {
 
 const checked = (machine: StateMachine, keys: Keys): StateMachine => {
   const [apply, query] = [machine.apply.bind(machine), machine.query.bind(machine)];
-  const commands: Done[] = [];
+  const commands: ExecutedCommand[] = [];
   const queries: { readonly query: unknown; readonly classes: readonly number[] }[] = [];
   /** Executes the commands in the given order, starting from a saved state. Returns their results and the final state. */
-  const outcome = ({ pieces }: Done, ...inOrder: readonly Done[]) => {
+  const outcome = ({ pieces }: ExecutedCommand, ...inOrder: readonly ExecutedCommand[]) => {
     machine.restore(pieces);
     const results = new Map(inOrder.map((done) => [done, answerOf(() => apply(done.command, done.at))]));
     return { results, state: contentsOf(machine) };
@@ -66,11 +66,11 @@ const checked = (machine: StateMachine, keys: Keys): StateMachine => {
           `the keys say that the command ${textOf(command)} touches nothing which the query ${textOf(each.query)} reads, and it changes the answer from ${short(String(answers[i]))} to ${short(now)}: ${ADVICE}`,
         );
     });
-    remember(commands, done, TRIED.commands);
+    remember(commands, done, RECENT_CHECK_COUNTS.commands);
     return result;
   };
   machine.query = (asked) => {
-    remember(queries, { query: asked, classes: touchedBy('query', keys, asked) }, TRIED.queries);
+    remember(queries, { query: asked, classes: touchedBy('query', keys, asked) }, RECENT_CHECK_COUNTS.queries);
     return query(asked);
   };
   return machine;
@@ -78,7 +78,7 @@ const checked = (machine: StateMachine, keys: Keys): StateMachine => {
 
 const ADVICE = 'nodes would come to differ. Let the keys of both have one in common';
 
-const wrong = (one: Done, other: Done, what: string): Error =>
+const wrong = (one: ExecutedCommand, other: ExecutedCommand, what: string): Error =>
   new Error(
     `the keys say that ${textOf(one.command)} and ${textOf(other.command)} do not touch each other, and yet it matters which comes first: ${what}; ${ADVICE}`,
   );

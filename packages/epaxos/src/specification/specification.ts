@@ -2,7 +2,7 @@ import type { Specification } from '@synod/core/specification';
 import type { InstanceState } from '../acceptor/instance-table.js';
 import { NO_BALLOT, OWNERS_BALLOT } from '../ballots.js';
 import { type Command, NO_OP, sameCommand } from '../command.js';
-import { covers, isWithin, noneOf, ownerOf, type Prefixes } from '../instances.js';
+import { covers, emptyPrefixes, isWithin, ownerOf, type Prefixes } from '../instances.js';
 import { interferes } from '../invariants/interferes.js';
 import { fastQuorumOf, majorityOf } from '../placement.js';
 
@@ -64,11 +64,11 @@ export interface Steps {
 }
 
 const { freeze } = Object;
-const NOBODY: Instance = freeze({ acceptors: freeze({}), rounds: freeze({}), decided: freeze([]) });
-const SILENT: Round = freeze({ promises: freeze({}), preAccepted: freeze({}), accepted: freeze([]) });
+const EMPTY_INSTANCE: Instance = freeze({ acceptors: freeze({}), rounds: freeze({}), decided: freeze([]) });
+const EMPTY_ROUND: Round = freeze({ promises: freeze({}), preAccepted: freeze({}), accepted: freeze([]) });
 
-export const instanceOf = ({ instances }: State, instance: number): Instance => instances[instance] ?? NOBODY;
-export const roundOf = (state: State, instance: number, ballot: number): Round => instanceOf(state, instance).rounds[ballot] ?? SILENT;
+export const instanceOf = ({ instances }: State, instance: number): Instance => instances[instance] ?? EMPTY_INSTANCE;
+export const roundOf = (state: State, instance: number, ballot: number): Round => instanceOf(state, instance).rounds[ballot] ?? EMPTY_ROUND;
 
 export const sameProposal = (one: Proposal | undefined, other: Proposal): boolean =>
   one !== undefined &&
@@ -77,7 +77,7 @@ export const sameProposal = (one: Proposal | undefined, other: Proposal): boolea
   covers(other.dependencies, one.dependencies);
 
 /** A summary of the last votes that acceptors reported in a recovery. */
-export interface Found {
+export interface VoteSummary {
   /** The votes at the highest ballot at which any of the acceptors voted. */
   readonly newest: readonly InstanceState[];
   readonly accepted?: Proposal | undefined;
@@ -94,7 +94,7 @@ export interface Found {
  */
 export const egalitarianPaxosSpecification = (members: number): Specification<State, Steps> => {
   const NOTHING: InstanceState = freeze({
-    ...{ promised: NO_BALLOT, voted: NO_BALLOT, status: 'unknown', command: NO_OP, dependencies: noneOf(members), unchanged: false },
+    ...{ promised: NO_BALLOT, voted: NO_BALLOT, status: 'unknown', command: NO_OP, dependencies: emptyPrefixes(members), unchanged: false },
   });
   const acceptorOf = (state: State, { at, instance }: Pick<At, 'at' | 'instance'>): InstanceState =>
     instanceOf(state, instance).acceptors[at] ?? NOTHING;
@@ -137,7 +137,7 @@ export const egalitarianPaxosSpecification = (members: number): Specification<St
 
   const hasPromisedNoHigher = (state: State, step: At): boolean => acceptorOf(state, step).promised <= step.ballot;
 
-  const foundIn = (state: State, { instance, ballot, voted }: Pick<Steps['recover'], 'instance' | 'ballot' | 'voted'>): Found => {
+  const foundIn = (state: State, { instance, ballot, voted }: Pick<Steps['recover'], 'instance' | 'ballot' | 'voted'>): VoteSummary => {
     const { promises } = roundOf(state, instance, ballot);
     const by = Object.keys(voted).map(Number);
     const highest = Math.max(...Object.values(voted));

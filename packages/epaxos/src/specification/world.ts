@@ -2,7 +2,7 @@ import type { World } from '@synod/core/specification';
 import type { InstanceState } from '../acceptor/instance-table.js';
 import { OWNERS_BALLOT } from '../ballots.js';
 import { type Command, NO_OP } from '../command.js';
-import { covers, extendTo, noneOf, ownerOf, type Prefixes, union } from '../instances.js';
+import { covers, emptyPrefixes, extendTo, ownerOf, type Prefixes, union } from '../instances.js';
 import { fastQuorumOf, majorityOf } from '../placement.js';
 import { instanceOf, type Proposal, type Round, roundOf, type State, type Steps, sameProposal } from './specification.js';
 
@@ -23,7 +23,7 @@ export const egalitarianPaxosWorld = ({ members, recoveries }: EgalitarianPaxosW
   const acceptors = Array.from({ length: members }, (_, place) => place);
   /** All majorities, and the sets that are one acceptor short of a majority. */
   const groups = subsetsOf(acceptors).filter(({ length }) => length >= majorityOf(members) - 1);
-  const nothing = freeze(noneOf(members));
+  const nothing = freeze(emptyPrefixes(members));
   const commands = Object.keys(recoveries).map((name) => {
     const instance = Number(name);
     const command: Command = freeze({ ...EVERYTHING, call: instance });
@@ -36,9 +36,9 @@ export const egalitarianPaxosWorld = ({ members, recoveries }: EgalitarianPaxosW
    * none.
    */
   const known = (state: State, at: number, counts: (other: number) => boolean): readonly Prefixes[] => {
-    const all = noneOf(members);
-    const asked = noneOf(members);
-    const told = noneOf(members);
+    const all = emptyPrefixes(members);
+    const asked = emptyPrefixes(members);
+    const told = emptyPrefixes(members);
     for (const { instance: other } of commands) {
       const { status = 'unknown', command } = instanceOf(state, other).acceptors[at] ?? {};
       if (!counts(other) || status === 'unknown' || command?.type === 'no-op') continue;

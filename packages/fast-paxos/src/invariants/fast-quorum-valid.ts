@@ -1,6 +1,6 @@
 import { type ChangingMembers, following, type Invariant, MembersInLog } from '@synod/core/simulation';
+import { describeTriple, findUnsafeTriple } from '../quorum-intersection.js';
 import type { FastQuorumSystem } from '../quorums.js';
-import { describeTriple, tripleOf } from '../triple.js';
 
 /**
  * FastQuorumValid (Lamport, Fast Paxos, §2.2, "Quorum Requirement"): any phase-1 quorum and any two fast quorums share an acceptor. Quorum
@@ -10,7 +10,7 @@ export const fastQuorumValid = (quorum: FastQuorumSystem, changes?: ChangingMemb
   name: 'FastQuorumValid',
   watch: (report) => {
     const check = (one: FastQuorumSystem): void => {
-      const triple = tripleOf(one);
+      const triple = findUnsafeTriple(one);
       if (triple !== undefined) report(describeTriple(triple));
     };
     if (changes !== undefined) return following(new MembersInLog(changes, (one) => check(one as FastQuorumSystem)), { traces: [] });

@@ -1,9 +1,9 @@
 import type { FastOptions } from './options.js';
-import type { FastMode } from './ways.js';
+import type { FastMode } from './strategies.js';
 
 /** Number of decided slots over which the collision rate is computed. */
-const SAMPLE = 32;
-const LONGEST = 16;
+const SAMPLE_SLOTS = 32;
+const MAX_BACKOFF_FACTOR = 16;
 
 /** The default `FastMode`. It closes a ballot if too many slots collide, and backs off exponentially before the next one is opened. */
 export class CollisionRate implements FastMode {
@@ -23,7 +23,7 @@ export class CollisionRate implements FastMode {
   decided(how: 'fast' | 'after a collision'): void {
     this.#decided++;
     if (how === 'after a collision') this.#collided++;
-    if (this.#decided < SAMPLE) return;
+    if (this.#decided < SAMPLE_SLOTS) return;
     this.#tooMany = this.#collided > this.options.collisions * this.#decided;
     if (!this.#tooMany) this.#times = 1;
     this.#decided = 0;
@@ -32,7 +32,7 @@ export class CollisionRate implements FastMode {
 
   closed(now: number): void {
     this.#closedUntil = now + this.options.holdOff * this.#times;
-    this.#times = Math.min(2 * this.#times, LONGEST);
+    this.#times = Math.min(2 * this.#times, MAX_BACKOFF_FACTOR);
     this.#tooMany = false;
     this.#decided = 0;
     this.#collided = 0;

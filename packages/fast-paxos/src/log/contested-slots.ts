@@ -1,14 +1,14 @@
 import { type Entry, EntryType } from '@synod/core/consensus';
 import type { FastQuorumSystem } from '../quorums.js';
-import { Contested } from './contested.js';
-import { isWanted, keyOf, sameValue } from './value.js';
+import { ContestedSlot } from './contested-slot.js';
+import { hasWaitingProposer, keyOf, sameValue } from './value.js';
 
 /** Max number of decided batches to remember, so that a late proposal of one of them is not proposed again. */
-const MAX_DECIDED = 4096;
+const MAX_DECIDED_BATCHES = 4096;
 
 /** The undecided slots of an open ballot, and the batches proposed in them. The caller must bound the number of slots. */
 export class ContestedSlots {
-  readonly #slots = new Map<number, Contested>();
+  readonly #slots = new Map<number, ContestedSlot>();
   /** Keys of the batches that are proposed but not decided. */
   readonly #open = new Set<string>();
   readonly #decided = new Set<string>();
@@ -23,7 +23,7 @@ export class ContestedSlots {
 
   /** Entries that a proposer is waiting for and that have not won a slot yet. */
   get undecided(): readonly Entry[] {
-    return [...this.#slots.values()].flatMap(({ values }) => values.filter(isWanted));
+    return [...this.#slots.values()].flatMap(({ values }) => values.filter(hasWaitingProposer));
   }
 
   isOpen(session: number, seq: number): boolean {
@@ -35,20 +35,20 @@ export class ContestedSlots {
   }
 
   /** Returns the state of a slot, creating it with the start time `now` if necessary. */
-  at(slot: number, now: number): Contested {
+  at(slot: number, now: number): ContestedSlot {
     let contested = this.#slots.get(slot);
-    if (contested === undefined) this.#slots.set(slot, (contested = new Contested(this.quorum, now)));
+    if (contested === undefined) this.#slots.set(slot, (contested = new ContestedSlot(this.quorum, now)));
     return contested;
   }
 
   /** Records a proposal of an entry in a slot, and marks the entry as open. */
-  proposed(contested: Contested, entry: Entry): void {
+  proposed(contested: ContestedSlot, entry: Entry): void {
     this.heard(contested, entry);
     this.#open.add(keyOf(entry));
   }
 
   /** Adds an entry to a slot's known values, without marking it as open. */
-  heard(contested: Contested, entry: Entry): void {
+  heard(contested: ContestedSlot, entry: Entry): void {
     this.#bytes += contested.proposed(entry);
   }
 
@@ -64,6 +64,6 @@ export class ContestedSlots {
 
   #remember(key: string): void {
     this.#decided.add(key);
-    if (this.#decided.size > MAX_DECIDED) this.#decided.delete(this.#decided.values().next().value as string);
+    if (this.#decided.size > MAX_DECIDED_BATCHES) this.#decided.delete(this.#decided.values().next().value as string);
   }
 }

@@ -13,10 +13,10 @@ import {
 import type { CatchUpTimer, Chosen, Learner, Replica, Roster } from '@synod/core/multi-paxos';
 import type { FastQuorumSystem } from '../quorums.js';
 import { FastTallies } from '../tally.js';
+import { type BallotVoters, votersAt } from './ballot-voters.js';
 import type { FastAccepted, FastLearnerMessage, FastPaxosMessage } from './messages.js';
-import { MAX_COUNTED } from './sizes.js';
+import { MAX_COUNTED_SLOTS } from './sizes.js';
 import { sameValue } from './value.js';
-import { type VotingAt, votingAt } from './voting-at.js';
 
 /**
  * The Fast Paxos extension of the Multi-Paxos learner. It counts fast-step votes itself, so it learns a chosen value two message delays
@@ -27,7 +27,7 @@ export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Cho
   /** The highest ballot of any vote received. Votes at lower ballots are not counted. */
   #ballot: Ballot = NO_BALLOT;
   /** The acceptors and quorum system of `#ballot`. */
-  #voting: VotingAt | undefined;
+  #voting: BallotVoters | undefined;
   /** Vote tallies, by slot. */
   readonly #tallies = new Map<number, FastTallies<Entry>>();
   /** The tallies of all slots below this one have been dropped. */
@@ -50,10 +50,10 @@ export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Cho
   fastAccepted({ at, first, entries }: FastAccepted, { node }: Address): void {
     if (!isPlausible(at, this.#ballot, this.roster.membership.newest.era)) return;
     const order = compareBallots(at, this.#ballot);
-    const voting = order > 0 ? votingAt(this.roster, at) : this.#voting;
+    const voting = order > 0 ? votersAt(this.roster, at) : this.#voting;
     if (order < 0 || voting === undefined || !voting.acceptors.includes(node)) return;
     if (order > 0) this.#begin(ballotOf(at), voting);
-    const most = this.replica.next + MAX_COUNTED;
+    const most = this.replica.next + MAX_COUNTED_SLOTS;
     for (const [i, entry] of entries.entries()) {
       const slot = first + i;
       if (slot < this.replica.next || slot >= most) continue;
@@ -87,7 +87,7 @@ export class FastLearner implements Role<FastLearnerMessage | CatchUpTimer | Cho
     this.#stuckAt = next;
   }
 
-  #begin(ballot: Ballot, voting: VotingAt): void {
+  #begin(ballot: Ballot, voting: BallotVoters): void {
     this.#ballot = ballot;
     this.#voting = voting;
     this.#tallies.clear();

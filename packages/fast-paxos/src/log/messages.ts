@@ -49,7 +49,7 @@ export interface FallBack {
  * Sent by the coordinator to proposers with each heartbeat: `ballot` is open, slots from `next` on appear free, and all slots below
  * `commit` are chosen. `time` is the log time.
  */
-export interface Opened {
+export interface BallotOpened {
   readonly kind: 'opened';
   readonly ballot: Ballot;
   readonly next: number;
@@ -58,7 +58,7 @@ export interface Opened {
 }
 
 /** Local, from the learner to the proposer: slots below `next` have votes at `ballot`. */
-export interface Taken {
+export interface SlotsTaken {
   readonly kind: 'taken';
   readonly ballot: Ballot;
   readonly next: number;
@@ -67,7 +67,7 @@ export interface Taken {
 export type FastAcceptorMessage = Any | FastPropose | FastAccepted;
 export type FastLeaderMessage = FastPropose | FastAccepted | FallBack;
 export type FastLearnerMessage = FastAccepted;
-export type FastProposerMessage = Opened | Taken;
+export type FastProposerMessage = BallotOpened | SlotsTaken;
 export type FastMessage = FastAcceptorMessage | FastLeaderMessage | FastLearnerMessage | FastProposerMessage;
 
 /** Any message that a Fast Paxos role may send. */

@@ -2,8 +2,8 @@ import type { Phase2 } from '@synod/core/multi-paxos';
 import type { FastQuorumSystem } from '../quorums.js';
 import { BallotAnnouncer } from './ballot-announcer.js';
 import type { FastEvent } from './events.js';
-import type { Opened } from './messages.js';
-import type { CoordinatorContext } from './ways.js';
+import type { BallotOpened } from './messages.js';
+import type { CoordinatorContext } from './strategies.js';
 
 /**
  * Controls when a ballot's slots are open to proposers. A ballot starts closed. Once everything that earlier ballots may have chosen is
@@ -32,7 +32,7 @@ export class OpenBallot {
   }
 
   /** The announcement of the open ballot for proposers, or undefined while the ballot is closed. */
-  get #opened(): Opened | undefined {
+  get #opened(): BallotOpened | undefined {
     if (this.#from === undefined) return undefined;
     const { next, commit } = this.phase2;
     return { kind: 'opened', ballot: this.leader.ballot, next, commit, time: this.leader.stamp() };

@@ -1,20 +1,20 @@
 import { type Ballot, type Entry, EntryType, emptyEntry, sizeOfEntry, tracesEntries } from '@synod/core/consensus';
 import { Proposals, type Request } from '@synod/core/multi-paxos';
 import type { FastQuorumSystem } from '../quorums.js';
-import type { Contested } from './contested.js';
+import type { ContestedSlot } from './contested-slot.js';
 import { ContestedSlots } from './contested-slots.js';
 import type { FastEvent } from './events.js';
 import type { FastAccepted, FastPropose } from './messages.js';
 import { OpenBallot } from './open-ballot.js';
-import { PIECE_BYTES } from './sizes.js';
-import { isWanted, requestOf } from './value.js';
-import { type Coordinator, type CoordinatorContext, recovered } from './ways.js';
+import { CHUNK_BYTES } from './sizes.js';
+import { type Coordinator, type CoordinatorContext, resolveCollision } from './strategies.js';
+import { hasWaitingProposer, requestOf } from './value.js';
 
 /**
  * Max number of times that all acceptors are asked to vote in a stalled slot, with exponential backoff. After that the leader starts a new
  * ballot.
  */
-const MAX_NUDGES = 3;
+const MAX_STALLED_SLOT_RETRIES = 3;
 
 /**
  * Phase 2 of the Fast Paxos coordinator. It starts as in Multi-Paxos. Once its slots are open to proposers, it counts votes, recovers from
@@ -89,7 +89,7 @@ export class FastPhase2 implements Coordinator {
     for (let at = 0; at < fitting; ) {
       const first = this.next;
       const part: Entry[] = [];
-      for (let bytes = 0; at < fitting && bytes < PIECE_BYTES; at++) {
+      for (let bytes = 0; at < fitting && bytes < CHUNK_BYTES; at++) {
         const entry = entries[at] as Entry;
         // Learners may know the decision before this coordinator does, so the entry must name the learner that replies.
         part.push(entry.learner === '' ? { ...entry, learner: this.#learner } : entry);
@@ -199,7 +199,7 @@ export class FastPhase2 implements Coordinator {
     };
     for (let slot = this.commit; slot < this.#heardBelow; slot++) {
       const filler = this.#seeTo(slot, now);
-      if (filler === undefined || bytes >= PIECE_BYTES) send();
+      if (filler === undefined || bytes >= CHUNK_BYTES) send();
       if (filler === undefined) continue;
       if (fillers.length === 0) first = slot;
       fillers.push(filler);
@@ -219,7 +219,7 @@ export class FastPhase2 implements Coordinator {
     if (this.#recover(slot, contested)) return undefined;
     const filler = contested.values[0] ?? emptyEntry(EntryType.Noop, this.leader.stamp());
     this.#slots.heard(contested, filler);
-    if (++contested.nudges <= MAX_NUDGES) return filler;
+    if (++contested.nudges <= MAX_STALLED_SLOT_RETRIES) return filler;
     this.#opening.fallBack(`slot ${slot} does not settle`);
     return undefined;
   }
@@ -240,7 +240,7 @@ export class FastPhase2 implements Coordinator {
     this.#slots.proposed(this.#contestedAt(slot), entry);
   }
 
-  #contestedAt(slot: number): Contested {
+  #contestedAt(slot: number): ContestedSlot {
     this.#heardBelow = Math.max(this.#heardBelow, slot + 1);
     return this.#slots.at(slot, this.leader.context.now());
   }
@@ -260,12 +260,12 @@ export class FastPhase2 implements Coordinator {
    * Coordinated recovery: treats the votes of the last fast step as phase 1, and proposes at the classic step the value that may have been
    * chosen. Returns false if there are too few votes, or the recovery rule picks no value.
    */
-  #recover(slot: number, contested: Contested): boolean {
+  #recover(slot: number, contested: ContestedSlot): boolean {
     const { context, placement, ballot, recovery } = this.leader;
     const { picked, byValue: votes } = contested.votes.last;
     if (picked === undefined) return false;
     const { forced } = picked;
-    const value = forced ? picked.value : recovered(recovery, { slot, at: ballot, votes }, context);
+    const value = forced ? picked.value : resolveCollision(recovery, { slot, at: ballot, votes }, context);
     if (value === undefined) return false;
     this.#trace({ event: 'collided', ballot, slot, entry: value, forced });
     this.#classic.commander.propose(value, context.now(), slot);
@@ -281,7 +281,7 @@ export class FastPhase2 implements Coordinator {
   }
 
   #lost(entry: Entry): void {
-    if (!isWanted(entry)) {
+    if (!hasWaitingProposer(entry)) {
       if (entry.type !== EntryType.Noop) this.#own = [...this.#own, entry];
       return;
     }

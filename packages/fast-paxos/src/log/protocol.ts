@@ -10,14 +10,14 @@ import {
   replicatedLog,
   Voting,
 } from '@synod/core/multi-paxos';
-import { fastQuorumsOf, namedAfter } from '../quorums.js';
+import { fastQuorumsOf, withProtocolName } from '../quorums.js';
 import { FastAcceptor } from './acceptor.js';
+import { FastValuePicker } from './fast-value-picker.js';
 import { FastLeader } from './leader.js';
 import { FastLearner } from './learner.js';
 import { type FastOptions, withFastDefaults } from './options.js';
-import { FastPicks } from './picks.js';
 import { FastProposer } from './proposer.js';
-import { type FastWays, mostVotes } from './ways.js';
+import { type FastWays, mostVotes } from './strategies.js';
 import { wire } from './wire.js';
 
 /** The settings of a Multi-Paxos log, plus the Fast Paxos settings in `fast`. */
@@ -63,8 +63,8 @@ export const fastPaxosLog = (given: Partial<FastOptions> = {}): LogProtocol => {
       return extended(learner, new FastLearner(context, effects, roster, replica, learner));
     },
     wire,
-    quorumsOf: (acceptors, rule) => namedAfter(NAME, fastQuorumsOf(acceptors, rule)),
-    picksOf: (_, electorate) => FastPicks.after(electorate),
+    quorumsOf: (acceptors, rule) => withProtocolName(NAME, fastQuorumsOf(acceptors, rule)),
+    picksOf: (_, electorate) => FastValuePicker.after(electorate),
     takes: ['election', 'backOff', 'coordinator', 'recovery', 'fastMode'],
     changesMembers: true,
     fingerprint: `${fast.steps} `,

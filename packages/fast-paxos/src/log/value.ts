@@ -6,7 +6,7 @@ export const sameValue = (a: Entry, b: Entry): boolean =>
   sameEntry(a, b) && (a.type === EntryType.Batch || sameBytes(a.payload, b.payload));
 
 /** Returns true if a proposer waits for the entry's outcome, so that it needs another slot if it loses its own. */
-export const isWanted = ({ type }: Entry): boolean => type === EntryType.Batch || type === EntryType.Open;
+export const hasWaitingProposer = ({ type }: Entry): boolean => type === EntryType.Batch || type === EntryType.Open;
 
 /**
  * Reconstructs the request for which an entry was proposed. A batch without a deadline in log time expires with the ballot at which it was

@@ -5,7 +5,7 @@ import {
   learnerWire as classicLearnerWire,
   proposerWire as classicProposerWire,
 } from '@synod/core/multi-paxos';
-import type { Any, FastAccepted, FastPropose, Opened } from './messages.js';
+import type { Any, BallotOpened, FastAccepted, FastPropose } from './messages.js';
 
 const { index, message } = fields;
 
@@ -18,7 +18,9 @@ const fast = {
   >,
   leader: { fastPropose, fastAccepted } satisfies WireMessages<FastPropose | FastAccepted>,
   learner: { fastAccepted } satisfies WireMessages<FastAccepted>,
-  proposer: { opened: message<Opened>('opened', { ballot, next: index, commit: index, time: index }) } satisfies WireMessages<Opened>,
+  proposer: {
+    opened: message<BallotOpened>('opened', { ballot, next: index, commit: index, time: index }),
+  } satisfies WireMessages<BallotOpened>,
 };
 
 /** Codecs for the messages that each role accepts from other nodes: the Multi-Paxos messages, followed by the Fast Paxos ones. */

@@ -13,15 +13,15 @@ import {
   sameBytes,
 } from '@synod/core/consensus';
 import { type Accept, type Ask, type Prepare, type Probe, Voter } from '@synod/core/synod';
-import { Uncoordinated } from '../uncoordinated.js';
+import { UncoordinatedRecovery } from '../uncoordinated-recovery.js';
 import type { Accepted, AcceptorMessage, Any, FastSynodMessage, Proposal } from './messages.js';
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
 
 /** Time that acceptors wait for more votes after a collision, as a fraction of `retry`. */
-const GATHERING = 1 / 10;
+const VOTE_WAIT_FRACTION = 1 / 10;
 
-interface Waiting {
+interface PendingProposal {
   readonly value: Uint8Array;
   readonly proposer: string;
 }
@@ -36,12 +36,12 @@ interface Waiting {
 export class Acceptor implements Admitting<AcceptorMessage> {
   readonly admission: Admission;
   readonly #voter: Voter;
-  readonly #collisions = new Uncoordinated<Uint8Array>(sameBytes);
+  readonly #collisions = new UncoordinatedRecovery<Uint8Array>(sameBytes);
   readonly #firstStep: number;
   /** The ballot whose first step is open to proposers. */
   #open = NO_BALLOT;
   /** A proposal that arrived while no ballot was open. */
-  #waiting: Waiting | undefined;
+  #pendingProposal: PendingProposal | undefined;
 
   constructor(
     private readonly context: ActorContext,
@@ -74,8 +74,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   any({ ballot }: Any, coordinator: Address): void {
     if (!this.#voter.promise('any', ballot, coordinator)) return;
     this.#open = ballot;
-    const waiting = this.#waiting;
-    this.#waiting = undefined;
+    const waiting = this.#pendingProposal;
+    this.#pendingProposal = undefined;
     if (waiting !== undefined) this.#propose(waiting);
   }
 
@@ -109,10 +109,10 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   /** Votes for the first value that arrives. Proposers of later values are sent that vote. */
-  #propose({ value, proposer }: Waiting): void {
+  #propose({ value, proposer }: PendingProposal): void {
     const { promised, voted } = this.#voter.state;
     if (sameBallot(this.#open, NO_BALLOT) || !sameBallot(this.#open, promised)) {
-      this.#waiting = { value: value.slice(), proposer };
+      this.#pendingProposal = { value: value.slice(), proposer };
       return this.#voter.ignore('proposal', 'no fast step is open');
     }
     const at: Step = { ...promised, step: this.#firstStep };
@@ -126,7 +126,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#collisions.add(voter, at, value.slice(), this.placement.quorum);
     if (this.#collisions.heardAll) this.#recover();
     else if (this.#collisions.next !== undefined)
-      this.effects.startTimer('gather', this.options.retry * GATHERING, { kind: 'gatherTimer' });
+      this.effects.startTimer('gather', this.options.retry * VOTE_WAIT_FRACTION, { kind: 'gatherTimer' });
   }
 
   /** Uncoordinated recovery: picks a value and votes for it at the next step, as if the coordinator had proposed it. */

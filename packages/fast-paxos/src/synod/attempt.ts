@@ -1,5 +1,5 @@
 import { type Ballot, NO_BALLOT, type Step, sameBallot, sameBytes } from '@synod/core/consensus';
-import { type LastVote, type Picked, pick } from '../pick.js';
+import { type LastVote, type PickResult, pick } from '../pick.js';
 import type { FastQuorumSystem } from '../quorums.js';
 import { FastTallies } from '../tally.js';
 import type { Promise1b } from './messages.js';
@@ -41,7 +41,7 @@ export class Attempt {
   }
 
   /** Records a promise. Returns the pick if this promise completes the phase-1 quorum. Later promises are ignored. */
-  promise(node: string, { voted, value }: Promise1b): Picked<Uint8Array> | undefined {
+  promise(node: string, { voted, value }: Promise1b): PickResult<Uint8Array> | undefined {
     if (this.#complete) return undefined;
     this.#told.set(node, sameBallot(voted, NO_BALLOT) ? undefined : { at: voted, value: value.slice() });
     this.#complete = this.quorum.isPhase1(new Set(this.#told.keys()));
@@ -84,7 +84,7 @@ export class Attempt {
    * The pick for coordinated recovery, in which votes at the last fast step serve as promises for the classic step. Undefined if there are
    * too few votes.
    */
-  get recovered(): Picked<Uint8Array> | undefined {
+  get recovered(): PickResult<Uint8Array> | undefined {
     return this.#fast.last.picked;
   }
 }

@@ -16,7 +16,7 @@ import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
 
 /** Max interval in ms for resending `Any`. It is resent because a restarted acceptor does not know that the fast step is open. */
-const SLOWEST_ANY = 10_000;
+const MAX_ANY_RESEND_INTERVAL_MS = 10_000;
 
 /**
  * The single-decree coordinator, the role that owns ballots. The first coordinator opens a ballot before any value is proposed, so that
@@ -44,7 +44,7 @@ export class Coordinator implements OwningBallots<CoordinatorMessage> {
     this.ballots = new OwnBallots(context, effects, placement, retry, () => this.#beginIfDue());
     this.#requests = new Requests(context, effects, 'proposer');
     this.#backOff = new BackOff(backOff.least, backOff.most, context.random);
-    this.#openings = new BackOff(retry, SLOWEST_ANY, context.random);
+    this.#openings = new BackOff(retry, MAX_ANY_RESEND_INTERVAL_MS, context.random);
     this.#opens = placement.coordinators[0] === context.self.node;
   }
 

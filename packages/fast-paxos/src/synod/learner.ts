@@ -1,6 +1,6 @@
 import type { ActorContext, Address, Effects, Role } from '@synod/core/consensus';
 import { type AskTimer, type Chosen, finishing, Inquiry, ProposerBelief } from '@synod/core/synod';
-import type { Accepted, FastSynodMessage, LearnerMessage, Seek } from './messages.js';
+import type { Accepted, FastSynodMessage, LearnerMessage, SeekDecision } from './messages.js';
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
 
@@ -40,7 +40,7 @@ export class Learner implements Role<LearnerMessage> {
     return this.placement.learners.includes(this.context.self.node);
   }
 
-  seek({ soon, watches }: Seek): void {
+  seek({ soon, watches }: SeekDecision): void {
     this.#isWatched ||= watches;
     if (this.#inquiry.value !== undefined) this.#tell(this.#inquiry.value);
     else if (soon) this.#inquiry.hasten();

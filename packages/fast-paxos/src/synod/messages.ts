@@ -74,7 +74,7 @@ export interface RecoverTimer {
 // ── to the learner ───────────────────────────────────────────────────────────────────────────────────────────────────
 
 /** Local, from the proposer: a caller wants to know the decision. */
-export interface Seek {
+export interface SeekDecision {
   readonly kind: 'seek';
   /** True for a new caller, for which the learner should query the acceptors immediately. */
   readonly soon: boolean;
@@ -84,7 +84,7 @@ export interface Seek {
 
 export type AcceptorMessage = Prepare | Accept | Any | Proposal | Accepted | Ask | Probe | GatherTimer | Checkpointed | AdmissionMessage;
 export type CoordinatorMessage = Promise1b | Accepted | Nack | Request | RetryTimer | RecoverTimer | BackOffTimer | BallotMessage;
-export type LearnerMessage = Accepted | Chosen | Seek | AskTimer;
+export type LearnerMessage = Accepted | Chosen | SeekDecision | AskTimer;
 /** The messages that the proposer accepts. The learner reuses the `decided` kind of `ClientMessage` to notify the proposer. */
 export type ProposerMessage = Propose | Learn | Watch | LeaderIs | LookTimer | Extract<ClientMessage, { kind: 'decided' }>;
 

@@ -1,6 +1,6 @@
 import { ConfigurationError, type Quorums, type Topology } from '@synod/core';
 import { needRoles } from '@synod/core/consensus';
-import { type FastQuorumSystem, fastQuorumsOf, namedAfter } from '../quorums.js';
+import { type FastQuorumSystem, fastQuorumsOf, withProtocolName } from '../quorums.js';
 
 /** The protocol's name and version. */
 export const NAME = 'fast-synod/1';
@@ -23,7 +23,7 @@ export const placementOf = (topology: Pick<Topology, 'playing'>, quorums?: Quoru
     acceptors,
     learners: topology.playing('learner'),
     proposers: topology.playing('proposer'),
-    quorum: namedAfter(NAME, fastQuorumsOf(acceptors, quorums)),
+    quorum: withProtocolName(NAME, fastQuorumsOf(acceptors, quorums)),
   };
 };
 

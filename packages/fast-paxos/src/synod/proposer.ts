@@ -9,12 +9,12 @@ import {
   ProposerBelief,
   type Watch,
 } from '@synod/core/synod';
-import type { FastSynodMessage, ProposerMessage, Seek } from './messages.js';
+import type { FastSynodMessage, ProposerMessage, SeekDecision } from './messages.js';
 import type { FastSynodOptions } from './options.js';
 import type { Placement } from './placement.js';
 
 /** Max backoff between two requests to coordinators, as a multiple of the initial delay. */
-const SLOWEST_REQUEST = 16;
+const MAX_BACKOFF_FACTOR = 16;
 
 /**
  * The single-decree proposer, the role that serves clients. It sends a client's value directly to all acceptors. If that yields no
@@ -37,7 +37,7 @@ export class Proposer implements Role<ProposerMessage> {
     this.#callers = new Callers(context, effects, {
       role: 'coordinator',
       belief: new ProposerBelief(coordinators[0] as string, coordinators, context.random),
-      pauses: new BackOff(retry, SLOWEST_REQUEST * retry, context.random),
+      pauses: new BackOff(retry, MAX_BACKOFF_FACTOR * retry, context.random),
       // Acceptors that missed the value, or had no open ballot, may still vote for it. A coordinator does not depend on their votes.
       propose: (value) => this.#toAcceptors(value),
     });
@@ -80,7 +80,7 @@ export class Proposer implements Role<ProposerMessage> {
     this.#callers.lookTimer();
   }
 
-  #seek(how: Omit<Seek, 'kind'>): void {
+  #seek(how: Omit<SeekDecision, 'kind'>): void {
     if (this.#decided === undefined) this.effects.send(this.#learner, { kind: 'seek', ...how });
   }
 

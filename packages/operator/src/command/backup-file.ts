@@ -5,9 +5,9 @@ import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { backupCopy } from '@synod/core';
 import { from, lastValueFrom } from 'rxjs';
-import { BrokenOff, calledWrongly, EXIT, Problem } from './problem.js';
+import { CliError, ConnectionLostError, EXIT, usageError } from './cli-error.js';
 
-const ENDING = '.backup';
+const BACKUP_EXTENSION = '.backup';
 
 /** Syncs a file by its descriptor, because Yarn Plug'n'Play does not implement `handle.sync()`. */
 const sync = (handle: FileHandle): Promise<void> => promisify(fs.fsync)(handle.fd);
@@ -15,8 +15,9 @@ const sync = (handle: FileHandle): Promise<void> => promisify(fs.fsync)(handle.f
 /** Returns the path of the backup file: `path` itself or, if that is a directory, a file in it named after the cluster and the time. */
 export const fileFor = async (path: string, cluster: string, keeps: boolean): Promise<string> => {
   const found = await stat(path).catch((): Stats | undefined => undefined);
-  if (found?.isDirectory()) return join(path, `${cluster}-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z${ENDING}`);
-  if (keeps) throw calledWrongly(`--keep counts the backups in a folder, and ${path} is none`);
+  if (found?.isDirectory())
+    return join(path, `${cluster}-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z${BACKUP_EXTENSION}`);
+  if (keeps) throw usageError(`--keep counts the backups in a folder, and ${path} is none`);
   return path;
 };
 
@@ -48,12 +49,12 @@ export const writeChecked = async (file: string, bytes: AsyncIterable<Uint8Array
     await rm(part, { force: true });
     const thrown = error as NodeJS.ErrnoException;
     const why = `no backup was made: ${wordingOf(thrown, file)}`;
-    throw new (isBrokenOff(thrown) ? BrokenOff : Problem)(EXIT.wrong, why, 'NO_BACKUP_MADE');
+    throw new (isBrokenOff(thrown) ? ConnectionLostError : CliError)(EXIT.wrong, why, 'NO_BACKUP_MADE');
   }
 };
 
 /** Error codes returned by Windows and by file systems that cannot sync a directory. They are ignored, since nothing more can be done. */
-const CANNOT_SYNC = ['EINVAL', 'ENOTSUP', 'EISDIR', 'EPERM', 'EACCES'];
+const SYNC_UNSUPPORTED_CODES = ['EINVAL', 'ENOTSUP', 'EISDIR', 'EPERM', 'EACCES'];
 
 /**
  * Syncs the parent directory to make the file's name durable. Otherwise a power cut could lose the new backup while the deletion of older
@@ -65,7 +66,7 @@ const keepNames = async (file: string): Promise<void> => {
     await sync(handle).finally(() => handle.close());
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (!CANNOT_SYNC.includes(String(code)))
+    if (!SYNC_UNSUPPORTED_CODES.includes(String(code)))
       throw new Error(`${file} is whole, but the disk does not confirm its name (${message}). Older backups were left`);
   }
 };
@@ -88,7 +89,9 @@ const wordingOf = (error: NodeJS.ErrnoException, file: string): string => {
 export const deleteOld = async (newest: string, cluster: string, keep: number): Promise<readonly string[]> => {
   const folder = dirname(newest);
   const others = (await readdir(folder))
-    .filter((name) => name !== basename(newest) && TIMED.test(name) && name.replace(TIMED, '') === cluster)
+    .filter(
+      (name) => name !== basename(newest) && TIMESTAMP_SUFFIX_PATTERN.test(name) && name.replace(TIMESTAMP_SUFFIX_PATTERN, '') === cluster,
+    )
     .sort();
   const old = others.slice(0, Math.max(0, others.length + 1 - keep));
   // A concurrent backup into the same directory may delete these files too.
@@ -100,18 +103,18 @@ export const deleteOld = async (newest: string, cluster: string, keep: number): 
  * Deletes temporary files that a killed process left for this file or for another backup of the same cluster, as far as permissions allow.
  */
 const deleteLeft = async (file: string): Promise<void> => {
-  const nameOf = (path: string): string => basename(path).replace(PART, '').replace(TIMED, '');
+  const nameOf = (path: string): string => basename(path).replace(TEMP_SUFFIX_PATTERN, '').replace(TIMESTAMP_SUFFIX_PATTERN, '');
   for (const name of await readdir(dirname(file)).catch((): string[] => [])) {
-    if (!PART.test(name) || nameOf(name) !== nameOf(file)) continue;
+    if (!TEMP_SUFFIX_PATTERN.test(name) || nameOf(name) !== nameOf(file)) continue;
     const part = join(dirname(file), name);
     const found = await stat(part).catch((): Stats | undefined => undefined);
-    if (found !== undefined && Date.now() - found.mtimeMs > ABANDONED) await rm(part, { force: true }).catch(() => {});
+    if (found !== undefined && Date.now() - found.mtimeMs > ABANDONED_AFTER_MS) await rm(part, { force: true }).catch(() => {});
   }
 };
 
 /**
  * Time in ms without a write after which a temporary file counts as abandoned. It is long because verifying a large backup takes a while.
  */
-const ABANDONED = 86_400_000;
-const PART = /\.[0-9a-f]{8}\.part$/;
-const TIMED = /-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ\.backup$/;
+const ABANDONED_AFTER_MS = 86_400_000;
+const TEMP_SUFFIX_PATTERN = /\.[0-9a-f]{8}\.part$/;
+const TIMESTAMP_SUFFIX_PATTERN = /-\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ\.backup$/;

@@ -1,18 +1,18 @@
-import type { OperatorStatus } from '../door/status.js';
-import { look } from './cluster/look.js';
+import type { OperatorStatus } from '../http/status.js';
+import type { AdminAddress } from './admin-address.js';
+import { CliError, EXIT, isTransient, usageError } from './cli-error.js';
+import { fetchStatuses } from './cluster/fetch-statuses.js';
 import type { Command } from './command.js';
+import { bytesText } from './format.js';
 import { interruptible } from './interrupt.js';
-import type { Place } from './place.js';
-import { calledWrongly, EXIT, isPassing, Problem } from './problem.js';
-import { ask, jsonFrom } from './request.js';
-import { bytesText } from './words.js';
+import { jsonFrom, sendRequest } from './request.js';
 
 /** Timeout in ms for the first byte. The node first consults its peers, which takes up to 10 s. */
-const WITHIN = 15_000;
+const FIRST_BYTE_TIMEOUT_MS = 15_000;
 /** Idle timeout in ms, after which the node counts as gone. */
-const SILENCE = 30_000;
+const IDLE_TIMEOUT_MS = 30_000;
 /** Min interval in ms between progress updates. */
-const TELL_EVERY = 500;
+const PROGRESS_INTERVAL_MS = 500;
 
 /** The `synod backup` command, which writes an online backup of a cluster to a file. */
 export const backup: Command = {
@@ -30,17 +30,17 @@ Groups without a log (registers, a single decree) have no such backup: then name
   options: ['at', 'token', 'group', 'keep', 'json', 'help'],
   words: 1,
   run: async ({ places, token, words: [path], values, say }) => {
-    if (path === undefined) throw calledWrongly('backup: name the file or the folder, such as "synod backup shop.backup"');
+    if (path === undefined) throw usageError('backup: name the file or the folder, such as "synod backup shop.backup"');
     const keep = values.keep === undefined ? undefined : Number(values.keep);
-    if (keep !== undefined && !(Number.isInteger(keep) && keep > 0)) throw calledWrongly('--keep needs a whole number above 0');
+    if (keep !== undefined && !(Number.isInteger(keep) && keep > 0)) throw usageError('--keep needs a whole number above 0');
     // Import lazily: only this command needs the library itself, which is slow to load.
     const { deleteOld, fileFor, writeChecked } = await import('./backup-file.js');
     const groups = new URLSearchParams((values.group ?? []).map((name) => ['group', name] as [string, string]));
-    const writeFrom = async ({ place, node, cluster }: Giver) => {
+    const writeFrom = async ({ place, node, cluster }: BackupSource) => {
       const file = await fileFor(path, cluster, keep !== undefined);
-      const answer = await ask(place, `/backup?${groups}`, { token, within: WITHIN });
+      const answer = await sendRequest(place, `/backup?${groups}`, { token, within: FIRST_BYTE_TIMEOUT_MS });
       if (answer.statusCode !== 200) await jsonFrom(place, answer);
-      answer.setTimeout(SILENCE, () => answer.destroy(Object.assign(new Error('it fell silent'), { code: 'ECONNRESET' })));
+      answer.setTimeout(IDLE_TIMEOUT_MS, () => answer.destroy(Object.assign(new Error('it fell silent'), { code: 'ECONNRESET' })));
       const size = await interruptible((interrupted) => {
         interrupted.addEventListener('abort', () => answer.destroy(new Error('it was interrupted; what was there before is as it was')));
         return writeChecked(file, answer, progress());
@@ -58,23 +58,26 @@ Groups without a log (registers, a single decree) have no such backup: then name
   },
 };
 
-interface Giver {
-  readonly place: Place;
+interface BackupSource {
+  readonly place: AdminAddress;
   readonly node: string;
   readonly cluster: string;
 }
 
 /** Runs `write` against one node, and fails over to the next whenever a node goes away before it has sent the whole backup. */
-const fromAnother = async <Written>(places: readonly Place[], write: (giver: Giver) => Promise<Written>): Promise<Written> => {
+const fromAnother = async <Written>(
+  places: readonly AdminAddress[],
+  write: (giver: BackupSource) => Promise<Written>,
+): Promise<Written> => {
   const gone: string[] = [];
-  for (let last: Problem | undefined; ; ) {
+  for (let last: CliError | undefined; ; ) {
     const giver = await giverAmong(places, gone).catch((error) => {
       throw last ?? error;
     });
     try {
       return await write(giver);
     } catch (error) {
-      if (!(error instanceof Problem) || !isPassing(error)) throw error;
+      if (!(error instanceof CliError) || !isTransient(error)) throw error;
       last = error;
       gone.push(giver.node);
     }
@@ -82,13 +85,13 @@ const fromAnother = async <Written>(places: readonly Place[], write: (giver: Giv
 };
 
 /** Picks a running node to take the backup from, preferring one that leads no group and so has less load. */
-const giverAmong = async (places: readonly Place[], gone: readonly string[]): Promise<Giver> => {
-  const running = (await look(places)).flatMap((answer) =>
+const giverAmong = async (places: readonly AdminAddress[], gone: readonly string[]): Promise<BackupSource> => {
+  const running = (await fetchStatuses(places)).flatMap((answer) =>
     'status' in answer && answer.status.state === 'running' && !gone.includes(answer.status.node) ? [answer] : [],
   );
   const leads = ({ node, groups }: OperatorStatus): boolean => Object.values(groups).some(({ leader }) => leader === node);
   const found = running.find(({ status }) => !leads(status)) ?? running[0];
-  if (found === undefined) throw new Problem(EXIT.wrong, 'no node that answers runs yet; "synod status" shows them', 'NOT_RUNNING');
+  if (found === undefined) throw new CliError(EXIT.wrong, 'no node that answers runs yet; "synod status" shows them', 'NOT_RUNNING');
   const { node, cluster = 'synod' } = found.status;
   return { place: found.place, node, cluster };
 };
@@ -97,7 +100,7 @@ const giverAmong = async (places: readonly Place[], gone: readonly string[]): Pr
 const progress = (): ((bytes: number) => void) => {
   let told = Date.now();
   return (bytes) => {
-    if (!process.stderr.isTTY || Date.now() - told < TELL_EVERY) return;
+    if (!process.stderr.isTTY || Date.now() - told < PROGRESS_INTERVAL_MS) return;
     told = Date.now();
     process.stderr.write(`\r${bytesText(bytes)} \x1b[K\r`);
   };

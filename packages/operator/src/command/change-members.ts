@@ -1,32 +1,32 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { changeDone, type MemberChange, mayLose, noMembers } from '../member-words.js';
+import { changeDone, type MemberChange, mayLose, noMembers } from '../member-messages.js';
 import { votersOf } from '../voters.js';
-import { look } from './cluster/look.js';
-import { isBlocked, viewOf } from './cluster/view.js';
-import type { Call } from './command.js';
+import type { AdminAddress } from './admin-address.js';
+import { CliError, EXIT, type Exit, isTransient } from './cli-error.js';
+import { isBlocked, viewOf } from './cluster/cluster-view.js';
+import { fetchStatuses } from './cluster/fetch-statuses.js';
+import type { Invocation } from './command.js';
+import { formatList, withCommands } from './format.js';
 import { interruptible } from './interrupt.js';
-import { type Known, knownBy } from './known-members.js';
-import type { Place } from './place.js';
-import { EXIT, type Exit, isPassing, Problem } from './problem.js';
-import { ask, linesOf, refuseError } from './request.js';
-import { listed, withCommands } from './words.js';
+import { type MembershipView, membershipViews } from './known-members.js';
+import { linesOf, sendRequest, throwIfError } from './request.js';
 
 /** Interval in ms for liveness probes of the contacted node, which sends nothing while a reconfiguration is waiting. */
-const LOOK_EVERY = 2_000;
+const PROBE_INTERVAL_MS = 2_000;
 /** Max time in ms to search for another node to fail over to. */
-const PATIENCE = 15_000;
+const FAILOVER_TIMEOUT_MS = 15_000;
 /** Interval in ms between attempts to find another node. */
-const AGAIN = 500;
+const FAILOVER_RETRY_MS = 500;
 
 /** A requested membership change. */
-export interface Wish {
+export interface RequestedChange {
   readonly change: MemberChange;
   readonly nodes: readonly string[];
 }
 
 /** A planned reconfiguration, as it is presented to the operator beforehand. */
 interface Plan {
-  readonly through: Known;
+  readonly through: MembershipView;
   /** The voters after the change, sorted and comma-separated. */
   readonly voters: string;
   /** The prompt that the operator must confirm, if confirmation is needed. */
@@ -36,23 +36,23 @@ interface Plan {
 }
 
 /** Runs a reconfiguration from the command line: asks for confirmation, submits the change, and reports progress until it completes. */
-export const changeMembers = async (call: Call, wish: Wish): Promise<Exit> => {
-  const { change, nodes } = wish;
-  const { values, say } = call;
-  const answers = await look(call.places);
-  const known = knownBy(answers);
+export const changeMembers = async (invocation: Invocation, requestedChange: RequestedChange): Promise<Exit> => {
+  const { change, nodes } = requestedChange;
+  const { values, say } = invocation;
+  const answers = await fetchStatuses(invocation.places);
+  const known = membershipViews(answers);
   const { list, leaving } = asked(known, nodes);
   const names = list.map(({ node }) => node);
   const strangers = change === 'add' ? undefined : noMembers(nodes, [...names, ...leaving]);
   if (strangers !== undefined)
-    throw new Problem(
+    throw new CliError(
       EXIT.wrong,
       `${strangers}. Nothing was changed${change === 'replace' ? '; "synod members add" takes in new nodes' : ''}`,
       'NO_MEMBER',
     );
   for (const { name: group } of viewOf(answers).groups.filter(isBlocked))
     say(values.json ? JSON.stringify({ group, waitsFor: NO_MAJORITY }) : `group ${group}: ${NO_MAJORITY}`);
-  const plan = await agreed(call, wish, planOf(known, call, wish));
+  const plan = await agreed(invocation, requestedChange, planOf(known, invocation, requestedChange));
   const roles = values.roles?.split(',');
   const body = {
     ...(change !== 'change' && { [change]: nodes }),
@@ -60,17 +60,21 @@ export const changeMembers = async (call: Call, wish: Wish): Promise<Exit> => {
     // A single-node cluster can grow only with `force`.
     force: values.force === true || (change === 'add' && names.length === 1),
   };
-  return interruptible((interrupted) => follow(call, wish, plan, body, interrupted));
+  return interruptible((interrupted) => follow(invocation, requestedChange, plan, body, interrupted));
 };
 
 /**
  * Picks the node to contact: preferably a running one that the change does not affect. A node that is leaving could not report the outcome,
  * and one that is starting makes no changes.
  */
-const asked = (known: readonly [Known, ...Known[]], nodes: readonly string[]): Known =>
+const asked = (known: readonly [MembershipView, ...MembershipView[]], nodes: readonly string[]): MembershipView =>
   known.find(({ node, runs }) => runs && !nodes.includes(node)) ?? known[0];
 
-const planOf = (known: readonly [Known, ...Known[]], { values }: Call, { change, nodes }: Wish): Plan => {
+const planOf = (
+  known: readonly [MembershipView, ...MembershipView[]],
+  { values }: Invocation,
+  { change, nodes }: RequestedChange,
+): Plan => {
   const through = asked(known, nodes);
   const { before, after } = votersOf(through.list, change, nodes, values.roles?.split(','));
   const loses = after.length > 0 && after.length !== before.length ? mayLose(after) : undefined;
@@ -85,15 +89,15 @@ const planOf = (known: readonly [Known, ...Known[]], { values }: Call, { change,
  * Asks for confirmation. If the members change while the prompt is open, the confirmed plan is outdated, so the new plan must be confirmed
  * too.
  */
-const agreed = async (call: Call, wish: Wish, first: Plan): Promise<Plan> => {
+const agreed = async (invocation: Invocation, requestedChange: RequestedChange, first: Plan): Promise<Plan> => {
   let plan = first;
   let shown: string | undefined;
   while (plan.question !== undefined && plan.voters !== shown) {
-    await call.confirm(shown === undefined ? plan.question : `Meanwhile the members have changed. ${plan.question}`);
+    await invocation.confirm(shown === undefined ? plan.question : `Meanwhile the members have changed. ${plan.question}`);
     shown = plan.voters;
-    plan = planOf(knownBy(await look(call.places)), call, wish);
+    plan = planOf(membershipViews(await fetchStatuses(invocation.places)), invocation, requestedChange);
   }
-  if (plan.remark !== undefined) call.say(plan.remark);
+  if (plan.remark !== undefined) invocation.say(plan.remark);
   return plan;
 };
 
@@ -101,23 +105,29 @@ const NO_MAJORITY =
   'nothing can be decided now, so the change waits until a majority of the voting nodes answers: start them. If their disks are lost for good, "synod recover" says what to do';
 
 /** Submits the change and reports its progress until it completes. Fails over to another node if the contacted one goes away. */
-const follow = async (call: Call, wish: Wish, agreedTo: Plan, body: object, interrupted: AbortSignal): Promise<Exit> => {
-  const { values, say } = call;
+const follow = async (
+  invocation: Invocation,
+  requestedChange: RequestedChange,
+  agreedTo: Plan,
+  body: object,
+  interrupted: AbortSignal,
+): Promise<Exit> => {
+  const { values, say } = invocation;
   const told = new Set<string>();
   let plan = agreedTo;
   for (;;) {
     const { place } = plan.through;
-    const isDone = await followAt(call, place, body, told, interrupted);
+    const isDone = await followAt(invocation, place, body, told, interrupted);
     if (isDone) {
-      if (!values.json) say(changeDone(wish.change, wish.nodes));
+      if (!values.json) say(changeDone(requestedChange.change, requestedChange.nodes));
       return EXIT.well;
     }
-    if (interrupted.aborted) throw new Problem(EXIT.wrong, GOES_ON, 'INTERRUPTED');
-    const known = await others(call, place, wish, interrupted);
-    if (interrupted.aborted) throw new Problem(EXIT.wrong, GOES_ON, 'INTERRUPTED');
-    const next = planOf(known, call, wish);
+    if (interrupted.aborted) throw new CliError(EXIT.wrong, INTERRUPTED_MESSAGE, 'INTERRUPTED');
+    const known = await others(invocation, place, requestedChange, interrupted);
+    if (interrupted.aborted) throw new CliError(EXIT.wrong, INTERRUPTED_MESSAGE, 'INTERRUPTED');
+    const next = planOf(known, invocation, requestedChange);
     // Resubmitting the same change reports its progress. If the resulting voters differ, it is a different change and needs confirmation.
-    plan = next.voters === plan.voters ? next : await agreed(call, wish, next);
+    plan = next.voters === plan.voters ? next : await agreed(invocation, requestedChange, next);
     const { node } = plan.through;
     if (values.json) say(JSON.stringify({ gone: place.text, through: node }));
     else say(`the node at ${place.text} does not answer any more; going on through ${node}`);
@@ -125,12 +135,12 @@ const follow = async (call: Call, wish: Wish, agreedTo: Plan, body: object, inte
 };
 
 /**
- * Follows the change through one node. Returns true if it completed, or false if the node went away. Throws `Problem` if the node refuses
+ * Follows the change through one node. Returns true if it completed, or false if the node went away. Throws `CliError` if the node refuses
  * the change.
  */
 const followAt = async (
-  { token, values, say }: Call,
-  place: Place,
+  { token, values, say }: Invocation,
+  place: AdminAddress,
   body: object,
   told: Set<string>,
   interrupted: AbortSignal,
@@ -138,14 +148,14 @@ const followAt = async (
   const gone = new AbortController();
   const signal = AbortSignal.any([interrupted, gone.signal]);
   const watch = setInterval(() => {
-    ask(place, '/livez', { signal }).then(
+    sendRequest(place, '/livez', { signal }).then(
       (answer) => answer.resume(),
       () => gone.abort(),
     );
-  }, LOOK_EVERY);
+  }, PROBE_INTERVAL_MS);
   try {
-    for await (const line of linesOf(place, await ask(place, '/members', { method: 'POST', body, token, signal }))) {
-      refuseError(line);
+    for await (const line of linesOf(place, await sendRequest(place, '/members', { method: 'POST', body, token, signal }))) {
+      throwIfError(line);
       const { group, waitsFor, done } = line as { readonly group?: string; readonly waitsFor?: string; readonly done?: true };
       const text = `${group} ${waitsFor}`;
       if (values.json) say(JSON.stringify(line));
@@ -154,7 +164,7 @@ const followAt = async (
       if (done === true) return true;
     }
   } catch (error) {
-    if (error instanceof Problem && !isPassing(error) && !signal.aborted) throw error;
+    if (error instanceof CliError && !isTransient(error) && !signal.aborted) throw error;
   } finally {
     clearInterval(watch);
     gone.abort();
@@ -162,21 +172,26 @@ const followAt = async (
   return false;
 };
 
-/** Polls until a running node responds, and returns all responding nodes. Throws `Problem` on timeout. */
-const others = async ({ places }: Call, { text }: Place, { nodes }: Wish, signal: AbortSignal): Promise<readonly [Known, ...Known[]]> => {
-  const end = performance.now() + PATIENCE;
+/** Polls until a running node responds, and returns all responding nodes. Throws `CliError` on timeout. */
+const others = async (
+  { places }: Invocation,
+  { text }: AdminAddress,
+  { nodes }: RequestedChange,
+  signal: AbortSignal,
+): Promise<readonly [MembershipView, ...MembershipView[]]> => {
+  const end = performance.now() + FAILOVER_TIMEOUT_MS;
   for (;;) {
-    const known = await look(places, signal).then(knownBy, (error): undefined => {
-      if (!(error instanceof Problem)) throw error;
+    const known = await fetchStatuses(places, signal).then(membershipViews, (error): undefined => {
+      if (!(error instanceof CliError)) throw error;
     });
     if (known !== undefined && asked(known, nodes).runs) return known;
     if (signal.aborted || performance.now() > end)
-      throw new Problem(
+      throw new CliError(
         EXIT.wrong,
         `the node at ${text} is gone, and no other answers${places.length === 1 ? ' at the one address that was given (--at HOST:PORT,HOST:PORT names several)' : ''}; a change that has begun goes on: ask for the same again once a node answers`,
         'NODE_GONE',
       );
-    await sleep(AGAIN, undefined, { signal }).catch(() => undefined);
+    await sleep(FAILOVER_RETRY_MS, undefined, { signal }).catch(() => undefined);
   }
 };
 
@@ -184,11 +199,11 @@ const others = async ({ places }: Call, { text }: Place, { nodes }: Wish, signal
  * The message shown after an interrupt. Each group tries for 10 minutes, like the node's `changeMembers`, and completes a change that is in
  * its log by then. The remaining groups are asked only after that group is done.
  */
-const GOES_ON =
+const INTERRUPTED_MESSAGE =
   'interrupted, and the change goes on without this command, in the group that was told last; if it cannot begin within 10 minutes, it is given up. "synod members" shows what has become of it. Give the same command again to wait for its end, and to change the groups that come after it';
 
 const whatItMeans = (change: MemberChange, nodes: readonly string[], force: boolean): string => {
-  const who = listed(nodes);
+  const who = formatList(nodes);
   const means = {
     add: `${who} will take part.`,
     change: `${who} will play other roles.`,

@@ -1,11 +1,11 @@
-import { believe } from './believe-clocks.js';
-import { clocksOf, logTimesOf, type SeenLogTime } from './cluster/log-time.js';
-import { look } from './cluster/look.js';
-import { viewOf } from './cluster/view.js';
-import type { Call, Command } from './command.js';
+import { EXIT, type Exit, usageError } from './cli-error.js';
+import { viewOf } from './cluster/cluster-view.js';
+import { fetchStatuses } from './cluster/fetch-statuses.js';
+import { clockSkewsOf, type LogTimeView, logTimesOf } from './cluster/log-time.js';
+import type { Command, Invocation } from './command.js';
+import { spanText, table } from './format.js';
 import { groupsIn } from './known-groups.js';
-import { calledWrongly, EXIT, type Exit } from './problem.js';
-import { spanText, table } from './words.js';
+import { resyncLogTime } from './resync-log-time.js';
 
 /** The `synod clocks` command, which shows the skew between log time and the wall clocks, and can correct it. */
 export const clocks: Command = {
@@ -22,15 +22,15 @@ It says first what that will end.
   run: (call) => {
     const [word] = call.words;
     if (word === undefined) return show(call);
-    if (word !== 'believe') throw calledWrongly(`clocks: there is no ${JSON.stringify(word)}; there is "believe", or nothing to see them`);
-    return believe(call);
+    if (word !== 'believe') throw usageError(`clocks: there is no ${JSON.stringify(word)}; there is "believe", or nothing to see them`);
+    return resyncLogTime(call);
   },
 };
 
-const show = async ({ places, values, say }: Call): Promise<Exit> => {
-  const view = viewOf(await look(places));
+const show = async ({ places, values, say }: Invocation): Promise<Exit> => {
+  const view = viewOf(await fetchStatuses(places));
   const times = logTimesOf(view, groupsIn(view, values.group));
-  const known = clocksOf(view);
+  const known = clockSkewsOf(view);
   if (values.json) {
     say(JSON.stringify({ groups: times, clocks: Object.fromEntries(known) }, undefined, 2));
     return EXIT.well;
@@ -50,7 +50,7 @@ const show = async ({ places, values, say }: Call): Promise<Exit> => {
   return EXIT.well;
 };
 
-const cells = ({ group, leader = '-', behind, unknown }: SeenLogTime): readonly string[] => [
+const cells = ({ group, leader = '-', behind, unknown }: LogTimeView): readonly string[] => [
   group,
   leader,
   behind === undefined ? UNKNOWN[unknown ?? 'no leader'](leader) : standing(behind, 'the clocks'),
@@ -59,7 +59,7 @@ const cells = ({ group, leader = '-', behind, unknown }: SeenLogTime): readonly 
 const standing = (behind: number, what: string): string =>
   behind === 0 ? 'right' : `${spanText(Math.abs(behind))} ${behind > 0 ? 'behind' : 'ahead of'} ${what}`;
 
-const UNKNOWN: Readonly<Record<Required<SeenLogTime>['unknown'], (leader: string) => string>> = {
+const UNKNOWN: Readonly<Record<Required<LogTimeView>['unknown'], (leader: string) => string>> = {
   'no leader': () => 'not known: no node leads',
   'leader not asked': (leader) => `not known: name the port of ${leader}, too (--at)`,
   'older version': (leader) => `not known: ${leader} runs an older version`,

@@ -1,10 +1,10 @@
-import type { Given, OptionName } from './options.js';
-import type { Place } from './place.js';
-import type { Exit } from './problem.js';
+import type { AdminAddress } from './admin-address.js';
+import type { Exit } from './cli-error.js';
+import type { OptionName, ParsedArgs } from './options.js';
 
 /** One invocation of a CLI command, with its parsed arguments and its I/O. */
-export interface Call extends Given {
-  readonly places: readonly Place[];
+export interface Invocation extends ParsedArgs {
+  readonly places: readonly AdminAddress[];
   readonly token: string | undefined;
   /** Prints a line of output. */
   say(line: string): void;
@@ -25,5 +25,5 @@ export interface Command {
   readonly allows?: readonly OptionName[];
   /** Max number of positional arguments. */
   readonly words: number;
-  run(call: Call): Promise<Exit>;
+  run(call: Invocation): Promise<Exit>;
 }

@@ -1,12 +1,12 @@
 import type { Member } from '@synod/core';
-import type { OperatorStatus } from '../door/status.js';
-import type { Answer } from './cluster/look.js';
-import type { Place } from './place.js';
-import { EXIT, Problem } from './problem.js';
+import type { OperatorStatus } from '../http/status.js';
+import type { AdminAddress } from './admin-address.js';
+import { CliError, EXIT } from './cli-error.js';
+import type { StatusResult } from './cluster/fetch-statuses.js';
 
 /** One node's view of the membership. */
-export interface Known {
-  readonly place: Place;
+export interface MembershipView {
+  readonly place: AdminAddress;
   readonly node: string;
   readonly list: readonly Member[];
   readonly leaving: readonly string[];
@@ -15,15 +15,15 @@ export interface Known {
 }
 
 /** Returns the membership as each responding node knows it. Leaders come first, and nodes that are still starting come last. */
-export const knownBy = (answers: readonly Answer[]): readonly [Known, ...Known[]] => {
+export const membershipViews = (answers: readonly StatusResult[]): readonly [MembershipView, ...MembershipView[]] => {
   const known = answers.flatMap((answer) => ('status' in answer ? knownOf(answer.place, answer.status) : []));
   const [first, ...others] = known.sort((a, b) => Number(b.leads) - Number(a.leads) || Number(b.runs) - Number(a.runs));
   if (first === undefined)
-    throw new Problem(EXIT.wrong, 'no node that answers knows its cluster yet; "synod why" says what it waits for', 'NOT_RUNNING');
+    throw new CliError(EXIT.wrong, 'no node that answers knows its cluster yet; "synod why" says what it waits for', 'NOT_RUNNING');
   return [first, ...others];
 };
 
-const knownOf = (place: Place, { node, state, members, groups }: OperatorStatus): readonly Known[] =>
+const knownOf = (place: AdminAddress, { node, state, members, groups }: OperatorStatus): readonly MembershipView[] =>
   members === undefined
     ? []
     : [{ place, node, ...members, leads: Object.values(groups).some(({ leader }) => leader === node), runs: state === 'running' }];

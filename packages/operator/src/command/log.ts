@@ -1,8 +1,8 @@
+import { EXIT, usageError } from './cli-error.js';
 import type { Command } from './command.js';
-import { calledWrongly, EXIT } from './problem.js';
 
 /** Default number of records to print. */
-const LAST = 20;
+const DEFAULT_RECORD_COUNT = 20;
 
 /** The `synod log` command, which inspects the data directory of a stopped node. */
 export const log: Command = {
@@ -16,9 +16,9 @@ file and offset. Of a node that runs it says so: take a copy of nothing else tha
   options: ['last', 'json', 'help'],
   words: 1,
   run: async ({ words: [directory], values, say }) => {
-    if (directory === undefined) throw calledWrongly('log: name the data directory of a node, such as "synod log ./data/a"');
-    const last = values.last === undefined ? LAST : Number(values.last);
-    if (!(Number.isInteger(last) && last >= 0)) throw calledWrongly('--last needs a whole number');
+    if (directory === undefined) throw usageError('log: name the data directory of a node, such as "synod log ./data/a"');
+    const last = values.last === undefined ? DEFAULT_RECORD_COUNT : Number(values.last);
+    if (!(Number.isInteger(last) && last >= 0)) throw usageError('--last needs a whole number');
     // Import lazily: only this command needs the storages, which are slow to load.
     const [{ traceLine }, { readNode }, { nodeText }] = await Promise.all([
       import('@synod/core'),

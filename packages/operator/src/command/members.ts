@@ -1,10 +1,10 @@
-import type { MemberChange } from '../member-words.js';
+import type { MemberChange } from '../member-messages.js';
 import { changeMembers } from './change-members.js';
-import { look } from './cluster/look.js';
-import type { Call, Command } from './command.js';
-import { knownBy } from './known-members.js';
-import { calledWrongly, EXIT, type Exit } from './problem.js';
-import { listed, table } from './words.js';
+import { EXIT, type Exit, usageError } from './cli-error.js';
+import { fetchStatuses } from './cluster/fetch-statuses.js';
+import type { Command, Invocation } from './command.js';
+import { formatList, table } from './format.js';
+import { membershipViews } from './known-members.js';
 
 const CHANGES = ['add', 'remove', 'replace', 'change'] as const satisfies readonly MemberChange[];
 type Change = (typeof CHANGES)[number];
@@ -28,24 +28,24 @@ called again: the change goes on.
     const [change, ...nodes] = call.words;
     if (change === undefined) return list(call);
     if (!isChange(change))
-      throw calledWrongly(`members: there is no ${JSON.stringify(change)}; there are ${CHANGES.join(', ')}, or nothing to see them`);
-    if (nodes.length === 0) throw calledWrongly(`members ${change}: name a node behind it, such as "synod members ${change} b"`);
+      throw usageError(`members: there is no ${JSON.stringify(change)}; there are ${CHANGES.join(', ')}, or nothing to see them`);
+    if (nodes.length === 0) throw usageError(`members ${change}: name a node behind it, such as "synod members ${change} b"`);
     const { roles } = call.values;
     if (change === 'change' ? roles === undefined : roles !== undefined && change !== 'add')
-      throw calledWrongly(`members ${change}: ${roles === undefined ? 'say what they are to play by' : 'there is no'} --roles`);
+      throw usageError(`members ${change}: ${roles === undefined ? 'say what they are to play by' : 'there is no'} --roles`);
     return changeMembers(call, { change, nodes });
   },
 };
 
 const isChange = (word: string): word is Change => (CHANGES as readonly string[]).includes(word);
 
-const list = async ({ places, values, say }: Call): Promise<Exit> => {
-  const [{ list, leaving }] = knownBy(await look(places));
+const list = async ({ places, values, say }: Invocation): Promise<Exit> => {
+  const [{ list, leaving }] = membershipViews(await fetchStatuses(places));
   if (values.json) say(JSON.stringify({ members: list, leaving }, undefined, 2));
   else {
     const rows = list.map(({ node, roles, at = '-', answers }) => [node, answers ? 'yes' : 'no', at, roles.join(', ')]);
     for (const line of table([['NODE', 'ANSWERS', 'AT', 'ROLES'], ...rows])) say(line);
-    if (leaving.length > 0) say(`\n${listed(leaving)} must stay on until the change is done that leaves them out`);
+    if (leaving.length > 0) say(`\n${formatList(leaving)} must stay on until the change is done that leaves them out`);
   }
   return EXIT.well;
 };

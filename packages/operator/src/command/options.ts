@@ -1,6 +1,6 @@
 import { type ParseArgsConfig, parseArgs } from 'node:util';
+import { usageError } from './cli-error.js';
 import { nearest } from './nearest.js';
-import { calledWrongly } from './problem.js';
 
 /** The options of all commands. Each command lists the ones that it accepts. */
 export const OPTIONS = {
@@ -30,7 +30,7 @@ export const OPTIONS = {
 export type OptionName = keyof typeof OPTIONS;
 
 /** The parsed command line: option values and positional arguments (`words`). */
-export interface Given {
+export interface ParsedArgs {
   readonly values: ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>['values'];
   readonly words: readonly string[];
 }
@@ -39,7 +39,7 @@ export interface Given {
  * Parses the command line. Options may come before or after positional arguments. Throws `Problem` for an unknown option or a missing
  * value.
  */
-export const read = (args: readonly string[]): Given => {
+export const parseCommandLine = (args: readonly string[]): ParsedArgs => {
   const { values, positionals, tokens } = parseArgs({
     args: [...args],
     options: OPTIONS,
@@ -50,13 +50,13 @@ export const read = (args: readonly string[]): Given => {
   for (const token of tokens) {
     if (token.kind !== 'option') continue;
     const { name, rawName, value, inlineValue } = token;
-    if (!Object.hasOwn(OPTIONS, name)) throw calledWrongly(noOption(name, rawName));
+    if (!Object.hasOwn(OPTIONS, name)) throw usageError(noOption(name, rawName));
     const takesValue = OPTIONS[name as OptionName].type === 'string';
-    if (!takesValue && value !== undefined) throw calledWrongly(`${rawName} takes no value, and was given ${JSON.stringify(value)}`);
+    if (!takesValue && value !== undefined) throw usageError(`${rawName} takes no value, and was given ${JSON.stringify(value)}`);
     if (takesValue && (value === undefined || value === '' || (!inlineValue && value.startsWith('-'))))
-      throw calledWrongly(`${rawName} needs a value behind it`);
+      throw usageError(`${rawName} needs a value behind it`);
   }
-  return { values: values as Given['values'], words: positionals };
+  return { values: values as ParsedArgs['values'], words: positionals };
 };
 
 const noOption = (name: string, rawName: string): string => {
@@ -67,10 +67,15 @@ const noOption = (name: string, rawName: string): string => {
 /**
  * Throws `Problem` if an option was given that the command does not accept. Options in `silently` are accepted but not listed in the error.
  */
-export const allowOnly = (command: string, { values }: Given, allowed: readonly OptionName[], silently: readonly OptionName[]): void => {
+export const allowOnly = (
+  command: string,
+  { values }: ParsedArgs,
+  allowed: readonly OptionName[],
+  silently: readonly OptionName[],
+): void => {
   const other = Object.keys(values).find((name) => ![...allowed, ...silently].includes(name as OptionName));
   if (other !== undefined)
-    throw calledWrongly(`"synod ${command}" has no option --${other}; it has ${allowed.map((name) => `--${name}`).join(', ')}`);
+    throw usageError(`"synod ${command}" has no option --${other}; it has ${allowed.map((name) => `--${name}`).join(', ')}`);
 };
 
 /** Formats the help text of the named options, one aligned line each. */

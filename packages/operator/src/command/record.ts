@@ -1,14 +1,14 @@
-import type { OperatorStatus } from '../door/status.js';
-import { look } from './cluster/look.js';
-import { silentText } from './cluster/silent.js';
+import type { OperatorStatus } from '../http/status.js';
+import type { AdminAddress } from './admin-address.js';
+import { CliError, EXIT } from './cli-error.js';
+import { fetchStatuses } from './cluster/fetch-statuses.js';
+import { unresponsiveText } from './cluster/unresponsive-text.js';
 import type { Command } from './command.js';
-import type { Place } from './place.js';
-import { EXIT, Problem } from './problem.js';
-import { ask, jsonFrom } from './request.js';
-import { bytesText, listed, table } from './words.js';
+import { bytesText, formatList, table } from './format.js';
+import { jsonFrom, sendRequest } from './request.js';
 
 /** Idle timeout in ms while downloading a node's traces. */
-const SILENCE = 30_000;
+const IDLE_TIMEOUT_MS = 30_000;
 
 /** `synod record`: downloads the traces that all nodes have recorded, into files that the playground can open. */
 export const record: Command = {
@@ -24,26 +24,26 @@ What callers have written is not in it, unless the nodes were told to record tha
   options: ['at', 'token', 'json', 'help'],
   words: 1,
   run: async ({ places, token, words: [given], values, say }) => {
-    const answers = await look(places);
+    const answers = await fetchStatuses(places);
     const folder = given ?? `traces-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
-    const { Moments } = await import('./traces/moments.js');
+    const { Moments } = await import('./traces/incident-files.js');
     const moments = new Moments(folder);
-    const missing: Missing[] = [];
+    const missing: FailedDownload[] = [];
     for (const answer of answers) {
       if ('problem' in answer) continue;
       const { place, status } = answer;
       await collect(place, status, token, moments).catch((error) => {
-        if (!(error instanceof Problem)) throw error;
+        if (!(error instanceof CliError)) throw error;
         missing.push({ node: status.node, problem: error });
       });
     }
     const files = await moments.end();
-    if (files.length === 0) throw missing[0]?.problem ?? new Problem(EXIT.wrong, 'no node has recorded anything', 'NO_RECORDER');
+    if (files.length === 0) throw missing[0]?.problem ?? new CliError(EXIT.wrong, 'no node has recorded anything', 'NO_RECORDER');
     const silent = answers.flatMap((answer) => ('problem' in answer ? [answer] : []));
-    const notes = [...missing.map(({ node, problem }) => `node ${node} is not in it: ${problem.message}`), ...silentText(silent)];
+    const notes = [...missing.map(({ node, problem }) => `node ${node} is not in it: ${problem.message}`), ...unresponsiveText(silent)];
     if (values.json) say(JSON.stringify({ folder, files, missing: notes }));
     else {
-      for (const row of table(files.map(({ file, nodes, why, bytes }) => [file, bytesText(bytes), listed(nodes), why]))) say(row);
+      for (const row of table(files.map(({ file, nodes, why, bytes }) => [file, bytesText(bytes), formatList(nodes), why]))) say(row);
       for (const note of notes) say(note);
       say('To see what happened, drop a file on the playground.');
     }
@@ -51,22 +51,22 @@ What callers have written is not in it, unless the nodes were told to record tha
   },
 };
 
-interface Missing {
+interface FailedDownload {
   readonly node: string;
-  readonly problem: Problem;
+  readonly problem: CliError;
 }
 
-const collect = async (place: Place, { node }: OperatorStatus, token: string | undefined, moments: Collects): Promise<void> => {
-  const answer = await ask(place, '/traces', { token });
+const collect = async (place: AdminAddress, { node }: OperatorStatus, token: string | undefined, moments: TraceSink): Promise<void> => {
+  const answer = await sendRequest(place, '/traces', { token });
   if (answer.statusCode === 404 && answer.headers['content-type'] !== 'application/json') {
     answer.destroy();
-    throw new Problem(EXIT.wrong, `its version of Synod is too old to record; upgrade node ${node}`, 'OLD_NODE');
+    throw new CliError(EXIT.wrong, `its version of Synod is too old to record; upgrade node ${node}`, 'OLD_NODE');
   }
   if (answer.statusCode !== 200) await jsonFrom(place, answer);
-  answer.setTimeout(SILENCE, () => answer.destroy(new Error('it fell silent')));
+  answer.setTimeout(IDLE_TIMEOUT_MS, () => answer.destroy(new Error('it fell silent')));
   await moments.take(node, answer);
 };
 
-interface Collects {
+interface TraceSink {
   take(node: string, packed: AsyncIterable<Uint8Array>): Promise<void>;
 }

@@ -1,17 +1,17 @@
 import { type IncomingMessage, request } from 'node:http';
 import { oneLine } from '@synod/core/text';
-import type { Place } from './place.js';
-import { BrokenOff, EXIT, Problem } from './problem.js';
-import { HANGS, NOTHING_LISTENS } from './words.js';
+import type { AdminAddress } from './admin-address.js';
+import { CliError, ConnectionLostError, EXIT } from './cli-error.js';
+import { HANGS, NOTHING_LISTENS } from './format.js';
 
 /** Max time in ms to wait for a node to start responding to a request that it can answer immediately. */
-const PATIENCE = 3_000;
+const RESPONSE_TIMEOUT_MS = 3_000;
 
 /** By default Node.js abandons each address of a host, except the last, after 250 ms. That is too short for a distant host. */
-const FAR = { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 1_500 } as const;
+const CONNECT_OPTIONS = { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 1_500 } as const;
 
 /** Options of an HTTP request to a node. */
-export interface Asked {
+export interface AdminRequestOptions {
   readonly method?: 'GET' | 'POST';
   readonly body?: unknown;
   readonly token?: string | undefined;
@@ -22,18 +22,18 @@ export interface Asked {
 }
 
 /**
- * Sends an HTTP request to a node's admin port, and resolves when the response headers arrive. Throws `Problem` if the node is unreachable
+ * Sends an HTTP request to a node's admin port, and resolves when the response headers arrive. Throws `CliError` if the node is unreachable
  * or rejects the token.
  */
-export const ask = (
-  place: Place,
+export const sendRequest = (
+  adminAddress: AdminAddress,
   path: string,
-  { method = 'GET', body, token, within = PATIENCE, signal }: Asked = {},
+  { method = 'GET', body, token, within = RESPONSE_TIMEOUT_MS, signal }: AdminRequestOptions = {},
 ): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => {
     const headers = { ...(token !== undefined && { authorization: `Bearer ${token}` }), connection: 'close' };
-    const { host, port } = place;
-    const asked = request({ ...FAR, host, port, path, method, headers, agent: false, ...(signal && { signal }) });
+    const { host, port } = adminAddress;
+    const asked = request({ ...CONNECT_OPTIONS, host, port, path, method, headers, agent: false, ...(signal && { signal }) });
     let isThere = false;
     asked.once('socket', (socket) => {
       isThere = !socket.connecting;
@@ -46,26 +46,26 @@ export const ask = (
       answer.destroy();
       const what = token === undefined ? 'wants its token' : 'has another token';
       reject(
-        new Problem(
+        new CliError(
           EXIT.wrong,
-          `the node at ${place.text} ${what}: give that by --token TOKEN, SYNOD_TOKEN or SYNOD_TOKEN_FILE`,
+          `the node at ${adminAddress.text} ${what}: give that by --token TOKEN, SYNOD_TOKEN or SYNOD_TOKEN_FILE`,
           'NOT_ALLOWED',
         ),
       );
     });
     asked.once('error', (error: NodeJS.ErrnoException) => {
       clearTimeout(late);
-      reject(new Problem(EXIT.nobodyAnswers, `nobody answers at ${place.text}: ${wordingOf(error)}`, 'NOBODY_ANSWERS'));
+      reject(new CliError(EXIT.nobodyAnswers, `nobody answers at ${adminAddress.text}: ${wordingOf(error)}`, 'NOBODY_ANSWERS'));
     });
     asked.end(body === undefined ? undefined : JSON.stringify(body));
   });
 
 const wordingOf = ({ code, message }: NodeJS.ErrnoException): string =>
-  (code?.startsWith('HPE_') && NO_HTTP) || (code !== undefined && WORDS[code]) || message || code || 'for no known reason';
+  (code?.startsWith('HPE_') && NO_HTTP) || (code !== undefined && REASONS_BY_CODE[code]) || message || code || 'for no known reason';
 
 const NO_HTTP = 'what listens there speaks no HTTP, as ports for nodes and for Redis clients do; give the port of operator()';
 
-const WORDS: Readonly<Record<string, string>> = {
+const REASONS_BY_CODE: Readonly<Record<string, string>> = {
   ECONNREFUSED: NOTHING_LISTENS,
   ECONNRESET: 'the connection was ended',
   EHOSTUNREACH: 'there is no way to that host',
@@ -87,50 +87,58 @@ export const textOf = async (answer: IncomingMessage, most = Number.POSITIVE_INF
 };
 
 /** Yields the values of a newline-delimited JSON response as they arrive. */
-export async function* linesOf(place: Place, answer: IncomingMessage): AsyncGenerator<unknown> {
+export async function* linesOf(adminAddress: AdminAddress, answer: IncomingMessage): AsyncGenerator<unknown> {
   let rest = '';
   answer.setEncoding('utf8');
   for await (const chunk of answer) {
     const lines = (rest + chunk).split('\n');
     rest = lines.pop() as string;
-    for (const line of lines) if (line !== '') yield valueIn(place, line);
+    for (const line of lines) if (line !== '') yield valueIn(adminAddress, line);
   }
 }
 
 /**
- * Parses a response body as JSON. If the node refused the request, throws `Problem` with the node's error. `silence` is the idle timeout in
+ * Parses a response body as JSON. If the node refused the request, throws `CliError` with the node's error. `silence` is the idle timeout in
  * ms.
  */
-export const jsonFrom = async <Answer>(place: Place, answer: IncomingMessage, silence = PATIENCE): Promise<Answer> => {
+export const jsonFrom = async <Answer>(
+  adminAddress: AdminAddress,
+  answer: IncomingMessage,
+  silence = RESPONSE_TIMEOUT_MS,
+): Promise<Answer> => {
   answer.setTimeout(silence, () => answer.destroy(new Error(HANGS)));
   const text = await textOf(answer).catch((error: NodeJS.ErrnoException) => {
-    throw new BrokenOff(EXIT.wrong, `the node at ${place.text} broke off its answer: ${wordingOf(error)}`, 'NOBODY_ANSWERS');
+    throw new ConnectionLostError(
+      EXIT.wrong,
+      `the node at ${adminAddress.text} broke off its answer: ${wordingOf(error)}`,
+      'NOBODY_ANSWERS',
+    );
   });
   let value: unknown;
   try {
-    value = valueIn(place, text);
+    value = valueIn(adminAddress, text);
   } catch {
-    throw new Problem(
+    throw new CliError(
       EXIT.wrong,
-      `what answers at ${place.text} is no node of Synod, or an older one; give the port of its part operator()`,
+      `what answers at ${adminAddress.text} is no node of Synod, or an older one; give the port of its part operator()`,
       'NOT_A_NODE',
     );
   }
-  refuseError(value);
+  throwIfError(value);
   return value as Answer;
 };
 
-/** Throws `Problem` if `value` is a node's error response. */
-export const refuseError = (value: unknown): void => {
+/** Throws `CliError` if `value` is a node's error response. */
+export const throwIfError = (value: unknown): void => {
   const { error } = value as { readonly error?: { readonly code: string; readonly message: string } };
-  if (error !== undefined) throw new Problem(EXIT.wrong, error.message, error.code);
+  if (error !== undefined) throw new CliError(EXIT.wrong, error.message, error.code);
 };
 
 /**
  * Parses JSON and, for terminal output, reduces every string in it to one line. A response is untrusted: it may contain strings from the
  * node's callers, or not come from a node at all.
  */
-const valueIn = ({ forPrograms }: Place, json: string): unknown => {
+const valueIn = ({ forPrograms }: AdminAddress, json: string): unknown => {
   const value: unknown = JSON.parse(json);
   return forPrograms ? value : inLines(value);
 };

@@ -1,14 +1,14 @@
-import { look } from './cluster/look.js';
+import type { AdminAddress } from './admin-address.js';
+import { CliError, EXIT, usageError } from './cli-error.js';
+import { viewOf } from './cluster/cluster-view.js';
+import { fetchStatuses } from './cluster/fetch-statuses.js';
 import { quarantinesOf } from './cluster/quarantines.js';
-import { viewOf } from './cluster/view.js';
 import type { Command } from './command.js';
 import { groupsIn } from './known-groups.js';
-import type { Place } from './place.js';
-import { calledWrongly, EXIT, Problem } from './problem.js';
-import { ask, jsonFrom } from './request.js';
+import { jsonFrom, sendRequest } from './request.js';
 
 /** Request timeout in ms. It exceeds the node's own timeout of 10 s. */
-const TIMEOUT_MS = 15_000;
+const REQUEST_TIMEOUT_MS = 15_000;
 
 /** `synod skip`: cancels the commands of a quarantined slot. */
 export const skip: Command = {
@@ -25,28 +25,28 @@ them is at fault: nothing was skipped, so restart it and name that command too.
   options: ['at', 'token', 'group', 'command', 'force', 'yes', 'json', 'help'],
   words: 1,
   run: async ({ places, words: [word = ''], values, token, say, confirm }) => {
-    if (!/^\d+$/.test(word)) throw calledWrongly('skip: name the slot that "synod why" shows, such as "synod skip 1207"');
+    if (!/^\d+$/.test(word)) throw usageError('skip: name the slot that "synod why" shows, such as "synod skip 1207"');
     const slot = Number(word);
     if (values.command?.some((each) => !/^\d+$/.test(each)))
-      throw calledWrongly('skip: --command takes the number that "synod why" shows in front of a command, such as "--command 2"');
+      throw usageError('skip: --command takes the number that "synod why" shows in front of a command, such as "--command 2"');
     const chosen = values.command?.map(Number);
-    const view = viewOf(await look(places));
+    const view = viewOf(await fetchStatuses(places));
     const [found, another] = quarantinesOf(groupsIn(view, values.group)).filter((each) => each.slot === slot);
     if (found === undefined)
-      throw new Problem(
+      throw new CliError(
         EXIT.wrong,
         `no node that was asked has quarantined slot ${slot}; "synod why" shows what is wrong`,
         'NOT_QUARANTINED',
       );
-    if (another !== undefined) throw calledWrongly(`slot ${slot} is quarantined in several groups; name one with --group`);
+    if (another !== undefined) throw usageError(`slot ${slot} is quarantined in several groups; name one with --group`);
     const { group, commands, batch, threw, nodes } = found;
     const all = threw === undefined || batch === undefined ? commands : `those of ${commands} that throw`;
     const cancelled = chosen?.map((position) => batch?.[position] ?? `number ${position}`).join(', ') ?? all;
     if (!values.yes) await confirm(`These commands in slot ${slot} of group ${group} will have no effect: ${cancelled}.`);
     // A node that has reported its status has a known address.
-    const place = view.nodes.find(({ name }) => name === nodes[0])?.place as Place;
+    const place = view.nodes.find(({ name }) => name === nodes[0])?.place as AdminAddress;
     const body = { group, slot, commands: chosen, force: values.force === true };
-    await jsonFrom(place, await ask(place, '/skip', { method: 'POST', body, token, within: TIMEOUT_MS }));
+    await jsonFrom(place, await sendRequest(place, '/skip', { method: 'POST', body, token, within: REQUEST_TIMEOUT_MS }));
     say(values.json ? JSON.stringify({ group, slot }) : `slot ${slot} of group ${group} was skipped`);
     return EXIT.well;
   },

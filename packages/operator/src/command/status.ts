@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Answer, look } from './cluster/look.js';
-import { type View, viewOf } from './cluster/view.js';
-import type { Call, Command } from './command.js';
+import { CliError, EXIT, type Exit } from './cli-error.js';
+import { type ClusterView, viewOf } from './cluster/cluster-view.js';
+import { fetchStatuses, type StatusResult } from './cluster/fetch-statuses.js';
+import type { Command, Invocation } from './command.js';
+import { findingsOf, hasProblems } from './diagnosis/diagnosis.js';
 import { interruptible } from './interrupt.js';
-import { EXIT, type Exit, Problem } from './problem.js';
 import { statusText } from './status-text.js';
-import { findingsOf, isWrong } from './why/diagnosis.js';
 
 /** Polling interval of `--watch`, in ms. */
-const AGAIN = 1_000;
+const WATCH_INTERVAL_MS = 1_000;
 
 /** `synod status`: prints the nodes, the groups and their problems. */
 export const status: Command = {
@@ -26,30 +26,30 @@ SYNC is how long its disk took on average within the last minute, and SLOWEST ho
   run: (call) => (call.values.watch ? interruptible((interrupted) => watch(call, interrupted)) : once(call)),
 };
 
-const once = async ({ places, values, say }: Call): Promise<Exit> => {
-  const { view, findings, lines } = shown(await look(places));
+const once = async ({ places, values, say }: Invocation): Promise<Exit> => {
+  const { view, findings, lines } = shown(await fetchStatuses(places));
   if (values.json) say(jsonOf(view, findings, 2));
   else for (const line of lines) say(line);
-  return isWrong(findings) ? EXIT.wrong : EXIT.well;
+  return hasProblems(findings) ? EXIT.wrong : EXIT.well;
 };
 
-const shown = (answers: readonly Answer[]) => {
+const shown = (answers: readonly StatusResult[]) => {
   const view = viewOf(answers);
   const findings = findingsOf(view);
   return { view, findings, lines: statusText(view, findings) };
 };
 
 /** Polls and prints the status until interrupted. On a terminal it redraws in place; otherwise it appends each report. */
-const watch = async ({ places, values, say }: Call, interrupted: AbortSignal): Promise<Exit> => {
+const watch = async ({ places, values, say }: Invocation, interrupted: AbortSignal): Promise<Exit> => {
   const { isTTY } = process.stdout;
   while (!interrupted.aborted) {
-    const { json, lines } = await look(places, interrupted).then(
+    const { json, lines } = await fetchStatuses(places, interrupted).then(
       (answers) => {
         const { view, findings, lines } = shown(answers);
         return { json: jsonOf(view, findings), lines };
       },
       (error) => {
-        if (error instanceof Problem)
+        if (error instanceof CliError)
           return { json: JSON.stringify({ error: { code: error.code, message: error.message } }), lines: [error.message] };
         throw error;
       },
@@ -58,15 +58,15 @@ const watch = async ({ places, values, say }: Call, interrupted: AbortSignal): P
     if (values.json) say(json);
     else if (isTTY) process.stdout.write(`\x1b[H${lines.flatMap((line) => line.split('\n')).join('\x1b[K\n')}\x1b[K\n\x1b[J`);
     else for (const line of [...lines, '']) say(line);
-    await sleep(AGAIN, undefined, { signal: interrupted }).catch(() => undefined);
+    await sleep(WATCH_INTERVAL_MS, undefined, { signal: interrupted }).catch(() => undefined);
   }
   return EXIT.well;
 };
 
-const jsonOf = ({ nodes, groups, silent }: View, findings: ReturnType<typeof findingsOf>, indent?: number): string =>
+const jsonOf = ({ nodes, groups, silent }: ClusterView, findings: ReturnType<typeof findingsOf>, indent?: number): string =>
   JSON.stringify(
     {
-      well: !isWrong(findings),
+      well: !hasProblems(findings),
       nodes: nodes.map(({ place, clock: _, ...node }) => ({ ...node, ...(place && { at: place.text }) })),
       groups: groups.map(({ told: _, behind, ...group }) => ({ ...group, behind: Object.fromEntries(behind) })),
       silent: silent.map(({ place, problem }) => ({ at: place.text, code: problem.code, reason: problem.message })),

@@ -1,5 +1,5 @@
 import { secretIn } from '../secrets.js';
-import { calledWrongly } from './problem.js';
+import { usageError } from './cli-error.js';
 
 const TOKEN = 'SYNOD_TOKEN';
 
@@ -9,7 +9,7 @@ const TOKEN = 'SYNOD_TOKEN';
  */
 export const tokenFrom = (given: string | undefined, env: NodeJS.ProcessEnv): string | undefined => {
   const refuse = (message: string): never => {
-    throw calledWrongly(message);
+    throw usageError(message);
   };
   const token = given ?? secretIn(env, TOKEN, refuse);
   if (token !== undefined && !/^[\x21-\x7e]+$/.test(token))

@@ -1,17 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { look } from './cluster/look.js';
-import { type View, viewOf } from './cluster/view.js';
-import type { Call, Command } from './command.js';
+import type { AdminAddress } from './admin-address.js';
+import { CliError, EXIT, isTransient, usageError } from './cli-error.js';
+import { type ClusterView, viewOf } from './cluster/cluster-view.js';
+import { fetchStatuses } from './cluster/fetch-statuses.js';
+import type { Command, Invocation } from './command.js';
+import { formatList, groupsText } from './format.js';
 import { groupsIn } from './known-groups.js';
-import type { Place } from './place.js';
-import { calledWrongly, EXIT, isPassing, Problem } from './problem.js';
-import { ask, jsonFrom } from './request.js';
-import { groupsText, listed } from './words.js';
+import { jsonFrom, sendRequest } from './request.js';
 
 /** Max time in ms to wait for the leadership transfer. The node itself times out after 5 s. */
-const WITHIN = 10_000;
+const TRANSFER_TIMEOUT_MS = 10_000;
 /** Interval in ms at which the current leaders are polled. */
-const AGAIN = 500;
+const LEADER_POLL_INTERVAL_MS = 500;
 
 /** `synod transfer`: transfers leadership to another node, without waiting for an election timeout. */
 export const transfer: Command = {
@@ -26,12 +26,12 @@ lacks much catches up first, while the old leader goes on. If that takes more th
   words: 0,
   run: async (call) => {
     const { places, values, say } = call;
-    const view = viewOf(await look(places));
+    const view = viewOf(await fetchStatuses(places));
     const { to } = values;
     const wanted = groupsIn(view, values.group);
     if (to !== undefined && !view.nodes.some(({ name }) => name === to))
-      throw calledWrongly(
-        `--to: there is no node ${JSON.stringify(to)}; there are ${listed(
+      throw usageError(
+        `--to: there is no node ${JSON.stringify(to)}; there are ${formatList(
           view.nodes.map(({ name }) => name),
           20,
         )}`,
@@ -40,12 +40,12 @@ lacks much catches up first, while the old leader goes on. If that takes more th
     const moved = Object.keys(leaders);
     const asked = view.nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
     const leads = [...new Set(wanted.flatMap(({ leader }) => leader ?? []))];
-    const leading = `${listed(leads)} ${leads.length === 1 ? 'has' : 'have'}`;
+    const leading = `${formatList(leads)} ${leads.length === 1 ? 'has' : 'have'}`;
     if (moved.length === 0 && to === undefined && wanted.some(({ leader }) => leader !== undefined)) {
       say(
         values.json
           ? JSON.stringify({ leaders })
-          : `${listed(asked)} ${asked.length === 1 ? 'leads' : 'lead'} nothing, and may be stopped; ${leading} the lead`,
+          : `${formatList(asked)} ${asked.length === 1 ? 'leads' : 'lead'} nothing, and may be stopped; ${leading} the lead`,
       );
       return EXIT.well;
     }
@@ -63,7 +63,7 @@ lacks much catches up first, while the old leader goes on. If that takes more th
  * Asks the current leaders that are reachable to transfer leadership, and resolves with the new leader of each group. If a leader is gone
  * or no longer leads when asked, polls for its successor and asks that one in turn, unless it is already the target.
  */
-const move = async (call: Call, first: View, wanted: View['groups']): Promise<Readonly<Record<string, string>>> => {
+const move = async (call: Invocation, first: ClusterView, wanted: ClusterView['groups']): Promise<Readonly<Record<string, string>>> => {
   const { places, values } = call;
   const { to } = values;
   const before = new Map(wanted.map(({ name, leader }) => [name, leader]));
@@ -72,14 +72,14 @@ const move = async (call: Call, first: View, wanted: View['groups']): Promise<Re
     wanted.filter(({ leader }) => leader !== undefined && leader !== to && canBeAsked.includes(leader)).map(({ name }) => name),
   );
   const leaders: Record<string, string> = {};
-  const end = performance.now() + WITHIN;
-  for (let view = first; ; view = viewOf(await look(places))) {
+  const end = performance.now() + TRANSFER_TIMEOUT_MS;
+  for (let view = first; ; view = viewOf(await fetchStatuses(places))) {
     for (const { name, leader } of view.groups) {
       if (!left.has(name) || leader === undefined || (to === undefined ? leader === before.get(name) : leader !== to)) continue;
       leaders[name] = leader;
       left.delete(name);
     }
-    let problem: Problem | undefined;
+    let cliError: CliError | undefined;
     for (const { name, place } of view.nodes) {
       const groups = view.groups.filter((group) => left.has(group.name) && group.leader === name).map((group) => group.name);
       if (groups.length === 0 || place === undefined) continue;
@@ -91,44 +91,48 @@ const move = async (call: Call, first: View, wanted: View['groups']): Promise<Re
           left.delete(group);
         }
       } catch (error) {
-        if (!(error instanceof Problem) || !(isPassing(error) || error.code === 'ANOTHER_LEADS')) throw error;
-        problem = error;
+        if (!(error instanceof CliError) || !(isTransient(error) || error.code === 'ANOTHER_LEADS')) throw error;
+        cliError = error;
       }
     }
     if (left.size === 0) return leaders;
     if (performance.now() > end)
       throw (
-        problem ??
-        new Problem(
+        cliError ??
+        new CliError(
           EXIT.wrong,
           `${to ?? 'no other node'} ${to === undefined ? 'leads' : 'does not lead'} ${groupsText([...left])} yet; "synod why" says why`,
           'NO_LEADER',
         )
       );
-    await sleep(AGAIN);
+    await sleep(LEADER_POLL_INTERVAL_MS);
   }
 };
 
-const leave = async ({ token, values: { to } }: Call, place: Place, groups: readonly string[]): Promise<Record<string, string>> => {
+const leave = async (
+  { token, values: { to } }: Invocation,
+  place: AdminAddress,
+  groups: readonly string[],
+): Promise<Record<string, string>> => {
   const body = { ...(to !== undefined && { to }), groups };
-  const answer = await ask(place, '/transfer', { method: 'POST', body, token, within: WITHIN });
+  const answer = await sendRequest(place, '/transfer', { method: 'POST', body, token, within: TRANSFER_TIMEOUT_MS });
   return (await jsonFrom<{ readonly leaders: Record<string, string> }>(place, answer)).leaders;
 };
 
-/** Throws a `Problem` that explains why nothing was transferred, unless the target already leads all the groups. */
-const refuse = ({ nodes }: View, groups: View['groups'], to: string | undefined): void => {
+/** Throws a `CliError` that explains why nothing was transferred, unless the target already leads all the groups. */
+const refuse = ({ nodes }: ClusterView, groups: ClusterView['groups'], to: string | undefined): void => {
   if (to !== undefined && groups.every(({ leader }) => leader === to)) return;
   const leaders = [...new Set(groups.flatMap(({ leader }) => leader ?? []))].filter((leader) => leader !== to);
   if (leaders.length === 0)
-    throw new Problem(
+    throw new CliError(
       EXIT.wrong,
       `no node leads ${groupsText(groups.map(({ name }) => name))}; "synod why" says what to do, unless the protocol has no leader: then there is nothing to transfer`,
       'NO_LEADER',
     );
   const asked = nodes.filter(({ status }) => status !== undefined).map(({ name }) => name);
-  throw new Problem(
+  throw new CliError(
     EXIT.wrong,
-    `${listed(leaders)} ${leaders.length === 1 ? 'leads' : 'lead'}, and only ${listed(asked)} answered: name the port of ${listed(leaders)}, too (--at)`,
+    `${formatList(leaders)} ${leaders.length === 1 ? 'leads' : 'lead'}, and only ${formatList(asked)} answered: name the port of ${formatList(leaders)}, too (--at)`,
     'LEADER_NOT_ASKED',
   );
 };

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { look } from './cluster/look.js';
-import { notAsked, type View, viewOf } from './cluster/view.js';
+import type { AdminAddress } from './admin-address.js';
+import { EXIT } from './cli-error.js';
+import { type ClusterView, unqueriedNodes, viewOf } from './cluster/cluster-view.js';
+import { fetchStatuses } from './cluster/fetch-statuses.js';
 import type { Command } from './command.js';
-import type { Place } from './place.js';
-import { EXIT } from './problem.js';
-import { findingsOf, isWrong } from './why/diagnosis.js';
-import type { Finding } from './why/finding.js';
-import { groupsText, listed } from './words.js';
+import { findingsOf, hasProblems } from './diagnosis/diagnosis.js';
+import type { Finding } from './diagnosis/finding.js';
+import { formatList, groupsText } from './format.js';
 
 /** `synod why`: diagnoses the cluster and prints its problems, most severe first, with remedies. */
 export const why: Command = {
@@ -21,46 +21,49 @@ export const why: Command = {
   words: 0,
   run: async ({ places, values, say }) => {
     const { view, findings } = await lookUntilSure(places);
-    if (values.json) say(JSON.stringify({ well: !isWrong(findings), findings }, undefined, 2));
+    if (values.json) say(JSON.stringify({ well: !hasProblems(findings), findings }, undefined, 2));
     else {
-      if (!isWrong(findings)) say(`${allIsWell(view)}${findings.length > 0 ? '\n\nGood to know:' : ''}`);
+      if (!hasProblems(findings)) say(`${allIsWell(view)}${findings.length > 0 ? '\n\nGood to know:' : ''}`);
       findings.forEach(({ text, advice }, i) => {
         say(`${i + 1}. ${text}${advice === '' ? '' : `\n   ${advice}`}`);
       });
-      const others = notAsked(view);
+      const others = unqueriedNodes(view);
       if (others.length > 0)
         say(
-          `\n${listed(others)} ${others.length === 1 ? 'was' : 'were'} not asked: name all ports (--at HOST:PORT,HOST:PORT) to have disks and clocks compared`,
+          `\n${formatList(others)} ${others.length === 1 ? 'was' : 'were'} not asked: name all ports (--at HOST:PORT,HOST:PORT) to have disks and clocks compared`,
         );
     }
-    return isWrong(findings) ? EXIT.wrong : EXIT.well;
+    return hasProblems(findings) ? EXIT.wrong : EXIT.well;
   },
 };
 
 /** Finding codes that can be transient: when a node has just stopped or resumed, some peers notice seconds later than others. */
-const PASSING = ['CUT_OFF', 'NOBODY_ANSWERS'];
-/** Polling interval in ms. A transient finding is reported once it has persisted for `LASTS` ms. */
-const AGAIN = 1_000;
-const LASTS = 4_000;
+const TRANSIENT_CODES = ['CUT_OFF', 'NOBODY_ANSWERS'];
+/** Polling interval in ms. A transient finding is reported once it has persisted for `MIN_PERSISTENCE_MS` ms. */
+const POLL_INTERVAL_MS = 1_000;
+const MIN_PERSISTENCE_MS = 4_000;
 
-const lookUntilSure = async (places: readonly Place[]): Promise<{ readonly view: View; readonly findings: readonly Finding[] }> => {
+const lookUntilSure = async (
+  places: readonly AdminAddress[],
+): Promise<{ readonly view: ClusterView; readonly findings: readonly Finding[] }> => {
   const begun = performance.now();
   for (;;) {
-    const view = viewOf(await look(places));
+    const view = viewOf(await fetchStatuses(places));
     const findings = findingsOf(view);
-    if (performance.now() - begun >= LASTS || !findings.some(({ code }) => PASSING.includes(code))) return { view, findings };
-    await sleep(AGAIN);
+    if (performance.now() - begun >= MIN_PERSISTENCE_MS || !findings.some(({ code }) => TRANSIENT_CODES.includes(code)))
+      return { view, findings };
+    await sleep(POLL_INTERVAL_MS);
   }
 };
 
-const allIsWell = ({ nodes, groups }: View): string => {
+const allIsWell = ({ nodes, groups }: ClusterView): string => {
   const leaders = [...new Set(groups.flatMap(({ leader }) => leader ?? []))];
-  const led = leaders.length === 0 ? '' : `, and ${listed(leaders)} ${leaders.length === 1 ? 'leads' : 'lead'}`;
+  const led = leaders.length === 0 ? '' : `, and ${formatList(leaders)} ${leaders.length === 1 ? 'leads' : 'lead'}`;
   const served =
     groups.length === 0
       ? 'there is no group'
       : groups.length > 3
         ? `all ${groups.length} groups serve`
         : `${groupsText(groups.map(({ name }) => name))} ${groups.length === 1 ? 'serves' : 'serve'}`;
-  return `All is well: ${listed(nodes.map(({ name }) => name))} ${nodes.length === 1 ? 'is' : 'are'} there, ${served}${led}.`;
+  return `All is well: ${formatList(nodes.map(({ name }) => name))} ${nodes.length === 1 ? 'is' : 'are'} there, ${served}${led}.`;
 };

@@ -1,20 +1,20 @@
 import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { line, problemOf, text } from '../door/replies.js';
-import { type NamedPlace, statusTextAt } from './others.js';
+import { errorBodyOf, line, text } from '../http/replies.js';
+import { fetchStatusText, type PeerAdminAddress } from './peer-status.js';
 
-/** Min sampling interval in ms. The interval grows to `APART` ms per peer, so that in a large cluster each node is polled less often. */
-const EVERY = 1_000;
-const APART = 250;
+/** Min sampling interval in ms. The interval grows to `INTERVAL_PER_PEER_MS` ms per peer, so that in a large cluster each node is polled less often. */
+const MIN_SAMPLE_INTERVAL_MS = 1_000;
+const INTERVAL_PER_PEER_MS = 250;
 /** Polling interval in ms for a node's one-hour history, which gains a sample twice a minute. */
-const HOUR_EVERY = 30_000;
+const HISTORY_POLL_INTERVAL_MS = 30_000;
 /**
  * Max fraction of its time that a node spends on producing its status. A node with many groups has a large status, and is sampled less
  * often.
  */
-const MOST_TIME = 0.01;
+const MAX_STATUS_TIME_FRACTION = 0.01;
 /** Max concurrent viewers. */
-const MOST_VIEWERS = 10;
+const MAX_VIEWERS = 10;
 
 export interface FeedOptions {
   readonly self: string;
@@ -23,7 +23,7 @@ export interface FeedOptions {
   /** Returns this node's metrics history of the last hour. */
   readonly hour?: () => unknown;
   /** The admin addresses of the other nodes. */
-  readonly others: readonly NamedPlace[];
+  readonly others: readonly PeerAdminAddress[];
 }
 
 /**
@@ -35,12 +35,12 @@ export class Feed {
   /** The latest message about each node, replayed to new viewers. */
   readonly #latest = new Map<string, string>();
   #looking: AbortController | undefined;
-  #pause = EVERY;
+  #pause = MIN_SAMPLE_INTERVAL_MS;
 
   constructor(private readonly options: FeedOptions) {}
 
   watch(response: ServerResponse): void {
-    if (this.#viewers.size >= MOST_VIEWERS) return text(response, 503, `${MOST_VIEWERS} others look already; look at another node`);
+    if (this.#viewers.size >= MAX_VIEWERS) return text(response, 503, `${MAX_VIEWERS} others look already; look at another node`);
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
     const { self, others } = this.options;
     response.write(eventOf('nodes', line({ self, others: Object.fromEntries(others.map(({ name, text: at }) => [name, at])) })));
@@ -67,14 +67,14 @@ export class Feed {
   #look(): void {
     const { signal } = (this.#looking = new AbortController());
     // Samples may be far apart. The keep-alive lets viewers distinguish a node with a large status from a suspended one.
-    const alive = setInterval(() => this.#send(ALIVE), EVERY);
+    const alive = setInterval(() => this.#send(ALIVE), MIN_SAMPLE_INTERVAL_MS);
     signal.addEventListener('abort', () => clearInterval(alive));
     const { self, hour, others } = this.options;
     void this.#again(signal, () => this.#tellOwn());
-    if (hour !== undefined) void this.#again(signal, () => this.#tellHour(self, line(hour())), HOUR_EVERY);
+    if (hour !== undefined) void this.#again(signal, () => this.#tellHour(self, line(hour())), HISTORY_POLL_INTERVAL_MS);
     for (const place of others) {
-      void this.#again(signal, () => this.#tellOf(place, statusTextAt(place, signal), signal));
-      void this.#again(signal, () => this.#tellHourOf(place, signal), HOUR_EVERY);
+      void this.#again(signal, () => this.#tellOf(place, fetchStatusText(place, signal), signal));
+      void this.#again(signal, () => this.#tellHourOf(place, signal), HISTORY_POLL_INTERVAL_MS);
     }
   }
 
@@ -97,22 +97,26 @@ export class Feed {
     const begun = performance.now();
     const now = Date.now();
     this.#tell(this.options.self, `"asked":${now},"answered":${now},"status":${line(this.options.status())}`);
-    this.#pause = Math.max(EVERY, APART * this.options.others.length, (performance.now() - begun) / MOST_TIME);
+    this.#pause = Math.max(
+      MIN_SAMPLE_INTERVAL_MS,
+      INTERVAL_PER_PEER_MS * this.options.others.length,
+      (performance.now() - begun) / MAX_STATUS_TIME_FRACTION,
+    );
   }
 
-  async #tellOf({ name }: NamedPlace, answer: Promise<string>, signal: AbortSignal): Promise<void> {
+  async #tellOf({ name }: PeerAdminAddress, answer: Promise<string>, signal: AbortSignal): Promise<void> {
     const asked = Date.now();
     const told = await answer.then(
       // The status is forwarded without parsing. Line breaks are removed because they would end the event.
       (status) => `"asked":${asked},"answered":${Date.now()},"status":${status.replace(/[\r\n]+/g, ' ')}`,
-      (error) => `"problem":${line(problemOf(error))}`,
+      (error) => `"problem":${line(errorBodyOf(error))}`,
     );
     if (!signal.aborted) this.#tell(name, told);
   }
 
   /** Fetches and forwards a peer's one-hour history. Failures are ignored: the peer may run an older version or be unreachable. */
-  async #tellHourOf(place: NamedPlace, signal: AbortSignal): Promise<void> {
-    const told = await statusTextAt(place, signal, '/hour').catch(() => undefined);
+  async #tellHourOf(place: PeerAdminAddress, signal: AbortSignal): Promise<void> {
+    const told = await fetchStatusText(place, signal, '/hour').catch(() => undefined);
     if (told !== undefined && !signal.aborted) this.#tellHour(place.name, told.replace(/[\r\n]+/g, ' '));
   }
 

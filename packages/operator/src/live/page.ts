@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { ServerResponse } from 'node:http';
-import { text } from '../door/replies.js';
+import { text } from '../http/replies.js';
 
 /** The live page, built by `npm run build`. The relative path is valid from both the sources and the compiled output. */
 const PAGE = new URL('../../page/live.html', import.meta.url);

@@ -1,7 +1,7 @@
 import type { Durations, GroupStatus, Measures, NodeStatus } from '@synod/core';
 
 /** A snapshot of a node's status and measurements, from which metrics are read. */
-export interface View {
+export interface MetricsSnapshot {
   readonly status: NodeStatus;
   readonly measures: Measures;
 }
@@ -18,31 +18,31 @@ export interface Distribution {
   readonly durations: Durations;
 }
 
-interface Described {
+interface MetricDescriptor {
   readonly name: string;
   readonly help: string;
   readonly labels: readonly string[];
 }
 
 /** A counter or a gauge. A `counter` only increases while the node runs. */
-export interface Single extends Described {
+export interface ScalarMetric extends MetricDescriptor {
   readonly type: 'counter' | 'gauge';
-  read(view: View): readonly Value[];
+  read(metricsSnapshot: MetricsSnapshot): readonly Value[];
 }
 
 /** A histogram. With the `unit` `seconds`, durations are stored in ms and exported in seconds; sizes are exported unchanged. */
-export interface Spread extends Described {
+export interface HistogramMetric extends MetricDescriptor {
   readonly type: 'histogram';
   readonly unit: 'seconds' | 'items';
-  read(view: View): readonly Distribution[];
+  read(metricsSnapshot: MetricsSnapshot): readonly Distribution[];
 }
 
 /** A metric: a single value or a histogram. */
-export type Metric = Single | Spread;
+export type Metric = ScalarMetric | HistogramMetric;
 
 const ofGroups =
   (value: (group: GroupStatus, node: NodeStatus) => number | undefined) =>
-  ({ status }: View): readonly Value[] =>
+  ({ status }: MetricsSnapshot): readonly Value[] =>
     Object.entries(status.groups).flatMap(([group, each]) => {
       const found = value(each, status);
       return found === undefined ? [] : [{ labels: { group }, value: found }];
@@ -53,7 +53,7 @@ const number = (value: unknown): number | undefined => (typeof value === 'number
 /** Reads the counts whose names start with `prefix.`, using the rest of each name as the value of `label`. */
 const counted =
   (prefix: string, label: string) =>
-  ({ measures }: View): readonly Value[] =>
+  ({ measures }: MetricsSnapshot): readonly Value[] =>
     measures.counts
       .filter(({ name }) => name.startsWith(`${prefix}.`))
       .map(({ name, group, value }) => ({
@@ -63,35 +63,35 @@ const counted =
 
 const countOf =
   (wanted: string) =>
-  ({ measures }: View): readonly Value[] =>
+  ({ measures }: MetricsSnapshot): readonly Value[] =>
     measures.counts
       .filter(({ name }) => name === wanted)
       .map(({ group, value }) => ({ labels: group === undefined ? {} : { group }, value }));
 
 const spread =
   (kind: 'durations' | 'sizes', wanted: string) =>
-  ({ measures }: View): readonly Distribution[] =>
+  ({ measures }: MetricsSnapshot): readonly Distribution[] =>
     measures[kind]
       .filter(({ name }) => name === wanted)
       .map(({ group, ...durations }) => ({ labels: group === undefined ? {} : { group }, durations }));
 
 const GROUP = ['group'];
 
-const gauge = (name: string, help: string, labels: readonly string[], read: Single['read']): Single => ({
+const gauge = (name: string, help: string, labels: readonly string[], read: ScalarMetric['read']): ScalarMetric => ({
   type: 'gauge',
   name,
   help,
   labels,
   read,
 });
-const counter = (name: string, help: string, labels: readonly string[], read: Single['read']): Single => ({
+const counter = (name: string, help: string, labels: readonly string[], read: ScalarMetric['read']): ScalarMetric => ({
   type: 'counter',
   name,
   help,
   labels,
   read,
 });
-const seconds = (name: string, help: string, labels: readonly string[], measure: string): Spread => ({
+const seconds = (name: string, help: string, labels: readonly string[], measure: string): HistogramMetric => ({
   type: 'histogram',
   unit: 'seconds',
   name,

@@ -1,10 +1,10 @@
 import { createNoopMeter, type Meter, metrics } from '@opentelemetry/api';
 import { type Node, service } from '@synod/core';
 import { EMPTY } from 'rxjs';
-import { METRICS, type Metric, type View } from './catalogue.js';
+import { METRICS, type Metric, type MetricsSnapshot } from './catalogue.js';
 
 /** Polling interval in ms for a meter provider that the program registers after its node has started. */
-const LOOK_AGAIN = 1_000;
+const PROVIDER_POLL_INTERVAL_MS = 1_000;
 
 /**
  * A node part that exports the node's metrics to OpenTelemetry. `meter` defaults to a meter of the global provider, which the program may
@@ -21,7 +21,7 @@ export const openTelemetry = (meter?: Meter): ReturnType<typeof service> =>
         release = observe(found, node);
         return;
       }
-      const timer = setTimeout(begin, LOOK_AGAIN).unref();
+      const timer = setTimeout(begin, PROVIDER_POLL_INTERVAL_MS).unref();
       release = () => clearTimeout(timer);
     };
     return {
@@ -41,13 +41,14 @@ const observe = (meter: Meter, node: Node): (() => void) => {
     const instruments = instrumentsOf(meter, metric);
     const observables = Object.values(instruments).flat();
     const callback: Parameters<Meter['addBatchObservableCallback']>[0] = (result) => {
-      const view: View = { status: node.status(), measures: node.measures() };
+      const metricsSnapshot: MetricsSnapshot = { status: node.status(), measures: node.measures() };
       const tell = (of: Instruments, value: number, labels: Readonly<Record<string, string>>): void => {
         for (const instrument of of) result.observe(instrument, value, labels);
       };
-      if (metric.type !== 'histogram') for (const { value, labels } of metric.read(view)) tell(instruments.value ?? [], value, labels);
+      if (metric.type !== 'histogram')
+        for (const { value, labels } of metric.read(metricsSnapshot)) tell(instruments.value ?? [], value, labels);
       else
-        for (const { labels, durations } of metric.read(view)) {
+        for (const { labels, durations } of metric.read(metricsSnapshot)) {
           tell(instruments.count ?? [], durations.count, labels);
           tell(instruments.sum ?? [], durations.sum / (metric.unit === 'seconds' ? 1000 : 1), labels);
         }

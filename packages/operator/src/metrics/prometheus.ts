@@ -1,15 +1,15 @@
 import { DURATION_BOUNDS, type Durations } from '@synod/core';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
-import { type Distribution, type Labels, METRICS, type Single, type Spread, type View } from './catalogue.js';
+import { type Distribution, type HistogramMetric, type Labels, METRICS, type MetricsSnapshot, type ScalarMetric } from './catalogue.js';
 
 /** Creates a prom-client registry with all metrics of a node and its process, for export in the Prometheus format. */
-export const prometheus = (view: () => View): Registry => {
+export const prometheus = (view: () => MetricsSnapshot): Registry => {
   const registers = [new Registry()] as const;
   const [registry] = registers;
   collectDefaultMetrics({ register: registry });
   // All metrics of one scrape share a single snapshot of the node.
-  let seen: View | undefined;
-  const look = (): View => {
+  let seen: MetricsSnapshot | undefined;
+  const look = (): MetricsSnapshot => {
     if (seen === undefined) {
       seen = view();
       queueMicrotask(() => {
@@ -19,12 +19,12 @@ export const prometheus = (view: () => View): Registry => {
     return seen;
   };
   for (const metric of METRICS)
-    if (metric.type === 'histogram') registry.registerMetric(new Shown(metric, look));
+    if (metric.type === 'histogram') registry.registerMetric(new PrecountedHistogram(metric, look));
     else single(metric, look, registers);
   return registry;
 };
 
-const single = ({ type, name, help, labels, read }: Single, look: () => View, registers: readonly [Registry]): void => {
+const single = ({ type, name, help, labels, read }: ScalarMetric, look: () => MetricsSnapshot, registers: readonly [Registry]): void => {
   const options = { name, help, labelNames: labels, registers: [...registers] };
   if (type === 'gauge')
     new Gauge({
@@ -48,10 +48,10 @@ const single = ({ type, name, help, labels, read }: Single, look: () => View, re
  * A histogram that exposes the buckets that the node has already counted. prom-client's own histograms do their own counting, at a
  * noticeable cost per command.
  */
-class Shown extends Histogram {
+class PrecountedHistogram extends Histogram {
   constructor(
-    private readonly metric: Spread,
-    private readonly look: () => View,
+    private readonly metric: HistogramMetric,
+    private readonly look: () => MetricsSnapshot,
   ) {
     super({ name: metric.name, help: metric.help, labelNames: metric.labels, registers: [] });
   }

@@ -1,7 +1,7 @@
 import type { NodeEvent } from '@synod/core';
 
 /** Time in ms for which a peer may be disconnected before an alarm is raised. A restart takes less. */
-const AWAY = 15_000;
+const MAX_DISCONNECTED_MS = 15_000;
 
 /** Detects incidents that are worth saving a trace for, and calls `raise` once for each, with a description. */
 export class Alarms {
@@ -27,7 +27,7 @@ export class Alarms {
 
   #leaves(node: unknown): void {
     if (this.#away.has(node)) return;
-    const missed = setTimeout(() => this.raise(`node ${node} has been away for ${AWAY / 1000} s`), AWAY);
+    const missed = setTimeout(() => this.raise(`node ${node} has been away for ${MAX_DISCONNECTED_MS / 1000} s`), MAX_DISCONNECTED_MS);
     this.#away.set(node, missed.unref());
   }
 

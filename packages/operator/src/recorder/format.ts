@@ -9,7 +9,7 @@ export const VERSION = 1;
  * The header of a node's trace: its first line. Each further line is a `TracedEvent` as JSON, in which `node` may be missing. A payload is
  * written as `{ bytes }`, its length, or as `{ bytes, base64 }`. A file may hold several traces, from one node or many.
  */
-export interface TraceHead {
+export interface TraceHeader {
   readonly kind: typeof KIND;
   readonly version: number;
   readonly node: string;
@@ -27,7 +27,7 @@ export interface TraceHead {
 }
 
 /** A node event in human-readable form, stored among the events of a trace. */
-export interface SaysEvent {
+export interface NodeTextEvent {
   readonly event: 'says';
   /** The name of the event in `node.events$`. */
   readonly of: string;

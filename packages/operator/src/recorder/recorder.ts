@@ -2,14 +2,14 @@ import { ConfigurationError, type Logger, type Node, type NodeEvent, service, tr
 import type { TracedEvent } from '@synod/core/tracing';
 import { ContainerModule } from 'inversify';
 import type { Subscription } from 'rxjs';
-import { isLasting } from '../door/newest.js';
 import { eventText } from '../event-text.js';
+import { isRepeatingStatus } from '../http/recent-events.js';
 import { Alarms } from './alarms.js';
-import type { SaysEvent } from './format.js';
-import { TraceMemory } from './memory.js';
-import { RunningFile } from './running-file.js';
+import type { NodeTextEvent } from './format.js';
+import { RotatingTraceFile } from './rotating-trace-file.js';
+import { TraceBuffer } from './trace-buffer.js';
 import { TraceFiles } from './trace-files.js';
-import { headOf, textMeanwhile, textOf } from './trace-lines.js';
+import { serializeTrace, serializeTraceAsync, traceHeaderOf } from './trace-lines.js';
 
 /** Options of `recorder`. */
 export interface RecorderOptions {
@@ -24,10 +24,10 @@ export interface RecorderOptions {
   readonly payloads?: boolean;
 }
 
-const USUAL_MEMORY = 4 << 20;
-const LEAST_MEMORY = 1 << 20;
+const DEFAULT_MEMORY_BYTES = 4 << 20;
+const MIN_MEMORY_BYTES = 1 << 20;
 /** Min time in ms between two trace files. A recurring problem is already captured in the first. */
-const APART = 120_000;
+const MIN_SAVE_INTERVAL_MS = 120_000;
 
 /** The recorder of each node, so that the node's admin server can find it. */
 const recorders = new WeakMap<Node, Recorder>();
@@ -38,12 +38,12 @@ export const recorderOf = (node: Node): Recorder | undefined => recorders.get(no
  * A node part that adds a flight recorder: it retains the last minutes of the node's trace in bounded memory. Throws `ConfigurationError`
  * (`BAD_OPTION`).
  */
-export const recorder = ({ directory, memory = USUAL_MEMORY, payloads = false }: RecorderOptions = {}): ContainerModule => {
-  if (!(memory >= LEAST_MEMORY))
-    throw new ConfigurationError('BAD_OPTION', `recorder: memory is ${memory}; it must be ${LEAST_MEMORY} bytes or more`);
+export const recorder = ({ directory, memory = DEFAULT_MEMORY_BYTES, payloads = false }: RecorderOptions = {}): ContainerModule => {
+  if (!(memory >= MIN_MEMORY_BYTES))
+    throw new ConfigurationError('BAD_OPTION', `recorder: memory is ${memory}; it must be ${MIN_MEMORY_BYTES} bytes or more`);
   const recording = service((node, logger) => {
     const files = directory === undefined ? undefined : new TraceFiles(directory, node.id);
-    const made = new Recorder(node, logger, new TraceMemory(memory, payloads), files);
+    const made = new Recorder(node, logger, new TraceBuffer(memory, payloads), files);
     recorders.set(node, made);
     return { start: async () => made.start(), stop: () => made.stop() };
   });
@@ -54,7 +54,7 @@ export const recorder = ({ directory, memory = USUAL_MEMORY, payloads = false }:
   });
 };
 
-const saidBy = (self: string, told: NodeEvent): TracedEvent & SaysEvent => {
+const saidBy = (self: string, told: NodeEvent): TracedEvent & NodeTextEvent => {
   const { event: of, group, status, node: other } = told;
   return {
     ...{ at: performance.now(), node: self, event: 'says', of, text: eventText(told, self) },
@@ -70,19 +70,19 @@ export class Recorder {
   readonly #alarms = new Alarms((why) => void this.#write(why));
   readonly #ended = new AbortController();
   #heard: readonly Subscription[] = [];
-  readonly #running: RunningFile | undefined;
+  readonly #running: RotatingTraceFile | undefined;
   #writing: Promise<void> | undefined;
   #written = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly node: Node,
     private readonly logger: Logger,
-    private readonly memory: TraceMemory,
+    private readonly memory: TraceBuffer,
     private readonly files: TraceFiles | undefined,
   ) {
     // With payloads every event is stored as text, which would be too much for the running file.
     if (files !== undefined && !memory.keepsPayloads)
-      this.#running = new RunningFile(files.running, () => headOf(this.node, this.#life, undefined));
+      this.#running = new RotatingTraceFile(files.running, () => traceHeaderOf(this.node, this.#life, undefined));
   }
 
   start(): void {
@@ -92,7 +92,7 @@ export class Recorder {
     this.#heard = [
       node.trace$.subscribe((event) => memory.add(event)),
       node.events$.subscribe((told) => {
-        if (isLasting(told)) return;
+        if (isRepeatingStatus(told)) return;
         memory.add(saidBy(node.id, told));
         this.#alarms.hear(told);
       }),
@@ -129,15 +129,15 @@ export class Recorder {
 
   /** Streams the trace that is currently in memory. */
   now(): AsyncIterable<string> {
-    return textMeanwhile(headOf(this.node, this.#life, undefined), this.memory);
+    return serializeTraceAsync(traceHeaderOf(this.node, this.#life, undefined), this.memory);
   }
 
   async #write(why: string): Promise<void> {
     const { files, logger } = this;
-    if (files === undefined || this.#writing !== undefined || performance.now() - this.#written < APART) return;
+    if (files === undefined || this.#writing !== undefined || performance.now() - this.#written < MIN_SAVE_INTERVAL_MS) return;
     this.#written = performance.now();
     this.#writing = files
-      .write(textMeanwhile(headOf(this.node, this.#life, why), this.memory), this.#ended.signal)
+      .write(serializeTraceAsync(traceHeaderOf(this.node, this.#life, why), this.memory), this.#ended.signal)
       .then((path) => logger.info(`wrote what happened to ${path}: ${why}`))
       .catch((error: Error) => {
         if (!this.#ended.signal.aborted) logger.warn(`what happened could not be written down: ${error.message}`);
@@ -148,7 +148,7 @@ export class Recorder {
 
   #writeAtOnce(why: string): void {
     try {
-      this.files?.writeAtOnce(textOf(headOf(this.node, this.#life, why), this.memory));
+      this.files?.writeAtOnce(serializeTrace(traceHeaderOf(this.node, this.#life, why), this.memory));
       this.#running?.end();
     } catch (error) {
       this.logger.warn(`what happened could not be written down: ${(error as Error).message}`);

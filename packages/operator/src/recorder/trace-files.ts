@@ -6,13 +6,13 @@ import { createGzip, gzipSync } from 'node:zlib';
 import { blockBytes } from '@synod/storage-file';
 
 /** Max number of trace files. The oldest are deleted. */
-const KEPT = 8;
+const MAX_TRACE_FILES = 8;
 /** Min free disk space in bytes for writing a trace. The node's data has priority. */
-const LEFT_FREE = 512 << 20;
-const ENDING = '.trace.gz';
-const UNFINISHED = '.part';
+const MIN_FREE_DISK_BYTES = 512 << 20;
+const TRACE_EXTENSION = '.trace.gz';
+const TEMP_SUFFIX = '.part';
 /** gzip options: the fastest level, because the node is also serving. */
-export const QUICK = { level: 1 };
+export const GZIP_OPTIONS = { level: 1 };
 
 /** A node's trace files on disk. Only the newest few are kept, and none is written when disk space is low. */
 export class TraceFiles {
@@ -32,7 +32,7 @@ export class TraceFiles {
 
   /** The names of the saved trace files, oldest first. */
   get names(): readonly string[] {
-    return this.#namesWith(ENDING);
+    return this.#namesWith(TRACE_EXTENSION);
   }
 
   read(name: string): Readable {
@@ -43,11 +43,11 @@ export class TraceFiles {
   async write(text: AsyncIterable<string>, signal: AbortSignal): Promise<string> {
     const path = this.#next();
     try {
-      await pipeline(Readable.from(text), createGzip(QUICK), createWriteStream(path + UNFINISHED, { mode: 0o600 }), { signal });
-      renameSync(path + UNFINISHED, path);
+      await pipeline(Readable.from(text), createGzip(GZIP_OPTIONS), createWriteStream(path + TEMP_SUFFIX, { mode: 0o600 }), { signal });
+      renameSync(path + TEMP_SUFFIX, path);
       return path;
     } catch (error) {
-      rmSync(path + UNFINISHED, { force: true });
+      rmSync(path + TEMP_SUFFIX, { force: true });
       throw error;
     }
   }
@@ -56,11 +56,11 @@ export class TraceFiles {
   writeAtOnce(text: Iterable<string>): string {
     const path = this.#next();
     try {
-      writeFileSync(path + UNFINISHED, gzipSync([...text].join(''), QUICK), { mode: 0o600 });
-      renameSync(path + UNFINISHED, path);
+      writeFileSync(path + TEMP_SUFFIX, gzipSync([...text].join(''), GZIP_OPTIONS), { mode: 0o600 });
+      renameSync(path + TEMP_SUFFIX, path);
       return path;
     } catch (error) {
-      rmSync(path + UNFINISHED, { force: true });
+      rmSync(path + TEMP_SUFFIX, { force: true });
       throw error;
     }
   }
@@ -68,12 +68,12 @@ export class TraceFiles {
   /** Deletes old and unfinished files, and returns the path for a new one. Throws if disk space is low. */
   #next(): string {
     mkdirSync(this.directory, { recursive: true });
-    for (const name of [...this.names.slice(0, 1 - KEPT), ...this.#namesWith(UNFINISHED)])
+    for (const name of [...this.names.slice(0, 1 - MAX_TRACE_FILES), ...this.#namesWith(TEMP_SUFFIX)])
       rmSync(join(this.directory, name), { force: true });
     const found = statfsSync(this.directory);
-    if (found.bavail * blockBytes(found) < LEFT_FREE)
-      throw new Error(`the disk of ${this.directory} has less than ${LEFT_FREE >> 20} MB left`);
-    return join(this.directory, `${this.#own}${new Date().toISOString().slice(0, 23).replaceAll(/[:.]/g, '-')}Z${ENDING}`);
+    if (found.bavail * blockBytes(found) < MIN_FREE_DISK_BYTES)
+      throw new Error(`the disk of ${this.directory} has less than ${MIN_FREE_DISK_BYTES >> 20} MB left`);
+    return join(this.directory, `${this.#own}${new Date().toISOString().slice(0, 23).replaceAll(/[:.]/g, '-')}Z${TRACE_EXTENSION}`);
   }
 
   #namesWith(ending: string): readonly string[] {

@@ -1,15 +1,15 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Node } from '@synod/core';
-import { KIND, type TraceHead, VERSION } from './format.js';
-import type { TraceMemory } from './memory.js';
+import { KIND, type TraceHeader, VERSION } from './format.js';
+import type { TraceBuffer } from './trace-buffer.js';
 
 /** Min size in characters of a chunk of output. */
-const TOGETHER = 65_536;
+const MIN_CHUNK_CHARS = 65_536;
 /** Time in ms after which serialization yields to the event loop. */
-const LONGEST = 4;
+const YIELD_AFTER_MS = 4;
 
 /** Builds the trace header for a node that is running or has just stopped. */
-export const headOf = (node: Pick<Node, 'id' | 'status'>, life: number, why: string | undefined): TraceHead => {
+export const traceHeaderOf = (node: Pick<Node, 'id' | 'status'>, life: number, why: string | undefined): TraceHeader => {
   const { cluster, version, state, groups } = node.status();
   return {
     ...{ kind: KIND, version: VERSION, node: node.id },
@@ -23,23 +23,23 @@ export const headOf = (node: Pick<Node, 'id' | 'status'>, life: number, why: str
 };
 
 /** Serializes a trace, in chunks. */
-export function* textOf(head: TraceHead, memory: TraceMemory): Generator<string> {
+export function* serializeTrace(head: TraceHeader, memory: TraceBuffer): Generator<string> {
   let text = `${JSON.stringify(head)}\n`;
   for (const line of memory.lines()) {
     text += `${line}\n`;
-    if (text.length < TOGETHER) continue;
+    if (text.length < MIN_CHUNK_CHARS) continue;
     yield text;
     text = '';
   }
   yield text;
 }
 
-/** Serializes a trace like `textOf`, but yields to the event loop regularly so that the node keeps serving. */
-export async function* textMeanwhile(head: TraceHead, memory: TraceMemory): AsyncGenerator<string> {
+/** Serializes a trace like `serializeTrace`, but yields to the event loop regularly so that the node keeps serving. */
+export async function* serializeTraceAsync(head: TraceHeader, memory: TraceBuffer): AsyncGenerator<string> {
   let begun = performance.now();
-  for (const text of textOf(head, memory)) {
+  for (const text of serializeTrace(head, memory)) {
     yield text;
-    if (performance.now() - begun < LONGEST) continue;
+    if (performance.now() - begun < YIELD_AFTER_MS) continue;
     await nextTurn();
     begun = performance.now();
   }

@@ -1,4 +1,4 @@
-import type { Finding } from '../../../operator/src/command/why/finding.js';
+import type { Finding } from '../../../operator/src/command/diagnosis/finding.js';
 
 /** Findings that share the same advice. */
 export interface Advised extends Pick<Finding, 'weight' | 'advice'> {

@@ -1,10 +1,10 @@
-import type { Answer } from '../../../operator/src/command/cluster/look.js';
-import { type View, viewOf } from '../../../operator/src/command/cluster/view.js';
-import { EXIT, Problem } from '../../../operator/src/command/problem.js';
-import { findingsOf } from '../../../operator/src/command/why/diagnosis.js';
-import type { Finding } from '../../../operator/src/command/why/finding.js';
-import type { PastEvent } from '../../../operator/src/door/newest.js';
-import type { OperatorStatus } from '../../../operator/src/door/status.js';
+import { CliError, EXIT } from '../../../operator/src/command/cli-error.js';
+import { type ClusterView, viewOf } from '../../../operator/src/command/cluster/cluster-view.js';
+import type { StatusResult } from '../../../operator/src/command/cluster/fetch-statuses.js';
+import { findingsOf } from '../../../operator/src/command/diagnosis/diagnosis.js';
+import type { Finding } from '../../../operator/src/command/diagnosis/finding.js';
+import type { PastEvent } from '../../../operator/src/http/recent-events.js';
+import type { OperatorStatus } from '../../../operator/src/http/status.js';
 import type { HeardHour } from './hours.js';
 import { withNewestLeaders } from './newest-leader.js';
 import type { HourNews, NodeNews, NodesNews, Silence, ToldNews } from './news.js';
@@ -19,7 +19,7 @@ export interface Seen {
   readonly name: string;
   /** The wall-clock time of the node that serves the feed, in ms since the epoch. */
   readonly now: number;
-  readonly view: View;
+  readonly view: ClusterView;
   readonly findings: readonly Finding[];
   /** For each node that does not respond, a human-readable reason. */
   readonly problems: ReadonlyMap<string, string>;
@@ -33,7 +33,7 @@ export interface Seen {
 /** Assembles a view of the cluster from the live feed of one node. */
 export class Cluster {
   #nodes: NodesNews | undefined;
-  readonly #answers = new Map<string, Answer>();
+  readonly #answers = new Map<string, StatusResult>();
   readonly #paces = new Paces();
   readonly #progress = new Progress();
   readonly #events = new Map<string, readonly PastEvent[]>();
@@ -50,7 +50,7 @@ export class Cluster {
     const place = { host: '', port: 0, text };
     const problem = 'problem' in news ? news.problem : this.#strangeness(news, text);
     if (problem !== undefined || 'problem' in news) {
-      this.#answers.set(node, { place, problem: new Problem(EXIT.nobodyAnswers, problem?.message ?? '', problem?.code) });
+      this.#answers.set(node, { place, problem: new CliError(EXIT.nobodyAnswers, problem?.message ?? '', problem?.code) });
       this.#paces.forget(node);
       this.#progress.miss(node);
       return;

@@ -1,13 +1,13 @@
-import { bytesText, countText, msText } from '../../../operator/src/command/words.js';
-import type { Point } from '../../../operator/src/door/last-hour.js';
+import { bytesText, countText, msText } from '../../../operator/src/command/format.js';
+import type { HistorySample } from '../../../operator/src/http/metrics-history.js';
 import type { Seen } from './cluster.js';
 import { type Dot, newestOf, piecesOf } from './hours.js';
 
 interface Measure {
   readonly title: string;
-  readonly name: keyof Point;
+  readonly name: keyof HistorySample;
   /** An optional second series, drawn above the first. `told` is the legend of the two. */
-  readonly above?: keyof Point;
+  readonly above?: keyof HistorySample;
   readonly told?: string;
   readonly text: (value: number) => string;
 }

@@ -1,7 +1,7 @@
-import type { Hour, Point } from '../../../operator/src/door/last-hour.js';
+import type { HistoryResponse, HistorySample } from '../../../operator/src/http/metrics-history.js';
 
 /** A node's metrics history, and when the page received it, in ms since the epoch. */
-export interface HeardHour extends Hour {
+export interface HeardHour extends HistoryResponse {
   readonly heardAt: number;
 }
 
@@ -11,7 +11,11 @@ export type Dot = readonly [when: number, value: number];
 const HOUR = 3_600_000;
 
 /** Splits a series into segments without gaps. `now` is in ms since the epoch, like `heardAt`. */
-export const piecesOf = ({ every, age, heardAt, curves }: HeardHour, name: keyof Point, now: number): readonly (readonly Dot[])[] => {
+export const piecesOf = (
+  { every, age, heardAt, curves }: HeardHour,
+  name: keyof HistorySample,
+  now: number,
+): readonly (readonly Dot[])[] => {
   const values = curves[name] ?? [];
   const pieces: Dot[][] = [[]];
   for (const [i, value] of values.entries()) {
@@ -23,5 +27,5 @@ export const piecesOf = ({ every, age, heardAt, curves }: HeardHour, name: keyof
 };
 
 /** Returns the newest value of a series, or undefined if it is older than three sampling intervals, as for an unresponsive node. */
-export const newestOf = ({ every, age, heardAt, curves }: HeardHour, name: keyof Point, now: number): number | undefined =>
+export const newestOf = ({ every, age, heardAt, curves }: HeardHour, name: keyof HistorySample, now: number): number | undefined =>
   now - heardAt + age > 3 * every ? undefined : (curves[name]?.at(-1) ?? undefined);

@@ -1,15 +1,15 @@
-import type { SeenGroup } from '../../../operator/src/command/cluster/view.js';
-import { countText, listed } from '../../../operator/src/command/words.js';
+import type { GroupView } from '../../../operator/src/command/cluster/cluster-view.js';
+import { countText, formatList } from '../../../operator/src/command/format.js';
 
 /**
  * Describes which nodes lead, with the number of groups per leader if there are several. Returns an empty string if there is no leader, as
  * in some protocols.
  */
-export const leadersText = (groups: readonly Pick<SeenGroup, 'leader'>[]): string => {
+export const leadersText = (groups: readonly Pick<GroupView, 'leader'>[]): string => {
   const counts = new Map<string, number>();
   for (const { leader } of groups) if (leader !== undefined) counts.set(leader, (counts.get(leader) ?? 0) + 1);
   const leaders = [...counts].sort(([one], [other]) => (one < other ? -1 : 1));
   if (leaders.length === 0) return '';
   if (leaders.length === 1) return `${leaders[0]?.[0]} leads. `;
-  return `Of ${countText(groups.length)} groups, ${listed(leaders.map(([node, count]) => `${node} leads ${countText(count)}`))}. `;
+  return `Of ${countText(groups.length)} groups, ${formatList(leaders.map(([node, count]) => `${node} leads ${countText(count)}`))}. `;
 };

@@ -1,4 +1,4 @@
-import { isThere } from '../../../operator/src/command/cluster/view.js';
+import { isUp } from '../../../operator/src/command/cluster/cluster-view.js';
 import { type LinkState, way } from '../page/links.js';
 import type { Seen } from './cluster.js';
 
@@ -12,7 +12,7 @@ export const linksIn = ({ view: { nodes } }: Seen): ReadonlyMap<string, LinkStat
       if (from === to) continue;
       const missed = from.missedBy.find(({ node }) => node === to.name);
       const state = missed?.why === undefined ? SILENT : { ...SILENT, why: missed.why };
-      if (missed !== undefined || !isThere(from) || !isThere(to)) links.set(way(from.name, to.name), state);
+      if (missed !== undefined || !isUp(from) || !isUp(to)) links.set(way(from.name, to.name), state);
     }
   return links;
 };

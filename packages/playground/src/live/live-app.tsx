@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useReducer, useRef, useState } from 'preact/hooks';
-import { isWrong } from '../../../operator/src/command/why/diagnosis.js';
-import { spanText } from '../../../operator/src/command/words.js';
+import { hasProblems } from '../../../operator/src/command/diagnosis/diagnosis.js';
+import { spanText } from '../../../operator/src/command/format.js';
 import type { Roles } from '../history/in-circle.js';
 import { useAddress } from '../page/use-address.js';
 import { Replay } from '../viewer/replay.js';
@@ -64,7 +64,7 @@ export const LiveApp = () => {
     [newest, group],
   );
   useEffect(() => {
-    if (newest !== undefined) document.title = `${isLost || isWrong(newest.findings) ? '✗' : '✓'} Synod: ${newest.name}`;
+    if (newest !== undefined) document.title = `${isLost || hasProblems(newest.findings) ? '✗' : '✓'} Synod: ${newest.name}`;
   });
   const seen = watched.at(replay.time);
   if (newest === undefined || seen === undefined)

@@ -1,13 +1,13 @@
 import type { GroupStatus } from '@synod/core';
-import type { View } from '../../../operator/src/command/cluster/view.js';
+import type { ClusterView } from '../../../operator/src/command/cluster/cluster-view.js';
 
 /**
  * Returns the view with each group's leader taken from the highest ballot. Nodes report at different times, and one that was suspended may
  * believe that it still leads.
  */
-export const withNewestLeaders = (view: View): View => ({
-  ...view,
-  groups: view.groups.map((group) => {
+export const withNewestLeaders = (clusterView: ClusterView): ClusterView => ({
+  ...clusterView,
+  groups: clusterView.groups.map((group) => {
     const [newest] = [...group.told.values()]
       .filter(({ leader, ballot }) => leader !== undefined && ballot !== undefined)
       .sort((a, b) => compare(b, a));

@@ -1,5 +1,5 @@
-import type { Hour } from '../../../operator/src/door/last-hour.js';
-import type { OperatorStatus } from '../../../operator/src/door/status.js';
+import type { HistoryResponse } from '../../../operator/src/http/metrics-history.js';
+import type { OperatorStatus } from '../../../operator/src/http/status.js';
 
 /** The first message of the feed: the node that serves it, and the admin addresses of the others. */
 export interface NodesNews {
@@ -18,7 +18,7 @@ export interface ToldNews {
 /** A feed message with a node's metrics history of the last hour. */
 export interface HourNews {
   readonly node: string;
-  readonly hour: Hour;
+  readonly hour: HistoryResponse;
 }
 
 /** The reason why a node does not respond. */

@@ -1,5 +1,5 @@
-import type { SeenNode } from '../../../operator/src/command/cluster/view.js';
-import { bytesText, listed, msText } from '../../../operator/src/command/words.js';
+import type { NodeView } from '../../../operator/src/command/cluster/cluster-view.js';
+import { bytesText, formatList, msText } from '../../../operator/src/command/format.js';
 import type { Seen } from './cluster.js';
 
 interface Props {
@@ -17,8 +17,8 @@ export const NodeRows = ({ of: name, seen }: Props) => {
       'answers operators',
       seen.problems.get(name) ?? (status === undefined ? 'not asked: this node does not know where' : `at ${place?.text}`),
     ],
-    ['heard by', listed(heardBy) || 'nobody'],
-    ['not heard by', listed(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
+    ['heard by', formatList(heardBy) || 'nobody'],
+    ['not heard by', formatList(missedBy.map(({ node, why }) => (why === undefined ? node : `${node} (${why})`))) || undefined],
     ['callers may come', status && (status.notReady === undefined ? 'yes' : `no: ${status.notReady}`)],
     ['disk', status && diskText(status)],
     ['event loop', status && `${msText(status.lately.lag.mean)} late on average`],
@@ -41,7 +41,7 @@ export const NodeRows = ({ of: name, seen }: Props) => {
 };
 
 /** Describes the active version of each versioned state machine, and the newest version that the node's program supports. */
-const programsText = ({ groups }: NonNullable<SeenNode['status']>): string | undefined =>
+const programsText = ({ groups }: NonNullable<NodeView['status']>): string | undefined =>
   Object.entries(groups)
     .flatMap(([group, { version, newestVersion }]) =>
       typeof newestVersion !== 'number' || newestVersion < 2
@@ -50,7 +50,7 @@ const programsText = ({ groups }: NonNullable<SeenNode['status']>): string | und
     )
     .join('; ') || undefined;
 
-const diskText = ({ lately: { syncs, seconds }, freeBytes }: NonNullable<SeenNode['status']>): string =>
+const diskText = ({ lately: { syncs, seconds }, freeBytes }: NonNullable<NodeView['status']>): string =>
   [
     syncs.count === 0
       ? `no record was timed within ${seconds} s`

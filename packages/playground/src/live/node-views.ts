@@ -1,6 +1,6 @@
 import type { GroupStatus } from '@synod/core';
-import { isThere, type SeenNode } from '../../../operator/src/command/cluster/view.js';
-import { countText, msText } from '../../../operator/src/command/words.js';
+import { isUp, type NodeView as SeenNode } from '../../../operator/src/command/cluster/cluster-view.js';
+import { countText, msText } from '../../../operator/src/command/format.js';
 import type { Fact, NodeView } from '../history/picture.js';
 import { UNSEEN } from '../history/unseen.js';
 import { short } from '../page/short.js';
@@ -51,7 +51,7 @@ const factsOf = (node: SeenNode, group: string | undefined, { view, findings, pa
   const behind = seen?.behind.get(name);
   const pace = paces.get(name);
   const problem = problems.get(name);
-  const isSilent = problem !== undefined || !isThere(node) || node.hangs === true;
+  const isSilent = problem !== undefined || !isUp(node) || node.hangs === true;
   const wrong = findings.filter(({ nodes, short, code }) => nodes.includes(name) && short !== '' && code !== 'AWAY');
   const lines: (Fact | false | undefined)[] = [
     problem !== undefined && { text: short(problem.replace(/^.*: /, ''), MOST_LETTERS) },

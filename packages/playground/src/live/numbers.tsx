@@ -1,4 +1,4 @@
-import { countText, spanText } from '../../../operator/src/command/words.js';
+import { countText, spanText } from '../../../operator/src/command/format.js';
 import type { Seen } from './cluster.js';
 import { electionsOf } from './elections.js';
 

@@ -1,5 +1,5 @@
-import { isHeldUp } from '../../../operator/src/door/held-up.js';
-import type { OperatorStatus } from '../../../operator/src/door/status.js';
+import { isSyncInflatedByLag } from '../../../operator/src/http/event-loop-lag.js';
+import type { OperatorStatus } from '../../../operator/src/http/status.js';
 
 /** Window in ms over which rates are computed. A shorter one makes the numbers jump, and a longer one makes them lag. */
 const OVER = 3_000;
@@ -56,7 +56,7 @@ const paceOf = (first: Sums, last: Sums): Pace => {
       seconds > 0
         ? Object.fromEntries(Object.entries(last.commands).map(([group, sum]) => [group, (sum - (first.commands[group] ?? 0)) / seconds]))
         : {},
-    ...(sync !== undefined && (isHeldUp(sync, lag) ? { late: lag } : { sync })),
+    ...(sync !== undefined && (isSyncInflatedByLag(sync, lag) ? { late: lag } : { sync })),
   };
 };
 

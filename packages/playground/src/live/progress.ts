@@ -1,4 +1,4 @@
-import type { SeenGroup, View } from '../../../operator/src/command/cluster/view.js';
+import type { ClusterView, GroupView } from '../../../operator/src/command/cluster/cluster-view.js';
 import type { ToldNews } from './news.js';
 
 /**
@@ -23,10 +23,10 @@ export class Progress {
   }
 
   /** Returns the view with each node's lag replaced by its lower bound. */
-  correct(view: View): View {
+  correct(clusterView: ClusterView): ClusterView {
     // The leader still reports the progress of nodes that have been removed.
-    const isMember = (node: string): boolean => view.nodes.some(({ name }) => name === node);
-    const groups = view.groups.map((group) => {
+    const isMember = (node: string): boolean => clusterView.nodes.some(({ name }) => name === node);
+    const groups = clusterView.groups.map((group) => {
       const nodes = new Set([...group.behind.keys(), ...this.#silent]);
       const behind = [...nodes].flatMap((node): [string, number][] => {
         const entries = isMember(node) ? (this.#behind(node, group) ?? group.behind.get(node)) : undefined;
@@ -34,11 +34,11 @@ export class Progress {
       });
       return { ...group, behind: new Map(behind) };
     });
-    return { ...view, groups };
+    return { ...clusterView, groups };
   }
 
   /** Returns a node's lag in entries, or undefined if the node has not reported its progress. */
-  #behind(node: string, { name: group, chosen: now = 0, behind }: SeenGroup): number | undefined {
+  #behind(node: string, { name: group, chosen: now = 0, behind }: GroupView): number | undefined {
     const last = this.#told.get(node)?.at(-1);
     const { chosen = 0, applied } = last?.status.groups[group] ?? {};
     if (last === undefined || applied === undefined) return undefined;

@@ -1,5 +1,5 @@
 import type { TracedEvent } from '@synod/core/tracing';
-import type { SaysEvent } from '../../../operator/src/recorder/format.js';
+import type { NodeTextEvent } from '../../../operator/src/recorder/format.js';
 import { clocksOf } from './clocks.js';
 import type { Trace } from './trace.js';
 
@@ -12,7 +12,7 @@ export interface Together {
 }
 
 /** True if the trace event is a human-readable node event. */
-export const isSaid = (event: TracedEvent): event is TracedEvent & SaysEvent => event.event === 'says';
+export const isSaid = (event: TracedEvent): event is TracedEvent & NodeTextEvent => event.event === 'says';
 
 /** Merges traces onto one timeline. Events that a node saved more than once are deduplicated. */
 export const together = (given: readonly Trace[]): Together => {

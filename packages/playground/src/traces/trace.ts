@@ -1,8 +1,8 @@
 import type { TracedEvent } from '@synod/core/tracing';
-import { KIND, type TraceHead, VERSION } from '../../../operator/src/recorder/format.js';
+import { KIND, type TraceHeader, VERSION } from '../../../operator/src/recorder/format.js';
 
 /** A node's trace, parsed from a file. */
-export interface Trace extends TraceHead {
+export interface Trace extends TraceHeader {
   /** The events. `at` is on the node's wall clock, in ms since the epoch. */
   readonly events: readonly TracedEvent[];
 }
@@ -14,13 +14,13 @@ export const holdsTraces = (text: string): boolean => text.startsWith(BEGINNING)
 
 /** Parses the concatenated traces in a file. Throws a human-readable error. The last line may be incomplete, if its node was cut off. */
 export const tracesIn = (text: string): readonly Trace[] => {
-  const traces: { head: TraceHead; events: TracedEvent[] }[] = [];
+  const traces: { head: TraceHeader; events: TracedEvent[] }[] = [];
   const lines = text.split('\n');
   for (const [i, line] of lines.entries()) {
     if (line === '') continue;
     const found = valueIn(line, i === lines.length - 1);
     if (found === undefined) break;
-    if (line.startsWith(BEGINNING)) traces.push({ head: checked(found as unknown as TraceHead), events: [] });
+    if (line.startsWith(BEGINNING)) traces.push({ head: checked(found as unknown as TraceHeader), events: [] });
     else traces.at(-1)?.events.push(found as unknown as TracedEvent);
   }
   return traces.map(({ head, events }) => {
@@ -40,7 +40,7 @@ const valueIn = (line: string, mayBreakOff: boolean): object | undefined => {
   }
 };
 
-const checked = (head: TraceHead): TraceHead => {
+const checked = (head: TraceHeader): TraceHeader => {
   if (head.version > VERSION)
     throw new Error(
       `This trace was written by a newer Synod: it has format ${head.version}, and this page reads formats up to ${VERSION}. Open the playground of that version.`,

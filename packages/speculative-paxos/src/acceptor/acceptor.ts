@@ -14,30 +14,30 @@ import {
 import { type Command, sizeOf, UPGRADE } from '../command.js';
 import type {
   AcceptorMessage,
-  Begin,
+  CatchUpRequest,
+  CatchUpResponse,
   Deliver,
-  Enter,
-  Facts,
-  Follow,
-  Lack,
+  OrderedCommand,
   Outdated,
   Probe,
-  Reported,
   Request,
   SpeculativeMessage,
+  StartView,
+  StartViewChange,
   Sync,
-  Synced,
+  SyncReply,
+  ViewChangeReply,
 } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
 import { leaderOf, othersOf, type Placement } from '../placement.js';
-import type { Place } from './acceptor-log.js';
-import { Answers } from './answers.js';
+import type { ViewState } from './acceptor-log.js';
 import { CatchUp } from './catch-up.js';
+import { updateGauges, updateSilenceGauge } from './gauges.js';
 import { type Hash, hashesFrom } from './history.js';
-import { Leadership } from './leadership.js';
 import { Log } from './log.js';
-import { show, showSilence } from './shown.js';
-import { type Beginning, ViewChange } from './view-change.js';
+import { ProgressTracker } from './progress-tracker.js';
+import { ReplySender } from './reply-sender.js';
+import { ViewChange, type ViewStart } from './view-change.js';
 
 /**
  * The replica of Speculative Paxos. It executes commands speculatively in the order in which the network delivers them, and sends each
@@ -48,12 +48,12 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   readonly admission: UpgradingAdmission;
   readonly #isValue: boolean;
   readonly #log: Log;
-  readonly #answers: Answers;
+  readonly #replySender: ReplySender;
   readonly #catchUp: CatchUp;
   readonly #change: ViewChange;
   readonly #others: readonly Address[];
   /** The leader state of the current view, if this acceptor leads it. */
-  #led: Leadership | undefined;
+  #led: ProgressTracker | undefined;
   /** Length of the log when the leader's last `sync` arrived. */
   #hadAtSync = 0;
 
@@ -67,7 +67,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   ) {
     const { members: acceptors, quorum } = placement;
     this.#log = new Log(context, effects, options, machine, codecs, acceptors.length > 1);
-    this.#answers = new Answers(context, effects, this.#log);
+    this.#replySender = new ReplySender(context, effects, this.#log);
     this.#catchUp = new CatchUp(context, effects, options, this.#log);
     this.#others = othersOf(placement, context);
     this.#isValue = isReplicatedValue(machine);
@@ -97,8 +97,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   deliver({ command }: Deliver): void {
     const { history, place, chosen } = this.#log;
     const slot = history.slotOf(command);
-    if (slot !== undefined) return this.#answers.tell(slot);
-    if (this.#log.outcomesOf(command) !== undefined) return this.#answers.tellForgotten(command);
+    if (slot !== undefined) return this.#replySender.tell(slot);
+    if (this.#log.outcomesOf(command) !== undefined) return this.#replySender.tellForgotten(command);
     if (this.#log.isStale(command) || !this.#mayExecute || (place.order === 'leader' && this.#leadership === undefined)) return;
     if (history.length - chosen >= this.options.window || history.bytesFrom(chosen) + sizeOf(command) > this.options.windowBytes) return;
     const before = history.hash;
@@ -109,7 +109,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#learnAsLeader();
   }
 
-  follow({ view, slot, before, command }: Follow, leader: Address): void {
+  follow({ view, slot, before, command }: OrderedCommand, leader: Address): void {
     const { history, place } = this.#log;
     if (view !== place.view || !this.#mayExecute) return;
     if (before === history.hash) this.#execute(command);
@@ -150,7 +150,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     const slot = history.length - 1;
     if (tracesAt(this.context, slot))
       this.effects.trace({ event: 'execute', view: place.view, order: place.order, slot, hash: history.hash, command });
-    this.#answers.tell(slot);
+    this.#replySender.tell(slot);
     this.#show();
   }
 
@@ -177,18 +177,18 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#hadAtSync = history.length;
   }
 
-  synced({ view, length, hash }: Synced, { node }: Address): void {
+  synced({ view, length, hash }: SyncReply, { node }: Address): void {
     if (view !== this.#log.place.view) return;
     this.#leadership?.heard(node, length, hash, this.context.now());
     this.#showSilence();
     this.#learnAsLeader();
   }
 
-  lack(message: Lack, asker: Address): void {
+  lack(message: CatchUpRequest, asker: Address): void {
     this.#catchUp.help(message, asker, this.#leadership !== undefined);
   }
 
-  facts(message: Facts, from: Address): void {
+  facts(message: CatchUpResponse, from: Address): void {
     this.#hearOfChosen(() => this.#catchUp.facts(message, from));
   }
 
@@ -279,11 +279,11 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (this.#leadership === undefined) this.#begins(this.#change.stand());
   }
 
-  begin(message: Begin, candidate: Address): void {
+  begin(message: StartViewChange, candidate: Address): void {
     this.#change.begin(message, candidate);
   }
 
-  reported(message: Reported, from: Address): void {
+  reported(message: ViewChangeReply, from: Address): void {
     this.#begins(this.#change.reported(message, from));
   }
 
@@ -296,7 +296,7 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     this.#change.outdated(promised, node);
   }
 
-  enter({ view, order, began, first, before, commands }: Enter, leader: Address): void {
+  enter({ view, order, began, first, before, commands }: StartView, leader: Address): void {
     const { history, place, isInstalling, chosen } = this.#log;
     if (view < place.promised) return this.effects.send(leader, { kind: 'outdated', promised: place.promised });
     if (isInstalling || !this.admission.mayVote) return;
@@ -318,14 +318,14 @@ export class Acceptor implements Admitting<AcceptorMessage> {
     if (hashes[known] === history.hash) for (const command of commands.slice(known)) this.#execute(command);
   }
 
-  #begins(beginning: Beginning | undefined): void {
-    if (beginning === undefined) return;
-    const { place, first, commands } = beginning;
+  #begins(viewStart: ViewStart | undefined): void {
+    if (viewStart === undefined) return;
+    const { place, first, commands } = viewStart;
     this.#enter(place, first, commands);
     for (const other of this.#others) this.effects.send(other, this.#log.enterFrom(first));
   }
 
-  #enter(place: Place, first: number, commands: readonly Command[]): void {
+  #enter(place: ViewState, first: number, commands: readonly Command[]): void {
     this.#change.entered();
     this.admission.used();
     this.#log.replace(place, first, commands);
@@ -334,31 +334,31 @@ export class Acceptor implements Admitting<AcceptorMessage> {
       this.effects.trace({ event: 'enter', view: place.view, order: place.order, length: history.length, from: first, commands });
     this.#led = undefined;
     if (leaderOf(this.placement, place.view) === this.context.self.node) this.#lead();
-    for (let slot = chosen; slot < history.length; slot++) this.#answers.tell(slot);
+    for (let slot = chosen; slot < history.length; slot++) this.#replySender.tell(slot);
     this.#learnAsLeader();
     this.#show();
   }
 
   #lead(): void {
-    this.#led = new Leadership(this.placement, this.#log, this.context.self.node, this.context.now());
+    this.#led = new ProgressTracker(this.placement, this.#log, this.context.self.node, this.context.now());
   }
 
   /**
    * The leader state, or undefined once this acceptor has promised another view or while it may not vote. After the loss of its disk that
    * is permanent, and the others must not wait for it.
    */
-  get #leadership(): Leadership | undefined {
+  get #leadership(): ProgressTracker | undefined {
     const { promised, view } = this.#log.place;
     return promised === view && this.admission.mayVote ? this.#led : undefined;
   }
 
   #showSilence(): void {
     const silent = this.#leadership?.silentSince(this.context.now() - 2 * this.options.patience) ?? this.#change.silent;
-    if (silent !== undefined) showSilence(this.context.gauges, this.placement, silent);
+    if (silent !== undefined) updateSilenceGauge(this.context.gauges, this.placement, silent);
   }
 
   #show(): void {
-    show(this.context.gauges, this.placement, this.#log);
+    updateGauges(this.context.gauges, this.placement, this.#log);
     if (this.#isValue) this.context.gauges.valueFormat = this.#log.isUpgraded ? 8 : 7;
     if (!this.context.tracing) return;
     const same = this.#leadership?.counted ?? [];

@@ -1,6 +1,6 @@
 import { type ActorContext, type Address, type Effects, type NextStatePart, type StatePart, StateTransfers } from '@synod/core/consensus';
 import { type Command, sizeOf } from '../command.js';
-import type { Facts, Lack, SpeculativeMessage } from '../messages.js';
+import type { CatchUpRequest, CatchUpResponse, SpeculativeMessage } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
 import { hashesFrom } from './history.js';
 import type { Log } from './log.js';
@@ -24,7 +24,7 @@ export class CatchUp {
   }
 
   /** Answers a catch-up request. If this acceptor `leads` its view, it may also send commands that are not chosen yet. */
-  help({ view, chosen: first }: Lack, asker: Address, leads: boolean): void {
+  help({ view, chosen: first }: CatchUpRequest, asker: Address, leads: boolean): void {
     const { history, place, chosen } = this.log;
     if (first < history.first) return this.#transfers.help(asker, () => this.log.freeze().pieces);
     const before = history.hashAt(first);
@@ -36,7 +36,7 @@ export class CatchUp {
     if (leads) this.effects.send(asker, this.log.enterFrom(first));
   }
 
-  facts({ first, before, commands }: Facts, from: Address): void {
+  facts({ first, before, commands }: CatchUpResponse, from: Address): void {
     const { history, place, isInstalling } = this.log;
     if (isInstalling || history.hashAt(first) !== before) return;
     const end = first + commands.length;

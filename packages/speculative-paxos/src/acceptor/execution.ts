@@ -1,19 +1,19 @@
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
 import { type CallOutcome, type DigestListener, type FrozenLog, LogExecutor } from '@synod/core/consensus';
 import type { Command } from '../command.js';
-import { Copies } from './copies.js';
 import type { Hash, History } from './history.js';
-import { Undoing } from './undoing.js';
-import type { WayBack } from './way-back.js';
+import type { RollbackStrategy } from './rollback-strategy.js';
+import { SnapshotRollback } from './snapshot-rollback.js';
+import { UndoRollback } from './undo-rollback.js';
 
 /** Speculative execution: executes a log before it is chosen, and rolls back the commands that turn out to differ. */
 export class Execution {
   readonly #executor: LogExecutor;
-  readonly #way: WayBack;
+  readonly #way: RollbackStrategy;
 
   constructor(machine: StateMachine, codecs: StateMachineCodecs, resultBytes: number, onDigest: DigestListener) {
     this.#executor = new LogExecutor(machine, codecs, resultBytes, onDigest);
-    this.#way = machine.undo === undefined ? new Copies(this.#executor) : new Undoing(this.#executor);
+    this.#way = machine.undo === undefined ? new SnapshotRollback(this.#executor) : new UndoRollback(this.#executor);
   }
 
   /** The min log length to which the state can be rolled back. */

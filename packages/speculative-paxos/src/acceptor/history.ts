@@ -4,7 +4,7 @@ import { type Command, nameOf, sizeOf } from '../command.js';
 export type Hash = number;
 
 /** The hash of the empty log. */
-export const NO_COMMANDS: Hash = 0;
+export const EMPTY_LOG_HASH: Hash = 0;
 
 const mixed = (a: number, b: number): number => {
   let bits = Math.imul(a ^ (a >>> 16) ^ b, 0x85ebca6b);
@@ -38,7 +38,7 @@ export class History {
   #first = 0;
   #commands: Command[] = [];
   /** The hash of the truncated prefix, followed by the log's hash after each command. */
-  #hashes: Hash[] = [NO_COMMANDS];
+  #hashes: Hash[] = [EMPTY_LOG_HASH];
   readonly #slots = new Map<string, number>();
 
   /** The first slot that is not truncated. */

@@ -1,10 +1,18 @@
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
 import { type ActorContext, type CallOutcome, type Effects, ExecutionDigests, type FrozenLog, placeOfLog } from '@synod/core/consensus';
-import { type Command, kept, sizeOf } from '../command.js';
+import { type Command, sizeOf, withCopiedPayloads } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
-import type { Enter, SpeculativeMessage } from '../messages.js';
+import type { SpeculativeMessage, StartView } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
-import { appendRecord, checkpointOf, type Memory, type Place, promiseRecord, recovered, replaceRecord } from './acceptor-log.js';
+import {
+  appendRecord,
+  checkpointOf,
+  type DurableState,
+  promiseRecord,
+  recoverState,
+  replaceRecord,
+  type ViewState,
+} from './acceptor-log.js';
 import { Execution } from './execution.js';
 import { type Hash, type History, hashesFrom } from './history.js';
 import type { Report } from './pick.js';
@@ -15,7 +23,7 @@ import type { Report } from './pick.js';
  */
 export class Log {
   readonly digests: ExecutionDigests;
-  readonly #memory: Memory;
+  readonly #durableState: DurableState;
   readonly #execution: Execution;
   /** Length of the chosen prefix. */
   #chosen: number;
@@ -44,19 +52,19 @@ export class Log {
     this.#execution = new Execution(machine, codecs, options.resultBytes, (slot, digest, describe) =>
       this.digests.executed(slot, this.history.hashAt(slot + 1) as Hash, digest, describe),
     );
-    this.#memory = recovered(context.recovered, this.#execution);
+    this.#durableState = recoverState(context.recovered, this.#execution);
     this.#chosen = this.history.first;
     this.#savedLength = this.#chosen;
   }
 
   get history(): History {
-    return this.#memory.history;
+    return this.#durableState.history;
   }
-  get place(): Place {
-    return this.#memory.place;
+  get place(): ViewState {
+    return this.#durableState.place;
   }
-  get admission(): Memory['admission'] {
-    return this.#memory.admission;
+  get admission(): DurableState['admission'] {
+    return this.#durableState.admission;
   }
   get chosen(): number {
     return this.#chosen;
@@ -115,19 +123,19 @@ export class Log {
   }
 
   /** Returns an `enter` message with the log from slot `first` on, for this leader's followers. */
-  enterFrom(first: number): Enter {
+  enterFrom(first: number): StartView {
     const { history, place } = this;
     const { view, order, began } = place;
     return { kind: 'enter', view, order, began, first, before: history.hashAt(first) as Hash, commands: history.from(first) };
   }
 
   promise(view: number): void {
-    this.#memory.place = { ...this.place, promised: view };
+    this.#durableState.place = { ...this.place, promised: view };
     this.#persist(promiseRecord(view));
   }
 
   append(command: Command): void {
-    const own = kept(command);
+    const own = withCopiedPayloads(command);
     this.history.push(own);
     this.#persist(appendRecord(own));
     this.#execution.goOn(this.history);
@@ -141,19 +149,19 @@ export class Log {
   }
 
   /** Replaces the log from slot `first` on with `commands`. A common prefix is kept, and only the rest is rolled back and executed. */
-  replace(place: Place, first: number, commands: readonly Command[]): void {
+  replace(place: ViewState, first: number, commands: readonly Command[]): void {
     const { history } = this;
     const hashes = hashesFrom(history.hashAt(first) as Hash, commands);
     let same = 0;
     while (same < commands.length && history.hashAt(first + same + 1) === hashes[same + 1]) same++;
     const keep = first + same;
-    const later = commands.slice(same).map(kept);
+    const later = commands.slice(same).map(withCopiedPayloads);
     if (keep < history.length) {
       this.#takenBack += history.length - keep;
       if (this.context.tracing) this.#trace({ event: 'take back', from: keep, length: history.length, commands: history.from(keep) });
     }
     history.cut(keep);
-    this.#memory.place = place;
+    this.#durableState.place = place;
     this.#persist(replaceRecord({ place, keep, commands: later }));
     this.#toSave = undefined;
     this.#execution.back(keep, history);
@@ -242,7 +250,7 @@ export class Log {
     this.#toSave = undefined;
     this.#saving = true;
     this.#written = this.history.from(frozen.length).reduce((bytes, command) => bytes + sizeOf(command), 0);
-    this.effects.checkpoint(this.#metered(checkpointOf(this.#memory, frozen)), { kind: 'checkpointed' });
+    this.effects.checkpoint(this.#metered(checkpointOf(this.#durableState, frozen)), { kind: 'checkpointed' });
   }
 
   #forget(): void {

@@ -1,20 +1,20 @@
 import { type ActorContext, type Address, type Admission, type Effects, ElectionTimeout } from '@synod/core/consensus';
 import type { Command } from '../command.js';
-import type { Begin, Reported, SpeculativeMessage } from '../messages.js';
+import type { SpeculativeMessage, StartViewChange, ViewChangeReply } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
 import { nextViewOf, othersOf, type Placement } from '../placement.js';
-import type { Place } from './acceptor-log.js';
+import type { ViewState } from './acceptor-log.js';
 import { Candidacy } from './candidacy.js';
 import type { Hash } from './history.js';
 import type { Log } from './log.js';
 import { type Order, pick } from './pick.js';
 
 /** Max time for which a leader orders commands, as a multiple of `options.calm`. */
-const CALMEST = 32;
+const MAX_CALM_FACTOR = 32;
 
 /** The start of a new view: its log has these commands from slot `first` on. */
-export interface Beginning {
-  readonly place: Place;
+export interface ViewStart {
+  readonly place: ViewState;
   readonly first: number;
   readonly commands: readonly Command[];
 }
@@ -95,7 +95,7 @@ export class ViewChange {
     this.#candidacy = undefined;
   }
 
-  begin({ view, first }: Begin, candidate: Address): void {
+  begin({ view, first }: StartViewChange, candidate: Address): void {
     const { place, isInstalling, history } = this.log;
     if (view < place.promised) return this.effects.send(candidate, { kind: 'outdated', promised: place.promised });
     if (isInstalling || !this.admission.mayVote) return;
@@ -109,7 +109,7 @@ export class ViewChange {
   }
 
   /** Records a report. Returns the start of the new view once all members have reported. */
-  reported({ view, kind: _, ...report }: Reported, { node }: Address): Beginning | undefined {
+  reported({ view, kind: _, ...report }: ViewChangeReply, { node }: Address): ViewStart | undefined {
     if (this.#candidacy?.view !== view) return undefined;
     this.#candidacy.reports.set(node, report);
     this.#candidacy.answered.add(node);
@@ -117,7 +117,7 @@ export class ViewChange {
   }
 
   /** Campaigns to lead the next view. */
-  stand(): Beginning | undefined {
+  stand(): ViewStart | undefined {
     if (!this.admission.mayVote || this.log.isInstalling) return undefined;
     // Without replies from a majority, retry the same view. If only this node's outgoing links work, each higher view would disrupt one
     // that runs without it.
@@ -136,7 +136,7 @@ export class ViewChange {
   }
 
   /** Continues a view change: asks the members that have not reported, or starts the view with a majority after a short wait. */
-  goOn(): Beginning | undefined {
+  goOn(): ViewStart | undefined {
     const candidacy = this.#candidacy as Candidacy;
     const { view, first, reports, begunAt } = candidacy;
     const waitedLong = this.#others.length === 0 || this.context.now() - begunAt >= this.options.sync;
@@ -145,7 +145,7 @@ export class ViewChange {
     return undefined;
   }
 
-  #conclude({ view, first, reports }: Candidacy): Beginning | undefined {
+  #conclude({ view, first, reports }: Candidacy): ViewStart | undefined {
     const { place, history, chosen } = this.log;
     this.#candidacy = undefined;
     // More commands were chosen meanwhile. That may have happened in a later view, which would supersede this one.
@@ -164,7 +164,7 @@ export class ViewChange {
     const { calm } = this.options;
     const lasted = this.context.now() - this.#enteredAt;
     const failed = before === 'network' && lasted < 4 * this.#calm;
-    if (before === 'network') this.#calm = failed ? Math.min(2 * this.#calm, CALMEST * calm) : calm;
+    if (before === 'network') this.#calm = failed ? Math.min(2 * this.#calm, MAX_CALM_FACTOR * calm) : calm;
     return reports < this.placement.fast || failed ? 'leader' : 'network';
   }
 

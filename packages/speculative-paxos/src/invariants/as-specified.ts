@@ -1,11 +1,11 @@
 import { type Address, placeOfLog, type RecoveredRole, type TraceEvent } from '@synod/core/consensus';
 import type { Invariant, Observer, Report } from '@synod/core/simulation';
 import { Follower } from '@synod/core/specification';
-import { recovered } from '../acceptor/acceptor-log.js';
-import { type Hash, hashesFrom, NO_COMMANDS } from '../acceptor/history.js';
+import { recoverState } from '../acceptor/acceptor-log.js';
+import { EMPTY_LOG_HASH, type Hash, hashesFrom } from '../acceptor/history.js';
 import { type Command, nameOf } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
-import { append, begins, first, type Log } from '../specification/log.js';
+import { append, hasPrefix, type Log, prefixOf } from '../specification/log.js';
 import { type Replica, type Steps, speculativePaxosSpecification, type View } from '../specification/specification.js';
 
 /**
@@ -28,7 +28,7 @@ class AsSpecified implements Observer {
   recovered({ node }: Address, role: RecoveredRole): void {
     const { replicas, views } = this.#follower.state;
     if (replicas[node] === undefined) return;
-    const { place, history } = recovered(role, { restore: ([head]) => placeOfLog(head as Uint8Array) });
+    const { place, history } = recoverState(role, { restore: ([head]) => placeOfLog(head as Uint8Array) });
     const known = this.#logOf(history.hashAt(history.first) as Hash);
     const log = this.#longer(known, history.from(history.first));
     replicas[node] = { promised: place.promised, view: place.view, log, known };
@@ -47,17 +47,17 @@ class AsSpecified implements Observer {
         return this.#take(node, 'promise', { at: node, view: event.view });
       case 'begin': {
         const { view, order, by, from, commands } = event;
-        return this.#take(node, 'begin', { view, order, by, log: this.#longer(first(this.#replica(node).log, from), commands) });
+        return this.#take(node, 'begin', { view, order, by, log: this.#longer(prefixOf(this.#replica(node).log, from), commands) });
       }
       case 'enter': {
-        const log = this.#longer(first(this.#replica(node).log, event.from), event.commands);
+        const log = this.#longer(prefixOf(this.#replica(node).log, event.from), event.commands);
         return this.#take(node, 'enter', { at: node, view: event.view, log });
       }
       case 'execute':
         return this.#execute(node, event.view, event.command);
       case 'choose': {
         const { view, known } = this.#replica(node);
-        const log = this.#longer(first(known, event.from), event.commands);
+        const log = this.#longer(prefixOf(known, event.from), event.commands);
         if (!this.#isChosen(log)) this.#choose(node, view, log, this.#members);
         return this.#take(node, 'learn', { at: node, log });
       }
@@ -78,7 +78,7 @@ class AsSpecified implements Observer {
   #start(members: readonly string[]): void {
     this.#members = members;
     this.#follower = new Follower(speculativePaxosSpecification(members));
-    this.#name(this.#replica(members[0] as string).log, NO_COMMANDS);
+    this.#name(this.#replica(members[0] as string).log, EMPTY_LOG_HASH);
   }
 
   #execute(node: string, view: number, command: Command): void {
@@ -96,11 +96,11 @@ class AsSpecified implements Observer {
   }
 
   #hasSaid(at: string, view: number, log: Log): boolean {
-    return this.#follower.state.answers[view]?.[at]?.some((said) => begins(said, log)) === true;
+    return this.#follower.state.answers[view]?.[at]?.some((said) => hasPrefix(said, log)) === true;
   }
 
   #isChosen(log: Log): boolean {
-    return this.#follower.state.chosen.some((one) => begins(one, log));
+    return this.#follower.state.chosen.some((one) => hasPrefix(one, log));
   }
 
   #leads(node: string, view: number): boolean {

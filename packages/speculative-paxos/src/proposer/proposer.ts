@@ -11,15 +11,15 @@ import {
   tracesAt,
 } from '@synod/core/consensus';
 import type { Command } from '../command.js';
-import type { Executed, Greeted, Heard, ProposerMessage, SpeculativeMessage, TimeIs } from '../messages.js';
+import type { ClockReading, Executed, HelloReply, ProbeReply, ProposerMessage, SpeculativeMessage } from '../messages.js';
 import type { SpeculativePaxosOptions } from '../options.js';
 import { leaderOf, type Placement } from '../placement.js';
-import { Asked } from './asked.js';
-import { Broadcasts } from './broadcasts.js';
-import { MembersTime } from './members-time.js';
+import { BroadcastProbe } from './broadcast-probe.js';
+import { MedianClock } from './median-clock.js';
+import { PendingCommand } from './pending-command.js';
 
 /** Interval in ms for polling the members' clocks again, since they may be adjusted. */
-const CLOCKS_EVERY = 10_000;
+const CLOCK_POLL_INTERVAL_MS = 10_000;
 
 /**
  * The Speculative Paxos proposer. It sends its node's calls to all acceptors, through a broker or through one acceptor, and returns each
@@ -31,12 +31,12 @@ export class Proposer implements Role<ProposerMessage> {
   #since: number | undefined;
   #view = 0;
   /** The commands in flight, by number. */
-  readonly #asked = new Map<number, Asked>();
+  readonly #asked = new Map<number, PendingCommand>();
   readonly #calls: BatchedCalls;
   #helloAt = Number.NEGATIVE_INFINITY;
   readonly #acceptors: readonly Address[];
-  readonly #broadcasts: Broadcasts;
-  readonly #time: MembersTime;
+  readonly #broadcastProbe: BroadcastProbe;
+  readonly #time: MedianClock;
 
   constructor(
     private readonly context: ActorContext,
@@ -44,8 +44,8 @@ export class Proposer implements Role<ProposerMessage> {
     private readonly placement: Placement,
     private readonly options: SpeculativePaxosOptions,
   ) {
-    this.#broadcasts = new Broadcasts(context, effects, placement.members, options.retry);
-    this.#time = new MembersTime(context, placement.majority);
+    this.#broadcastProbe = new BroadcastProbe(context, effects, placement.members, options.retry);
+    this.#time = new MedianClock(context, placement.majority);
     this.#acceptors = placement.members.map((node) => context.address('acceptor', node));
     this.#calls = new BatchedCalls(context, effects, options, {
       typeOf: ({ type }) => type,
@@ -71,11 +71,11 @@ export class Proposer implements Role<ProposerMessage> {
     this.#calls.tooLate();
   }
 
-  timeIs({ time }: TimeIs, { node }: Address): void {
+  timeIs({ time }: ClockReading, { node }: Address): void {
     this.#time.told(node, time);
   }
 
-  greeted({ view, chosen }: Greeted, { node }: Address): void {
+  greeted({ view, chosen }: HelloReply, { node }: Address): void {
     this.#sees(view);
     this.#time.answered(node);
     this.#since ??= chosen;
@@ -100,17 +100,17 @@ export class Proposer implements Role<ProposerMessage> {
     );
   }
 
-  heard(message: Heard, { node }: Address): void {
-    this.#broadcasts.heard(message, node);
+  heard(message: ProbeReply, { node }: Address): void {
+    this.#broadcastProbe.heard(message, node);
     this.#calls.flushSoon();
   }
 
   flush(): void {
-    this.#broadcasts.probe();
+    this.#broadcastProbe.probe();
     // Queries wait for the clocks too, because they also get a timestamp and advance log time.
-    const mayBegin = this.#since !== undefined && !this.#broadcasts.isUnclear && this.#time.isKnown;
+    const mayBegin = this.#since !== undefined && !this.#broadcastProbe.isUnclear && this.#time.isKnown;
     this.#calls.flush(() => mayBegin);
-    this.#hello(this.#since === undefined || !this.#time.isKnown ? this.options.retry : CLOCKS_EVERY);
+    this.#hello(this.#since === undefined || !this.#time.isKnown ? this.options.retry : CLOCK_POLL_INTERVAL_MS);
     this.#lookLater();
   }
 
@@ -135,7 +135,7 @@ export class Proposer implements Role<ProposerMessage> {
       time: this.#time.now(),
       payloads: calls.map(({ payload }) => payload),
     };
-    const asked = new Asked(command);
+    const asked = new PendingCommand(command);
     this.#asked.set(number, asked);
     this.#send(asked);
   }
@@ -144,10 +144,10 @@ export class Proposer implements Role<ProposerMessage> {
    * Sends a command by broadcast if all acceptors receive broadcasts, and otherwise through the leader. Retries go through the other
    * acceptors in rotation.
    */
-  #send(asked: Asked): void {
+  #send(asked: PendingCommand): void {
     const { members } = this.placement;
-    if (asked.sent > 0) this.#broadcasts.doubt();
-    const everywhere = asked.sent === 0 ? this.#broadcasts.address : undefined;
+    if (asked.sent > 0) this.#broadcastProbe.doubt();
+    const everywhere = asked.sent === 0 ? this.#broadcastProbe.address : undefined;
     const through = members[(members.indexOf(leaderOf(this.placement, this.#view)) + asked.sent) % members.length] as string;
     asked.sent++;
     asked.sentAt = this.context.now();

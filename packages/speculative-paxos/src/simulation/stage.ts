@@ -5,7 +5,7 @@ import type { Command } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
 import { speculativePaxosInvariants } from '../invariants/index.js';
 import { phrasesWith, speculativePaxosPhrases } from '../phrases.js';
-import { leaderOf, needed, placementOf } from '../placement.js';
+import { leaderOf, placementOf, quorumSizes } from '../placement.js';
 import { speculativePaxos } from '../protocol.js';
 
 const textOf = ({ type, payloads }: Command): string => (type === 'command' ? payloads.map(tellCommand).join(', ') : type);
@@ -77,7 +77,7 @@ export const speculativePaxosStage: Stage = {
   cellsIn: () => [],
   among,
   fixedQuorums: (nodes) => {
-    const { fast, majority: votes } = needed(nodes);
+    const { fast, majority: votes } = quorumSizes(nodes);
     return { votes, fast, told: `${fast} of ${nodes} decide by executing the same in one order; if a leader gives the order, ${votes} do` };
   },
   invariants: () => speculativePaxosInvariants,

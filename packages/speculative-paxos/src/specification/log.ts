@@ -23,14 +23,14 @@ export const append = (before: Log, last: string): Log => {
 };
 
 /** Returns the log's prefix of `length` commands, or the whole log if it is no longer than that. */
-export const first = (log: Log, length: number): Log => {
+export const prefixOf = (log: Log, length: number): Log => {
   let at = log;
   while (at.length > length && at.before !== undefined) at = at.before;
   return at;
 };
 
 /** Returns true if `beginning` is a prefix of `log`. */
-export const begins = (log: Log, beginning: Log): boolean => first(log, beginning.length) === beginning;
+export const hasPrefix = (log: Log, beginning: Log): boolean => prefixOf(log, beginning.length) === beginning;
 
 export const commandsOf = (log: Log): readonly string[] => {
   const commands: string[] = [];
@@ -40,4 +40,4 @@ export const commandsOf = (log: Log): readonly string[] => {
 
 /** Returns the logs that are not a prefix of another log in the list. */
 export const longestOf = (logs: readonly Log[]): readonly Log[] =>
-  logs.filter((log, i) => !logs.some((other, j) => (other === log ? j < i : begins(other, log))));
+  logs.filter((log, i) => !logs.some((other, j) => (other === log ? j < i : hasPrefix(other, log))));

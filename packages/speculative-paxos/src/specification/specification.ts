@@ -1,7 +1,7 @@
 import type { Specification } from '@synod/core/specification';
 import type { Order } from '../acceptor/pick.js';
-import { needed } from '../placement.js';
-import { append, begins, commandsOf, emptyLog, first, type Log, longestOf } from './log.js';
+import { quorumSizes } from '../placement.js';
+import { append, commandsOf, emptyLog, hasPrefix, type Log, longestOf, prefixOf } from './log.js';
 
 export interface Replica {
   /** The promised view. The replica executes nothing in a lower view. */
@@ -22,14 +22,14 @@ export interface View {
 }
 
 /** The view and log that a replica reported when it promised a new view. */
-export type Reported = Pick<Replica, 'view' | 'log'>;
+export type ReplicaReport = Pick<Replica, 'view' | 'log'>;
 
 /** The model state. All objects in it are frozen, except the records keyed by replica or view. */
 export interface State {
   readonly replicas: Record<string, Replica>;
   readonly views: Record<number, View>;
   /** The reports that came with promises, by view and replica. */
-  readonly reports: Record<number, Readonly<Record<string, Reported>>>;
+  readonly reports: Record<number, Readonly<Record<string, ReplicaReport>>>;
   /** The logs that each replica has ever executed, by view and replica. Only maximal logs are stored; their prefixes are implied. */
   readonly answers: Record<number, Readonly<Record<string, readonly Log[]>>>;
   /** The maximal chosen logs. There is exactly one if the protocol is correct. */
@@ -44,7 +44,7 @@ export interface Steps {
   /** The leader of a view orders a command. */
   readonly order: { readonly view: number; readonly command: string };
   /** A node compares replies. `by` holds the view and log of each replica's reply. */
-  readonly choose: { readonly view: number; readonly log: Log; readonly by: Readonly<Record<string, Reported>> };
+  readonly choose: { readonly view: number; readonly log: Log; readonly by: Readonly<Record<string, ReplicaReport>> };
   /** A replica learns a chosen log, and rolls back any commands that diverge from it. */
   readonly learn: { readonly at: string; readonly log: Log };
   readonly promise: { readonly at: string; readonly view: number };
@@ -66,7 +66,7 @@ const { freeze } = Object;
  * Networks; `RULES.md` describes the differences)
  */
 export const speculativePaxosSpecification = (members: readonly string[]): Specification<State, Steps> => {
-  const { majority, fast } = needed(members.length);
+  const { majority, fast } = quorumSizes(members.length);
 
   const replicaOf = ({ replicas }: State, at: string): Replica => replicas[at] as Replica;
   const change = (state: State, at: string, changed: Partial<Replica>): Replica =>
@@ -90,7 +90,7 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
 
   /** Returns the longest prefix of `log` that may be chosen under network ordering, because enough of the reported `logs` contain it. */
   const longestChosen = (log: Log, logs: readonly Log[], by: readonly string[]): Log =>
-    log.before === undefined || logs.filter((one) => begins(one, log)).length >= fast + by.length - members.length
+    log.before === undefined || logs.filter((one) => hasPrefix(one, log)).length >= fast + by.length - members.length
       ? log
       : longestChosen(log.before, logs, by);
 
@@ -112,7 +112,7 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
           'what the leader has ordered, if that orders': (state, { at, command }) => {
             const { view, log } = replicaOf(state, at);
             const { order, ordered } = state.views[view] as View;
-            return order === 'network' || begins(ordered, append(log, command));
+            return order === 'network' || hasPrefix(ordered, append(log, command));
           },
         },
         does: (state, { at, command }) => answer(state, at, change(state, at, { log: append(replicaOf(state, at).log, command) })),
@@ -129,13 +129,13 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
       choose: {
         when: {
           'each has said that': ({ answers }, { by }) =>
-            Object.entries(by).every(([at, { view, log }]) => answers[view]?.[at]?.some((said) => begins(said, log)) === true),
+            Object.entries(by).every(([at, { view, log }]) => answers[view]?.[at]?.some((said) => hasPrefix(said, log)) === true),
           'of the same log, not of its last command': (_, { log, by }) => Object.values(by).every((one) => one.log === log),
           'in the same view': (_, { view, by }) => Object.values(by).every((one) => one.view === view),
           'they are a majority': (_, { by }) => Object.keys(by).length >= majority,
           'they are a fast quorum for what the network has ordered': ({ views }, { view, log, by }) => {
             const { order, beginning } = views[view] as View;
-            return order === 'leader' || begins(beginning, log) || Object.keys(by).length >= fast;
+            return order === 'leader' || hasPrefix(beginning, log) || Object.keys(by).length >= fast;
           },
         },
         does: (state, { log }) => {
@@ -144,10 +144,10 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
       },
 
       learn: {
-        when: { 'that is chosen': ({ chosen }, { log }) => chosen.some((one) => begins(one, log)) },
+        when: { 'that is chosen': ({ chosen }, { log }) => chosen.some((one) => hasPrefix(one, log)) },
         does: (state, { at, log: known }) => {
           const { log } = replicaOf(state, at);
-          answer(state, at, change(state, at, { known, log: begins(log, known) ? log : known }));
+          answer(state, at, change(state, at, { known, log: hasPrefix(log, known) ? log : known }));
         },
       },
 
@@ -163,15 +163,15 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
         when: {
           'a majority has promised it': (state, { view, by }) => by.length >= majority && hasPromised(state, view, by),
           'it has not begun': ({ views }, { view }) => views[view] === undefined,
-          'with all that their newest view began with': (state, step) => begins(step.log, newestOf(state, step).beginning),
+          'with all that their newest view began with': (state, step) => hasPrefix(step.log, newestOf(state, step).beginning),
           'with what may be chosen there, if the network ordered': (state, step) => {
             const { order, logs } = newestOf(state, step);
-            return order === 'leader' || logs.every((log) => begins(step.log, longestChosen(log, logs, step.by)));
+            return order === 'leader' || logs.every((log) => hasPrefix(step.log, longestChosen(log, logs, step.by)));
           },
           'with the longest log from there, if its leader ordered': (state, step) => {
             const { order, logs } = newestOf(state, step);
             const length = Math.max(...logs.map((log) => log.length));
-            return order === 'network' || logs.some((log) => log.length === length && begins(step.log, log));
+            return order === 'network' || logs.some((log) => log.length === length && hasPrefix(step.log, log));
           },
           // Proposers that still need the other commands resend them.
           'with nothing else': (state, step) => {
@@ -190,11 +190,11 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
           'it has promised no later view': (state, { at, view }) => replicaOf(state, at).promised <= view,
           'it was in none as late': (state, { at, view }) => replicaOf(state, at).view < view,
           'with what the view began with, or somebody has there': ({ views, answers }, { view, log }) =>
-            views[view]?.beginning === log || Object.values(answers[view] ?? {}).some((said) => said.some((one) => begins(one, log))),
+            views[view]?.beginning === log || Object.values(answers[view] ?? {}).some((said) => said.some((one) => hasPrefix(one, log))),
           'with as many commands as it knows to be chosen': (state, { at, log }) => log.length >= replicaOf(state, at).known.length,
           'and with the same ones': (state, { at, log }) => {
             const { known } = replicaOf(state, at);
-            return log.length < known.length || begins(log, known);
+            return log.length < known.length || hasPrefix(log, known);
           },
         },
         does: (state, { at, view, log }) => answer(state, at, change(state, at, { promised: view, view, log })),
@@ -203,7 +203,7 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
       restart: {
         when: { 'with all that it has executed': (state, { at, log }) => replicaOf(state, at).log === log },
         does: (state, { at, log }) => {
-          change(state, at, { log, known: first(log, 0) });
+          change(state, at, { log, known: prefixOf(log, 0) });
         },
       },
 
@@ -223,7 +223,7 @@ export const speculativePaxosSpecification = (members: readonly string[]): Speci
     invariants: {
       'one log is chosen': ({ chosen }) => chosen.length === 1,
       'no replica takes back what it knows to be chosen': ({ replicas }) =>
-        Object.values(replicas).every(({ log, known }) => begins(log, known)),
+        Object.values(replicas).every(({ log, known }) => hasPrefix(log, known)),
       'what nobody sends any more does not happen after what began later': ({ chosen, ended }) =>
         chosen.every((log) => {
           const commands = commandsOf(log);

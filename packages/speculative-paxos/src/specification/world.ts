@@ -1,8 +1,8 @@
 import { fingerprint, type World } from '@synod/core/specification';
 import type { Order } from '../acceptor/pick.js';
-import { needed } from '../placement.js';
-import { append, begins, commandsOf, first, type Log } from './log.js';
-import type { Replica, Reported, State, Steps, View } from './specification.js';
+import { quorumSizes } from '../placement.js';
+import { append, commandsOf, hasPrefix, type Log, prefixOf } from './log.js';
+import type { Replica, ReplicaReport, State, Steps, View } from './specification.js';
 
 /** The parameters of a bounded model of Speculative Paxos. */
 export interface SpeculativePaxosWorld {
@@ -27,7 +27,7 @@ export const speculativePaxosWorld = ({
   restarts,
   ending,
 }: SpeculativePaxosWorld): World<State, Steps> => {
-  const { majority } = needed(members.length);
+  const { majority } = quorumSizes(members.length);
   const groups = subsetsOf(members).filter(({ length }) => length >= majority - 1);
   const later = views.map((order, i) => ({ view: i + 1, order }));
   const missing = (log: Log): readonly string[] => commands.filter((command) => !commandsOf(log).includes(command));
@@ -44,7 +44,7 @@ export const speculativePaxosWorld = ({
           // A command that its node no longer sends can arrive only from a replica that has it next in its log.
           const comes = (command: string): boolean =>
             ended[command] === undefined ||
-            Object.values(answers[view] ?? {}).some((said) => said.some((one) => begins(one, append(log, command))));
+            Object.values(answers[view] ?? {}).some((said) => said.some((one) => hasPrefix(one, append(log, command))));
           return missing(log)
             .filter(comes)
             .map((command) => ({ at, command }));
@@ -68,9 +68,9 @@ export const speculativePaxosWorld = ({
             Object.entries(of).flatMap(([at, each]) => each.flatMap(beginningsOf).map((log) => ({ at, log, view: Number(other) }))),
           );
           return [...logs]
-            .filter((log) => !chosen.some((one) => begins(one, log)))
+            .filter((log) => !chosen.some((one) => hasPrefix(one, log)))
             .flatMap((log) => {
-              const like: readonly ((one: Reported) => boolean)[] = [
+              const like: readonly ((one: ReplicaReport) => boolean)[] = [
                 (one) => one.log === log && one.view === view,
                 (one) => one.log === log,
                 (one) => one.log.length === log.length && one.log.last === log.last && one.view === view,
@@ -122,7 +122,7 @@ export const speculativePaxosWorld = ({
         restart: ({ replicas }: State) =>
           members.flatMap((at) => {
             const { log, known } = replicas[at] as Replica;
-            return [...(known.length > 0 ? [log] : []), first(log, 0)].map((kept) => ({ at, log: kept }));
+            return [...(known.length > 0 ? [log] : []), prefixOf(log, 0)].map((kept) => ({ at, log: kept }));
           }),
       }),
     },

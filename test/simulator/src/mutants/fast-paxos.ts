@@ -26,7 +26,7 @@ const phase2 = `${log}/phase-2.ts`;
 
 /** A pick that is free is the most popular value, which hides what is wrong with those that are not; the least popular is as good. */
 const leastPopular = { file: pick, find: '{ forced: false, value: most.value }', replace: '{ forced: false, value: values.at(-1).value }' };
-const leastPopularGoesOn = { file: `${log}/ways.ts`, find: '({ votes: [most] }) => most', replace: '({ votes }) => votes.at(-1)' };
+const leastPopularGoesOn = { file: `${log}/strategies.ts`, find: '({ votes: [most] }) => most', replace: '({ votes }) => votes.at(-1)' };
 
 export const fastPaxosMutants: readonly Mutant[] = [
   {
@@ -50,7 +50,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
   {
     name: 'fast-values-compared-by-identity',
     protocol,
-    file: `${log}/picks.ts`,
+    file: `${log}/fast-value-picker.ts`,
     find: 'asked.quorum, sameValue)',
     replace: 'asked.quorum, (a, b) => a === b)',
     also: leastPopular,
@@ -61,7 +61,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-highest-vote-picked',
     protocol,
     file: `${log}/leader.ts`,
-    find: 'picks: (electorate) => FastPicks.after(electorate),',
+    find: 'picks: (electorate) => FastValuePicker.after(electorate),',
     replace: '',
     nodes: 4,
     breaks: 'after phase 1 the votes of one step are counted, and not just one of them taken',
@@ -69,7 +69,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
   {
     name: 'fast-unasked-did-not-vote',
     protocol,
-    file: `${log}/picks.ts`,
+    file: `${log}/fast-value-picker.ts`,
     find: 'const names = asked.among(told);',
     replace: 'const names = new Set(asked.quorum.members);',
     also: leastPopular,
@@ -121,8 +121,8 @@ export const fastPaxosMutants: readonly Mutant[] = [
     name: 'fast-unheard-did-not-vote',
     protocol,
     file: tally,
-    find: 'pickAt(LAST, this.#votes, voters,',
-    replace: 'pickAt(LAST, this.#votes, new Set(this.quorum.members),',
+    find: 'pickAt(LAST_FAST_STEP, this.#votes, voters,',
+    replace: 'pickAt(LAST_FAST_STEP, this.#votes, new Set(this.quorum.members),',
     also: leastPopularGoesOn,
     nodes: 4,
     breaks: 'who was not heard may have voted in the slot',
@@ -198,7 +198,7 @@ export const fastPaxosMutants: readonly Mutant[] = [
   {
     name: 'fast-picked-by-the-newest-quorums',
     protocol: members,
-    file: `${log}/picks.ts`,
+    file: `${log}/fast-value-picker.ts`,
     find: 'electorate.of(era)',
     replace: 'electorate.all[0]',
     also: leastPopular,

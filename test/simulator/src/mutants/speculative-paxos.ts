@@ -19,7 +19,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
   {
     name: 'speculative-majority-chooses',
     protocol,
-    file: `${dir}/acceptor/answers.ts`,
+    file: `${dir}/acceptor/reply-sender.ts`,
     find: "byMajority ? 'majority' : 'fast quorum'",
     replace: "'majority'",
     breaks: 'where the network orders, a fast quorum chooses (S8.2)',
@@ -27,7 +27,7 @@ export const speculativePaxosMutants: readonly Mutant[] = [
   {
     name: 'speculative-other-logs-count',
     protocol,
-    file: `${dir}/proposer/asked.ts`,
+    file: `${dir}/proposer/pending-command.ts`,
     find: 'const key = ',
     replace: 'const key = needs || ',
     breaks: 'only answers of one view for one log are counted together (S8.2)',

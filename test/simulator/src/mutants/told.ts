@@ -36,7 +36,7 @@ export const toldMutants: readonly Mutant[] = [
   {
     name: 'epaxos-sequential-read-of-what-is-here',
     file: 'packages/epaxos/src/leader/leader.ts',
-    find: 'if (this.#isMember && !this.#ahead.isAhead)',
+    find: 'if (this.#isMember && !this.#callersAheadTracker.isAhead)',
     replace: 'if (this.#isMember)',
     breaks: 'a sequential read sees what callers of this node were told, also where others lead its commands',
     protocol: 'epaxos',
@@ -45,7 +45,8 @@ export const toldMutants: readonly Mutant[] = [
     name: 'epaxos-held-up-by-one-who-hears-nobody',
     file: 'packages/epaxos/src/acceptor/acceptor.ts',
     find: 'if (ballot > promised && leader.node !== this.context.self.node)',
-    replace: 'this.#patience.news(instance, this.context.now());\n        if (ballot > promised && leader.node !== this.context.self.node)',
+    replace:
+      'this.#recoveryTimers.news(instance, this.context.now());\n        if (ballot > promised && leader.node !== this.context.self.node)',
     breaks: 'that somebody asks once more is no news, so others go on without him',
     protocol: 'epaxos',
   },
@@ -59,7 +60,7 @@ export const toldMutants: readonly Mutant[] = [
   },
   {
     name: 'speculative-time-of-one-clock',
-    file: 'packages/speculative-paxos/src/proposer/members-time.ts',
+    file: 'packages/speculative-paxos/src/proposer/median-clock.ts',
     find: 'return Math.floor(lowerMedian(clocks))',
     replace: 'return this.context.wallClock()',
     breaks: 'commands get the lower median of the clocks of the members',

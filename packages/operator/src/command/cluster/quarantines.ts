@@ -1,17 +1,17 @@
 import type { QuarantinedBatch } from '@synod/core';
-import type { SeenGroup } from './view.js';
+import type { GroupView } from './cluster-view.js';
 
 /** A quarantined batch, which some nodes do not execute. */
-export interface SeenQuarantine extends QuarantinedBatch {
+export interface QuarantineView extends QuarantinedBatch {
   readonly group: string;
   /** The nodes that have quarantined the batch. */
   readonly nodes: readonly string[];
 }
 
 /** Merges the quarantines that the nodes report, ordered by group and then by slot. */
-export const quarantinesOf = (groups: readonly SeenGroup[]): readonly SeenQuarantine[] =>
+export const quarantinesOf = (groups: readonly GroupView[]): readonly QuarantineView[] =>
   groups.flatMap(({ name, told }) => {
-    const bySlot = new Map<number, SeenQuarantine>();
+    const bySlot = new Map<number, QuarantineView>();
     for (const [node, { quarantined }] of told) {
       if (quarantined === undefined) continue;
       const before = bySlot.get(quarantined.slot);

@@ -7,10 +7,10 @@ import type { TracedEvent } from '@synod/core/tracing';
 import { fileCopy } from '@synod/storage-file';
 import { levelCopy } from '@synod/storage-level';
 import { from, lastValueFrom } from 'rxjs';
-import { EXIT, Problem } from '../problem.js';
+import { CliError, EXIT } from '../cli-error.js';
 
 /** A summary of the persisted data of one role in a group. */
-export interface LeftRole {
+export interface RoleDataSummary {
   readonly group: string;
   readonly role: string;
   /** Size of the checkpoint in bytes, or undefined if there is none. */
@@ -22,25 +22,25 @@ export interface LeftRole {
 }
 
 /** A summary of a stopped node's data directory. */
-export interface LeftNode {
+export interface NodeDataSummary {
   readonly directory: string;
   readonly cluster: string;
   readonly node: string;
   readonly generation: string;
   /** Total number of records ever written to the directory. */
   readonly position: number;
-  readonly roles: readonly LeftRole[];
+  readonly roles: readonly RoleDataSummary[];
   /** The records of the logs, decoded as events, oldest first within each group. */
   readonly events: readonly TracedEvent[];
 }
 
 /**
- * Reads a stopped node's data directory, in file or LevelDB storage, without modifying it. Throws `Problem`, which gives the file and
+ * Reads a stopped node's data directory, in file or LevelDB storage, without modifying it. Throws `CliError`, which gives the file and
  * offset of any corruption.
  */
-export const readNode = async (directory: string): Promise<LeftNode> => {
+export const readNode = async (directory: string): Promise<NodeDataSummary> => {
   const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
-    throw new Problem(
+    throw new CliError(
       EXIT.wrong,
       `${directory} cannot be read: ${error.code === 'ENOENT' ? 'there is no such folder' : error.message}`,
       'NO_DATA',
@@ -48,7 +48,7 @@ export const readNode = async (directory: string): Promise<LeftNode> => {
   });
   const copy = names.includes('CURRENT') ? levelCopy({ directory }) : fileCopy({ directory });
   const data = await lastValueFrom(from(copy.read())).catch((error) => {
-    throw error instanceof StorageError ? new Problem(EXIT.wrong, error.message, error.code) : error;
+    throw error instanceof StorageError ? new CliError(EXIT.wrong, error.message, error.code) : error;
   });
   const { cluster, node, generation, position } = data;
   const read = [...data.roles].map(([key, recovered]) => roleOf(key, node, recovered));
@@ -67,7 +67,7 @@ const roleOf = (
   key: string,
   node: string,
   recovered: RecoveredRole,
-): { readonly role: LeftRole; readonly events: readonly TracedEvent[] } => {
+): { readonly role: RoleDataSummary; readonly events: readonly TracedEvent[] } => {
   const [group = '', role = ''] = key.split('/');
   const checkpoint = recovered.checkpoint && [...recovered.checkpoint];
   const records = [...recovered.records];

@@ -1,7 +1,7 @@
 import { oneLine } from '@synod/core/text';
 import { multiPaxosPhrases, type Phrasebook, transcriptOf } from '@synod/core/tracing';
-import { bytesText, countText } from '../words.js';
-import type { LeftNode, LeftRole } from './read.js';
+import { bytesText, countText } from '../format.js';
+import type { NodeDataSummary, RoleDataSummary } from './read.js';
 
 /** The Multi-Paxos phrases, plus phrases for records that acceptors persist but never trace. */
 const PHRASES: Phrasebook = {
@@ -18,14 +18,14 @@ const PHRASES: Phrasebook = {
 };
 
 /** Width of a transcript's time column, which is stripped because records have no time. */
-const TIME = 12;
+const TIME_COLUMN_CHARS = 12;
 
 /** Formats a node's data for the terminal, including its `last` most recent records. */
-export const nodeText = (left: LeftNode, last: number): readonly string[] => {
+export const nodeText = (left: NodeDataSummary, last: number): readonly string[] => {
   const { cluster, node, generation, directory, position, roles, events } = left;
   // All records come from one node, so the node column shows the group instead.
   const told = (last === 0 ? [] : events.slice(-last)).map((event) => ({ ...event, node: String(event.group) }));
-  const lines = transcriptOf(told, { phrasebook: PHRASES, shows: () => true }).map((line) => line.slice(TIME));
+  const lines = transcriptOf(told, { phrasebook: PHRASES, shows: () => true }).map((line) => line.slice(TIME_COLUMN_CHARS));
   return [
     `node ${node} of cluster ${cluster}, generation ${generation}, in ${directory}: whole, ${countText(position)} records written`,
     ...[...new Set(roles.map(({ group }) => group))]
@@ -38,7 +38,7 @@ export const nodeText = (left: LeftNode, last: number): readonly string[] => {
 /** Returns true for the application's groups. Internal groups, which hold the nodes' information about each other, start with `@`. */
 const isOfProgram = (group: string): boolean => !group.startsWith('@');
 
-const roleText = ({ role, checkpointBytes, records, recordBytes, log }: LeftRole): readonly string[] => {
+const roleText = ({ role, checkpointBytes, records, recordBytes, log }: RoleDataSummary): readonly string[] => {
   const checkpoint = checkpointBytes === undefined ? 'no checkpoint' : `a checkpoint of ${bytesText(checkpointBytes)}`;
   return [
     `  ${role}: ${checkpoint}, ${countText(records)} records after it (${bytesText(recordBytes)})`,
@@ -55,7 +55,7 @@ const logText = ({
   formed,
   quorums,
   members,
-}: NonNullable<LeftRole['log']>): readonly string[] => [
+}: NonNullable<RoleDataSummary['log']>): readonly string[] => [
   ...(votes.count === 0 && chosen === 0
     ? ['no votes yet']
     : [

@@ -1,0 +1,17 @@
+import { type Ballot, eraOf } from '@synod/core/consensus';
+import type { Roster } from '@synod/core/multi-paxos';
+import type { FastQuorumSystem } from '../quorums.js';
+
+/** The acceptors that vote at a ballot, and their quorum system. */
+export interface BallotVoters {
+  readonly acceptors: readonly string[];
+  readonly quorum: FastQuorumSystem;
+}
+
+/**
+ * Returns the acceptors and quorums of the ballot's era. Votes are never counted with the quorums of another era. Returns undefined if the
+ * era is unknown to this node, or obsolete. (`RULES.md` of core, §4.5)
+ */
+export const votersAt = (roster: Pick<Roster, 'voting'>, ballot: Ballot): BallotVoters | undefined =>
+  // The cast is safe, because the protocol's `quorumsOf` created every era's quorum system.
+  roster.voting(eraOf(ballot)) as BallotVoters | undefined;

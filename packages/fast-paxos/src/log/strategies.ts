@@ -1,0 +1,114 @@
+import type { ActorContext, Effects, Entry, Step } from '@synod/core/consensus';
+import { type LeaderWays, type Phase2, type Phase2Context, type Roster, way } from '@synod/core/multi-paxos';
+import type { VotesFor } from '../pick.js';
+import type { FastAccepted, FastPaxosMessage } from './messages.js';
+import type { FastOptions } from './options.js';
+
+/** A slot in which no entry can be chosen at a fast step any more, because acceptors have voted for different entries. */
+export interface Collision {
+  readonly slot: number;
+  /**
+   * The step at which voting continues. At a negative step, each acceptor votes for the result of its own rule. After that the coordinator
+   * proposes.
+   */
+  readonly at: Step;
+  /**
+   * The values voted for, as far as this node knows, sorted by descending number of votes. Ties go to the value of the acceptor with the
+   * lowest name.
+   */
+  readonly votes: readonly VotesFor<Entry>[];
+}
+
+/**
+ * Resolves a collision. Returns the element of `votes`, or a shallow copy of it, that wins the slot. The other entries get later slots.
+ * Returning `undefined` leaves the slot to the next ballot, which is slower. So does any other result, with a logged warning.
+ *
+ * Safety does not depend on the rule: it is called only when any of the values is safe to pick. However, acceptors that pick different
+ * values collide again. The rule is called often and must be synchronous. If it throws, the node fails.
+ */
+export type RecoveryRule = (collision: Collision) => VotesFor<Entry> | undefined;
+
+/**
+ * The policy that decides when proposers may send directly to the acceptors. A node has one instance for all ballots of its coordinator.
+ * Safety does not depend on it.
+ */
+export interface FastMode {
+  /**
+   * Returns the reason, for traces, why only the coordinator should propose at present, or undefined if there is none. Called on each
+   * heartbeat and after each decision. If it returns a reason while a ballot is open, the coordinator starts a new ballot.
+   */
+  reasonToClose(now: number): string | undefined;
+  /** Called when a slot of an open ballot is decided. */
+  decided(how: 'fast' | 'after a collision'): void;
+  /** Called when an open ballot is closed, whether because of `reasonToClose` or for another reason, such as the lack of a fast quorum. */
+  closed(now: number): void;
+}
+
+/** Phase 2 of a leader whose slots are also open to proposers. */
+export interface Coordinator extends Phase2 {
+  /** Called when a proposer has proposed these entries in consecutive slots. */
+  proposed(first: number, entries: readonly Entry[]): void;
+  /** Called when an acceptor has voted at a fast step. */
+  voted(node: string, vote: FastAccepted): void;
+  /** Called for a message from the proposer of `node`, which may be outside the topology. */
+  guest(node: string): void;
+}
+
+/** The dependencies of a `Coordinator`. */
+export interface CoordinatorContext extends Phase2Context {
+  readonly effects: Effects<FastPaxosMessage>;
+  readonly roster: Pick<Roster, 'membership'>;
+  readonly fast: FastOptions;
+  readonly fastMode: FastMode;
+  readonly recovery: RecoveryRule;
+}
+
+/** The Fast Paxos strategies that a group can replace, in addition to the election strategies. */
+export interface FastWays extends LeaderWays {
+  /** Creates the coordinator of a ballot. Default: `FastPhase2`. */
+  readonly coordinator?: (term: CoordinatorContext) => Coordinator;
+  /** The rule that resolves collisions. Default: `mostVotes`. */
+  readonly recovery?: RecoveryRule;
+  /** Creates the policy for opening and closing ballots. Default: `CollisionRate`. */
+  readonly fastMode?: (options: FastOptions) => FastMode;
+}
+
+/**
+ * A group part that replaces the coordinator. For correctness, a coordinator must:
+ * - propose only one entry per slot at the classic step of its ballot;
+ * - in a slot that is open to proposers, wait for the votes of a phase-1 quorum at the last fast step, and propose the entry that a fast
+ *   quorum may have chosen there, if any;
+ * - report as chosen, in order, the entries for which a quorum has voted at one step.
+ */
+export const coordinator = way<NonNullable<FastWays['coordinator']>>('coordinator');
+
+/**
+ * A group part that replaces the rule for recovering from collisions. The option `fast.steps` sets how many steps acceptors have for
+ * recovery.
+ */
+export const recovery = way<RecoveryRule>('recovery');
+
+/** A group part that replaces the policy for when proposers may use the fast path. */
+export const fastMode = way<NonNullable<FastWays['fastMode']>>('fastMode');
+
+/** The default recovery rule, which picks the value with the most votes. */
+export const mostVotes: RecoveryRule = ({ votes: [most] }) => most;
+
+/** The actors that have already warned about an invalid result of their rule. */
+const warned = new WeakSet<ActorContext>();
+
+/**
+ * Applies the recovery rule, and returns the entry that wins the slot, if any. The winner is always one of the candidates, even if the rule
+ * returns something else.
+ */
+export const resolveCollision = (rule: RecoveryRule, collision: Collision, context: ActorContext): Entry | undefined => {
+  const chosen = rule(collision);
+  const winner = collision.votes.find(({ value }) => value === chosen?.value);
+  if (winner === undefined && chosen !== undefined && !warned.has(context)) {
+    warned.add(context);
+    context.logger.warn(
+      `the recovery rule of group ${context.self.group} returned a value that is not one of the votes of slot ${collision.slot}, so the collision waits for the next ballot; return an element of "votes", or undefined`,
+    );
+  }
+  return winner?.value;
+};

@@ -1,0 +1,36 @@
+/** The exit codes of the CLI. */
+export const EXIT = {
+  /** The cluster is healthy, or the requested operation succeeded. */
+  well: 0,
+  /** The cluster has a problem, or it refused the request. */
+  wrong: 1,
+  calledWrongly: 2,
+  nobodyAnswers: 3,
+} as const;
+
+export type Exit = (typeof EXIT)[keyof typeof EXIT];
+
+/** An error that ends the command with an exit code. Its message includes the remedy. */
+export class CliError extends Error {
+  constructor(
+    readonly exit: Exit,
+    message: string,
+    readonly code = exit === EXIT.calledWrongly ? 'CALLED_WRONGLY' : 'FAILED',
+  ) {
+    super(message);
+  }
+}
+
+/** The connection to a node was lost in the middle of its response. */
+export class ConnectionLostError extends CliError {}
+
+const STOPPING_CODES: readonly string[] = ['STOPPED', 'NOT_RUNNING'];
+
+/**
+ * True if the failure is transient, so that another node may succeed: this one is unreachable or stopping, and the request itself is valid.
+ */
+export const isTransient = (cliError: CliError): boolean =>
+  cliError instanceof ConnectionLostError || cliError.exit === EXIT.nobodyAnswers || STOPPING_CODES.includes(cliError.code);
+
+/** Creates a usage error (exit code 2). */
+export const usageError = (message: string): CliError => new CliError(EXIT.calledWrongly, message);

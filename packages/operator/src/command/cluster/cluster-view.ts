@@ -1,0 +1,140 @@
+import type { GroupStatus } from '@synod/core';
+import type { OperatorStatus } from '../../http/status.js';
+import type { AdminAddress } from '../admin-address.js';
+import type { CliError } from '../cli-error.js';
+import { HANGS } from '../format.js';
+import type { StatusResult } from './fetch-statuses.js';
+
+/** The state of one node, as inferred from the status responses. */
+export interface NodeView {
+  readonly name: string;
+  /** The node's own status. Absent if the node was not queried or did not respond. */
+  readonly status?: OperatorStatus;
+  readonly place?: AdminAddress;
+  readonly clock?: { readonly least: number; readonly most: number };
+  /** True if the node's operator port accepts connections but does not respond, because its process is suspended or overloaded. */
+  readonly hangs?: true;
+  /** The nodes that are in contact with this node. */
+  readonly heardBy: readonly string[];
+  /** The nodes that have no connection to this node, each with the reason if it is known. */
+  readonly missedBy: readonly { readonly node: string; readonly why?: string }[];
+}
+
+/** The state of one group, as inferred from the status responses. */
+export interface GroupView {
+  readonly name: string;
+  readonly leader?: string;
+  readonly members: readonly string[];
+  /** All log entries below this slot are chosen. */
+  readonly chosen?: number;
+  /** Number of chosen entries that each node has not executed yet. */
+  readonly behind: ReadonlyMap<string, number>;
+  /** The group's status as reported by each responding node. */
+  readonly told: ReadonlyMap<string, GroupStatus>;
+}
+
+/** A view of the whole cluster, merged from the status responses of its nodes. */
+export interface ClusterView {
+  readonly nodes: readonly NodeView[];
+  readonly groups: readonly GroupView[];
+  /** Addresses at which no node responded. */
+  readonly silent: readonly { readonly place: AdminAddress; readonly problem: CliError }[];
+}
+
+export const viewOf = (answers: readonly StatusResult[]): ClusterView => {
+  const told = answers.flatMap((answer) => ('status' in answer ? [answer] : []));
+  const statuses = told.map(({ status }) => status);
+  const names = new Set(
+    statuses.flatMap(({ node, members, peers }) => [node, ...(members?.list.map((each) => each.node) ?? Object.keys(peers))]),
+  );
+  const groups = new Set(statuses.flatMap((status) => Object.keys(status.groups)));
+  const silent = answers.flatMap((answer) => ('problem' in answer ? [answer] : []));
+  const isPresumed = (name: string): boolean => silent.length === 0 || statuses.some(({ node }) => node === name);
+  const untold = [...names].filter((name) => !statuses.some(({ node }) => node === name));
+  // An address does not identify its node, so the remaining nodes are known to hang only if all remaining addresses do.
+  const hang = silent.length > 0 && silent.length === untold.length && silent.every(isHanging) ? untold : [];
+  return {
+    nodes: [...names].sort().map((name) => {
+      const own = told.find(({ status }) => status.node === name);
+      return { name, ...own, ...(hang.includes(name) && { hangs: true }), ...heard(name, statuses, isPresumed) };
+    }),
+    groups: [...groups].sort().map((name) => groupOf(name, statuses)),
+    silent,
+  };
+};
+
+export const isHanging = ({ problem }: ClusterView['silent'][number]): boolean => problem.message.endsWith(HANGS);
+
+/**
+ * Determines which nodes are in contact with the node `name`. `isPresumed` decides whether a node counts as up if a transport reports
+ * nothing about it and it has been silent for less than half a minute.
+ */
+const heard = (
+  name: string,
+  statuses: readonly OperatorStatus[],
+  isPresumed: (name: string) => boolean,
+): Pick<NodeView, 'heardBy' | 'missedBy'> => {
+  const others = statuses.filter(({ node, state }) => node !== name && state === 'running');
+  const hears = ({ peers, members }: OperatorStatus): boolean => {
+    if (peers[name] === 'connected') return true;
+    if (peers[name] === 'disconnected' || members?.list.find(({ node }) => node === name)?.answers === false) return false;
+    return isPresumed(name);
+  };
+  return {
+    heardBy: others.filter(hears).map(({ node }) => node),
+    missedBy: others
+      .filter((other) => !hears(other))
+      .map(({ node, whyDisconnected }) => {
+        const why = whyDisconnected?.[name];
+        return { node, ...(why !== undefined && { why }) };
+      }),
+  };
+};
+
+const groupOf = (name: string, statuses: readonly OperatorStatus[]): GroupView => {
+  const told = new Map(statuses.flatMap(({ node, groups }) => (groups[name] === undefined ? [] : [[node, groups[name]] as const])));
+  // Prefer the report of a node that considers itself the leader. A deposed leader that is unaware of its successor has chosen fewer slots.
+  const known = [...told].filter(([, { leader }]) => leader !== undefined).sort(([, a], [, b]) => (b.chosen ?? 0) - (a.chosen ?? 0));
+  const [, best] = known.find(([node, { leader }]) => node === leader) ?? known[0] ?? [];
+  const chosen = [...told.values()].reduce<number | undefined>((most, each) => highest(most, each.chosen), undefined);
+  const executed = new Map(Object.entries((best?.executed ?? {}) as Readonly<Record<string, number>>));
+  for (const [node, { applied }] of told) if (applied !== undefined) executed.set(node, applied);
+  const newest = [...told.values()].reduce<GroupStatus | undefined>(
+    (most, each) => ((each.membersVersion ?? 0) > (most?.membersVersion ?? -1) ? each : most),
+    undefined,
+  );
+  return {
+    name,
+    ...(best?.leader !== undefined && { leader: best.leader }),
+    members: newest?.members ?? [],
+    ...(chosen !== undefined && { chosen }),
+    behind: new Map([...executed].map(([node, applied]) => [node, Math.max(0, (chosen ?? 0) - applied)])),
+    told,
+  };
+};
+
+const highest = (a: number | undefined, b: number | undefined): number | undefined =>
+  a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
+
+/** Returns true if the group cannot decide anything. A missing leader is not enough, since some protocols are leaderless. */
+export const isBlocked = ({ leader, told }: GroupView): boolean =>
+  leader === undefined && [...told.values()].some(({ obstacle }) => obstacle !== undefined);
+
+/** Returns true if the node appears to be up: it responded, or another node is in contact with it. */
+export const isUp = ({ status, heardBy }: NodeView): boolean => status !== undefined || heardBy.length > 0;
+
+/** Returns the running nodes that were not queried, because fewer addresses were given than there are nodes. */
+export const unqueriedNodes = ({ nodes, silent }: ClusterView): readonly string[] => {
+  const untold = nodes.filter(({ status }) => status === undefined);
+  return untold.length <= silent.length ? [] : untold.filter((node) => isUp(node)).map(({ name }) => name);
+};
+
+/**
+ * Returns true if the node is starting, or has just started or resumed. Missing connections to it then do not indicate a fault of the node
+ * or the network.
+ */
+export const isWarmingUp = (node: NodeView): boolean =>
+  node.status?.state === 'starting' || node.status?.lately?.justStarted === true || hasJustResumed(node);
+
+/** Returns true if the node's process has just resumed from a stall, during which peers may have considered it dead. */
+export const hasJustResumed = ({ status }: NodeView): boolean => status?.lately?.stoodStill !== undefined;

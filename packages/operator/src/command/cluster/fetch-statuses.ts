@@ -1,0 +1,45 @@
+import type { OperatorStatus } from '../../http/status.js';
+import type { AdminAddress } from '../admin-address.js';
+import { CliError, EXIT } from '../cli-error.js';
+import { HANGS, HUNG_PROCESS_ADVICE } from '../format.js';
+import { jsonFrom, sendRequest } from '../request.js';
+import { assertSingleCluster } from './single-cluster.js';
+import { unresponsiveText } from './unresponsive-text.js';
+
+/** The result of a status request to one address. */
+export type StatusResult =
+  | {
+      readonly place: AdminAddress;
+      readonly status: OperatorStatus;
+      /** Lower and upper bound in ms on how far the node's clock is ahead of the local clock. The range is due to request latency. */
+      readonly clock: { readonly least: number; readonly most: number };
+    }
+  | { readonly place: AdminAddress; readonly problem: CliError };
+
+/** Requests the status from every address. Throws `CliError` if none responds, or if nodes of different clusters do. */
+export const fetchStatuses = async (places: readonly AdminAddress[], signal?: AbortSignal): Promise<readonly StatusResult[]> => {
+  const answers = await Promise.all(places.map((place) => lookAt(place, signal)));
+  const silent = answers.flatMap((answer) => ('problem' in answer ? [answer] : []));
+  if (silent.length < answers.length) {
+    assertSingleCluster(answers);
+    return answers;
+  }
+  const { problem: first } = silent[0] as (typeof silent)[number];
+  if (first.exit !== EXIT.nobodyAnswers) throw first;
+  const advice = silent.some(({ problem }) => problem.message.endsWith(HANGS))
+    ? HUNG_PROCESS_ADVICE
+    : 'Start the nodes with the part operator(), and name its ports with --at HOST:PORT,HOST:PORT or SYNOD_AT. If one does not start, its own log says why';
+  throw new CliError(EXIT.nobodyAnswers, `${unresponsiveText(silent).join('; ')}. ${advice}`, first.code);
+};
+
+const lookAt = async (place: AdminAddress, signal: AbortSignal | undefined): Promise<StatusResult> => {
+  const begun = Date.now();
+  try {
+    const status = await jsonFrom<OperatorStatus>(place, await sendRequest(place, '/status', signal && { signal }));
+    const { time = begun } = status;
+    return { place, status, clock: { least: time - Date.now(), most: time - begun } };
+  } catch (error) {
+    if (error instanceof CliError) return { place, problem: error };
+    throw error;
+  }
+};

@@ -1,0 +1,51 @@
+import type { ClusterView } from '../cluster/cluster-view.js';
+import { cutOffFromLeader, fullDisks, withoutLeader } from './availability.js';
+import { divergedReplicas } from './divergence.js';
+import { duplicateNodes } from './duplicate-nodes.js';
+import { engineMismatches } from './engines.js';
+import { type Check, type Finding, SEVERITIES } from './finding.js';
+import { hungNodes } from './hung-nodes.js';
+import { blockedUpgrades, frequentElections, overloadedNodes, skewedClocks, slowDisks } from './node-health.js';
+import { quarantined } from './quarantined.js';
+import { laggingNodes, notRunning, partitions, unreachableMembers, unresponsiveAddresses, withoutVote } from './reachability.js';
+import { transportMismatches } from './transports.js';
+import { versionSkew } from './versions.js';
+import { expiredCertificates, expiringCertificates, longLogs, pendingMemberChanges, refusals, warnings } from './warnings.js';
+
+/** All checks of `synod why`. Findings of equal severity are reported in this order. */
+const CHECKS: readonly Check[] = [
+  quarantined,
+  withoutLeader,
+  fullDisks,
+  divergedReplicas,
+  hungNodes,
+  duplicateNodes,
+  transportMismatches,
+  unreachableMembers,
+  expiredCertificates,
+  partitions,
+  cutOffFromLeader,
+  notRunning,
+  withoutVote,
+  expiringCertificates,
+  slowDisks,
+  overloadedNodes,
+  laggingNodes,
+  frequentElections,
+  refusals,
+  longLogs,
+  warnings,
+  pendingMemberChanges,
+  skewedClocks,
+  unresponsiveAddresses,
+  versionSkew,
+  engineMismatches,
+  blockedUpgrades,
+];
+
+/** Runs all checks and returns their findings, most severe first. */
+export const findingsOf = (clusterView: ClusterView): readonly Finding[] =>
+  CHECKS.flatMap((check) => check(clusterView)).sort((a, b) => SEVERITIES.indexOf(a.weight) - SEVERITIES.indexOf(b.weight));
+
+/** True if any finding is more severe than a note. */
+export const hasProblems = (findings: readonly Finding[]): boolean => findings.some(({ weight }) => weight !== 'note');

@@ -1,0 +1,23 @@
+import { formatList, groupsText } from '../format.js';
+import { type Check, type Finding, groupByValue } from './finding.js';
+
+/** Reports groups whose replicas run different versions of an engine that is external to the program, such as a database. */
+export const engineMismatches: Check = ({ groups }) => {
+  const found = groups.flatMap(({ name, told }): [string, string][] => {
+    const known = groupByValue([...told].flatMap(([node, { engine }]) => (typeof engine === 'string' ? [[node, engine] as const] : [])));
+    return known.size < 2 ? [] : [[name, JSON.stringify([...known])]];
+  });
+  return [...groupByValue(found)].map(([key, names]): Finding => {
+    const known = JSON.parse(key) as [engine: string, nodes: string[]][];
+    return {
+      code: 'SEVERAL_ENGINES',
+      weight: 'note',
+      text: `The nodes execute ${groupsText(names)} by different versions: ${known.map(([engine, nodes]) => `${formatList(nodes)} by ${engine}`).join(', ')}.`,
+      advice:
+        'They compare what they do, and one that does something else than most stops. Bring all to the same soon: install the same versions of the packages, and of Node.',
+      short: '',
+      nodes: [],
+      groups: names,
+    };
+  });
+};

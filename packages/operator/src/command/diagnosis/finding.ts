@@ -1,0 +1,31 @@
+import type { ClusterView } from '../cluster/cluster-view.js';
+
+/** The severity levels of a finding, most severe first. */
+export const SEVERITIES = ['nothing commits', 'may soon', 'slow', 'note'] as const;
+export type Severity = (typeof SEVERITIES)[number];
+
+/** A problem that `synod why` has diagnosed. */
+export interface Finding {
+  /** A stable, machine-readable identifier. */
+  readonly code: string;
+  readonly weight: Severity;
+  /** The problem and its cause, in full sentences. */
+  readonly text: string;
+  /** The remedy, in full sentences. */
+  readonly advice: string;
+  /** A summary of a few words, printed after a node's name in the status table. */
+  readonly short: string;
+  /** The affected nodes. */
+  readonly nodes: readonly string[];
+  readonly groups?: readonly string[];
+}
+
+/** A diagnostic check: returns the problems of one kind that it finds in a view of the cluster. */
+export type Check = (clusterView: ClusterView) => readonly Finding[];
+
+/** Groups keys by their value. */
+export const groupByValue = <Key, Value>(pairs: Iterable<readonly [Key, Value]>): ReadonlyMap<Value, readonly Key[]> => {
+  const keys = new Map<Value, Key[]>();
+  for (const [key, value] of pairs) keys.set(value, [...(keys.get(value) ?? []), key]);
+  return keys;
+};

@@ -1,0 +1,155 @@
+import type { DurationStats } from '../../http/stats-window.js';
+import type { NodeView } from '../cluster/cluster-view.js';
+import { formatList, msText } from '../format.js';
+import type { Check, Finding } from './finding.js';
+
+/** A disk is slow if its mean sync time is at least this many ms and at least `SLOW_SYNC_FACTOR` times the median of the other nodes. */
+const SLOW_SYNC_MS = 5;
+const SLOW_SYNC_FACTOR = 4;
+/** Mean sync time in ms from which a disk is slow regardless of the other nodes. */
+const VERY_SLOW_SYNC_MS = 50;
+/** Mean event-loop lag in ms above which a process counts as overloaded. */
+const MAX_EVENT_LOOP_LAG_MS = 200;
+/** Min number of samples for a meaningful mean. With fewer, a single stall could dominate it. */
+const MIN_SAMPLES = 20;
+/** Clock skew in ms from which a clock is reported. */
+const NOTABLE_CLOCK_SKEW_MS = 2_000;
+/** Clock skew in ms from which the finding is more than a note: certificates and callers' deadlines are also checked against the clock. */
+const SEVERE_CLOCK_SKEW_MS = 60_000;
+/** Number of leader changes within a minute from which leadership counts as unstable. */
+const UNSTABLE_ELECTIONS_PER_MINUTE = 4;
+
+interface NodeSyncTime {
+  readonly name: string;
+  readonly mean: number;
+}
+
+/** Reports slow disks. Every command waits for the disks of a majority, and a leader's disk delays the commands that it leads. */
+export const slowDisks: Check = ({ nodes, groups }) => {
+  const syncs = nodes.flatMap(({ name, status }): NodeSyncTime[] => {
+    const mean = usual(status?.lately?.syncs);
+    return mean === undefined ? [] : [{ name, mean }];
+  });
+  return syncs.flatMap(({ name, mean }): Finding[] => {
+    const others = syncs.filter((other) => other.name !== name);
+    const middle = medianOf(others.map((other) => other.mean));
+    if (!(mean >= VERY_SLOW_SYNC_MS || (middle !== undefined && mean >= SLOW_SYNC_MS && mean >= SLOW_SYNC_FACTOR * middle))) return [];
+    const leads = groups.some(({ leader }) => leader === name);
+    const faster = fastestOf(others.filter((other) => 2 * other.mean <= mean));
+    const compared =
+      middle === undefined
+        ? nodes.some((node) => node.name !== name && node.status === undefined)
+          ? 'name the ports of the other nodes, too (--at), to see whether theirs are faster'
+          : 'the others have written too little lately to compare'
+        : `${formatList(others.map((other) => `${other.name} ${msText(other.mean)}`))}`;
+    return [
+      {
+        code: 'SLOW_DISK',
+        weight: 'slow',
+        text: `The disk of ${name} takes ${msText(mean)} until a record is durable (${compared}). Commands wait for it whenever its vote is needed${leads ? ', and it leads' : ''}.`,
+        advice: `See what else writes there, or whether the disk fails.${leads && faster !== undefined ? ` Until then "synod transfer --to ${faster}" has another node lead.` : ''}`,
+        short: 'slow disk',
+        nodes: [name],
+      },
+    ];
+  });
+};
+
+const fastestOf = (syncs: readonly NodeSyncTime[]): string | undefined => [...syncs].sort((a, b) => a.mean - b.mean)[0]?.name;
+
+const medianOf = (values: readonly number[]): number | undefined => [...values].sort((a, b) => a - b)[values.length >> 1];
+
+/**
+ * Returns the mean without the longest sample, which may come from a single suspension of the process. Returns undefined if there are too
+ * few samples.
+ */
+const usual = ({ count = 0, mean = 0, atMost = mean }: Partial<DurationStats> = {}): number | undefined =>
+  count < MIN_SAMPLES ? undefined : Math.max(0, (mean * count - atMost) / (count - 1));
+
+/** Reports overloaded processes, as measured by event-loop lag. */
+export const overloadedNodes: Check = ({ nodes }) =>
+  nodes.flatMap(({ name, status }): Finding[] => {
+    const late = usual(status?.lately?.lag) ?? 0;
+    if (late <= MAX_EVENT_LOOP_LAG_MS) return [];
+    return [
+      {
+        code: 'BUSY',
+        weight: 'slow',
+        text: `Node ${name} is late with its work, by ${msText(late)} on average: its process, or its machine, has too much to do.`,
+        advice:
+          'Look for long computations in the program, other programs on the machine, and garbage collection near the limit of its memory.',
+        short: 'too much to do',
+        nodes: [name],
+      },
+    ];
+  });
+
+/** Reports clock skew between nodes, allowing for the round-trip time of the status requests. */
+export const skewedClocks: Check = ({ nodes }) => {
+  const known = nodes.filter((node): node is NodeView & Required<Pick<NodeView, 'clock'>> => node.clock !== undefined);
+  const middle = medianOf(known.map(({ clock }) => (clock.least + clock.most) / 2));
+  if (middle === undefined || known.length < 2) return [];
+  const [one, other] = known.map(({ name }) => name);
+  return known.flatMap(({ name, clock }): Finding[] => {
+    const by = clock.least > middle ? clock.least - middle : clock.most < middle ? clock.most - middle : 0;
+    if (Math.abs(by) < NOTABLE_CLOCK_SKEW_MS) return [];
+    return [
+      {
+        code: 'CLOCK_OFF',
+        weight: Math.abs(by) < SEVERE_CLOCK_SKEW_MS ? 'note' : 'may soon',
+        // With only two clocks, there is no way to know which one is right.
+        text: `${known.length === 2 ? `The clocks of ${one} and ${other} are ${msText(Math.abs(by))} apart` : `The clock of ${name} is ${msText(Math.abs(by))} ${by > 0 ? 'ahead of' : 'behind'} those of the others`}. Nothing is lost by that, but what expires may do so at a wrong time.`,
+        advice: 'Compare them with the right time first, then set what is wrong, and have all kept right (NTP).',
+        short: 'wrong clock',
+        nodes: known.length === 2 ? known.map((each) => each.name) : [name],
+      },
+    ];
+  });
+};
+
+/** Reports frequent leader changes. */
+export const frequentElections: Check = ({ nodes }) => {
+  const seen = nodes.map(({ name, status }) => ({
+    name,
+    changes: status?.lately?.leaderChanges ?? 0,
+    seconds: status?.lately?.seconds ?? 0,
+  }));
+  const [most] = seen.sort((a, b) => b.changes - a.changes);
+  if (most === undefined || most.changes < UNSTABLE_ELECTIONS_PER_MINUTE) return [];
+  return [
+    {
+      code: 'RESTLESS',
+      weight: 'slow',
+      text: `The lead has changed ${most.changes} times within ${most.seconds} s; commands wait each time.`,
+      advice: 'If nobody moved it by "synod transfer", look for nodes that are too busy, and for a network that loses much.',
+      short: '',
+      nodes: [],
+    },
+  ];
+};
+
+/** Reports state machines that stay at an old version because the program on some nodes does not support the newer one. */
+export const blockedUpgrades: Check = ({ groups }) =>
+  groups.flatMap(({ name, told }): readonly Finding[] => {
+    const known = [...told].flatMap(([node, { version, newestVersion }]) =>
+      typeof version === 'number' && typeof newestVersion === 'number' ? [{ node, version, newestVersion }] : [],
+    );
+    const inForce = Math.max(...known.map(({ version }) => version));
+    const newest = Math.max(...known.map(({ newestVersion }) => newestVersion));
+    const old = known.filter(({ newestVersion }) => newestVersion < newest).map(({ node }) => node);
+    if (known.length === 0 || inForce >= newest) return [];
+    return [
+      {
+        code: 'OLDER_PROGRAMS',
+        weight: 'note',
+        text: `Version ${newest} of the state machine of group ${name} is not in force yet${old.length === 0 ? '' : `: the program of ${formatList(old)} does not know it`}.`,
+        advice:
+          old.length === 0
+            ? 'It will be within seconds, once all nodes that execute are there, unless it waits for "upgrade", or its "migrate" fails: see the log.'
+            : `Start ${formatList(old)} with the new program. Until then commands are executed by the rules of version ${inForce}.`,
+        short: '',
+        nodes: old,
+        groups: [name],
+      },
+    ];
+  });

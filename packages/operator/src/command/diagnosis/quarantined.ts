@@ -1,0 +1,50 @@
+import { type QuarantineView, quarantinesOf } from '../cluster/quarantines.js';
+import { formatList } from '../format.js';
+import type { Check, Finding } from './finding.js';
+
+const RETRY_ADVICE = 'stop the node in an orderly way (SIGTERM) and start it: it then tries the command again';
+const MAX_LISTED_COMMANDS = 20;
+
+const contentsOf = ({ commands, batch }: QuarantineView): string => {
+  if (batch === undefined) return commands;
+  const numbered = batch.slice(0, MAX_LISTED_COMMANDS).map((command, position) => `${position}: ${command}`);
+  return `the commands ${numbered.join('; ')}${batch.length > MAX_LISTED_COMMANDS ? '; and more, which /status of the node lists' : ''}`;
+};
+
+const adviceFor = ({ group, slot, batch, threw, retryInMs, executedBy }: QuarantineView): string => {
+  if (executedBy.length > 0)
+    return `It was executed by ${formatList(executedBy)}, so it cannot be skipped. Find what differs, such as the memory or the program. Then ${RETRY_ADVICE}.`;
+  const skip = `"synod skip ${slot} --group ${group}"`;
+  if (threw !== undefined)
+    return `If the program has changed since the crash, start the previous one: it may have acknowledged the command. Otherwise ${skip} cancels the commands that throw.`;
+  return [
+    'Kill and restart every other node that hangs, until it has quarantined the slot too.',
+    batch === undefined
+      ? `Then ${skip} cancels the command.`
+      : `Then ${skip} cancels all of these commands; add --command N to cancel only the one at fault.`,
+    `Or repair the program, ${RETRY_ADVICE}.`,
+    ...(retryInMs === undefined
+      ? []
+      : [`In case the crashes had another cause, the slot is tried once more in ${Math.ceil(retryInMs / 1000)} s.`]),
+  ].join(' ');
+};
+
+/**
+ * Reports nodes that have quarantined a slot: they stopped executing a group's log at a batch that killed or hung them, or that has thrown
+ * since a crash.
+ */
+export const quarantined: Check = ({ groups }) =>
+  quarantinesOf(groups).map((found): Finding => {
+    const { group, slot, threw, nodes, executedBy } = found;
+    const [subject, s] = nodes.length === 1 ? ['Node', 's'] : ['Nodes', ''];
+    const cause = threw === undefined ? 'repeatedly died or hung' : `throw${s}`;
+    return {
+      code: 'COMMAND_QUARANTINED',
+      weight: executedBy.length > 0 ? 'may soon' : 'nothing commits',
+      text: `${subject} ${formatList(nodes)} ${cause} at slot ${slot} of group ${group}, and execute${s} nothing from there on. The slot holds ${contentsOf(found)}.${threw === undefined ? '' : ` It throws ${threw}`}`,
+      advice: adviceFor(found),
+      short: `quarantines slot ${slot}`,
+      nodes,
+      groups: [group],
+    };
+  });

@@ -1,0 +1,295 @@
+import { type ClusterView, hasJustResumed, isBlocked, isHanging, isUp, isWarmingUp, type NodeView } from '../cluster/cluster-view.js';
+import { unresponsiveText } from '../cluster/unresponsive-text.js';
+import { countText, formatList, groupsText, msText, NOTHING_LISTENS, sentence, withCommands } from '../format.js';
+import { type Check, type Finding, groupByValue } from './finding.js';
+import { transportsDiffer } from './transports.js';
+import { awaitsBootstrap } from './unavailable-reason.js';
+import { CERTIFICATE_ADVICE, hasExpiredCertificate } from './warnings.js';
+
+/** Reports members that no node can reach. Members with the same symptoms share one finding. */
+export const unreachableMembers: Check = (view) => {
+  const known = view.nodes
+    .filter((node) => !isUp(node) && !node.hangs && node.missedBy.length > 0)
+    .map(({ name, missedBy: peersUnableToReach }): [string, string] => {
+      const whys = [...new Set(whysOf(peersUnableToReach).map((why) => (why.startsWith(NO_RESPONSE_PREFIX) ? NO_RESPONSE_PREFIX : why)))];
+      return [
+        name,
+        JSON.stringify([peersUnableToReach.map(({ node }) => node), whys, refusedIn(view, name, 'old data'), aloneIn(view, name)]),
+      ];
+    });
+  return [...groupByValue(known)].map(([key, names]) => {
+    const [by, whys, hadOldData, alone] = JSON.parse(key) as [string[], string[], boolean, string | null];
+    const groups = view.groups.filter(({ members }) => names.some((name) => members.includes(name))).map(({ name }) => name);
+    const unreachableMembers = view.nodes.filter((node) => !isUp(node));
+    const isMajority = 2 * unreachableMembers.length >= view.nodes.length;
+    const places = view.nodes
+      .filter(({ name }) => names.includes(name))
+      .flatMap(({ missedBy: peersUnableToReach }) => whysOf(peersUnableToReach));
+    const silent = new Set(places.filter((why) => why.startsWith(NO_RESPONSE_PREFIX)).map((why) => why.slice(NO_RESPONSE_PREFIX.length)));
+    const reasons = whys.map((why) => (why === NO_RESPONSE_PREFIX ? NO_RESPONSE_PREFIX + formatList([...silent]) : why));
+    const found = awayNodes(
+      names,
+      `${formatList(by)}${reasons.length > 0 ? `: ${formatList(reasons)}` : ''}`,
+      hadOldData,
+      groups,
+      isMajority && unreachableMembers.length === names.length
+        ? LOST_MAJORITY_ADVICE
+        : isMajority || view.groups.some(isBlocked)
+          ? START_NODES_ADVICE
+          : undefined,
+      canReplace(view),
+      view.silent.some(isHanging),
+    );
+    if (awaitsBootstrap(view))
+      return { ...found, advice: `Start ${names.length === 1 ? 'it' : 'them'}; if that fails, the node's own log says why.` };
+    if (alone !== null) return executedAlone(found, alone);
+    const [advice] = hadOldData ? [] : whys.flatMap((why) => adviceFor(why) ?? []);
+    return { ...found, ...(advice !== undefined && { advice }) };
+  });
+};
+
+/**
+ * Returns the slots and group in which node `name` diverged from a responding node, or null. A node that diverges from the majority stops
+ * itself.
+ */
+const aloneIn = ({ groups }: ClusterView, name: string): string | null => {
+  for (const group of groups)
+    for (const { alone } of group.told.values()) {
+      const slots = (alone as Readonly<Record<string, string>> | undefined)?.[name];
+      if (slots !== undefined) return `${slots} of group ${group.name}`;
+    }
+  return null;
+};
+
+const executedAlone = (found: Finding, where: string): Finding => ({
+  ...found,
+  code: 'ANSWERED_ALONE',
+  text: `${found.text} It had executed ${where} otherwise than others, so it stopped, as it must.`,
+  advice: `Its own log says where its state differs, and what has changed it. Usually its program has other rules than that of the others, a query changes what it reads, or "apply" uses a clock or chance. Correct that. Its state may be wrong: start it with an empty directory, and run "synod members replace ${found.nodes.join(' ')}".`,
+  short: 'executed something else, and stopped',
+});
+
+/** The prefix with which a transport reports that an address does not respond. */
+const NO_RESPONSE_PREFIX = 'nobody answers at ';
+
+const whysOf = (peersUnableToReach: NodeView['missedBy']): readonly string[] => peersUnableToReach.flatMap(({ why }) => why ?? []);
+
+/** True if an unreachable node's address accepts connections, so that starting the node would not help. */
+export const acceptsConnections = (peersUnableToReach: NodeView['missedBy']): boolean =>
+  peersUnableToReach.some(({ why }) => adviceFor(why) !== undefined);
+
+/** Returns advice for the case that an address accepts connections, but the peer there is not accepted as the expected node. */
+const adviceFor = (why = ''): string | undefined =>
+  why.includes('of another cluster')
+    ? 'A node of another cluster runs at that address. Correct the address where it is wrong; or stop that node, and start the right one there.'
+    : why.includes('another program is there')
+      ? 'Something else than a node of this cluster runs at that address, or a node with another transport. Correct the address, or start that node with the transport of the others.'
+      : why.startsWith('no trust') || why.includes('does not use TLS')
+        ? CERTIFICATE_ADVICE
+        : undefined;
+
+/** True if the cluster can replace members. Groups without a log keep their initial members. */
+const canReplace = ({ groups }: ClusterView): boolean =>
+  groups.some(({ told }) => [...told.values()].some(({ members }) => members !== undefined));
+
+/** Advice for when no majority is available, which a membership change requires. */
+const START_NODES_ADVICE =
+  'start the other nodes first: without a majority nothing can be replaced. If their disks are lost, too, "synod recover" says what to do';
+
+/** Advice for when all other nodes are already running, and are still not a majority. */
+const LOST_MAJORITY_ADVICE = 'so is a majority: "synod recover" says what to do then';
+
+const NON_VOTER_ADVICE = 'If its data are lost for good, it serves callers and never votes again: these groups keep their members.';
+
+const awayNodes = (
+  nodes: readonly string[],
+  by: string,
+  hadOldData: boolean,
+  groups: readonly string[],
+  /** The advice for lost data if no majority is left to replace the nodes; otherwise undefined. */
+  withoutMajority: string | undefined,
+  mayReplace: boolean,
+  mayRun: boolean,
+): Finding => {
+  const isOne = nodes.length === 1;
+  const text = `${isOne ? 'Node' : 'Nodes'} ${formatList(nodes)} ${isOne ? 'does' : 'do'} not answer ${by}.`;
+  const replace = `"synod members replace ${nodes.join(' ')}"`;
+  const lost = withoutMajority ?? `start it with an empty directory, and run ${replace}`;
+  if (hadOldData)
+    return {
+      code: 'OLD_DATA',
+      weight: 'may soon',
+      text: `${text} When started last, it had an old copy of its data, without what it has promised since; so it stopped, as it must.`,
+      advice: `Bring back the newest data, and start it. If they are lost, ${lost}.`,
+      short: 'had old data, and stopped',
+      nodes,
+      groups,
+    };
+  return {
+    code: 'AWAY',
+    weight: 'may soon',
+    text,
+    advice: `Start ${mayRun ? (isOne ? 'it, unless it runs' : 'those that do not run') : isOne ? 'it' : 'them'}; if that fails, the node's own log says why. ${withoutMajority ? 'If so many disks are lost for good that no majority is left, "synod recover" says what to do then.' : mayReplace ? `If the machine is lost, start ${isOne ? 'a node of the same name' : 'nodes of the same names'} elsewhere with an empty directory, and run ${replace}. Of another name, take the new one in by "synod members add", and then remove ${formatList(nodes)}.` : NON_VOTER_ADVICE}`,
+    short: 'away',
+    nodes,
+    groups,
+  };
+};
+
+/** True if a responding acceptor refuses the data of node `name` for the reason `why`. */
+const refusedIn = ({ groups }: ClusterView, name: string, why: string): boolean =>
+  groups.some(({ told }) =>
+    [...told.values()].some(({ refuses }) => (refuses as Readonly<Record<string, string>> | undefined)?.[name] === why),
+  );
+
+/** Returns the peers that cannot reach a running node, although both sides have had time to connect. */
+export const peersUnableToReach = (node: NodeView, nodes: readonly NodeView[]): NodeView['missedBy'] => {
+  if (!isUp(node) || node.hangs || isWarmingUp(node) || (node.status !== undefined && node.status.state !== 'running')) return [];
+  const beginning = nodes.filter(isWarmingUp).map(({ name }) => name);
+  return node.missedBy.filter(({ node: other }) => !beginning.includes(other));
+};
+
+/** Reports network partitions: pairs of running nodes of which one cannot reach the other. */
+export const partitions: Check = ({ nodes }) =>
+  nodes
+    .map((node) => ({
+      ...node,
+      missedBy: peersUnableToReach(node, nodes).filter((other) => !transportsDiffer(nodes, node.name, other.node)),
+    }))
+    .filter((node) => node.missedBy.length > 0)
+    .map(({ name, status, missedBy: peersUnableToReach, heardBy }) => {
+      const whys = [...new Set(peersUnableToReach.flatMap(({ why }) => why ?? []))];
+      const by = peersUnableToReach.map(({ node }) => node);
+      const ranOut = nodes.filter((node) => [name, ...by].includes(node.name) && hasExpiredCertificate(node)).map((node) => node.name);
+      return {
+        code: 'CUT_OFF',
+        weight: 'may soon',
+        text: `${formatList(by)} cannot reach ${name}, which ${[...(status ? ['runs'] : []), ...(heardBy.length > 0 ? [`is heard by ${formatList(heardBy)}`] : [])].join(' and ')}${whys.length > 0 ? `: ${formatList(whys)}` : ''}.`,
+        advice:
+          ranOut.length > 0
+            ? `Give ${formatList(ranOut)} a new certificate first: with one that has run out no new connection comes about.`
+            : whys.some((why) => why.startsWith('no trust'))
+              ? CERTIFICATE_ADVICE
+              : `If that lasts for more than a few seconds, look whether ${name} runs, at the network and the firewalls between them, and at the address that ${formatList(by)} ${by.length === 1 ? 'has' : 'have'} for ${name}.`,
+        short: `not heard by ${formatList(by)}`,
+        nodes: [name],
+      };
+    });
+
+/** Reports running nodes that have no vote. */
+export const withoutVote: Check = ({ nodes, groups, ...view }) => [
+  ...[
+    ...groupByValue(
+      groups.flatMap(({ name, told }) =>
+        [...told].flatMap(([node, { noVote }]): [string, string][] =>
+          noVote === undefined ? [] : [[name, JSON.stringify([node, noVote])]],
+        ),
+      ),
+    ),
+  ].map(([key, names]): Finding => {
+    const [node, why] = JSON.parse(key) as [string, string];
+    // Any other reason for having no vote is a deliberate configuration.
+    const hasLostData = why.includes('other data');
+    const isStuck = groups.some((group) => names.includes(group.name) && isBlocked(group));
+    const known = isStuck ? why.replace(/: node\.members\.change.*/, '') : why;
+    const replace = isStuck ? START_NODES_ADVICE : `run "synod members replace ${node}"`;
+    return {
+      code: 'NO_VOTE',
+      weight: hasLostData ? 'may soon' : 'note',
+      text: `Node ${node} has no vote in ${groupsText(names)}. ${sentence(withCommands(known))}`,
+      advice: hasLostData
+        ? `If its former data are still there, start it with them. ${canReplace({ nodes, groups, ...view }) ? `If they are lost for good, ${replace}.` : NON_VOTER_ADVICE}`
+        : 'If that is what you want, there is nothing to do.',
+      short: 'no vote',
+      nodes: [node],
+      groups: names,
+    };
+  }),
+];
+
+/** Reports nodes whose admin port responds, but which are not serving yet or have stopped serving. */
+export const notRunning: Check = ({ nodes, groups }) =>
+  nodes.flatMap((node): Finding[] => {
+    const { name, status, missedBy: peersUnableToReach } = node;
+    if (status === undefined) return [];
+    const { state } = status;
+    const found = { code: 'NOT_RUNNING', weight: 'may soon', nodes: [name] } as const;
+    if (state !== 'running' && state !== 'starting')
+      return [{ ...found, text: `Node ${name} has ${state}.`, advice: 'Its own log says why. Start it again.', short: state }];
+    const wait = { ...found, advice: 'Wait for it; its own log says what it waits for.', short: 'starting' };
+    if (state === 'starting') return [{ ...wait, text: `Node ${name} is starting: it reads its data, or looks for its cluster.` }];
+    const isAlone =
+      peersUnableToReach.length > 0 || groups.some(({ leader, told }) => leader !== undefined && told.get(name)?.obstacle !== undefined);
+    if (hasJustResumed(node) && isAlone)
+      return [
+        {
+          ...{ code: 'STOOD_STILL', weight: 'note', nodes: [name], short: 'has just gone on' },
+          text: `Node ${name} stood still for ${msText(status.lately.stoodStill ?? 0)}, has just gone on, and is about to find the others.`,
+          advice: 'If nobody suspended it, nor its machine, that had too much to do.',
+        },
+      ];
+    return isWarmingUp(node) && isAlone ? [{ ...wait, text: `Node ${name} has just started, and is about to find the others.` }] : [];
+  });
+
+/** Max lag in log entries that is not reported. */
+const MAX_LAG_ENTRIES = 10_000;
+
+/** Reports nodes that lag behind the others in executing the log. */
+export const laggingNodes: Check = (view) => {
+  const most = new Map<string, { readonly group: string; readonly entries: number }>();
+  const told = fetching(view);
+  for (const { name, behind: of } of view.groups)
+    for (const [node, entries] of of)
+      if (entries > (most.get(node)?.entries ?? MAX_LAG_ENTRIES) && !told.some(({ nodes }) => nodes.includes(node)))
+        most.set(node, { group: name, entries });
+  return [
+    ...told,
+    ...[...most].map(([node, { group, entries }]) => ({
+      code: 'BEHIND',
+      weight: 'slow' as const,
+      text: `Node ${node} is ${countText(entries)} entries behind in group ${group}: what is read there with "stale" is old, and if others fail it must catch up first.`,
+      advice: `Look again in a minute. If it does not come nearer, ${node} has too little processor, disk or network for what is written.`,
+      short: `${countText(entries)} entries behind`,
+      nodes: [node],
+      groups: [group],
+    })),
+  ];
+};
+
+/**
+ * Reports nodes whose own status shows that they are catching up. The entry count is not enough, since a few entries can be many megabytes.
+ */
+const fetching = ({ nodes, groups }: ClusterView): readonly Finding[] =>
+  nodes.flatMap(({ name: node, status }): readonly Finding[] => {
+    const of = groups.filter(({ told }) => status?.state === 'running' && told.get(node)?.catchingUp !== undefined);
+    const [first] = of;
+    if (first === undefined) return [];
+    return [
+      {
+        code: 'BEHIND',
+        weight: 'slow',
+        text: `Node ${node} is catching up in ${groupsText(of.map(({ name }) => name))}: ${first.told.get(node)?.catchingUp}. Until it has caught up it is not ready, and should not lead.`,
+        advice: `Look again in a minute. If it does not come nearer, ${node} has too little processor, disk or network for what is written.`,
+        short: 'catching up',
+        nodes: [node],
+        groups: of.map(({ name }) => name),
+      },
+    ];
+  });
+
+/** Reports admin addresses that do not respond. The way in which they fail distinguishes a hung process from one that has exited. */
+export const unresponsiveAddresses: Check = ({ silent, nodes }) => {
+  // A refused connection is expected for nodes that are already reported as unreachable.
+  const areAway = nodes.filter((node) => !isUp(node)).length >= silent.length;
+  const others = silent.filter((each) => !isHanging(each) && !(areAway && each.problem.message.endsWith(NOTHING_LISTENS)));
+  return unresponsiveText(others).map((text) => ({
+    code: 'NOBODY_ANSWERS',
+    weight: 'note',
+    text: sentence(text),
+    advice: nodes.every(isUp)
+      ? 'All nodes hear each other, so nothing is wrong with them. Leave out that address if its node was removed, or correct it: it must be the port of operator().'
+      : '',
+    short: '',
+    nodes: [],
+  }));
+};

@@ -1,0 +1,40 @@
+import type { NodeView } from '../cluster/cluster-view.js';
+import { formatList } from '../format.js';
+import { type Check, groupByValue } from './finding.js';
+
+/** Groups the nodes that report a transport by that transport, largest group first. */
+const byTransport = (nodes: readonly NodeView[]): readonly (readonly [transport: string, names: readonly string[]])[] =>
+  [...groupByValue(nodes.flatMap(({ name, status }) => (status?.transport === undefined ? [] : [[name, status.transport] as const])))].sort(
+    ([, a], [, b]) => b.length - a.length,
+  );
+
+export const haveSeveralTransports = (nodes: readonly NodeView[]): boolean => byTransport(nodes).length > 1;
+
+/** True if the two nodes report different transports, so that checking their addresses would not help. */
+export const transportsDiffer = (nodes: readonly NodeView[], one: string, other: string): boolean => {
+  const of = (wanted: string): string | undefined => nodes.find(({ name }) => name === wanted)?.status?.transport;
+  return of(one) !== undefined && of(other) !== undefined && of(one) !== of(other);
+};
+
+/**
+ * Reports a transport mismatch: nodes that cannot reach their peers because they use another transport, or differ in whether they encrypt.
+ */
+export const transportMismatches: Check = ({ nodes }) => {
+  const known = byTransport(nodes);
+  const [[usual, most] = ['', []], ...others] = known;
+  if (others.length === 0) return [];
+  const few = others.flatMap(([, names]) => names);
+  const isClear = most.length > few.length;
+  const plain = new Set(known.map(([transport]) => transport.replace(/ with .*/, '')));
+  const what = plain.size === 1 ? 'Where one encrypts, all must, with keys that belong together' : 'Messages of one are nothing to another';
+  return [
+    {
+      code: 'SEVERAL_TRANSPORTS',
+      weight: 'may soon',
+      text: `The nodes use different transports, and so do not hear each other: ${known.map(([transport, names]) => `${formatList(names)} ${transport}`).join(', ')}. ${what}.`,
+      advice: `Start ${isClear ? `${formatList(few)} with ${usual}` : 'all with the same'}: see "transport" and the keys in the configuration, or the part in the program.`,
+      short: 'another transport',
+      nodes: isClear ? few : [...most, ...few],
+    },
+  ];
+};

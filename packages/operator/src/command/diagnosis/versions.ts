@@ -1,0 +1,50 @@
+import { formatList } from '../format.js';
+import type { Check } from './finding.js';
+
+/**
+ * Matches a build string such as `0.1.0+20261222T1430.ab12cd3`: the version, the commit time if git provided it, and the digest of the
+ * sources.
+ */
+const BUILD = /^(\d+)\.(\d+)\.(\d+)[^+]*(?:\+(?:(\d{8}T\d{4})\.)?([0-9a-f]{7}))?$/;
+
+interface Build {
+  readonly name: string;
+  readonly version: string;
+  /** Identifies the source code: equal for builds of the same sources. */
+  readonly sources: string;
+  /** A key that sorts builds chronologically; undefined if the order is unknown. */
+  readonly made: string | undefined;
+}
+
+const buildOf = (name: string, version: string): Build => {
+  const [, major = '0', minor = '0', patch = '0', time, digest] = BUILD.exec(version) ?? [];
+  const number = [major, minor, patch].map((part) => part.padStart(6, '0')).join('.');
+  // Older builds report only a version, without a digest, and sort by that.
+  return {
+    name,
+    version,
+    sources: digest ?? version,
+    made: digest !== undefined && time === undefined ? undefined : `${number} ${time ?? ''}`,
+  };
+};
+
+/** Reports version skew between nodes, which is expected only during a rolling upgrade. */
+export const versionSkew: Check = ({ nodes }) => {
+  const known = nodes.flatMap(({ name, status }) => (status === undefined ? [] : [buildOf(name, status.version ?? 'an older version')]));
+  if (new Set(known.map(({ sources }) => sources)).size < 2) return [];
+  const newest = known
+    .map(({ made }) => made ?? '')
+    .sort()
+    .at(-1);
+  const old = known.every(({ made }) => made !== undefined) ? known.filter(({ made }) => made !== newest).map(({ name }) => name) : [];
+  return [
+    {
+      code: 'SEVERAL_VERSIONS',
+      weight: 'note',
+      text: `The nodes run different versions: ${known.map(({ name, version }) => `${name} ${version}`).join(', ')}.`,
+      advice: `They understand each other. Bring ${old.length > 0 ? `${formatList(old)}, which ${old.length === 1 ? 'is' : 'are'} older, to the newest` : 'all to the same; "synod --version" tells that of an installation'} soon.`,
+      short: '',
+      nodes: old,
+    },
+  ];
+};

@@ -1,0 +1,95 @@
+import { once } from 'node:events';
+import { createWriteStream, type WriteStream } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip, createGzip, type Gzip } from 'node:zlib';
+import { KIND, type TraceHeader } from '../../recorder/format.js';
+import { CliError, EXIT } from '../cli-error.js';
+
+/** Traces written within this many ms of each other belong to the same incident, since some nodes notice it later than others. */
+const INCIDENT_WINDOW_MS = 60_000;
+
+/** An output file with the traces that several nodes recorded of the same incident. */
+interface IncidentFile {
+  readonly file: string;
+  /** Time of the incident in ms since the epoch; undefined for the file of current traces. */
+  readonly time: number | undefined;
+  readonly why: string;
+  readonly nodes: Set<string>;
+  readonly text: Gzip;
+  readonly written: WriteStream;
+  /** Resolves when the file is completely written. */
+  readonly done: Promise<void>;
+}
+
+/** Sorts the traces of nodes into files: one per incident, and one for the current traces. */
+export class IncidentFiles {
+  readonly #all: IncidentFile[] = [];
+
+  constructor(private readonly folder: string) {}
+
+  /** Adds a node's traces. `packed` is their gzipped concatenation. Rejects with `CliError`. */
+  async take(node: string, packed: AsyncIterable<Uint8Array>): Promise<void> {
+    let moment: IncidentFile | undefined;
+    const sort = async (lines: AsyncIterable<string>): Promise<void> => {
+      for await (const line of lines) {
+        if (line.startsWith(HEADER_PREFIX)) moment = await this.#of(JSON.parse(line) as TraceHeader);
+        if (moment === undefined || moment.text.write(`${line}\n`)) continue;
+        await (moment.text.destroyed ? moment.done : once(moment.text, 'drain'));
+      }
+    };
+    await pipeline(Readable.from(packed), createGunzip(), linesOf, sort).catch((error: NodeJS.ErrnoException) => {
+      if (error.code === 'ENOSPC' || error.syscall === 'open') throw cannotWrite(this.folder, error);
+      throw new CliError(EXIT.wrong, `node ${node} broke off: ${error.message}`, 'NOBODY_ANSWERS');
+    });
+  }
+
+  /** Closes all files, and resolves with their descriptions, oldest first, once they are written. */
+  async end(): Promise<
+    readonly { readonly file: string; readonly nodes: readonly string[]; readonly why: string; readonly bytes: number }[]
+  > {
+    for (const { text, done } of this.#all) {
+      text.end();
+      await done.catch((error) => {
+        throw cannotWrite(this.folder, error);
+      });
+    }
+    const times = this.#all.sort((a, b) => (a.time ?? Number.POSITIVE_INFINITY) - (b.time ?? Number.POSITIVE_INFINITY));
+    return times.map(({ file, nodes, why, written }) => ({ file, nodes: [...nodes], why, bytes: written.bytesWritten }));
+  }
+
+  async #of({ node, why, clock: { time } }: TraceHeader): Promise<IncidentFile> {
+    const known = this.#all.find((moment) =>
+      why === undefined ? moment.time === undefined : moment.time !== undefined && Math.abs(moment.time - time) < INCIDENT_WINDOW_MS,
+    );
+    known?.nodes.add(node);
+    if (known !== undefined) return known;
+    const name = why === undefined ? 'now' : `${new Date(time).toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
+    const file = join(this.folder, `${name}.trace.gz`);
+    await mkdir(this.folder, { recursive: true });
+    const [text, written] = [createGzip(), createWriteStream(file, { mode: 0o600 })];
+    const done = pipeline(text, written);
+    // Avoid an unhandled rejection. Writers await `done` too, and report the error.
+    done.catch(() => {});
+    const moment = { file, time: why === undefined ? undefined : time, why: why ?? 'now', nodes: new Set([node]), text, written, done };
+    this.#all.push(moment);
+    return moment;
+  }
+}
+
+const HEADER_PREFIX = `{"kind":"${KIND}"`;
+
+const cannotWrite = (folder: string, { code, message }: NodeJS.ErrnoException): CliError =>
+  new CliError(EXIT.wrong, code === 'ENOSPC' ? `the disk of ${folder} is full` : `${folder} cannot be written: ${message}`, 'CANNOT_WRITE');
+
+async function* linesOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  const decoder = new TextDecoder();
+  let rest = '';
+  for await (const chunk of chunks) {
+    const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
+    rest = lines.pop() as string;
+    yield* lines;
+  }
+}

@@ -1,0 +1,141 @@
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { type AddressInfo, isIPv6 } from 'node:net';
+import { ConfigurationError, type Node } from '@synod/core';
+import type { Registry } from 'prom-client';
+import { whyNotReady } from '../health.js';
+import type { Feed } from '../live/feed.js';
+import { page } from '../live/page.js';
+import { changeMembers, resyncLogTime, transfer } from './actions.js';
+import { refusalOf } from './authorization.js';
+import { backup } from './backup.js';
+import { ConnectionLimiter } from './connection-limiter.js';
+import { events } from './events.js';
+import type { MetricsHistory } from './metrics-history.js';
+import { BadRequest, errorBodyOf, json, text } from './replies.js';
+import { skip } from './skip.js';
+import type { OperatorStatus } from './status.js';
+import { traces } from './traces.js';
+
+/** Options of the admin HTTP server. */
+export interface AdminServerOptions {
+  readonly host: string;
+  readonly port: number;
+  readonly token: string | undefined;
+  readonly notReady: (() => string | undefined) | undefined;
+}
+
+type RouteHandler = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
+
+interface Route {
+  readonly method: 'GET' | 'POST';
+  /** True if the endpoint requires operator authorization. */
+  readonly guarded?: boolean;
+  readonly answer: RouteHandler;
+}
+
+/** Grace period in ms for responses in flight when the node stops. */
+const SHUTDOWN_GRACE_MS = 200;
+
+/** The admin HTTP server of a node: health checks, metrics, status, events and operator actions. */
+export class AdminServer {
+  readonly #paths: Readonly<Record<string, Route>>;
+  readonly #connectionLimiter = new ConnectionLimiter();
+  #server: Server | undefined;
+
+  constructor(
+    private readonly node: Node,
+    status: () => OperatorStatus,
+    hour: MetricsHistory,
+    metrics: Registry,
+    live: Feed,
+    private readonly options: AdminServerOptions,
+  ) {
+    const readers = new Set<ServerResponse>();
+    this.#paths = {
+      '/livez': { method: 'GET', answer: (_, response) => text(response, 200, 'ok') },
+      '/readyz': { method: 'GET', answer: (_, response) => this.#ready(response) },
+      '/metrics': {
+        method: 'GET',
+        answer: async (_, response) => {
+          const body = await metrics.metrics();
+          response.writeHead(200, { 'content-type': metrics.contentType }).end(body);
+        },
+      },
+      '/status': {
+        method: 'GET',
+        answer: (_, response) => json(response, 200, status()),
+      },
+      '/hour': { method: 'GET', answer: (_, response) => json(response, 200, hour.all) },
+      '/events': { method: 'GET', answer: (_, response) => events(node, response, readers) },
+      '/': { method: 'GET', answer: (_, response) => page(response) },
+      '/live': { method: 'GET', answer: (_, response) => live.watch(response) },
+      '/backup': { method: 'GET', guarded: true, answer: (request, response) => backup(node, request, response) },
+      '/traces': { method: 'GET', guarded: true, answer: (_, response) => traces(node, response) },
+      '/transfer': { method: 'POST', guarded: true, answer: (request, response) => transfer(node, request, response) },
+      '/clocks': { method: 'POST', guarded: true, answer: (request, response) => resyncLogTime(node, request, response) },
+      '/skip': { method: 'POST', guarded: true, answer: (request, response) => skip(node, request, response) },
+      '/members': { method: 'POST', guarded: true, answer: (request, response) => changeMembers(node, request, response) },
+    };
+  }
+
+  /** Starts listening, and resolves with the server's URL. */
+  async open(): Promise<string> {
+    const server = createServer((request, response) => void this.#answer(request, response));
+    server.on('connection', (socket) => this.#connectionLimiter.enter(socket));
+    this.#server = server;
+    const { host, port } = this.options;
+    await new Promise<void>((resolve, reject) => {
+      server.once('error', (error: NodeJS.ErrnoException) => reject(cannotListen(host, port, error)));
+      server.listen(port, host, resolve);
+    });
+    const at = server.address() as AddressInfo;
+    return `http://${isIPv6(at.address) ? `[${at.address}]` : at.address}:${at.port}`;
+  }
+
+  async close(): Promise<void> {
+    const server = this.#server;
+    if (server === undefined) return;
+    const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+    server.closeIdleConnections();
+    const late = setTimeout(() => server.closeAllConnections(), SHUTDOWN_GRACE_MS);
+    await closed;
+    clearTimeout(late);
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const name = (request.url ?? '/').replace(/[?#].*$/, '');
+    const path = Object.hasOwn(this.#paths, name) ? this.#paths[name] : undefined;
+    const { socket } = request;
+    this.#connectionLimiter.isHereFor(socket, 'answer');
+    response.once('close', () => this.#connectionLimiter.isHereFor(socket, 'none'));
+    try {
+      if (path === undefined) return text(response, 404, `there is no ${name}; there are ${Object.keys(this.#paths).join(', ')}`);
+      if (request.method !== path.method && !(request.method === 'HEAD' && path.method === 'GET' && !path.guarded)) {
+        response.setHeader('allow', path.method);
+        return text(response, 405, `${name} takes ${path.method}`);
+      }
+      const refusal = path.guarded ? refusalOf(request, this.options.token) : undefined;
+      if (refusal !== undefined) return json(response, refusal.status, { error: { code: 'NOT_ALLOWED', message: refusal.reason } });
+      if (path.guarded) this.#connectionLimiter.isHereFor(socket, 'action');
+      await path.answer(request, response);
+    } catch (error) {
+      if (response.headersSent) response.destroy();
+      else if (error instanceof BadRequest) json(response, error.status, { error: { code: 'BAD_REQUEST', message: error.message } });
+      else json(response, 409, { error: errorBodyOf(error) });
+    }
+  }
+
+  #ready(response: ServerResponse): void {
+    const reason = this.options.notReady?.() ?? whyNotReady(this.node.status());
+    text(response, reason === undefined ? 200 : 503, reason ?? 'ok');
+  }
+}
+
+const cannotListen = (host: string, port: number, error: NodeJS.ErrnoException): ConfigurationError =>
+  new ConfigurationError(
+    'CANNOT_LISTEN',
+    error.code === 'EADDRINUSE'
+      ? `operator: port ${port} of ${host} is taken; give "listen" another port, or 0 for any that is free`
+      : `operator: cannot listen at ${host}:${port}: ${error.message}`,
+    { cause: error },
+  );

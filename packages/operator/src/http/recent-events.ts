@@ -1,0 +1,46 @@
+import type { Node, NodeEvent } from '@synod/core';
+import type { Subscription } from 'rxjs';
+
+/** Max number of events retained. The oldest are evicted first. */
+const MAX_EVENTS = 40;
+/** Equal events of different groups within this many ms are assumed to have one cause, and are merged. */
+const MERGE_WINDOW_MS = 2_000;
+/** Transport statuses that are reported repeatedly while they last. The status field `lately` and the warnings cover them. */
+const REPEATING_STATUSES: readonly unknown[] = ['dropped', 'refused', 'slow'];
+
+/** True if the event is a transport status that is reported repeatedly while it lasts. */
+export const isRepeatingStatus = ({ event, status }: NodeEvent): boolean => event === 'transport' && REPEATING_STATUSES.includes(status);
+
+/** A recorded node event. */
+export interface PastEvent extends NodeEvent {
+  /** When the event occurred, in ms since the epoch. */
+  readonly time: number;
+  /** Number of groups affected, if the event occurred in several at once. `group` is the first of them. */
+  readonly groups?: number;
+}
+
+/** Bounded buffer of a node's recent events, for operators who connect later. */
+export class RecentEvents {
+  #events: PastEvent[] = [];
+
+  watch(node: Pick<Node, 'events$'>): Subscription {
+    return node.events$.subscribe((event) => this.#hear(event));
+  }
+
+  get all(): readonly PastEvent[] {
+    return this.#events;
+  }
+
+  #hear(event: NodeEvent): void {
+    if (isRepeatingStatus(event)) return;
+    const time = Date.now();
+    const same = this.#events.findLastIndex((other) => time - other.time < MERGE_WINDOW_MS && isSame(other, event));
+    const first = this.#events[same];
+    if (first !== undefined) this.#events[same] = { ...first, groups: (first.groups ?? 1) + 1 };
+    else this.#events = [...this.#events.slice(1 - MAX_EVENTS), { ...event, time }];
+  }
+}
+
+/** True if two events are equal except that they belong to different groups. */
+const isSame = (a: NodeEvent, b: NodeEvent): boolean =>
+  b.group !== undefined && a.group !== b.group && ['event', 'leader', 'node', 'from'].every((field) => a[field] === b[field]);

@@ -1,0 +1,167 @@
+import { DURATION_BOUNDS, type Durations, type Measures, type Node } from '@synod/core';
+import { isSyncInflatedByLag } from './event-loop-lag.js';
+
+/** Sampling interval in ms. `MAX_SAMPLES` samples cover about the last minute. */
+const SAMPLE_INTERVAL_MS = 5_000;
+const MAX_SAMPLES = 12;
+/** Interval in ms of the tick that detects process stalls. A tick that is at least `STALL_THRESHOLD_MS` ms late counts as a stall. */
+const STALL_CHECK_INTERVAL_MS = 1_000;
+const STALL_THRESHOLD_MS = 2_000;
+/** Time in ms that a node and its peers may need to connect after it has started. */
+const CONNECT_GRACE_MS = 3_000;
+/** Min number of lag samples needed to conclude that a process has recovered from overload. */
+const MIN_LAG_SAMPLES = 20;
+
+/** Summary statistics of measured durations. */
+export interface DurationStats {
+  readonly count: number;
+  /** Mean duration in ms. */
+  readonly mean: number;
+  /** Upper bound in ms of the longest duration; absent if there were none. */
+  readonly atMost?: number;
+}
+
+/** A node's statistics for about the last minute. */
+export interface RecentStats {
+  readonly seconds: number;
+  /** Time until records were durable, excluding periods in which the process was too busy to measure it reliably. */
+  readonly syncs: DurationStats;
+  /** Event-loop lag: how late timers fired. Covers only the last few seconds if the lag has dropped since. */
+  readonly lag: DurationStats;
+  /** The highest number of leader changes that the node observed in any one group. */
+  readonly leaderChanges: number;
+  /** True if the node has been running for only a few seconds, so that it may not be connected to its peers yet. */
+  readonly justStarted?: true;
+  /**
+   * Duration in ms of a process stall (suspended, or starved by its machine) that ended within the last few seconds. The node and its peers
+   * may still have to reconnect.
+   */
+  readonly stoodStill?: number;
+  /** Number of commands of this node's callers that completed since it started, by group. Absent if the node runs an older version. */
+  readonly commands?: Readonly<Record<string, number>>;
+}
+
+interface Sample {
+  readonly at: number;
+  readonly sync: Durations;
+  readonly lag: Durations;
+  readonly leaderChanges: ReadonlyMap<string, number>;
+  /**
+   * True if the process has just resumed from a stall. Operations in flight include the stall in their duration, and may be recorded before
+   * or after this sample.
+   */
+  readonly isWaking: boolean;
+}
+
+const NONE: Durations = { count: 0, sum: 0, longest: 0, ranges: [] };
+
+/**
+ * Sliding-window statistics of a node. Its measurements are cumulative since it started, which hides recent changes, so this class keeps
+ * earlier totals to subtract.
+ */
+export class StatsWindow {
+  #samples: Sample[] = [{ at: performance.now(), sync: NONE, lag: NONE, leaderChanges: new Map(), isWaking: false }];
+  #timer: NodeJS.Timeout | undefined;
+  /** When the node was first seen in the state `running`. */
+  #runsSince: number | undefined;
+  #tickedAt = performance.now();
+  #ticks = 0;
+  /** When the process last resumed from a stall (`at`), and how long the stall lasted (`after`). */
+  #woke = { at: Number.NEGATIVE_INFINITY, after: 0 };
+
+  constructor(private readonly node: Pick<Node, 'measures' | 'status'>) {}
+
+  start(): void {
+    this.#tickedAt = performance.now();
+    this.#timer = setInterval(() => this.#tick(), STALL_CHECK_INTERVAL_MS).unref();
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+
+  #tick(): void {
+    this.#noteStart();
+    const isWaking = this.#noteWaking();
+    this.#ticks++;
+    if (!isWaking && this.#ticks * STALL_CHECK_INTERVAL_MS < SAMPLE_INTERVAL_MS) return;
+    this.#ticks = 0;
+    this.#samples.push({ ...sampleOf(this.node.measures()), isWaking });
+    if (this.#samples.length > MAX_SAMPLES) this.#samples.shift();
+  }
+
+  /** Records a tick, and returns true if the process has just resumed from a stall. A status request may get here before the timer does. */
+  #noteWaking(): boolean {
+    const now = performance.now();
+    const after = now - this.#tickedAt - STALL_CHECK_INTERVAL_MS;
+    this.#tickedAt = now;
+    if (after < STALL_THRESHOLD_MS) return false;
+    this.#woke = { at: now, after };
+    return true;
+  }
+
+  #noteStart(): number {
+    const now = performance.now();
+    if (this.#runsSince === undefined && this.node.status().state === 'running') this.#runsSince = now;
+    return now - (this.#runsSince ?? now);
+  }
+
+  get lately(): RecentStats {
+    const measures = this.node.measures();
+    const isWaking = performance.now() - this.#tickedAt > STALL_CHECK_INTERVAL_MS + STALL_THRESHOLD_MS;
+    if (isWaking) this.#tick();
+    const now = { ...sampleOf(measures), isWaking };
+    const sinceWaking = now.at - this.#woke.at;
+    const before = this.#samples[0] as Sample;
+    const changes = [...now.leaderChanges].map(([group, count]) => count - (before.leaderChanges.get(group) ?? 0));
+    return {
+      seconds: Math.round((now.at - before.at) / 1000),
+      syncs: syncsIn([...this.#samples, now]),
+      lag: lagIn([...this.#samples, now]),
+      leaderChanges: changes.reduce((most, count) => Math.max(most, count), 0),
+      ...(this.#noteStart() < CONNECT_GRACE_MS && { justStarted: true }),
+      ...(sinceWaking < CONNECT_GRACE_MS && { stoodStill: Math.round(this.#woke.after) }),
+      commands: Object.fromEntries(sumsOf(measures, 'commands.done')),
+    };
+  }
+}
+
+const sampleOf = ({ counts, durations }: Measures): Omit<Sample, 'isWaking'> => {
+  const ofNode = (wanted: string): Durations => durations.find(({ name, group }) => name === wanted && group === undefined) ?? NONE;
+  return { at: performance.now(), sync: ofNode('sync'), lag: ofNode('lag'), leaderChanges: new Map(sumsOf({ counts }, 'leader.changes')) };
+};
+
+const sumsOf = ({ counts }: Pick<Measures, 'counts'>, wanted: string): readonly [string, number][] =>
+  counts.filter(({ name }) => name === wanted).map(({ group = '', value }) => [group, value]);
+
+/** Summarizes the sync times of the sampling intervals in which they reflect the disk, and not a stalled or overloaded process. */
+const syncsIn = (samples: readonly Sample[]): DurationStats => {
+  const all = samples.slice(1).flatMap((now, i) => {
+    const before = samples[i] as Sample;
+    const syncs = between(before.sync, now.sync);
+    return syncs.count === 0 || now.isWaking || before.isWaking || isSyncInflatedByLag(syncs.mean, between(before.lag, now.lag).mean)
+      ? []
+      : [syncs];
+  });
+  const count = all.reduce((sum, each) => sum + each.count, 0);
+  if (count === 0) return { count, mean: 0 };
+  const sum = all.reduce((sum, each) => sum + each.count * each.mean, 0);
+  return { count, mean: sum / count, atMost: Math.max(...all.map(({ atMost = 0 }) => atMost)) };
+};
+
+/** Summarizes the event-loop lag. Prefers the newest samples if they are lower, because a process that has recovered needs no attention. */
+const lagIn = (samples: readonly Sample[]): DurationStats => {
+  const now = samples.at(-1) as Sample;
+  const [all, newest] = [samples[0], samples.at(-3) ?? samples[0]].map((before) => between((before as Sample).lag, now.lag)) as [
+    DurationStats,
+    DurationStats,
+  ];
+  return newest.count >= MIN_LAG_SAMPLES && newest.mean < all.mean ? newest : all;
+};
+
+const between = (before: Durations, now: Durations): DurationStats => {
+  const count = now.count - before.count;
+  const slowest = now.ranges.findLastIndex((each, i) => each > (before.ranges[i] ?? 0));
+  const atMost = Math.min(DURATION_BOUNDS[slowest] ?? Number.POSITIVE_INFINITY, now.longest);
+  return { count, mean: count === 0 ? 0 : (now.sum - before.sum) / count, ...(count > 0 && { atMost }) };
+};

@@ -1,0 +1,43 @@
+import type { Member, Node, NodeStatus } from '@synod/core';
+import { whyNotReady } from '../health.js';
+import type { PastEvent, RecentEvents } from './recent-events.js';
+import type { RecentStats, StatsWindow } from './stats-window.js';
+import type { Warning, Warnings } from './warnings.js';
+
+/** The response to `GET /status`. */
+export interface OperatorStatus extends NodeStatus {
+  /** The node's wall-clock time, in ms since the epoch. */
+  readonly time: number;
+  /** The cluster's members. Present only while the node is running, since it does not know them before. */
+  readonly members?: { readonly list: readonly Member[]; readonly leaving: readonly string[] };
+  /** The reason why `/readyz` fails; absent if the node is ready. */
+  readonly notReady?: string;
+  readonly lately: RecentStats;
+  readonly warnings: readonly Warning[];
+  /** The most recent events, oldest first. Absent if the node runs an older version. */
+  readonly events?: readonly PastEvent[];
+}
+
+/** The history that the admin server keeps of its node. */
+export interface NodeHistory {
+  readonly recent: StatsWindow;
+  readonly warnings: Warnings;
+  readonly newest: RecentEvents;
+}
+
+/** Builds the response to `GET /status`. `notReady` is the application's reason for not accepting callers, if it has one. */
+export const statusOf = (node: Node, { recent, warnings, newest }: NodeHistory, notReady: string | undefined): OperatorStatus => {
+  const status = node.status();
+  // Until the node has read its data, it knows only the configured members, which may be out of date.
+  const members = status.state === 'running' ? { list: node.members.list(), leaving: node.members.leaving() } : undefined;
+  const why = notReady ?? whyNotReady(status);
+  return {
+    ...status,
+    time: Date.now(),
+    ...(members && { members }),
+    ...(why !== undefined && { notReady: why }),
+    lately: recent.lately,
+    warnings: warnings.all,
+    events: newest.all,
+  };
+};

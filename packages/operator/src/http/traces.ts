@@ -1,0 +1,35 @@
+import type { ServerResponse } from 'node:http';
+import { pipeline } from 'node:stream/promises';
+import { createGzip } from 'node:zlib';
+import type { Node } from '@synod/core';
+import { type Recorder, recorderOf } from '../recorder/recorder.js';
+import { GZIP_OPTIONS } from '../recorder/trace-files.js';
+import { json } from './replies.js';
+
+/**
+ * `GET /traces`: streams the traces that the node's `recorder()` part saved at incidents, oldest first, followed by the trace in memory.
+ * Each is gzipped separately, and they are concatenated.
+ */
+export const traces = async (node: Node, response: ServerResponse): Promise<void> => {
+  const recorder = recorderOf(node);
+  if (recorder === undefined)
+    return json(response, 404, {
+      error: { code: 'NO_RECORDER', message: `node ${node.id} records nothing: start it with the part recorder()` },
+    });
+  response.writeHead(200, { 'content-type': 'application/gzip', 'cache-control': 'no-store' });
+  await pipeline(packed(recorder), response);
+};
+
+async function* packed(recorder: Recorder): AsyncGenerator<Uint8Array> {
+  for (const saved of recorder.saved) yield* saved();
+  const now = createGzip(GZIP_OPTIONS);
+  const packing = pipeline(recorder.now(), now);
+  // Avoid an unhandled rejection if the client has disconnected.
+  packing.catch(() => {});
+  try {
+    yield* now;
+    await packing;
+  } finally {
+    now.destroy();
+  }
+}

@@ -1,0 +1,35 @@
+import type { AdminAddress } from '../command/admin-address.js';
+import { sendRequest, textOf } from '../command/request.js';
+
+/** Timeout in ms for a peer's response to start, and again for it to complete. */
+const RESPONSE_TIMEOUT_MS = 2_000;
+/** Max length of a response, in characters. */
+const MAX_RESPONSE_CHARS = 16 * 1024 * 1024;
+
+/** A node's name and admin address. */
+export interface PeerAdminAddress extends AdminAddress {
+  readonly name: string;
+}
+
+/**
+ * Fetches the raw response body of `GET /status`, or of another path, from a node. Rejects with a human-readable reason. Each request uses
+ * its own connection, because listeners would accumulate on a reused one.
+ */
+export const fetchStatusText = async (
+  place: PeerAdminAddress,
+  signal: AbortSignal,
+  path: '/status' | '/hour' = '/status',
+): Promise<string> => {
+  const answer = await sendRequest(place, path, { signal, within: RESPONSE_TIMEOUT_MS });
+  const late = setTimeout(
+    () => answer.destroy(new Error(`the node at ${place.text} does not come to an end with its answer`)),
+    RESPONSE_TIMEOUT_MS,
+  );
+  try {
+    if (answer.statusCode === 200) return await textOf(answer, MAX_RESPONSE_CHARS);
+  } finally {
+    clearTimeout(late);
+    if (!answer.readableEnded) answer.destroy();
+  }
+  throw new Error(`what answers at ${place.text} is no node of Synod`);
+};

@@ -1,0 +1,98 @@
+import { appendFileSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { TraceHeader } from './format.js';
+
+/** Max time in ms for which a line is buffered, so that lines that arrive together are written together. */
+const FLUSH_DELAY_MS = 500;
+/** Size in characters at which the file is rotated. The previous file is kept. */
+const MAX_FILE_CHARS = 1 << 20;
+const ROTATED_SUFFIX = '.before';
+
+/**
+ * Continuously appends the rare events of a trace, such as elections and node events, to a file. A killed process cannot save its trace, so
+ * this file is all that remains of it. Votes are excluded: they arrive by the thousand, and the log has them.
+ */
+export class RotatingTraceFile {
+  #lines = '';
+  #size = Number.POSITIVE_INFINITY;
+  #timer: NodeJS.Timeout | undefined;
+  #hasEnded = false;
+
+  constructor(
+    private readonly path: string,
+    private readonly head: () => TraceHeader,
+  ) {}
+
+  /** Appends an event, given as one line of JSON. */
+  add(line: string): void {
+    if (this.#hasEnded) return;
+    this.#lines += `${line}\n`;
+    this.#timer ??= setTimeout(() => this.#write(), FLUSH_DELAY_MS).unref();
+  }
+
+  /** Stops writing and deletes the file. Called after a clean shutdown, or once the full trace has been saved. */
+  end(): void {
+    this.#hasEnded = true;
+    clearTimeout(this.#timer);
+    this.#remove();
+  }
+
+  /**
+   * If the previous process was killed, removes the files that it left and returns their contents as a trace. Must be called before `add`.
+   */
+  takeLeft(): string | undefined {
+    const texts = [this.path + ROTATED_SUFFIX, this.path].map(textOf);
+    this.#remove();
+    const lines = texts.flatMap((text) => text.split('\n').slice(0, -1));
+    const [first, ...others] = lines;
+    if (first === undefined || others.length === 0) return undefined;
+    try {
+      const head = JSON.parse(first) as TraceHeader;
+      const { node, clock } = head;
+      const events = others.filter((line) => !line.startsWith('{"kind":'));
+      const { at } = JSON.parse(events.at(-1) ?? first) as { readonly at?: number };
+      const last = at ?? clock.at;
+      const why = `the process of node ${node} ended before the node had stopped, as when it is killed`;
+      const whole: TraceHeader = { ...head, why, clock: { at: last, time: clock.time - clock.at + last } };
+      return `${[JSON.stringify(whole), ...events].join('\n')}\n`;
+    } catch {
+      // A machine crash may have left a truncated file.
+      return undefined;
+    }
+  }
+
+  /**
+   * Writes the buffered lines synchronously. There are at most a few per second, and they go to the page cache, which is cheaper than an
+   * asynchronous write.
+   */
+  #write(): void {
+    this.#timer = undefined;
+    try {
+      if (this.#size > MAX_FILE_CHARS) this.#begin();
+      appendFileSync(this.path, this.#lines, { mode: 0o600 });
+      this.#size += this.#lines.length;
+    } catch {
+      // The disk is full or gone. The node reports that itself.
+    }
+    this.#lines = '';
+  }
+
+  #begin(): void {
+    mkdirSync(dirname(this.path), { recursive: true });
+    if (Number.isFinite(this.#size)) renameSync(this.path, this.path + ROTATED_SUFFIX);
+    this.#size = 0;
+    this.#lines = `${JSON.stringify(this.head())}\n${this.#lines}`;
+  }
+
+  #remove(): void {
+    for (const path of [this.path, this.path + ROTATED_SUFFIX]) rmSync(path, { force: true });
+  }
+}
+
+const textOf = (path: string): string => {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+};

@@ -1,0 +1,56 @@
+import { type Entry, EntryType } from '@synod/core/consensus';
+import { type TracedEvent, traceLine } from '@synod/core/tracing';
+import type { AddResult, Line, TraceChunk } from './trace-chunk.js';
+
+/** Capacity of a chunk, in characters. */
+const CAPACITY_CHARS = 32_768;
+/** Memory overhead per line, in bytes. */
+const LINE_OVERHEAD_BYTES = 64;
+/** Max size in bytes of a payload that is recorded. */
+const MAX_PAYLOAD_BYTES = 1024;
+
+/** A chunk that stores events as JSON strings. Used for the rare ones: elections, membership changes and node events. */
+export class TextChunk implements TraceChunk {
+  readonly #lines: Line[] = [];
+  #size = 0;
+
+  /** `told` is called with each line that is added. */
+  constructor(
+    private readonly keepsPayloads: boolean,
+    private readonly told: (json: string) => void = () => {},
+  ) {}
+
+  get size(): number {
+    return this.#size;
+  }
+
+  get end(): number {
+    return this.#lines.length;
+  }
+
+  add(number: number, event: TracedEvent): AddResult {
+    if (this.#size > CAPACITY_CHARS) return 'no room';
+    const json = traceLine(withPayloads(event, this.keepsPayloads) as TracedEvent);
+    this.#lines.push({ number, json });
+    this.#size += json.length + LINE_OVERHEAD_BYTES;
+    this.told(json);
+    return 'added';
+  }
+
+  *read(end: number): Generator<Line> {
+    for (let i = 0; i < end; i++) yield this.#lines[i] as Line;
+  }
+}
+
+/**
+ * Converts the payloads to be recorded to base64, since `traceLine` omits raw ones. Payloads that do not come from callers, such as
+ * membership entries, are recorded even if `keeps` is false.
+ */
+const withPayloads = (value: unknown, keeps: boolean): unknown => {
+  if (value instanceof Uint8Array)
+    return keeps && value.length <= MAX_PAYLOAD_BYTES ? { bytes: value.length, base64: Buffer.from(value).toString('base64') } : value;
+  if (Array.isArray(value)) return value.map((each) => withPayloads(each, keeps));
+  if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  const isOfProtocol = 'firstBallot' in value && (value as Entry).type !== EntryType.Batch;
+  return Object.fromEntries(Object.entries(value).map(([field, each]) => [field, withPayloads(each, keeps || isOfProtocol)]));
+};

@@ -1,0 +1,46 @@
+import type { FrozenLog, LogExecutor } from '@synod/core/consensus';
+import type { Hash, History } from './history.js';
+import { type RollbackStrategy, rollbackError } from './rollback-strategy.js';
+
+/** Rollback by undo log, for state machines with `undo`: reverts commands one by one, the last one first. */
+export class UndoRollback implements RollbackStrategy {
+  /** The undo function of each command that may still be rolled back, in log order. */
+  #undos: (() => void)[] = [];
+
+  constructor(private readonly executor: LogExecutor) {}
+
+  get first(): number {
+    return this.executor.length - this.#undos.length;
+  }
+
+  step(history: History): void {
+    this.#undos.push(this.executor.runForNow(history.at(this.executor.length)));
+  }
+
+  back(length: number): void {
+    while (this.executor.length > length) {
+      try {
+        (this.#undos.pop() as () => void)();
+      } catch (cause) {
+        throw rollbackError(length, cause);
+      }
+    }
+    this.executor.sessions.order();
+  }
+
+  chosen(length: number): void {
+    this.#undos.splice(0, length - this.first);
+  }
+
+  freeze(chosen: number, history: History): FrozenLog {
+    const { length } = this.executor;
+    this.back(chosen);
+    const frozen = this.executor.freeze(history.hashAt(chosen) as Hash);
+    while (this.executor.length < length) this.step(history);
+    return frozen;
+  }
+
+  forget(): void {
+    this.#undos = [];
+  }
+}

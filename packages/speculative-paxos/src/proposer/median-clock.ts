@@ -1,0 +1,51 @@
+import { type ActorContext, lowerMedian } from '@synod/core/consensus';
+
+interface ClockSample {
+  /** The member's wall clock reading, in ms since 1970. */
+  readonly time: number;
+  /** The time at which the reading arrived, on this node's monotonic clock. */
+  readonly at: number;
+}
+
+/**
+ * Provides the timestamps of commands: the lower median of the members' clocks, which tolerates clock skew. A state machine's time never
+ * goes back, so a single fast clock would otherwise advance it permanently for all nodes.
+ */
+export class MedianClock {
+  readonly #told = new Map<string, ClockSample>();
+  readonly #answered = new Set<string>();
+
+  /** `majority` is the size of a majority of the members. */
+  constructor(
+    private readonly context: Pick<ActorContext, 'now' | 'wallClock'>,
+    private readonly majority: number,
+  ) {}
+
+  /** Records that a member has replied, even if it did not report its clock. */
+  answered(node: string): void {
+    this.#answered.add(node);
+  }
+
+  told(node: string, time: number): void {
+    this.#told.set(node, { time, at: this.context.now() });
+  }
+
+  /**
+   * True once a majority has replied. Commands and queries wait for that indefinitely, since they could not get a result without a majority
+   * anyway.
+   */
+  get isKnown(): boolean {
+    return this.#answered.size >= this.majority;
+  }
+
+  /**
+   * Returns the timestamp for a new command. Members of older versions do not report their clocks, so this node's clock is included if
+   * fewer than a majority have.
+   */
+  now(): number {
+    const now = this.context.now();
+    const clocks = Array.from(this.#told.values(), ({ time, at }) => time + now - at);
+    if (clocks.length < this.majority) clocks.push(this.context.wallClock());
+    return Math.floor(lowerMedian(clocks) as number);
+  }
+}
