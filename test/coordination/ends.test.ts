@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type End, Ends } from '../../packages/coordination/src/ends.js';
+import { type Expiry, ExpiryQueue } from '../../packages/coordination/src/expiry-queue.js';
 
 test('the first end is the earliest of those that there are, however often they were set anew', () => {
   const step = fc.record({ number: fc.integer({ min: 1, max: 8 }), until: fc.integer({ min: 0, max: 50 }), isOver: fc.boolean() });
   fc.assert(
     // Long enough for most of the queue to be what was set anew.
     fc.property(fc.array(step, { minLength: 300, maxLength: 400 }), (steps) => {
-      const ends = new Ends();
-      const model = new Map<number, End>();
+      const ends = new ExpiryQueue();
+      const model = new Map<number, Expiry>();
       for (const { number, until, isOver } of steps) {
         const end = { number, until, lock: 'x' };
         if (isOver) ends.delete(number);

@@ -1,7 +1,7 @@
 import { type LineResult, type LockCommand, LockTable } from '@synod/coordination';
 import { allFaults, processFaults, rough, simulate } from '@synod/core/simulation';
 import { describe, expect, test } from 'vitest';
-import { LockLines } from '../../packages/coordination/src/lock-lines.js';
+import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 import { seeds } from '../support/histories.js';
 import { type LockMachine, lockSubject } from './lock-history.js';
 
@@ -22,7 +22,7 @@ describe('locks with lines', () => {
   test.each(SEEDS)('under every fault, one holder at a time, each with a token of its own, above those before (seed %i)', (seed) => {
     const run = simulate({
       seed,
-      ...lockSubject(() => new LockLines() as LockMachine, true),
+      ...lockSubject(() => new LockTableV2() as LockMachine, true),
       duration: 4000,
       faults: allFaults,
       network: rough,
@@ -54,10 +54,10 @@ describe('the same histories find', () => {
   });
 
   test('lines in which the next has a lock before the lease is over', () => {
-    class Early extends LockLines {
-      override apply: LockLines['apply'] = (command, at) => {
+    class Early extends LockTableV2 {
+      override apply: LockTableV2['apply'] = (command, at) => {
         this.advance(at.time + 100);
-        return LockLines.prototype.apply.call(this, command, at);
+        return LockTableV2.prototype.apply.call(this, command, at);
       };
     }
     expect(foundBy(() => new Early() as LockMachine, true)).toBe('OneHolder');

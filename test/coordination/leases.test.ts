@@ -14,9 +14,9 @@ import {
 import { VirtualScheduler } from '@synod/core/simulation';
 import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { type ExpireCommand, LEASES } from '../../packages/coordination/src/lease-queue.js';
-import { LockLines } from '../../packages/coordination/src/lock-lines.js';
+import { type ExpireCommand, LEASE_SUMMARY_QUERY } from '../../packages/coordination/src/lease-queue.js';
 import { LockTable } from '../../packages/coordination/src/lock-table.js';
+import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 import { MemoryTransport } from '../../packages/core/src/transport/memory-transport.js';
 import { part } from '../core/node/cluster.js';
 import { type LockPart, VirtualCluster } from './virtual-cluster.js';
@@ -66,7 +66,7 @@ describe('a lease in a cluster', () => {
 
   test('survives an upgrade from version 2 node by node, and is measured from then on', () => {
     const released = (): LockPart =>
-      stateMachine(() => new LockLines(), {
+      stateMachine(() => new LockTableV2(), {
         version: 2,
         before: stateMachine(() => new FirstLockTable()),
         migrate: (before, now) => now.follow(before as FirstLockTable),
@@ -126,7 +126,7 @@ describe('a lease in a cluster', () => {
 describe('the table', () => {
   const expireAll = (table: LockTable): ExpireCommand => ({
     do: 'expire',
-    elapsed: table.query(LEASES).map(([length, , newest]) => [length, newest]),
+    elapsed: table.query(LEASE_SUMMARY_QUERY).map(([length, , newest]) => [length, newest]),
   });
 
   test('ignores an expiry that was measured before a renewal, or for an earlier holder', () => {
@@ -167,7 +167,7 @@ describe('the table', () => {
   test('answers as version 2 does while no lease ends', () => {
     fc.assert(
       fc.property(fc.array(command, { minLength: 40, maxLength: 60 }), (commands) => {
-        const [table, before] = [new LockTable(), new LockLines()];
+        const [table, before] = [new LockTable(), new LockTableV2()];
         expect(commands.map((each) => table.apply(each, at(0)))).toEqual(commands.map((each) => before.apply(each, at(0))));
       }),
     );

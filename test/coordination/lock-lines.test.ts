@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { type Held, type LineCommand, type LineResult, type LockCommand, type LockResult, LockTable } from '@synod/coordination';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { LockLines } from '../../packages/coordination/src/lock-lines.js';
+import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 
 const at = (time: number, index = 0) => ({ time, index });
 const DAY = 86_400_000;
 
 /** A table whose log has a tick wherever it asks for one, as that of a group. */
-const started = (table = new LockLines()) => ({
+const started = (table = new LockTableV2()) => ({
   table,
   do: (time: number, command: LineCommand): LineResult => {
     advance(table, time);
@@ -20,7 +20,7 @@ const started = (table = new LockLines()) => ({
   },
 });
 
-const advance = (table: LockLines | LockTable, time: number): void => {
+const advance = (table: LockTableV2 | LockTable, time: number): void => {
   const deadline = table.deadline();
   if (deadline !== undefined && deadline <= time) table.advance(time);
 };
@@ -124,7 +124,7 @@ describe('a line', () => {
   });
 
   test('refuses a place and a name that are none', () => {
-    const table = new LockLines();
+    const table = new LockTableV2();
     expect(() => table.validate(waits('a', { place: 0 }))).toThrow('the time of a place is 0 ms; allowed is a whole number from 1');
     expect(() => table.validate({ do: 'stay', places: [['', [1]]] })).toThrow('the lock is ""');
     expect(() => table.validate({ do: 'leave', lock: 'x', place: 1 })).not.toThrow();
@@ -154,8 +154,8 @@ test('replicas with lines answer the same, whether they come from a snapshot or 
   });
   fc.assert(
     fc.property(steps, (all) => {
-      const steady = new LockLines();
-      let other = new LockLines();
+      const steady = new LockTableV2();
+      let other = new LockTableV2();
       let time = 1;
       for (const { command, pause, restarts } of all) {
         for (let tick = 0; tick < pause; tick++) advance(steady, time + tick);
@@ -164,7 +164,7 @@ test('replicas with lines answer the same, whether they come from a snapshot or 
         advance(other, time);
         if (restarts) {
           const pieces = [...other.snapshot()];
-          other = new LockLines();
+          other = new LockTableV2();
           other.restore(pieces);
         }
         expect(other.apply(command, at(time))).toEqual(steady.apply(command, at(time)));
@@ -183,7 +183,7 @@ test('a table of thousands of names goes through a snapshot in pieces', () => {
   }
   const pieces = [...table.snapshot()];
   expect(pieces).toHaveLength(3);
-  const other = new LockLines();
+  const other = new LockTableV2();
   other.restore(pieces);
   expect(other.query('lock 1199')).toEqual({ holder: 'a', token: 2_399, until: 1_001, waiting: 1 });
   advance(other, 1_001);
@@ -210,7 +210,7 @@ describe('what release 3ac3ade5 wrote', () => {
     const table = new LockTable();
     table.restore([Buffer.from(released.snapshot, 'base64')]);
     for (const [lock, held] of Object.entries(released.held)) expect(table.query(lock)).toEqual(held);
-    const lines = new LockLines();
+    const lines = new LockTableV2();
     lines.follow(table);
     for (const [lock, held] of Object.entries(released.held)) expect(lines.query(lock)).toEqual(held && { ...held, waiting: 0 });
     const tokens = released.steps.flatMap(([, , result]) => (result.is === 'granted' ? [result.token] : []));

@@ -13,15 +13,15 @@ import {
   stateMachine,
 } from '@synod/core';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { LockLines } from '../../packages/coordination/src/lock-lines.js';
-import { tokenFloorAfterRestore } from '../../packages/coordination/src/tokens.js';
+import { tokenFloorAfterRestore } from '../../packages/coordination/src/fencing-tokens.js';
+import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 import type { LockPart } from './virtual-cluster.js';
 
 const cluster = colocated(['a']);
 
 const first = (): LockPart => stateMachine(() => new LockTable()) as LockPart;
 const second = (): LockPart =>
-  stateMachine(() => new LockLines(), { version: 2, before: first(), migrate: (before, now) => now.follow(before as LockTable) });
+  stateMachine(() => new LockTableV2(), { version: 2, before: first(), migrate: (before, now) => now.follow(before as LockTable) });
 
 const started = async (name: string, machine: LockPart, storage = new MemoryStorage()) => {
   const locks = group('locks', multiPaxos(), machine);

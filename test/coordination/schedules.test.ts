@@ -1,7 +1,7 @@
 import { Coordinator, LockClient } from '@synod/coordination';
 import { silentLogger } from '@synod/core';
 import { describe, expect, test, vi } from 'vitest';
-import { LockLines } from '../../packages/coordination/src/lock-lines.js';
+import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 import { Schedule } from '../../packages/coordination/src/schedule.js';
 import { FakeGroup, fakeClocks } from './fake-group.js';
 
@@ -10,7 +10,7 @@ const HOUR = 3_600_000;
 test('two schedules under one name at two instances both run', async () => {
   fakeClocks();
   vi.setSystemTime(new Date('2026-06-01T00:00Z'));
-  const group = new FakeGroup(new LockLines());
+  const group = new FakeGroup(new LockTableV2());
   const runs: string[] = [];
   const every = (holder: string, schedule: string) => {
     const coordinator = new Coordinator(new LockClient(group.client(), holder), silentLogger);

@@ -2,8 +2,8 @@ import { getEventListeners } from 'node:events';
 import { Coordinator, LockClient } from '@synod/coordination';
 import { silentLogger } from '@synod/core';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { LockLines } from '../../packages/coordination/src/lock-lines.js';
-import { firstOf, whenAborted } from '../../packages/coordination/src/signals.js';
+import { anySignal, whenAborted } from '../../packages/coordination/src/abort-signals.js';
+import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 import { FakeGroup, fakeClocks } from './fake-group.js';
 
 beforeEach(fakeClocks);
@@ -12,7 +12,7 @@ const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 const listeners = ({ signal }: AbortController): number => getEventListeners(signal, 'abort').length;
 
 test('many locks that share a signal have one listener on it, and none once they are held or given up', async () => {
-  const group = new FakeGroup(new LockLines());
+  const group = new FakeGroup(new LockTableV2());
   const coordinator = new Coordinator(new LockClient(group.client(), 'a'), silentLogger);
   const [shared, end] = [new AbortController(), new AbortController()];
   const work = () => new Promise<void>((resolve) => end.signal.addEventListener('abort', () => resolve(), { once: true }));
@@ -52,11 +52,11 @@ test('whoever takes back his wish is not told, and others are', () => {
 
 test('the first of some signals to abort gives its reason', () => {
   const [a, b] = [new AbortController(), new AbortController()];
-  const first = firstOf(a.signal, undefined, b.signal);
+  const first = anySignal(a.signal, undefined, b.signal);
   b.abort('b');
   a.abort('a');
   expect(first.signal.reason).toBe('b');
   first.free();
   expect([listeners(a), listeners(b)]).toEqual([0, 0]);
-  expect(firstOf(a.signal).signal.reason).toBe('a');
+  expect(anySignal(a.signal).signal.reason).toBe('a');
 });

@@ -2,7 +2,7 @@ import { Coordinator, LeaseLostError, LockClient, type Turn } from '@synod/coord
 import { silentLogger, UnknownOutcomeError } from '@synod/core';
 import { throwError } from 'rxjs';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { LockLines } from '../../packages/coordination/src/lock-lines.js';
+import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 import { FakeGroup, fakeClocks } from './fake-group.js';
 
 beforeEach(fakeClocks);
@@ -18,7 +18,7 @@ const coordinatorOn = (group: FakeGroup, holder: string, client = group.client()
 const outcome = <T>(promise: Promise<T>): Promise<T | Error> => promise.catch((error: Error) => error);
 
 test('whoever worked through a suspension is told that others may have had the lock, though his clock says that he held it', async () => {
-  const group = new FakeGroup(new LockLines());
+  const group = new FakeGroup(new LockTableV2());
   let end = (): void => {};
   let signal: AbortSignal | undefined;
   const work = (turn: Turn) => {
@@ -38,7 +38,7 @@ test('whoever worked through a suspension is told that others may have had the l
 });
 
 test('work does not begin with a grant that was over when its machine woke up', async () => {
-  const group = new FakeGroup(new LockLines());
+  const group = new FakeGroup(new LockTableV2());
   const tokens: number[] = [];
   const late = coordinatorOn(group, 'a', group.client({ back: 5 })).lock('x', ({ token }) => void tokens.push(token));
   await pass(3);
@@ -54,7 +54,7 @@ test.each([
   ['it was suspended meanwhile', 60_000, LeaseLostError],
   ['its clocks say that it held the lock', 0, undefined],
 ])('if nobody answers a release, whoever worked hears of a lost lock only if %s', async (_, ms, expected) => {
-  const group = new FakeGroup(new LockLines());
+  const group = new FakeGroup(new LockTableV2());
   const client = group.client();
   const unknown: Error = new UnknownOutcomeError('no answer', () => throwError(() => unknown));
   const submit: typeof client.submit = (command) => (command.do === 'release' ? Promise.reject(unknown) : client.submit(command));

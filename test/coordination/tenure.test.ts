@@ -1,6 +1,6 @@
 import type { Grant, LockClient } from '@synod/coordination';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { LeaseLostError, Tenure } from '../../packages/coordination/src/tenure.js';
+import { LeaseKeeper, LeaseLostError } from '../../packages/coordination/src/lease-keeper.js';
 
 const LEASE = 10_000;
 
@@ -20,7 +20,7 @@ const hold = (renew: () => Promise<boolean>, took = 0) => {
   };
   return {
     released,
-    tenure: new Tenure(locks as unknown as LockClient, 'x', LEASE, { ...grant(), until: performance.now() + 0.8 * LEASE - took }),
+    tenure: new LeaseKeeper(locks as unknown as LockClient, 'x', LEASE, { ...grant(), until: performance.now() + 0.8 * LEASE - took }),
   };
 };
 

@@ -2,7 +2,7 @@ import { Coordinator, type Grant, type Held, type LineCommand, type LineResult, 
 import { type StateMachine, silentLogger, UnknownOutcomeError } from '@synod/core';
 import { defer } from 'rxjs';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { LockLines } from '../../packages/coordination/src/lock-lines.js';
+import { LockTableV2 } from '../../packages/coordination/src/lock-table-v2.js';
 import { FakeGroup, fakeClocks, type Ways } from './fake-group.js';
 
 const LEASE = 10_000;
@@ -34,7 +34,7 @@ const release = async ({ client }: { readonly client: LockClient }, grant: Grant
 
 /** `a` has the lock, and `b` waits for it. */
 const held = async (ways?: Ways) => {
-  const group = new FakeGroup(new LockLines());
+  const group = new FakeGroup(new LockTableV2());
   const [a, b] = [instance(group, 'a'), instance(group, 'b', ways)];
   const first = a.acquire();
   await pass(10);
@@ -112,7 +112,7 @@ describe('whoever waits for a lock', () => {
   });
 
   test.each([0, 1, 2])('gives it back if he gives up %i ms after he has asked, before there is an answer', async (ms) => {
-    const group = new FakeGroup(new LockLines());
+    const group = new FakeGroup(new LockTableV2());
     const { acquire } = instance(group, 'a');
     const bored = new AbortController();
     const asked = acquire({ signal: bored.signal });
@@ -148,7 +148,7 @@ describe('whoever waits for a lock', () => {
   });
 
   test('has room in a command with all others of his instance, however many they are', async () => {
-    const group = new FakeGroup(new LockLines());
+    const group = new FakeGroup(new LockTableV2());
     const [a, b] = ['a', 'b'].map((holder) => new LockClient(group.client(), holder)) as [LockClient, LockClient];
     const names = Array.from({ length: 450 }, (_, i) => `${'long '.repeat(40)}${i}`);
     for (const name of names) void a.acquire(name, { lease: 6 * LEASE });
@@ -244,7 +244,7 @@ test('whoever waited since before all nodes knew lines stands in one as soon as 
   const waits = [b.acquire(), c.acquire()];
   await pass(5_000);
   expect(waits.map(({ at }) => at)).toEqual([undefined, undefined]);
-  const lines = new LockLines();
+  const lines = new LockTableV2();
   lines.follow(old);
   group.table = lines;
   await pass(2_100);
@@ -255,7 +255,7 @@ test('whoever waited since before all nodes knew lines stands in one as soon as 
 });
 
 test('an instance that stops leaves all lines, and waits until the others know', async () => {
-  const group = new FakeGroup(new LockLines());
+  const group = new FakeGroup(new LockTableV2());
   const [a, b, c] = ['a', 'b', 'c'].map((holder) => new Coordinator(new LockClient(group.client(), holder), silentLogger)) as [
     Coordinator,
     Coordinator,

@@ -5,7 +5,7 @@ import type { Recovered, Storage } from '@synod/core/storage';
 import { FileStorage, NodeDisk } from '@synod/storage-file';
 import { from, lastValueFrom, type ObservableInput } from 'rxjs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Place } from '../../packages/storage-file/src/place.js';
+import { InodeGuard } from '../../packages/storage-file/src/inode-guard.js';
 import { IDENTITY } from './support.js';
 
 let parent = '';
@@ -50,6 +50,6 @@ test('nothing is removed from a copy that took the place of the directory', asyn
 
 test('a file on another disk is another one, though it has the same number, as in a copy of the whole disk', async () => {
   const { dev, ino } = statSync(parent, { bigint: true });
-  expect(await new Place(parent, { dev, ino }).look()).toBeUndefined();
-  expect(await new Place(parent, { dev: dev + 1n, ino }).look()).toMatchObject({ code: 'DATA_MOVED' });
+  expect(await new InodeGuard(parent, { dev, ino }).look()).toBeUndefined();
+  expect(await new InodeGuard(parent, { dev: dev + 1n, ino }).look()).toMatchObject({ code: 'DATA_MOVED' });
 });

@@ -2,8 +2,8 @@ import { createServer } from 'node:net';
 import { colocated, silentLogger } from '@synod/core';
 import { Tally } from '@synod/core/transport';
 import { expect, onTestFinished, test } from 'vitest';
+import { ManagedUplink } from '../../packages/transport-nats/src/managed-uplink.js';
 import { checkOptions } from '../../packages/transport-nats/src/options.js';
-import { OwnUplink } from '../../packages/transport-nats/src/own-uplink.js';
 import { probe } from '../../packages/transport-nats/src/probe.js';
 import { Subjects } from '../../packages/transport-nats/src/subjects.js';
 import { runningNatsServer } from './support.js';
@@ -22,7 +22,7 @@ test('a stop that comes when a lost connection has just been replaced closes the
   const isStopped = new Promise<void>((resolve) => {
     stopped = resolve;
   });
-  const uplink = new OwnUplink(context, access!, 'test', async (_, time) => {
+  const uplink = new ManagedUplink(context, access!, 'test', async (_, time) => {
     if (time === 'first') return;
     stopping.abort();
     void uplink.stop().then(stopped);

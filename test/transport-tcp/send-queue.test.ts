@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FrameReader } from '../../packages/transport-tcp/src/frame-reader.js';
-import { PART_BYTES, SendQueue } from '../../packages/transport-tcp/src/send-queue.js';
-import { FrameInPieces, HEARTBEAT, partHead, prefix, WireError } from '../../packages/transport-tcp/src/wire.js';
+import { FRAGMENT_BYTES, SendQueue } from '../../packages/transport-tcp/src/send-queue.js';
+import { fragmentHeader, HEARTBEAT_MARKER, prefix, SegmentedFrame, WireError } from '../../packages/transport-tcp/src/wire.js';
 
 const noise = (length: number): Buffer => Buffer.from(Uint8Array.from({ length }, (_, i) => (i * 7 + (i >> 8)) & 255));
 const word = (text: string): Buffer => Buffer.from(text);
@@ -12,7 +12,7 @@ const queued = (takesParts: boolean) => {
   const queue = new SendQueue(() => clock.now);
   queue.takesParts = takesParts;
   const reader = new FrameReader();
-  reader.allow(100 * PART_BYTES);
+  reader.allow(100 * FRAGMENT_BYTES);
   const heard: Buffer[] = [];
   const step = (): boolean => {
     const next = queue.next();
@@ -30,9 +30,9 @@ const queued = (takesParts: boolean) => {
 
 test.each([false, true])('frames arrive as they were, in one piece or in several, in parts (%s) or not', (takesParts) => {
   const { queue, heard, all } = queued(takesParts);
-  const large = noise(5 * PART_BYTES + 3);
-  const inPieces = new FrameInPieces([word('head'), large, word('tail')]);
-  const sent = [word('small'), large, word('between'), noise(PART_BYTES)];
+  const large = noise(5 * FRAGMENT_BYTES + 3);
+  const inPieces = new SegmentedFrame([word('head'), large, word('tail')]);
+  const sent = [word('small'), large, word('between'), noise(FRAGMENT_BYTES)];
   for (const frame of [...sent, inPieces]) queue.push(frame);
   expect([queue.length, queue.bytes]).toEqual([5, sent.reduce((sum, { length }) => sum + length, inPieces.length)]);
   all();
@@ -43,10 +43,10 @@ test.each([false, true])('frames arrive as they were, in one piece or in several
 
 test('what comes behind a large frame passes it once that has taken long, and not before', () => {
   const { clock, queue, heard, step, all } = queued(true);
-  queue.push(noise(4 * PART_BYTES));
+  queue.push(noise(4 * FRAGMENT_BYTES));
   step();
   queue.push(word('heartbeat'));
-  queue.push(noise(2 * PART_BYTES));
+  queue.push(noise(2 * FRAGMENT_BYTES));
   queue.push(word('another'));
   step();
   expect(heard).toEqual([]);
@@ -55,12 +55,12 @@ test('what comes behind a large frame passes it once that has taken long, and no
   step();
   expect(heard.map(String)).toEqual(['heartbeat', 'another']);
   all();
-  expect(heard.slice(2).map(({ length }) => length)).toEqual([4 * PART_BYTES, 2 * PART_BYTES]);
+  expect(heard.slice(2).map(({ length }) => length)).toEqual([4 * FRAGMENT_BYTES, 2 * FRAGMENT_BYTES]);
 });
 
 test('a frame of which a part has left is kept whole for another connection', () => {
   const { queue, step } = queued(true);
-  const large = noise(3 * PART_BYTES);
+  const large = noise(3 * FRAGMENT_BYTES);
   queue.push(large);
   queue.push(word('next'));
   step();
@@ -70,8 +70,15 @@ test('a frame of which a part has left is kept whole for another connection', ()
 
 test('parts come out as one frame, however the stream is cut, with others and heartbeats between them', () => {
   const [large, between] = [noise(90), word('between')];
-  const part = (start: number, end: number): Buffer[] => [partHead(90, start, end), large.subarray(start, end)];
-  const stream = Buffer.concat([...part(0, 40), prefix(HEARTBEAT), prefix(between.length), between, ...part(40, 41), ...part(41, 90)]);
+  const part = (start: number, end: number): Buffer[] => [fragmentHeader(90, start, end), large.subarray(start, end)];
+  const stream = Buffer.concat([
+    ...part(0, 40),
+    prefix(HEARTBEAT_MARKER),
+    prefix(between.length),
+    between,
+    ...part(40, 41),
+    ...part(41, 90),
+  ]);
   for (let size = 1; size <= stream.length; size++) {
     const reader = new FrameReader();
     reader.allow(90);
@@ -87,11 +94,11 @@ test('of a large frame over the limit nothing is kept, and it is told once', () 
   let tooLong = 0;
   reader.allow(50, () => tooLong++);
   const stream = Buffer.concat([
-    partHead(90, 0, 40),
+    fragmentHeader(90, 0, 40),
     noise(40),
     prefix(2),
     word('ok'),
-    partHead(90, 40, 90),
+    fragmentHeader(90, 40, 90),
     noise(50),
     prefix(2),
     word('go'),
@@ -102,10 +109,10 @@ test('of a large frame over the limit nothing is kept, and it is told once', () 
 });
 
 test.each([
-  ['does not go on where the last one ended', [partHead(90, 0, 1), noise(1), partHead(90, 2, 3)]],
-  ['belongs to another length', [partHead(90, 0, 1), noise(1), partHead(80, 1, 2)]],
-  ['goes beyond its frame', [partHead(90, 0, 91)]],
-  ['has no bytes', [partHead(90, 0, 0)]],
+  ['does not go on where the last one ended', [fragmentHeader(90, 0, 1), noise(1), fragmentHeader(90, 2, 3)]],
+  ['belongs to another length', [fragmentHeader(90, 0, 1), noise(1), fragmentHeader(80, 1, 2)]],
+  ['goes beyond its frame', [fragmentHeader(90, 0, 91)]],
+  ['has no bytes', [fragmentHeader(90, 0, 0)]],
 ])('a part that %s ends the connection', (_, stream) => {
   const reader = new FrameReader();
   reader.allow(100);

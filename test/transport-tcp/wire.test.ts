@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FrameReader } from '../../packages/transport-tcp/src/frame-reader.js';
-import { HEARTBEAT, prefix, readHello, WireError, writeHello } from '../../packages/transport-tcp/src/wire.js';
+import { HEARTBEAT_MARKER, prefix, readHello, WireError, writeHello } from '../../packages/transport-tcp/src/wire.js';
 import { framed } from './support.js';
 
 const readAll = (reader: FrameReader, chunks: readonly Buffer[]): Buffer[] =>
@@ -12,7 +12,7 @@ test('frames come out as they went in, however the stream is cut', () => {
   const cuts = fc.array(fc.nat(3_000), { maxLength: 40 });
   fc.assert(
     fc.property(frames, cuts, (sent, at) => {
-      const stream = Buffer.concat(sent.flatMap((frame) => [framed(frame), prefix(HEARTBEAT)]));
+      const stream = Buffer.concat(sent.flatMap((frame) => [framed(frame), prefix(HEARTBEAT_MARKER)]));
       const places = [0, ...at.filter((place) => place < stream.length).sort((a, b) => a - b), stream.length];
       const chunks = places.slice(1).map((end, i) => stream.subarray(places[i], end));
       expect(readAll(new FrameReader(), chunks)).toEqual(sent.map((frame) => Buffer.from(frame)));

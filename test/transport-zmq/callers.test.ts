@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
-import { Callers } from '../../packages/transport-zmq/src/callers.js';
 import type { Connection } from '../../packages/transport-zmq/src/connection.js';
+import { UnknownPeers } from '../../packages/transport-zmq/src/unknown-peers.js';
 
 const FRAME = new Uint8Array(1);
 
 /** Callers over connections that are nothing but noted. */
 const noting = () => {
   const open: string[] = [];
-  const callers = new Callers((node, endpoint) => {
+  const callers = new UnknownPeers((node, endpoint) => {
     const name = `${node} at ${endpoint}`;
     open.push(name);
     const connection = { outbox: { send: () => true }, beat: () => {}, close: () => open.splice(open.indexOf(name), 1) && [FRAME] };

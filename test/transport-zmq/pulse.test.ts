@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { Pulse } from '../../packages/transport-zmq/src/pulse.js';
+import { ConnectionMonitor } from '../../packages/transport-zmq/src/connection-monitor.js';
 
 /** How many beats it takes until the connection is given up; at most 100. */
-const beatsOf = (pulse: Pulse, sent: number): number => {
+const beatsOf = (pulse: ConnectionMonitor, sent: number): number => {
   for (let beats = 1; beats < 100; beats++) if (!pulse.beat(sent)) return beats;
   return 100;
 };
 
-const answering = (): Pulse => {
-  const pulse = new Pulse(1_000);
+const answering = (): ConnectionMonitor => {
+  const pulse = new ConnectionMonitor(1_000);
   pulse.begin(0);
   pulse.answered(0);
   return pulse;
@@ -19,7 +19,7 @@ test('a node that has answered and does so no more is given up', () => {
 });
 
 test('a node that never answers is not given up: released versions do not', () => {
-  const pulse = new Pulse(1_000);
+  const pulse = new ConnectionMonitor(1_000);
   pulse.begin(0);
   expect(beatsOf(pulse, 0)).toBe(100);
   const replaced = answering();

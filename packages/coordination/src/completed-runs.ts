@@ -9,7 +9,7 @@ export const CLOCK_TOLERANCE_MS = 60_000;
  * Number of runs to skip before dropping a record that no instance advances. A single skip could be a race with an instance whose clock is
  * right.
  */
-const MAX_SKIPPED = 2;
+const MAX_SKIPPED_RUNS = 2;
 
 /** The newest completed run of a job. */
 export interface CompletedRun {
@@ -56,7 +56,7 @@ export class CompletedRuns {
     const [count, last] = record.skipped ?? [0, Number.NEGATIVE_INFINITY];
     const isUnattended = !isRunning && record.run > now + DAY_MS && run > last;
     const wasSetBack = record.node === nodeOf(holder);
-    if (wasSetBack || (isUnattended && count >= MAX_SKIPPED)) {
+    if (wasSetBack || (isUnattended && count >= MAX_SKIPPED_RUNS)) {
       this.#jobs.delete(job);
       return undefined;
     }

@@ -11,8 +11,8 @@ import {
   systemRandom,
 } from '@synod/core';
 import { ContainerModule } from 'inversify';
+import { checkPatience } from './check-arguments.js';
 import { Coordinator } from './coordinator.js';
-import { checkPatience } from './given.js';
 import { LockClient } from './lock-client.js';
 import { lockTable } from './lock-table-part.js';
 

@@ -1,13 +1,13 @@
 import { ConfigurationError, errorFrom, type Logger, StoppedError, SynodError } from '@synod/core';
 import { knowCopies } from '@synod/core/consensus';
 import { oneLine } from '@synod/core/text';
-import { checkGiven, checkSignal } from './given.js';
+import { anySignal, pause, whenAborted } from './abort-signals.js';
+import { checkArguments, checkSignal } from './check-arguments.js';
 import { JobTimer } from './job-timer.js';
+import { type JobTurn, LeaseKeeper, LeaseLostError, type Turn } from './lease-keeper.js';
 import type { Grant, LockClient } from './lock-client.js';
 import { nodeOf } from './lock-commands.js';
 import { Schedule } from './schedule.js';
-import { firstOf, pause, whenAborted } from './signals.js';
-import { type JobTurn, LeaseLostError, Tenure, type Turn } from './tenure.js';
 
 /** Options shared by locks, singletons and scheduled jobs. */
 export interface TurnOptions {
@@ -63,13 +63,13 @@ export interface Standby {
 type Work<Result> = (turn: Turn) => Result | Promise<Result>;
 
 /** Prefix of the lock names used by each method. */
-const LOCKS = { lock: 'lock', singleton: 'singleton', every: 'job' } as const;
+const LOCK_PREFIXES = { lock: 'lock', singleton: 'singleton', every: 'job' } as const;
 
-const LEASE = 10_000;
+const DEFAULT_LEASE_MS = 10_000;
 /** Backoff in ms after a singleton fails, before this instance requests it again. Doubles from `least` up to `most`. */
-const PAUSE = { least: 1_000, most: 30_000 };
+const RESTART_BACKOFF_MS = { least: 1_000, most: 30_000 };
 /** Max timer delay in ms. A timer with a longer delay would fire immediately. */
-const LONGEST_TIMER = 2 ** 31 - 1;
+const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
 
 /** Distributed locks, singletons and scheduled jobs: lets one of several instances of a program do a piece of work. */
 export class Coordinator {
@@ -88,17 +88,17 @@ export class Coordinator {
    * they requested it. Rejects with the error that `work` throws, `LockTakenError`, `LeaseLostError`, `ConfigurationError` (`BAD_OPTION`),
    * or the errors of a group's `submit` if the cluster is unavailable.
    */
-  async lock<Result>(name: string, work: Work<Result>, { lease = LEASE, patience, signal }: LockOptions = {}): Promise<Result> {
-    checkGiven('lock', name, work, lease, patience);
+  async lock<Result>(name: string, work: Work<Result>, { lease = DEFAULT_LEASE_MS, patience, signal }: LockOptions = {}): Promise<Result> {
+    checkArguments('lock', name, work, lease, patience);
     checkSignal('lock', signal);
-    const wait = firstOf(this.#ending.signal, signal);
+    const wait = anySignal(this.#ending.signal, signal);
     return this.#counted(async () => {
       let by: string | undefined;
       const heldBy = (holder: string): void => {
         by ??= nodeOf(holder);
       };
       const options = { lease, ...(patience !== undefined && { patience }), signal: wait.signal, heldBy };
-      const grant = await this.locks.acquire(`${LOCKS.lock}/${name}`, options).finally(wait.free);
+      const grant = await this.locks.acquire(`${LOCK_PREFIXES.lock}/${name}`, options).finally(wait.free);
       if (grant === undefined) throw new LockTakenError(name, patience ?? 0, by);
       return this.#turn(name, grant, lease, this.#ending.signal, work);
     });
@@ -108,11 +108,11 @@ export class Coordinator {
    * Runs `work` on one instance, and fails over to another when that instance stops, dies or fails. `work` may keep running, or start
    * something and return: either way it keeps its turn until `signal` aborts. Throws `ConfigurationError` (`BAD_OPTION`, `SAME_NAME`).
    */
-  singleton(name: string, work: Work<unknown>, { lease = LEASE }: TurnOptions = {}): Standby {
-    checkGiven('singleton', name, work, lease);
+  singleton(name: string, work: Work<unknown>, { lease = DEFAULT_LEASE_MS }: TurnOptions = {}): Standby {
+    checkArguments('singleton', name, work, lease);
     return this.#standby('singleton', name, async (signal) => {
-      for (let rest = PAUSE.least; ; rest = Math.min(rest * 2, PAUSE.most)) {
-        const grant = (await this.locks.acquire(`${LOCKS.singleton}/${name}`, { lease, signal })) as Grant;
+      for (let rest = RESTART_BACKOFF_MS.least; ; rest = Math.min(rest * 2, RESTART_BACKOFF_MS.most)) {
+        const grant = (await this.locks.acquire(`${LOCK_PREFIXES.singleton}/${name}`, { lease, signal })) as Grant;
         const began = performance.now();
         const failed = await this.#turn(name, grant, lease, signal, async (turn) => {
           await work(turn);
@@ -123,7 +123,7 @@ export class Coordinator {
         );
         signal.throwIfAborted();
         this.logger.warn(`coordination: ${JSON.stringify(name)} ended here, and another instance may begin: ${wordsOf(failed)}`);
-        if (performance.now() - began > PAUSE.most) rest = PAUSE.least;
+        if (performance.now() - began > RESTART_BACKOFF_MS.most) rest = RESTART_BACKOFF_MS.least;
         if (!(failed instanceof LeaseLostError)) await pause(rest, signal);
       }
     });
@@ -139,17 +139,17 @@ export class Coordinator {
     schedule: string,
     name: string,
     work: (turn: JobTurn) => unknown,
-    { lease = LEASE, timezone = 'UTC' }: ScheduleOptions = {},
+    { lease = DEFAULT_LEASE_MS, timezone = 'UTC' }: ScheduleOptions = {},
   ): Standby {
     const times = new Schedule(schedule, timezone);
-    checkGiven('every', name, work, lease);
+    checkArguments('every', name, work, lease);
     return this.#standby('every', name, async (signal) => {
       const timer = new JobTimer(times, (message) => this.logger.warn(`coordination: job ${JSON.stringify(name)} ${message}`));
       for (let run = await timer.next(signal); run !== undefined; run = await timer.next(signal)) {
         const { due, patience } = run;
         try {
           const superseded = (latest: number): void => timer.superseded(due, latest);
-          const grant = await this.locks.acquireRun(`${LOCKS.every}/${name}`, due, { lease, patience, signal, superseded });
+          const grant = await this.locks.acquireRun(`${LOCK_PREFIXES.every}/${name}`, due, { lease, patience, signal, superseded });
           if (grant !== undefined && 'left' in grant) {
             timer.early(due, grant.left);
             continue;
@@ -172,12 +172,12 @@ export class Coordinator {
    * none. Rejects with `ConfigurationError` (`BAD_OPTION`), or the errors of a group's `query` if the cluster is unavailable.
    */
   async holderOf(call: 'lock' | 'singleton' | 'every', name: string): Promise<Holder | undefined> {
-    if (!Object.hasOwn(LOCKS, call))
+    if (!Object.hasOwn(LOCK_PREFIXES, call))
       throw new ConfigurationError(
         'BAD_OPTION',
-        `holderOf: the call is ${JSON.stringify(call)}; there are ${Object.keys(LOCKS).join(', ')}`,
+        `holderOf: the call is ${JSON.stringify(call)}; there are ${Object.keys(LOCK_PREFIXES).join(', ')}`,
       );
-    const held = await this.locks.holderOf(`${LOCKS[call]}/${name}`);
+    const held = await this.locks.holderOf(`${LOCK_PREFIXES[call]}/${name}`);
     return held === null ? undefined : { node: nodeOf(held.holder), waiting: held.waiting ?? 0 };
   }
 
@@ -190,7 +190,7 @@ export class Coordinator {
   async leave(patience: number): Promise<void> {
     this.end();
     const late = new AbortController();
-    const end = pause(Math.min(patience, LONGEST_TIMER), late.signal).catch(() => {});
+    const end = pause(Math.min(patience, MAX_TIMER_DELAY_MS), late.signal).catch(() => {});
     await Promise.race([Promise.allSettled(this.#underWay).then(() => this.locks.returned()), end]);
     late.abort();
   }
@@ -211,7 +211,7 @@ export class Coordinator {
     const own = {};
     this.#standbys.set(id, own);
     const stopped = new AbortController();
-    const { signal, free } = firstOf(this.#ending.signal, stopped.signal);
+    const { signal, free } = anySignal(this.#ending.signal, stopped.signal);
     const end = (): void => {
       free();
       // Another standby may have registered the name in the meantime.
@@ -236,14 +236,14 @@ export class Coordinator {
    * aborted.
    */
   async #turn<Result>(name: string, grant: Grant, lease: number, ending: AbortSignal, work: Work<Result>, run?: number): Promise<Result> {
-    const tenure = new Tenure(this.locks, name, lease, grant);
-    const free = whenAborted(ending, () => tenure.end(ending.reason));
-    const [done] = await Promise.allSettled([(async () => work(tenure))()]);
+    const leaseKeeper = new LeaseKeeper(this.locks, name, lease, grant);
+    const free = whenAborted(ending, () => leaseKeeper.end(ending.reason));
+    const [done] = await Promise.allSettled([(async () => work(leaseKeeper))()]);
     free();
-    const isWhole = !tenure.isLost && !tenure.signal.aborted;
-    await tenure.release(isWhole ? run : undefined);
+    const isWhole = !leaseKeeper.isLost && !leaseKeeper.signal.aborted;
+    await leaseKeeper.release(isWhole ? run : undefined);
     if (done.status === 'rejected') throw done.reason;
-    if (tenure.isLost) throw new LeaseLostError(name);
+    if (leaseKeeper.isLost) throw new LeaseLostError(name);
     return done.value;
   }
 

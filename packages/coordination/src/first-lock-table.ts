@@ -1,7 +1,7 @@
 import { type At, msgpack, type StateMachine } from '@synod/core';
-import { Ends } from './ends.js';
+import { ExpiryQueue } from './expiry-queue.js';
+import { tokenFloorAfterRestore } from './fencing-tokens.js';
 import { checkLease, checkLock, type Held, type LockCommand, type LockResult } from './lock-commands.js';
-import { tokenFloorAfterRestore } from './tokens.js';
 
 /**
  * Version 1 of the lock state machine, exported as `LockTable`. Leases expire by log time, and job names are never evicted. Existing logs
@@ -12,7 +12,7 @@ export class FirstLockTable implements StateMachine<LockCommand, LockResult, str
   /** The due time of the newest completed run of each job. */
   #done = new Map<string, number>();
   #tokens = 0;
-  readonly #ends = new Ends();
+  readonly #expiryQueue = new ExpiryQueue();
 
   apply(command: LockCommand, { time }: At): LockResult {
     const held = this.#held.get(command.lock);
@@ -33,11 +33,11 @@ export class FirstLockTable implements StateMachine<LockCommand, LockResult, str
 
   /** Returns the next lease expiry, so that the log gets a tick at that time even if it is idle. */
   deadline(): number | undefined {
-    return this.#ends.first?.until;
+    return this.#expiryQueue.first?.until;
   }
 
   advance(time: number): void {
-    for (let end = this.#ends.first; end !== undefined && end.until <= time; end = this.#ends.first)
+    for (let end = this.#expiryQueue.first; end !== undefined && end.until <= time; end = this.#expiryQueue.first)
       this.#free({ token: end.number }, end.lock);
   }
 
@@ -52,15 +52,15 @@ export class FirstLockTable implements StateMachine<LockCommand, LockResult, str
   }
 
   snapshot(): Iterable<Uint8Array> {
-    return [contents.encode([this.#tokens, [...this.#held], [...this.#done]])];
+    return [snapshotCodecV1.encode([this.#tokens, [...this.#held], [...this.#done]])];
   }
 
   restore(pieces: Iterable<Uint8Array>): void {
     for (const piece of pieces) {
-      const [tokens, held, done] = contents.decode(piece);
+      const [tokens, held, done] = snapshotCodecV1.decode(piece);
       this.#tokens = tokens;
       this.#held = new Map();
-      this.#ends.clear();
+      this.#expiryQueue.clear();
       for (const [lock, grant] of held) this.#hold(lock, grant);
       this.#done = new Map(done);
     }
@@ -82,14 +82,14 @@ export class FirstLockTable implements StateMachine<LockCommand, LockResult, str
 
   #hold(lock: string, held: Held): void {
     this.#held.set(lock, held);
-    this.#ends.set({ until: held.until, number: held.token, lock });
+    this.#expiryQueue.set({ until: held.until, number: held.token, lock });
   }
 
   #free({ token }: Pick<Held, 'token'>, lock: string): void {
     this.#held.delete(lock);
-    this.#ends.delete(token);
+    this.#expiryQueue.delete(token);
   }
 }
 
 /** Codec for a snapshot of version 1. */
-export const contents = msgpack<[tokens: number, held: [lock: string, held: Held][], done: [job: string, run: number][]]>();
+export const snapshotCodecV1 = msgpack<[tokens: number, held: [lock: string, held: Held][], done: [job: string, run: number][]]>();

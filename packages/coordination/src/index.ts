@@ -9,8 +9,8 @@ export {
   type TurnOptions,
 } from './coordinator.js';
 export { FirstLockTable as LockTable } from './first-lock-table.js';
+export { type JobTurn, LeaseLostError, type Turn } from './lease-keeper.js';
 export { type AcquireOptions, type Early, type Grant, LockClient, type LockClientOptions } from './lock-client.js';
 export type { Held, LineCommand, LineResult, LockCommand, LockResult, Next } from './lock-commands.js';
 export { lockTable } from './lock-table-part.js';
 export { forNodeCron, type RunCoordinator } from './node-cron.js';
-export { type JobTurn, LeaseLostError, type Turn } from './tenure.js';

@@ -1,6 +1,6 @@
+import { pause } from './abort-signals.js';
 import { CLOCK_TOLERANCE_MS, RETENTION_MS } from './completed-runs.js';
 import type { Schedule } from './schedule.js';
-import { pause } from './signals.js';
 
 /** Max time to sleep before reading the wall clock again, since it may be adjusted. */
 const MAX_SLEEP_MS = 60_000;

@@ -1,5 +1,5 @@
 import type { ReplicatedClient } from '@synod/core';
-import { type ExpireCommand, type ExpireResult, LEASES, type LeaseSummary } from './lease-queue.js';
+import { type ExpireCommand, type ExpireResult, LEASE_SUMMARY_QUERY, type LeaseSummary } from './lease-queue.js';
 
 /** Poll interval while leases exist (`busy`) and while there are none (`idle`). A lease expires late by at most this much. */
 const POLL_MS = { busy: 100, idle: 500 };
@@ -7,7 +7,10 @@ const CALL_DEADLINE_MS = 1000;
 /** Max number of lease lengths in one `expire` command, which bounds its size. */
 const MAX_LENGTHS_PER_COMMAND = 1000;
 
-export type MonitorClient = Pick<ReplicatedClient<ExpireCommand, ExpireResult, typeof LEASES, LeaseSummary | null>, 'query$' | 'submit$'>;
+export type MonitorClient = Pick<
+  ReplicatedClient<ExpireCommand, ExpireResult, typeof LEASE_SUMMARY_QUERY, LeaseSummary | null>,
+  'query$' | 'submit$'
+>;
 
 /** A monotonic clock with timers. */
 export interface MonotonicClock {
@@ -19,7 +22,7 @@ export interface MonotonicClock {
  * A sighting of leases of one length. All of them up to `revision` had started when this node saw it, so they have lasted their full length
  * at `endsAt`.
  */
-interface Observation {
+interface LeaseObservation {
   readonly revision: number;
   readonly endsAt: number;
 }
@@ -31,7 +34,7 @@ interface Observation {
  */
 export class LeaseMonitor {
   /** Observations by lease length, oldest first. */
-  #observed = new Map<number, Observation[]>();
+  #observed = new Map<number, LeaseObservation[]>();
   #timer: { unsubscribe(): void } | undefined;
   #isStopped = false;
 
@@ -57,7 +60,7 @@ export class LeaseMonitor {
    * Queries the local replica for its leases. Errors are ignored: the node is starting, overloaded or cut off, and the next poll retries.
    */
   #poll(): void {
-    this.client.query$(LEASES, { consistency: 'sequential', deadline: CALL_DEADLINE_MS }).subscribe({
+    this.client.query$(LEASE_SUMMARY_QUERY, { consistency: 'sequential', deadline: CALL_DEADLINE_MS }).subscribe({
       next: (summary) => {
         this.#observe(summary ?? []);
         this.#expire();

@@ -9,7 +9,7 @@ export interface Lease {
 }
 
 /** The query for a `LeaseSummary`. Earlier versions of the state machine treat it as the name of a free lock, and return null. */
-export const LEASES = { leases: true } as const;
+export const LEASE_SUMMARY_QUERY = { leases: true } as const;
 
 /** The range of lease revisions for each lease length in use. */
 export type LeaseSummary = readonly (readonly [length: number, oldest: number, newest: number])[];

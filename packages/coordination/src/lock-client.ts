@@ -1,9 +1,9 @@
 import { RefusedError, type ReplicatedClient, UnknownOutcomeError } from '@synod/core';
-import { type Answer, Commands, type Patience } from './commands.js';
+import { pause, unlessAborted } from './abort-signals.js';
+import { CommandSubmitter, type RetryLimit, type SubmitResult } from './command-submitter.js';
+import type { DualClockTimestamp } from './dual-clock-timestamp.js';
 import type { Acquire, Held, LineCommand, LineResult, LockCommand, LockResult } from './lock-commands.js';
-import type { Moment } from './moment.js';
-import { type LineClient, type Place, Places, type Turn, untilNextLook } from './places.js';
-import { pause, unlessAborted } from './signals.js';
+import { type LockGroupClient, nextPollDelayMs, type Ticket, TicketManager, type TicketOutcome } from './ticket-manager.js';
 
 /** A granted lock. Every operation done under the lock should carry its fencing token. */
 export interface Grant {
@@ -44,12 +44,12 @@ export interface LockClientOptions {
  * The fraction of a lease that its holder relies on. Each of two clocks may drift by up to 5 %, and versions 1 and 2 of the state machine
  * measure leases in log time, which runs up to an eighth faster.
  */
-export const CERTAIN = 0.8;
+export const SAFE_LEASE_FRACTION = 0.8;
 /**
  * Bounds in ms for the lifetime of a waiter's ticket, which otherwise equals the lease. A waiter that dies blocks the queue for at most
  * this lifetime.
  */
-const PLACE = { least: 5_000, most: 10_000 };
+const TICKET_TTL_MS = { least: 5_000, most: 10_000 };
 
 /**
  * Client for distributed locks with leases and fencing tokens. It acts for one holder, whose name must be unique.
@@ -61,9 +61,9 @@ const PLACE = { least: 5_000, most: 10_000 };
  * lock.
  */
 export class LockClient {
-  readonly #client: LineClient;
-  readonly #commands: Commands;
-  readonly #places: Places;
+  readonly #client: LockGroupClient;
+  readonly #commandSubmitter: CommandSubmitter;
+  readonly #ticketManager: TicketManager;
   readonly #deadline: number;
   readonly #answerWithin: number;
   readonly #waiting: (why: string) => void;
@@ -75,9 +75,9 @@ export class LockClient {
     readonly holder: string,
     { deadline = 1000, answerWithin = 5000, waiting = () => {} }: LockClientOptions = {},
   ) {
-    this.#client = client as LineClient;
-    this.#commands = new Commands(this.#client, deadline, waiting);
-    this.#places = new Places(this.#client, holder, deadline);
+    this.#client = client as LockGroupClient;
+    this.#commandSubmitter = new CommandSubmitter(this.#client, deadline, waiting);
+    this.#ticketManager = new TicketManager(this.#client, holder, deadline);
     this.#deadline = deadline;
     this.#answerWithin = answerWithin;
     this.#waiting = waiting;
@@ -100,15 +100,15 @@ export class LockClient {
 
   /** Extends the lease to `lease` ms from now. Resolves with undefined if the lock is no longer held. */
   async renew({ lock, token }: Grant, lease: number): Promise<Grant | undefined> {
-    const { result, since } = await this.#commands.submit({ do: 'renew', lock, token, lease }, { end: performance.now() + lease });
+    const { result, since } = await this.#commandSubmitter.submit({ do: 'renew', lock, token, lease }, { end: performance.now() + lease });
     // Avoid `certainly` here: an adjustment of the wall clock would end the lease.
-    return result.is === 'renewed' ? { lock, token, until: since.time + lease * CERTAIN } : undefined;
+    return result.is === 'renewed' ? { lock, token, until: since.time + lease * SAFE_LEASE_FRACTION } : undefined;
   }
 
   /** Releases a lock, and marks `run` as done if it is given. Resolves with false if the lock was no longer held. */
   async release({ lock, token }: Grant, patience = 5000, run?: number): Promise<boolean> {
     const command: LockCommand = { do: 'release', lock, token, ...(run !== undefined && { run }) };
-    return (await this.#commands.submit(command, { end: performance.now() + patience })).result.is === 'released';
+    return (await this.#commandSubmitter.submit(command, { end: performance.now() + patience })).result.is === 'released';
   }
 
   /** Resolves with the current grant of the lock, or with null if it is free. */
@@ -127,7 +127,7 @@ export class LockClient {
   ): Promise<Grant | Early | undefined> {
     const { lock, run } = command;
     const end = performance.now() + patience;
-    const lasts = Math.min(Math.max(lease, PLACE.least), PLACE.most);
+    const lasts = Math.min(Math.max(lease, TICKET_TTL_MS.least), TICKET_TTL_MS.most);
     const asked: LineCommand = patience > 0 ? { ...command, place: lasts } : command;
     for (let looks = 0; ; ) {
       signal?.throwIfAborted();
@@ -155,17 +155,17 @@ export class LockClient {
   }
 
   /** Submits an `acquire` command and resolves with the reply. If the caller aborts, the resulting grant or ticket is released later. */
-  async #unlessAborted(command: LineCommand & Acquire, end: number, signal: AbortSignal | undefined): Promise<Answer> {
-    const patience: Patience = { end: Math.max(end, performance.now() + this.#answerWithin) };
-    const answer = this.#commands.submit(command, patience);
+  async #unlessAborted(command: LineCommand & Acquire, end: number, signal: AbortSignal | undefined): Promise<SubmitResult> {
+    const patience: RetryLimit = { end: Math.max(end, performance.now() + this.#answerWithin) };
+    const answer = this.#commandSubmitter.submit(command, patience);
     try {
       return await unlessAborted(answer, signal);
     } catch (error) {
       if (signal?.aborted) {
         const { lock, lease } = command;
         // Stop retrying after one lease, when the lock would be free again anyway.
-        Object.assign(patience, { end: Math.min(patience.end, performance.now() + lease), isGivenUp: true } satisfies Patience);
-        const giveBack = async ({ result }: Answer): Promise<unknown> => {
+        Object.assign(patience, { end: Math.min(patience.end, performance.now() + lease), isGivenUp: true } satisfies RetryLimit);
+        const giveBack = async ({ result }: SubmitResult): Promise<unknown> => {
           if (result.is === 'waiting') return this.#leave({ lock, number: result.place }, lease);
           return result.is === 'granted' && this.release({ lock, token: result.token, until: 0 }, lease);
         };
@@ -177,41 +177,44 @@ export class LockClient {
 
   /** Waits until a ticket's turn comes and resolves with the grant, or with `late` if `end` passes first. */
   async #turnOf(
-    place: Place,
+    place: Ticket,
     lease: number,
     end: number,
     signal: AbortSignal | undefined,
-  ): Promise<Grant | Exclude<Turn['is'], 'granted'> | 'late'> {
+  ): Promise<Grant | Exclude<TicketOutcome['is'], 'granted'> | 'late'> {
     const { lock, number, lasts } = place;
     const grant = (token: number): Grant => ({
       lock,
       token,
-      until: Math.min(certainly(lasts, place.since), performance.now() + lease * CERTAIN),
+      until: Math.min(certainly(lasts, place.since), performance.now() + lease * SAFE_LEASE_FRACTION),
     });
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<'late'>((resolve) => {
       const left = end - performance.now();
-      if (left <= LONGEST_TIMER) timer = setTimeout(() => resolve('late'), left);
+      if (left <= MAX_TIMER_DELAY_MS) timer = setTimeout(() => resolve('late'), left);
     });
     try {
-      const turn = await unlessAborted(Promise.race([this.#places.turnOf(place), late]), signal);
+      const turn = await unlessAborted(Promise.race([this.#ticketManager.turnOf(place), late]), signal);
       if (turn !== 'late') return turn.is === 'granted' ? grant(turn.token) : turn.is;
     } catch (error) {
       if (signal?.aborted) this.#return(this.#leave(place, lease));
       throw error;
     } finally {
       clearTimeout(timer);
-      this.#places.forget(number);
+      this.#ticketManager.forget(number);
     }
     // The lock may have been granted just now.
-    const { result } = await this.#commands.submit({ do: 'leave', lock, place: number }, { end: performance.now() + this.#answerWithin });
+    const { result } = await this.#commandSubmitter.submit(
+      { do: 'leave', lock, place: number },
+      { end: performance.now() + this.#answerWithin },
+    );
     return result.is === 'holding' ? grant(result.token) : 'late';
   }
 
   /** Leaves the queue, and releases the lock if it was granted in the meantime. */
-  async #leave({ lock, number }: Pick<Place, 'lock' | 'number'>, patience: number): Promise<void> {
-    const { result } = await this.#commands.submit({ do: 'leave', lock, place: number }, { end: performance.now() + patience });
-    this.#places.forget(number);
+  async #leave({ lock, number }: Pick<Ticket, 'lock' | 'number'>, patience: number): Promise<void> {
+    const { result } = await this.#commandSubmitter.submit({ do: 'leave', lock, place: number }, { end: performance.now() + patience });
+    this.#ticketManager.forget(number);
     if (result.is === 'holding') await this.release({ lock, token: result.token, until: 0 }, patience);
   }
 
@@ -231,7 +234,7 @@ export class LockClient {
    */
   async #lasting(grant: Grant, lease: number, end: number): Promise<Grant | undefined> {
     const left = grant.until - performance.now();
-    if (left >= lease * (CERTAIN - 1 / 2)) return grant;
+    if (left >= lease * (SAFE_LEASE_FRACTION - 1 / 2)) return grant;
     const renewed = await this.renew(grant, lease).catch((error) => {
       if (performance.now() >= end) throw error instanceof RefusedError ? this.#notRenewed(grant, lease, error) : error;
       return undefined;
@@ -251,7 +254,7 @@ export class LockClient {
    */
   async #untilFree(lock: string, end: number, looks: number, signal: AbortSignal | undefined): Promise<number> {
     while (performance.now() < end) {
-      const longest = untilNextLook(looks);
+      const longest = nextPollDelayMs(looks);
       // Add jitter, so that the waiters for one lock do not all retry at the same moment.
       await pause(Math.min(longest * (0.5 + Math.random() / 2), Math.max(1, end - performance.now())), signal);
       looks++;
@@ -264,7 +267,7 @@ export class LockClient {
 }
 
 /** Returns the time, on the `performance.now()` clock, until which a lease of `ms` granted no earlier than `since` is certain to last. */
-const certainly = (ms: number, since: Moment): number => performance.now() + ms * CERTAIN - since.ago;
+const certainly = (ms: number, since: DualClockTimestamp): number => performance.now() + ms * SAFE_LEASE_FRACTION - since.ago;
 
 /** Max timer delay in ms. A timer with a longer delay would fire immediately. */
-const LONGEST_TIMER = 2 ** 31 - 1;
+const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;

@@ -39,19 +39,19 @@ export interface Held {
   readonly place?: number;
 }
 
-const LONGEST_NAME = 256;
-const LONGEST_LEASE = 86_400_000;
+const MAX_LOCK_NAME_CHARS = 256;
+const MAX_LEASE_MS = 86_400_000;
 
 /** Throws `RangeError` unless `lock` is a valid lock name. */
 export const checkLock = (lock: unknown): void => {
-  if (typeof lock === 'string' && lock !== '' && lock.length <= LONGEST_NAME) return;
-  throw new RangeError(`the lock is ${JSON.stringify(lock)}; allowed is a text of 1 to ${LONGEST_NAME} characters`);
+  if (typeof lock === 'string' && lock !== '' && lock.length <= MAX_LOCK_NAME_CHARS) return;
+  throw new RangeError(`the lock is ${JSON.stringify(lock)}; allowed is a text of 1 to ${MAX_LOCK_NAME_CHARS} characters`);
 };
 
 /** Throws `RangeError` unless `lease` is a whole number of ms between 1 ms and one day. */
 export const checkLease = (lease: number, what = 'the lease'): void => {
-  if (Number.isInteger(lease) && lease >= 1 && lease <= LONGEST_LEASE) return;
-  throw new RangeError(`${what} is ${lease} ms; allowed is a whole number from 1 to ${LONGEST_LEASE}, which is a day`);
+  if (Number.isInteger(lease) && lease >= 1 && lease <= MAX_LEASE_MS) return;
+  throw new RangeError(`${what} is ${lease} ms; allowed is a whole number from 1 to ${MAX_LEASE_MS}, which is a day`);
 };
 
 export type Acquire = Extract<LockCommand, { do: 'acquire' }>;

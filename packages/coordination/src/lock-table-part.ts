@@ -3,8 +3,8 @@ import { type ClientPort, PROTOCOL } from '@synod/core/consensus';
 import { FirstLockTable } from './first-lock-table.js';
 import { LeaseMonitor, type MonitorClient } from './lease-monitor.js';
 import type { Held, LineCommand, LineResult } from './lock-commands.js';
-import { LockLines } from './lock-lines.js';
 import { LockTable } from './lock-table.js';
+import { LockTableV2 } from './lock-table-v2.js';
 
 /**
  * Creates the lock state machine for a group: `group('locks', multiPaxos(), lockTable())`. The newest version activates once all nodes
@@ -12,7 +12,7 @@ import { LockTable } from './lock-table.js';
  * also runs a `LeaseMonitor`.
  */
 export const lockTable = (): StateMachinePart<LineCommand, LineResult, string, Held | null> => {
-  const second = stateMachine(() => new LockLines(), {
+  const second = stateMachine(() => new LockTableV2(), {
     version: 2,
     before: stateMachine(() => new FirstLockTable()),
     migrate: (before, now) => now.follow(before as FirstLockTable),
@@ -20,7 +20,7 @@ export const lockTable = (): StateMachinePart<LineCommand, LineResult, string, H
   const third = stateMachine(() => new LockTable(), {
     version: 3,
     before: second,
-    migrate: (before, now) => now.migrate(before as LockLines),
+    migrate: (before, now) => now.migrate(before as LockTableV2),
   });
   return new StateMachinePart((options) => {
     options.onActivation(PROTOCOL, (context, protocol) => {

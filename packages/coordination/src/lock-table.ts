@@ -1,9 +1,16 @@
 import { type At, msgpack, type StateMachine } from '@synod/core';
 import { type CompletedRun, CompletedRuns } from './completed-runs.js';
-import { type ExpireCommand, type ExpireResult, type LEASES, type Lease, LeaseQueue, type LeaseSummary } from './lease-queue.js';
+import { tokenFloorAfterRestore } from './fencing-tokens.js';
+import {
+  type ExpireCommand,
+  type ExpireResult,
+  type LEASE_SUMMARY_QUERY,
+  type Lease,
+  LeaseQueue,
+  type LeaseSummary,
+} from './lease-queue.js';
 import { type Acquire, checkCommand, type Held, type LineCommand, type LineResult, type Next } from './lock-commands.js';
-import { type LockLines, contents as secondContents } from './lock-lines.js';
-import { tokenFloorAfterRestore } from './tokens.js';
+import { type LockTableV2, snapshotCodecV2 as secondContents } from './lock-table-v2.js';
 
 /** A grant, or a waiter's ticket. */
 interface Claim extends Lease {
@@ -18,11 +25,11 @@ interface Claim extends Lease {
   readonly run?: number;
 }
 
-type Grant = Claim & { readonly token: number };
-type Place = Claim & { readonly place: number };
+type LockGrant = Claim & { readonly token: number };
+type QueuedTicket = Claim & { readonly place: number };
 
 /** Max entries of each kind in a snapshot chunk. */
-const PIECE = 500;
+const MAX_CHUNK_ENTRIES = 500;
 
 const contents =
   msgpack<
@@ -40,11 +47,12 @@ const contents =
  * others by one lease at most. A free lock has no queue. One counter numbers both grants and tickets.
  */
 export class LockTable
-  implements StateMachine<LineCommand | ExpireCommand, LineResult | ExpireResult, string | typeof LEASES, Held | null | LeaseSummary>
+  implements
+    StateMachine<LineCommand | ExpireCommand, LineResult | ExpireResult, string | typeof LEASE_SUMMARY_QUERY, Held | null | LeaseSummary>
 {
-  #held = new Map<string, Grant>();
+  #held = new Map<string, LockGrant>();
   /** The wait queue of each lock: its tickets by number, in order. */
-  #lines = new Map<string, Map<number, Place>>();
+  #lines = new Map<string, Map<number, QueuedTicket>>();
   #leases = new LeaseQueue<Claim>();
   #runs = new CompletedRuns();
   #count = 0;
@@ -70,8 +78,8 @@ export class LockTable
   }
 
   query(lock: string): Held | null;
-  query(query: typeof LEASES): LeaseSummary;
-  query(query: string | typeof LEASES): Held | null | LeaseSummary {
+  query(query: typeof LEASE_SUMMARY_QUERY): LeaseSummary;
+  query(query: string | typeof LEASE_SUMMARY_QUERY): Held | null | LeaseSummary {
     if (typeof query !== 'string') return this.#isMigrating ? [] : this.#leases.summary;
     const held = this.#held.get(query);
     if (held === undefined) return null;
@@ -103,8 +111,8 @@ export class LockTable
     const claims = [...this.#held.values(), ...[...this.#lines.values()].flatMap((line) => [...line.values()])];
     const runs = this.#runs.entries;
     return (function* () {
-      for (let from = 0; from === 0 || from < Math.max(claims.length, runs.length); from += PIECE)
-        yield contents.encode([...head, claims.slice(from, from + PIECE), runs.slice(from, from + PIECE)]);
+      for (let from = 0; from === 0 || from < Math.max(claims.length, runs.length); from += MAX_CHUNK_ENTRIES)
+        yield contents.encode([...head, claims.slice(from, from + MAX_CHUNK_ENTRIES), runs.slice(from, from + MAX_CHUNK_ENTRIES)]);
     })();
   }
 
@@ -125,7 +133,7 @@ export class LockTable
   }
 
   /** Migrates from the state of version 2. */
-  migrate(before: LockLines): void {
+  migrate(before: LockTableV2): void {
     const decoded = Array.from(before.snapshot(), (piece) => secondContents.decode(piece));
     for (const [count, held, places] of decoded) {
       this.#count = count;
@@ -171,7 +179,7 @@ export class LockTable
     return { is: 'staying', granted, gone };
   }
 
-  #leave({ lock, place: number }: Extract<LineCommand, { do: 'leave' }>, held: Grant | undefined): LineResult {
+  #leave({ lock, place: number }: Extract<LineCommand, { do: 'leave' }>, held: LockGrant | undefined): LineResult {
     if (held?.place === number) return { is: 'holding', token: held.token };
     const place = this.#lines.get(lock)?.get(number);
     if (place !== undefined) this.#dropPlace(place);
@@ -181,12 +189,12 @@ export class LockTable
   /** Expires tickets before grants, so that no lock goes to a waiter whose lease expires in the same command. */
   #expire({ elapsed }: ExpireCommand): ExpireResult {
     const ended = new Set(elapsed.flatMap(([length, revision]) => this.#leases.upTo(length, revision)));
-    for (const claim of ended) if (!isGrant(claim)) this.#dropPlace(claim as Place);
+    for (const claim of ended) if (!isGrant(claim)) this.#dropPlace(claim as QueuedTicket);
     return { is: 'expired', next: [...ended].filter(isGrant).flatMap((grant) => this.#free(grant) ?? []) };
   }
 
   /** Frees the lock, and grants it to the first waiter whose run is not done, if there is one. */
-  #free(grant: Grant): Next | undefined {
+  #free(grant: LockGrant): Next | undefined {
     const { lock } = grant;
     this.#held.delete(lock);
     this.#leases.delete(grant);
@@ -217,22 +225,22 @@ export class LockTable
 
   #store(claim: Claim): void {
     if (isGrant(claim)) return void this.#held.set(claim.lock, claim);
-    const place = claim as Place;
-    this.#lines.set(place.lock, (this.#lines.get(place.lock) ?? new Map<number, Place>()).set(place.place, place));
+    const place = claim as QueuedTicket;
+    this.#lines.set(place.lock, (this.#lines.get(place.lock) ?? new Map<number, QueuedTicket>()).set(place.place, place));
   }
 
-  #dropPlace(place: Place): void {
+  #dropPlace(place: QueuedTicket): void {
     this.#dequeue(place);
     this.#leases.delete(place);
   }
 
-  #dequeue({ lock, place }: Place): void {
+  #dequeue({ lock, place }: QueuedTicket): void {
     const line = this.#lines.get(lock);
     line?.delete(place);
     if (line?.size === 0) this.#lines.delete(lock);
   }
 }
 
-const isGrant = (claim: Claim): claim is Grant => claim.token !== undefined;
+const isGrant = (claim: Claim): claim is LockGrant => claim.token !== undefined;
 
 const byRevision = (a: Lease, b: Lease): number => a.revision - b.revision;

@@ -3,15 +3,15 @@ import { errorFrom, StorageError } from '@synod/core';
 import { type KeySource, type Keys, keysOf } from './keys.js';
 
 /** Format marker: the first byte of every ciphertext. */
-const MARK = 0xe1;
-const SALT = 16;
-const COUNTER = 8;
-const NONCE = 12;
-const TAG = 16;
+const FORMAT_MARKER = 0xe1;
+const SALT_BYTES = 16;
+const COUNTER_BYTES = 8;
+const NONCE_BYTES = 12;
+const TAG_BYTES = 16;
 /** Max number of encryptions before a new salt is drawn. Far below the limit of AES-GCM for one key. */
-const MOST_USES = 2 ** 32;
+const MAX_ENCRYPTIONS_PER_SALT = 2 ** 32;
 /** Max number of derived keys to cache. */
-const MOST_DERIVED = 1000;
+const MAX_CACHED_KEYS = 1000;
 
 const utf8 = new TextEncoder();
 const ascii = new TextDecoder('latin1');
@@ -24,7 +24,7 @@ const ascii = new TextDecoder('latin1');
  */
 export class Cipher {
   readonly #derived = new Map<string, Uint8Array>();
-  #salt = randomBytes(SALT);
+  #salt = randomBytes(SALT_BYTES);
   #uses = 0;
   /** The derived key for the current salt, and the key that it was derived from. Cached because every record needs it. */
   #present: { readonly key: Uint8Array; readonly derived: Uint8Array } | undefined;
@@ -66,18 +66,18 @@ export class Cipher {
    */
   encrypt(plain: Uint8Array, place: string): Uint8Array {
     const { current, keys } = this.#current();
-    if (++this.#uses > MOST_USES) {
-      this.#salt = randomBytes(SALT);
+    if (++this.#uses > MAX_ENCRYPTIONS_PER_SALT) {
+      this.#salt = randomBytes(SALT_BYTES);
       this.#uses = 1;
       this.#present = undefined;
     }
     const name = utf8.encode(current);
-    const head = new Uint8Array(2 + name.length + SALT + COUNTER);
-    head[0] = MARK;
+    const head = new Uint8Array(2 + name.length + SALT_BYTES + COUNTER_BYTES);
+    head[0] = FORMAT_MARKER;
     head[1] = name.length;
     head.set(name, 2);
     head.set(this.#salt, 2 + name.length);
-    new DataView(head.buffer).setBigUint64(head.length - COUNTER, BigInt(this.#uses));
+    new DataView(head.buffer).setBigUint64(head.length - COUNTER_BYTES, BigInt(this.#uses));
     const key = keys[current] as Uint8Array;
     // Compare the bytes, because the key source may overwrite the previous key in place.
     if (this.#present === undefined || Buffer.compare(this.#present.key, key) !== 0)
@@ -86,7 +86,7 @@ export class Cipher {
     cipher.setAAD(utf8.encode(place));
     const encrypted = cipher.update(plain);
     cipher.final();
-    const whole = new Uint8Array(head.length + encrypted.length + TAG);
+    const whole = new Uint8Array(head.length + encrypted.length + TAG_BYTES);
     whole.set(head);
     whole.set(encrypted, head.length);
     whole.set(cipher.getAuthTag(), head.length + encrypted.length);
@@ -95,16 +95,19 @@ export class Cipher {
 
   /** Returns true if the ciphertext holds an empty plaintext. */
   isEmpty(bytes: Uint8Array): boolean {
-    return bytes.length === headLength(bytes) + TAG;
+    return bytes.length === headLength(bytes) + TAG_BYTES;
   }
 
   /** Decrypts and authenticates `bytes`. Throws `StorageError`: `NOT_ENCRYPTED`, `UNKNOWN_KEY` or `WRONG_KEY`. */
   decrypt(bytes: Uint8Array, place: string): Uint8Array {
     const length = headLength(bytes);
-    if (bytes[0] !== MARK || bytes.length < length + TAG)
-      throw new StorageError('NOT_ENCRYPTED', `${place} is not encrypted, and was to be decrypted. Nothing was changed. ${HOW_TO_BEGIN}`);
+    if (bytes[0] !== FORMAT_MARKER || bytes.length < length + TAG_BYTES)
+      throw new StorageError(
+        'NOT_ENCRYPTED',
+        `${place} is not encrypted, and was to be decrypted. Nothing was changed. ${ENABLE_ENCRYPTION_ADVICE}`,
+      );
     const head = bytes.subarray(0, length);
-    const name = ascii.decode(head.subarray(2, length - SALT - COUNTER));
+    const name = ascii.decode(head.subarray(2, length - SALT_BYTES - COUNTER_BYTES));
     const { keys } = this.#current();
     const key = Object.hasOwn(keys, name) ? keys[name] : undefined;
     if (key === undefined)
@@ -112,11 +115,11 @@ export class Cipher {
         'UNKNOWN_KEY',
         `${place} was encrypted by key ${name}, and this program has only ${Object.keys(keys).join(', ')}: give it key ${name} as well. Nothing was changed`,
       );
-    const salt = head.subarray(length - SALT - COUNTER, length - COUNTER);
+    const salt = head.subarray(length - SALT_BYTES - COUNTER_BYTES, length - COUNTER_BYTES);
     const decipher = createDecipheriv('aes-256-gcm', this.#keyOf(name, key, salt), nonceIn(head));
     decipher.setAAD(utf8.encode(place));
-    decipher.setAuthTag(bytes.subarray(bytes.length - TAG));
-    const plain = decipher.update(bytes.subarray(length, bytes.length - TAG));
+    decipher.setAuthTag(bytes.subarray(bytes.length - TAG_BYTES));
+    const plain = decipher.update(bytes.subarray(length, bytes.length - TAG_BYTES));
     try {
       decipher.final();
     } catch (cause) {
@@ -134,20 +137,20 @@ export class Cipher {
     const id = `${name} ${Buffer.from(key).toString('base64')} ${Buffer.from(salt).toString('base64')}`;
     let derived = this.#derived.get(id);
     if (derived !== undefined) return derived;
-    if (this.#derived.size >= MOST_DERIVED) this.#derived.clear();
+    if (this.#derived.size >= MAX_CACHED_KEYS) this.#derived.clear();
     derived = new Uint8Array(hkdfSync('sha256', key, salt, 'synod', 32));
     this.#derived.set(id, derived);
     return derived;
   }
 }
 
-const HOW_TO_BEGIN = 'To encrypt the data of a cluster that runs, replace its nodes one by one (docs/membership.md)';
+const ENABLE_ENCRYPTION_ADVICE = 'To encrypt the data of a cluster that runs, replace its nodes one by one (docs/membership.md)';
 
-const headLength = (bytes: Uint8Array): number => 2 + (bytes[1] ?? 0) + SALT + COUNTER;
+const headLength = (bytes: Uint8Array): number => 2 + (bytes[1] ?? 0) + SALT_BYTES + COUNTER_BYTES;
 
 /** Builds the nonce from the counter at the end of the header. */
 const nonceIn = (head: Uint8Array): Uint8Array => {
-  const nonce = new Uint8Array(NONCE);
-  nonce.set(head.subarray(head.length - COUNTER), NONCE - COUNTER);
+  const nonce = new Uint8Array(NONCE_BYTES);
+  nonce.set(head.subarray(head.length - COUNTER_BYTES), NONCE_BYTES - COUNTER_BYTES);
   return nonce;
 };

@@ -8,11 +8,11 @@ export interface Owner {
 }
 
 /** Returns the associated data that binds an encrypted record to its node and role. */
-export const placeOfRecord = ({ cluster, node }: Owner, role: string): string =>
+export const recordAssociatedData = ({ cluster, node }: Owner, role: string): string =>
   `a record of ${role} of node ${node} of cluster ${cluster}`;
 
 /** Returns the associated data that binds an encrypted checkpoint chunk to its node, role and index. */
-export const placeOfPiece = ({ cluster, node }: Owner, role: string, index: number): string =>
+export const chunkAssociatedData = ({ cluster, node }: Owner, role: string, index: number): string =>
   `piece ${index} of the checkpoint of ${role} of node ${node} of cluster ${cluster}`;
 
 /**
@@ -22,8 +22,8 @@ export const placeOfPiece = ({ cluster, node }: Owner, role: string, index: numb
 export const decryptedRoles = (cipher: Cipher, owner: Owner, roles: Recovered['roles']): Recovered['roles'] => {
   const decrypted = [...roles].map(([role, { checkpoint, records }]) => {
     const plain = {
-      ...(checkpoint && { checkpoint: lazily(checkpoint, (piece, i) => cipher.decrypt(piece, placeOfPiece(owner, role, i))) }),
-      records: lazily(records, (record) => cipher.decrypt(record, placeOfRecord(owner, role))),
+      ...(checkpoint && { checkpoint: lazily(checkpoint, (piece, i) => cipher.decrypt(piece, chunkAssociatedData(owner, role, i))) }),
+      records: lazily(records, (record) => cipher.decrypt(record, recordAssociatedData(owner, role))),
     };
     for (const _ of plain.checkpoint ?? []);
     for (const _ of plain.records);

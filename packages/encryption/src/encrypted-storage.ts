@@ -2,7 +2,7 @@ import { type Logger, silentLogger } from '@synod/core';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
 import { catchError, concat, concatMap, EMPTY, from, ignoreElements, type Observable, type ObservableInput, of, throwError } from 'rxjs';
 import { Cipher } from './cipher.js';
-import { decryptedRoles, type Owner, placeOfPiece, placeOfRecord } from './decrypted-roles.js';
+import { chunkAssociatedData, decryptedRoles, type Owner, recordAssociatedData } from './decrypted-roles.js';
 import type { KeySource } from './keys.js';
 
 /** Encryption at rest: wraps another storage and encrypts all data passed to it. Role names, sizes and times remain visible there. */
@@ -56,7 +56,7 @@ export class EncryptedStorage implements Storage {
 
   append(records: readonly LogRecord[]): ObservableInput<unknown> {
     return this.storage.append(
-      records.map(({ role, bytes }) => ({ role, bytes: this.#cipher.encrypt(bytes, placeOfRecord(this.#owner, role)) })),
+      records.map(({ role, bytes }) => ({ role, bytes: this.#cipher.encrypt(bytes, recordAssociatedData(this.#owner, role)) })),
     );
   }
 
@@ -64,7 +64,7 @@ export class EncryptedStorage implements Storage {
     const [cipher, owner] = [this.#cipher, this.#owner];
     const encrypted = function* (): Generator<Uint8Array> {
       let index = 0;
-      for (const piece of state) yield cipher.encrypt(piece, placeOfPiece(owner, role, index++));
+      for (const piece of state) yield cipher.encrypt(piece, chunkAssociatedData(owner, role, index++));
     };
     // The storage may restart a checkpoint if its state can be iterated repeatedly. A one-shot iterator must still look like one after
     // wrapping, because a second pass would find it empty.

@@ -2,7 +2,7 @@ import { ConfigurationError } from '@synod/core';
 
 /** Key length in bytes for AES-256. */
 const KEY_BYTES = 32;
-const MOST_NAME = 64;
+const MAX_KEY_NAME_CHARS = 64;
 
 /** A key ring: keys of 32 random bytes, under names that you choose. Encrypted data records the name of its key. */
 export interface Keys {
@@ -20,8 +20,8 @@ export const keysOf = (source: KeySource): Keys => {
   if (typeof given?.keys !== 'object' || given.keys === null)
     return refuse(`the keys are ${found(given)}; give { current: 'NAME', keys: { NAME: … } }`);
   for (const [name, key] of Object.entries(given.keys)) {
-    if (!/^[\x21-\x7e]+$/.test(name) || name.length > MOST_NAME)
-      refuse(`a key is called ${JSON.stringify(name)}; allowed are 1 to ${MOST_NAME} characters of ASCII without spaces`);
+    if (!/^[\x21-\x7e]+$/.test(name) || name.length > MAX_KEY_NAME_CHARS)
+      refuse(`a key is called ${JSON.stringify(name)}; allowed are 1 to ${MAX_KEY_NAME_CHARS} characters of ASCII without spaces`);
     if (!(key instanceof Uint8Array))
       refuse(`key ${name} is ${found(key)}; it must be ${KEY_BYTES} random bytes: Buffer.from(text, 'base64') makes them of a text`);
     if (key.length !== KEY_BYTES)

@@ -10,7 +10,7 @@ export type Write = (db: Db, argument: never, context: CommandContext) => unknow
 export type Read = (db: Db, argument: never) => unknown;
 
 /** One version of a database: its schema, and its named write and read functions. */
-export interface Rules {
+export interface DatabaseDefinition {
   readonly version: number;
   /** SQL that creates the tables, or migrates the tables of the previous version. */
   readonly migrate: string;
@@ -19,7 +19,7 @@ export interface Rules {
 }
 
 /** The rules of a program that only runs statements. It accepts a database of any version. */
-export const NO_FUNCTIONS: readonly [Rules] = [{ version: 1, migrate: '', write: {}, read: {} }];
+export const NO_FUNCTIONS: readonly [DatabaseDefinition] = [{ version: 1, migrate: '', write: {}, read: {} }];
 
 export type NamedCall = readonly [name: string, argument?: unknown];
 

@@ -1,17 +1,17 @@
 import { extendDigest } from '@synod/core/consensus';
+import { ApplyProgress } from './apply-progress.js';
 import type { Db } from './calls.js';
+import type { SqlEnvironment } from './deterministic-functions.js';
 import { type Connection, connect, type Statement } from './driver.js';
-import { guard } from './guards.js';
+import { createGuardTriggers } from './guards.js';
 import { Metadata } from './metadata.js';
-import { changeTables } from './migration.js';
-import { Progress } from './progress.js';
-import type { Moment } from './same-everywhere.js';
-import { shapeOf, textOf } from './shape.js';
+import { runMigration } from './migration.js';
+import { schemaDigest, sqlTextDigest } from './schema-digest.js';
 import { withAccess } from './statement.js';
 import { StatementRunner } from './statement-runner.js';
-import { INITIAL_TURN, type TurnState } from './statements/turn.js';
+import { INITIAL_TURN, type TurnState } from './statements/write-turn.js';
 
-const OWN_TABLES = `
+const INTERNAL_TABLES_SQL = `
   CREATE TABLE _synod (id INTEGER PRIMARY KEY CHECK (id = 0), next INTEGER NOT NULL, version INTEGER NOT NULL, knows INTEGER NOT NULL, digest INTEGER NOT NULL, made INTEGER NOT NULL, come INTEGER NOT NULL);
   CREATE TABLE _synod_results (first INTEGER PRIMARY KEY, results BLOB NOT NULL);
   INSERT INTO _synod VALUES (0, 0, 1, 0, 0, 0, 0);`;
@@ -41,7 +41,7 @@ export class Database {
   readonly #metadata: Metadata;
 
   /** `schema` is the SQL that creates the tables of a new database. Rethrows SQLite's errors. */
-  constructor(at: string | Uint8Array, schema: string, moment: () => Moment) {
+  constructor(at: string | Uint8Array, schema: string, moment: () => SqlEnvironment) {
     const db = connect(at);
     this.#db = db;
     this.path = typeof at === 'string' && at !== ':memory:' ? at : undefined;
@@ -52,17 +52,17 @@ export class Database {
       db.pragma(`temp_store = ${this.path === undefined ? 'MEMORY' : 'FILE'}`);
       this.runner = new StatementRunner(db, moment, { trouble: () => this.trouble, giveUp: (error) => this.#giveUp(error) });
       if (db.prepare("SELECT 1 FROM sqlite_schema WHERE name = '_synod'").get() === undefined)
-        changeTables(db, [OWN_TABLES, schema], 'schema', () => {
-          db.prepare('UPDATE _synod SET digest = ?, made = ?').run(shapeOf(db), textOf(schema));
+        runMigration(db, [INTERNAL_TABLES_SQL, schema], 'schema', () => {
+          db.prepare('UPDATE _synod SET digest = ?, made = ?').run(schemaDigest(db), sqlTextDigest(schema));
           return 'COMMIT';
         });
-      else guard(db);
+      else createGuardTriggers(db);
       const { version, digest, made } = db.prepare('SELECT * FROM _synod').get() as Readonly<Record<'version' | 'digest' | 'made', number>>;
-      this.isOfAnotherSchema = made !== textOf(schema);
+      this.isOfAnotherSchema = made !== sqlTextDigest(schema);
       this.#metadata = new Metadata(db);
       if (this.#metadata.get('format') !== undefined) this.runner.useFormat8();
       this.turn = this.#storedTurn = this.#metadata.get<TurnState>('turn') ?? INITIAL_TURN;
-      this.progress = new Progress(db);
+      this.progress = new ApplyProgress(db);
       this.runner.digest = digest;
       this.#version = version;
       this.#own = ownStatements(db);
@@ -76,7 +76,7 @@ export class Database {
   /** True if the database was created with different SQL from the given `schema`. */
   readonly isOfAnotherSchema: boolean;
 
-  readonly progress: Progress;
+  readonly progress: ApplyProgress;
 
   readonly runner: StatementRunner;
 
@@ -264,7 +264,7 @@ export class Database {
   migrate(sql: string, version: number, slot: number): void {
     let digest = 0;
     this.#changeTables([sql], () => {
-      digest = extendDigest(this.runner.digest, shapeOf(this.#db));
+      digest = extendDigest(this.runner.digest, schemaDigest(this.#db));
       this.#db.prepare('UPDATE _synod SET version = ?').run(version);
       // Record the progress, so that the database is known to be ahead if the log before this slot is replayed.
       this.progress.write(slot + 1, digest);
@@ -299,7 +299,7 @@ export class Database {
     this.commit();
     this.#takeBack();
     this.runner.resetLastInsert();
-    this.runner.changingTables(sql.join(), () => changeTables(this.#db, sql, 'migrate', end));
+    this.runner.changingTables(sql.join(), () => runMigration(this.#db, sql, 'migrate', end));
   }
 
   /** Commits and lends the database to the WAL checkpoint thread. Writes block until that thread returns it. */

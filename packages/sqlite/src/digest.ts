@@ -1,13 +1,13 @@
 import { digestBytes, digestText, extendDigest } from '@synod/core/consensus';
 
-const PLACE = new DataView(new ArrayBuffer(8));
+const SCRATCH_VIEW = new DataView(new ArrayBuffer(8));
 
 /** Returns the digest of bound parameter values, or of result rows. */
 export const digestOf = (value: unknown): number => {
   if (typeof value === 'string') return digestText(value);
   if (typeof value === 'number') {
-    PLACE.setFloat64(0, value);
-    return extendDigest(PLACE.getInt32(0), PLACE.getInt32(4));
+    SCRATCH_VIEW.setFloat64(0, value);
+    return extendDigest(SCRATCH_VIEW.getInt32(0), SCRATCH_VIEW.getInt32(4));
   }
   if (ArrayBuffer.isView(value)) return digestBytes(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
   if (typeof value !== 'object' || value === null) return digestText(String(value));

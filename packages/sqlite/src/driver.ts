@@ -47,29 +47,29 @@ export interface Connection {
 /** A SQLite driver: a constructor that opens a connection to a path or to a serialized database. */
 export type Driver = new (at: string | Uint8Array, options?: { readonly readonly?: boolean }) => Connection;
 
-interface Loaded {
+interface LoadedDriver {
   readonly driver: Driver;
   readonly module: string;
 }
 
-let loaded: Loaded | undefined;
+let loadedDriver: LoadedDriver | undefined;
 
 /**
  * Opens a database from a file path, `:memory:`, or serialized contents (loaded into memory). Throws `ConfigurationError`
  * (`MISSING_PACKAGE`).
  */
 export const connect = (at: string | Uint8Array, options?: { readonly readonly: boolean }): Connection => {
-  loaded ??= load();
-  return new loaded.driver(at, options);
+  loadedDriver ??= load();
+  return new loadedDriver.driver(at, options);
 };
 
 /** Returns the module specifier with which a worker thread can `require` the same driver. */
-export const driverModule = (): string => (loaded ??= load()).module;
+export const driverModule = (): string => (loadedDriver ??= load()).module;
 
 let version: string | undefined;
 
 /** Returns the SQLite version, such as `3.53.1`. */
-export const versionOfSqlite = (): string => {
+export const sqliteVersion = (): string => {
   if (version === undefined) {
     const db = connect(':memory:');
     version = db.prepare('SELECT sqlite_version()').pluck().get() as string;
@@ -82,7 +82,7 @@ export const versionOfSqlite = (): string => {
  * Loads `better-sqlite3` if it is installed, because it is faster and its SQLite version does not depend on the Node version. Falls back to
  * `node:sqlite`.
  */
-const load = (): Loaded => {
+const load = (): LoadedDriver => {
   try {
     const require = createRequire(import.meta.url);
     const better = require('better-sqlite3') as Driver;

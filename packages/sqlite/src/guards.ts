@@ -1,7 +1,7 @@
+import { currentTimeReadCount, forbidCurrentTime } from './deterministic-functions.js';
 import type { Connection } from './driver.js';
-import { blanked, quoted, uncommented } from './parameters.js';
-import { guardRowids, refusingLargest } from './rowids.js';
-import { timesAskedForNow, withoutNow } from './same-everywhere.js';
+import { guardRowids, rowidLimitCheck } from './rowids.js';
+import { blankCommentsAndQuoted, quoteIdentifier, stripComments } from './sql-text.js';
 
 // SQLite normally rejects the current time in indexes and generated columns, but that check does not cover this package's replacement time
 // functions. Such an index would later mismatch its rows, and every node would treat its file as corrupt. So temporary triggers evaluate
@@ -9,7 +9,7 @@ import { timesAskedForNow, withoutNow } from './same-everywhere.js';
 
 /** Splits the parenthesized list that starts at index `open` into its comma-separated terms. */
 const termsAt = (sql: string, open: number): readonly string[] => {
-  const blank = blanked(sql);
+  const blank = blankCommentsAndQuoted(sql);
   const terms: string[] = [];
   for (let [at, from, depth] = [open + 1, open + 1, 1]; depth > 0; at++) {
     depth += Number(blank[at] === '(') - Number(blank[at] === ')');
@@ -22,7 +22,7 @@ const termsAt = (sql: string, open: number): readonly string[] => {
 
 /** Returns the expressions that an index or a table's generated columns compute, and the condition that selects the affected rows. */
 const computedBy = (type: string, sql: string): { readonly terms: readonly string[]; readonly where: string } => {
-  const blank = blanked(sql);
+  const blank = blankCommentsAndQuoted(sql);
   if (type === 'table')
     return { terms: [...blank.matchAll(/\bas\s*\(/gi)].flatMap(({ index }) => termsAt(sql, blank.indexOf('(', index))), where: '1' };
   const terms = termsAt(sql, blank.indexOf('(')).map((term) => term.replace(/\b(asc|desc)\s*$/i, ''));
@@ -39,13 +39,15 @@ const DEFINITIONS = `
  */
 const ofTime = (db: Connection): readonly Readonly<Record<'table' | 'values' | 'where', string>>[] =>
   (db.prepare(DEFINITIONS).raw().all() as [string, string, string][]).flatMap(([type, table, sql]) => {
-    const { terms, where } = computedBy(type, uncommented(sql));
-    const values = terms.filter((term) => withoutNow(term) !== term).map(withoutNow);
-    return values.length === 0 && withoutNow(where) === where ? [] : [{ table, values: [1, ...values].join(), where: withoutNow(where) }];
+    const { terms, where } = computedBy(type, stripComments(sql));
+    const values = terms.filter((term) => forbidCurrentTime(term) !== term).map(forbidCurrentTime);
+    return values.length === 0 && forbidCurrentTime(where) === where
+      ? []
+      : [{ table, values: [1, ...values].join(), where: forbidCurrentTime(where) }];
   });
 
 /** Selects the primary key columns of a `WITHOUT ROWID` table, with their collations. */
-const KEY = `
+const PRIMARY_KEY_SQL = `
   SELECT c.name, c.coll FROM pragma_table_list(?) t, pragma_index_list(t.name) i, pragma_index_xinfo(i.name) c
   WHERE t.wr AND i.origin = 'pk' AND c.key`;
 
@@ -53,18 +55,19 @@ const KEY = `
  * Creates the guard triggers, which reject rows that would break every node. The triggers are temporary, so call this after opening the
  * file.
  */
-export const guard = (db: Connection): void => {
+export const createGuardTriggers = (db: Connection): void => {
   guardRowids(db);
   for (const [i, { table, values, where }] of ofTime(db).entries()) {
-    const key = db.prepare(KEY).raw().all(table) as [name: string, collation: string][];
+    const key = db.prepare(PRIMARY_KEY_SQL).raw().all(table) as [name: string, collation: string][];
     const isNew =
-      key.map(([name, collation]) => `${quoted(name)} = new.${quoted(name)} COLLATE ${collation}`).join(' AND ') || '_rowid_ = new._rowid_';
+      key.map(([name, collation]) => `${quoteIdentifier(name)} = new.${quoteIdentifier(name)} COLLATE ${collation}`).join(' AND ') ||
+      '_rowid_ = new._rowid_';
     // Trigger order may differ between nodes, but a row that violates both guards must be rejected with the same message everywhere.
-    const first = key.length > 0 ? '' : refusingLargest('_rowid_');
+    const first = key.length > 0 ? '' : rowidLimitCheck('_rowid_');
     for (const event of ['INSERT', 'UPDATE'])
       db.exec(`
-        CREATE TEMP TRIGGER _synod_time_${i}_${event} AFTER ${event} ON main.${quoted(table)}
-        BEGIN ${first} SELECT ${values} FROM main.${quoted(table)} WHERE ${isNew} AND ${where}; END`);
+        CREATE TEMP TRIGGER _synod_time_${i}_${event} AFTER ${event} ON main.${quoteIdentifier(table)}
+        BEGIN ${first} SELECT ${values} FROM main.${quoteIdentifier(table)} WHERE ${isNew} AND ${where}; END`);
   }
 };
 
@@ -72,17 +75,17 @@ export const guard = (db: Connection): void => {
  * Runs `change`, which may create, alter or drop tables and indexes, then installs guard triggers for the resulting schema. If this throws,
  * the caller must roll back the change.
  */
-export const guarded = <T>(db: Connection, change: () => T): T => {
+export const withGuardTriggers = <T>(db: Connection, change: () => T): T => {
   for (const name of db.prepare("SELECT name FROM temp.sqlite_schema WHERE name GLOB '_synod_time_*'").pluck().all())
     db.exec(`DROP TRIGGER temp.${name}`);
-  const asked = timesAskedForNow();
+  const asked = currentTimeReadCount();
   const result = change();
   for (const { table, values, where } of ofTime(db)) {
     // Evaluate the expressions on a row of NULLs, so that an error shows up even while the table is empty.
-    db.exec(`SELECT ${values}, ${where} FROM (SELECT 1) LEFT JOIN main.${quoted(table)} ON 0`);
+    db.exec(`SELECT ${values}, ${where} FROM (SELECT 1) LEFT JOIN main.${quoteIdentifier(table)} ON 0`);
     // Existing rows need checking only if the change read the current time.
-    if (timesAskedForNow() > asked) db.exec(`SELECT ${values} FROM main.${quoted(table)} WHERE ${where}`);
+    if (currentTimeReadCount() > asked) db.exec(`SELECT ${values} FROM main.${quoteIdentifier(table)} WHERE ${where}`);
   }
-  guard(db);
+  createGuardTriggers(db);
   return result;
 };

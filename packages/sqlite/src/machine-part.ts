@@ -1,16 +1,16 @@
 import { LOGGER, type MultiPaxosSettings, NODE_IDENTITY, RANDOM, SCHEDULER, StateMachinePart, WALL_CLOCK } from '@synod/core';
 import { STATE_MACHINE, STATE_MACHINES } from '@synod/core/consensus';
 import { STORAGE } from '@synod/core/storage';
-import type { EncodedReply, NamedCall, Reply, Rules } from './calls.js';
-import { ChangedWrites } from './changed-writes.js';
-import { Directory } from './directory.js';
+import type { DatabaseDefinition, EncodedReply, NamedCall, Reply } from './calls.js';
+import { ChangedWriteDetector } from './changed-write-detector.js';
+import { DirectoryStore } from './directory-store.js';
 import { SqliteMachine } from './machine.js';
-import { MemoryPlace } from './memory-place.js';
+import { MemoryDatabaseStore } from './memory-store.js';
 
 /** Creates the part that provides a node's SQLite state machine. `rules` lists all versions. */
 export const machinePart = (
   name: string,
-  rules: readonly [Rules, ...Rules[]],
+  rules: readonly [DatabaseDefinition, ...DatabaseDefinition[]],
   { changedReplay }: MultiPaxosSettings,
 ): StateMachinePart<NamedCall, EncodedReply | Reply, NamedCall, unknown> =>
   new StateMachinePart(({ bind }) => {
@@ -19,7 +19,7 @@ export const machinePart = (
         const directory = context.get(STORAGE, { optional: true })?.stateDirectory;
         const logger = context.get(LOGGER, { optional: true });
         const tell = (message: string): void => logger?.warn(`group ${name}: ${message}`);
-        const place = directory === undefined ? new MemoryPlace() : new Directory(`${directory}/${name}`, tell);
+        const place = directory === undefined ? new MemoryDatabaseStore() : new DirectoryStore(`${directory}/${name}`, tell);
         const node = context.get(NODE_IDENTITY, { optional: true })?.self;
         const scheduler = context.get(SCHEDULER, { optional: true });
         const clock = context.get(WALL_CLOCK, { optional: true });
@@ -27,10 +27,12 @@ export const machinePart = (
         // Programs that only read a backup run without a node.
         const services = node !== undefined && scheduler && clock && random ? { node, scheduler, clock, random } : undefined;
         const changed =
-          directory === undefined ? undefined : new ChangedWrites(`${directory}/${name}/writes.json`, rules, changedReplay === 'accept');
+          directory === undefined
+            ? undefined
+            : new ChangedWriteDetector(`${directory}/${name}/writes.json`, rules, changedReplay === 'accept');
         return new SqliteMachine(rules, place, tell, services, changed) as never;
       })
       .inSingletonScope();
     // In-memory copies of the state machine, for inspection and trial runs.
-    bind(STATE_MACHINES).toConstantValue({ create: () => new SqliteMachine(rules, new MemoryPlace(), () => {}) as never });
+    bind(STATE_MACHINES).toConstantValue({ create: () => new SqliteMachine(rules, new MemoryDatabaseStore(), () => {}) as never });
   });

@@ -9,38 +9,47 @@ import {
 } from '@synod/core';
 import { checkKnown, contextOf } from '@synod/core/consensus';
 import { asyncScheduler, type Subscription } from 'rxjs';
-import { type Db, EncodedReply, encodeReply, type NamedCall, NO_FUNCTIONS, type Reply, type Rules, replyCodec } from './calls.js';
-import { type ChangedWrites, changedWriteError } from './changed-writes.js';
+import {
+  type DatabaseDefinition,
+  type Db,
+  EncodedReply,
+  encodeReply,
+  type NamedCall,
+  NO_FUNCTIONS,
+  type Reply,
+  replyCodec,
+} from './calls.js';
+import { type ChangedWriteDetector, changedWriteError } from './changed-write-detector.js';
 import { commandCodec, provesFormat8 } from './command-codec.js';
 import type { Database } from './database.js';
-import { versionOfSqlite } from './driver.js';
-import { LongCalls } from './long-calls.js';
-import { MemoryPlace } from './memory-place.js';
-import { turnsKeysOff } from './migration.js';
-import type { Place } from './place.js';
-import { isTrouble, sqliteError } from './result-codes.js';
-import { BEFORE_THE_LOG, hereAndNow, type Moment } from './same-everywhere.js';
+import type { DatabaseStore } from './database-store.js';
+import { INITIAL_SCHEMA_ENVIRONMENT, localEnvironment, type SqlEnvironment } from './deterministic-functions.js';
+import { sqliteVersion } from './driver.js';
+import { MemoryDatabaseStore } from './memory-store.js';
+import { disablesForeignKeys } from './migration.js';
+import { isLocalFailure, sqliteError } from './result-codes.js';
+import { SlowCallMonitor } from './slow-call-monitor.js';
 import { applyEntry } from './statements/apply-entry.js';
 import { BARRIER, type Entry } from './statements/entry.js';
 import { LocalReplica, type NodeServices } from './statements/local-replica.js';
 
 /** Built-in error types, whose messages differ between Node versions. */
-const WORDED_BY_NODE = [TypeError, RangeError, ReferenceError, SyntaxError, URIError, EvalError];
+const BUILT_IN_ERROR_TYPES = [TypeError, RangeError, ReferenceError, SyntaxError, URIError, EvalError];
 
-const NOT_MADE_AGAIN =
+const SCHEMA_MISMATCH_WARNING =
   'this program has another "schema" than the one by which the database was made, and the tables stay as they are. To change them, leave it as it was, and add a version with "migrate"';
 
-const RETRY_MIGRATION =
+const RETRY_MIGRATION_ADVICE =
   'Leave that "migrate" unchanged and repair the rows. Then deploy a further version, whose "migrate" may be empty: it runs both';
 
 /**
  * Time in ms for which statement entries share one SQLite transaction, because a commit costs as much as several entries. Readers of the
  * file see the writes up to this much later.
  */
-const COMMIT_EVERY = 10;
+const COMMIT_INTERVAL_MS = 10;
 
 /** Max size in bytes of a database that is copied into memory for a trial migration. */
-const MOST_COPIED = 64 * 1024 * 1024;
+const MAX_TRIAL_COPY_BYTES = 64 * 1024 * 1024;
 
 const isIterator = (value: unknown): boolean => typeof (value as Partial<Iterator<unknown>> | null | undefined)?.next === 'function';
 
@@ -62,10 +71,10 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   #db: Database | undefined;
   /** True once closed. The machine must not reopen, because a new database would replace the one on disk. */
   #isClosed = false;
-  #moment: Moment = BEFORE_THE_LOG;
+  #sqlEnvironment: SqlEnvironment = INITIAL_SCHEMA_ENVIRONMENT;
   #commit: Subscription | undefined;
   #isCommitQueued = false;
-  readonly #long: LongCalls;
+  readonly #long: SlowCallMonitor;
   /** The database on which the trial migration to the newest version succeeded. */
   #triedOn: Database | undefined;
   readonly #local: LocalReplica | undefined;
@@ -74,15 +83,15 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
 
   /** `rules` lists all versions, oldest first. `tell` logs a warning for the operator. */
   constructor(
-    private readonly rules: readonly [Rules, ...Rules[]],
-    private readonly place: Place,
+    private readonly rules: readonly [DatabaseDefinition, ...DatabaseDefinition[]],
+    private readonly databaseStore: DatabaseStore,
     private readonly tell: (message: string) => void,
     services?: NodeServices,
-    private readonly changed?: ChangedWrites,
+    private readonly changed?: ChangedWriteDetector,
   ) {
     this.#local = services && new LocalReplica(services, () => this.#open);
-    this.#long = new LongCalls(tell);
-    const { onDisk } = place;
+    this.#long = new SlowCallMonitor(tell);
+    const { onDisk } = databaseStore;
     if (onDisk === undefined) return;
     this.onDisk = {
       checkpoint: () => {
@@ -103,11 +112,11 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
 
   get #open(): Database {
     if (this.#isClosed) throw new StoppedError('STOPPED', 'the node has ended, and its database is closed');
-    this.#db ??= this.place.begin(this.rules[0].migrate, () => this.#moment);
+    this.#db ??= this.databaseStore.begin(this.rules[0].migrate, () => this.#sqlEnvironment);
     return this.#db;
   }
 
-  get #inForce(): Rules {
+  get #inForce(): DatabaseDefinition {
     const { version } = this.#open;
     return this.rules.find((rules) => rules.version === version) ?? this.rules[0];
   }
@@ -131,18 +140,18 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     } catch (error) {
       if (error instanceof StorageError) throw error;
       this.#open.abandonVersion(newest, at.index);
-      this.tell(`${(error as Error).message}. Version ${this.inForce} stays active. ${RETRY_MIGRATION}`);
+      this.tell(`${(error as Error).message}. Version ${this.inForce} stays active. ${RETRY_MIGRATION_ADVICE}`);
     }
   }
 
   #migrate(newest: number, at: At): void {
     for (const { migrate, version } of this.#steps(newest)) {
-      this.#moment = contextOf(at, version);
+      this.#sqlEnvironment = contextOf(at, version);
       try {
         this.#open.migrate(migrate, version, at.index);
       } catch (cause) {
         const what = `cannot take its database from version ${this.inForce} to ${version}: ${(cause as Error).message}`;
-        if (!isTrouble(cause)) throw new Error(`this node ${what}`, { cause });
+        if (!isLocalFailure(cause)) throw new Error(`this node ${what}`, { cause });
         throw new StorageError('STATE_NOT_KEPT', `this node ${what}. Mend that, and start it again: nothing is lost`, { cause });
       }
     }
@@ -153,9 +162,9 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
    * repeated.
    */
   tryNewest(): void {
-    const { version } = this.rules.at(-1) as Rules;
+    const { version } = this.rules.at(-1) as DatabaseDefinition;
     const db = this.#open;
-    if (version <= db.failedVersion) throw new Error(`the switch to version ${version} has failed. ${RETRY_MIGRATION}`);
+    if (version <= db.failedVersion) throw new Error(`the switch to version ${version} has failed. ${RETRY_MIGRATION_ADVICE}`);
     if (this.#triedOn === db) return;
     this.#try(version);
     // Do not cache a success on an empty database, which may be about to receive the log.
@@ -168,13 +177,13 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
    */
   #try(version: number): void {
     const steps = this.#steps(version).map(({ migrate }) => migrate);
-    this.#moment = hereAndNow();
-    if (new Set(steps.map(turnsKeysOff)).size <= 1) return this.#open.tryOut(steps);
-    if (this.#open.bytes > MOST_COPIED)
+    this.#sqlEnvironment = localEnvironment();
+    if (new Set(steps.map(disablesForeignKeys)).size <= 1) return this.#open.tryOut(steps);
+    if (this.#open.bytes > MAX_TRIAL_COPY_BYTES)
       throw new Error(
         `some of the versions up to ${version} turn foreign keys off, and the database is too large to try them at once. Run the programs of these versions one after the other`,
       );
-    const copy = new SqliteMachine(this.rules, new MemoryPlace(), () => {});
+    const copy = new SqliteMachine(this.rules, new MemoryDatabaseStore(), () => {});
     try {
       copy.restore(this.snapshot());
       copy.#migrate(version, { index: this.#open.progress.next, time: Date.now() });
@@ -189,7 +198,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     return this.rules.find(({ write }) => Object.hasOwn(write, name))?.version ?? 1;
   }
 
-  #steps(to: number): readonly Rules[] {
+  #steps(to: number): readonly DatabaseDefinition[] {
     return this.rules.filter(({ version }) => version > this.inForce && version <= to);
   }
 
@@ -199,7 +208,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
       return;
     }
     const [name] = command;
-    const { write } = this.rules.at(-1) as Rules;
+    const { write } = this.rules.at(-1) as DatabaseDefinition;
     if (!Object.hasOwn(write, name))
       throw new TypeError(`there is no write ${JSON.stringify(name)}; there are ${Object.keys(write).join(', ')}`);
   }
@@ -216,7 +225,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     this.#slot = at.index;
     if (provesFormat8(command) || !isNamed(command)) db.useFormat8();
     const result = isNamed(command) ? this.#applyCall(db, command, at) : applyEntry(db, command, at);
-    this.#commit ??= (this.#local?.services.scheduler ?? asyncScheduler).schedule(this.#commitLater, COMMIT_EVERY);
+    this.#commit ??= (this.#local?.services.scheduler ?? asyncScheduler).schedule(this.#commitLater, COMMIT_INTERVAL_MS);
     if (this.#local !== undefined) this.#local.time = at.time;
     this.#local?.onChange();
     return new EncodedReply(result);
@@ -228,7 +237,7 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
       throw new Error(`the log holds a call of the named write ${JSON.stringify(call[0])}. Pass its database to sqliteDatabase({ from })`);
     }
     const context = contextOf(at, db.progress.countIn(at.index));
-    this.#moment = context;
+    this.#sqlEnvironment = context;
     const isInDoubt = this.changed?.isInDoubt(db.version, call[0], at.time) === true;
     // Commit before the caller continues: after a crash, a modified program must find the call in the file instead of executing it
     // differently.
@@ -270,14 +279,14 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   #refusal([name]: NamedCall, error: unknown): Reply {
     const { code, message } = (error ?? {}) as { readonly code?: unknown; readonly message?: unknown };
     if (typeof code === 'string' && code.startsWith('SQLITE_')) return { refused: String(message), code };
-    if (!WORDED_BY_NODE.some((kind) => error instanceof kind))
+    if (!BUILT_IN_ERROR_TYPES.some((kind) => error instanceof kind))
       return { refused: String(message ?? error), code: typeof code === 'string' ? code : 'THREW' };
     this.tell(`write.${name} threw ${(error as Error).stack ?? String(error)}`);
     return { refused: `write.${name} threw a ${(error as Error).name}; the log of each node has more`, code: 'THREW' };
   }
 
   get engine(): string {
-    return `SQLite ${versionOfSqlite()}`;
+    return `SQLite ${sqliteVersion()}`;
   }
 
   digest(): string {
@@ -306,13 +315,13 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
     const { read, version } = this.#inForce;
     const run = Object.hasOwn(read, name) ? read[name] : undefined;
     if (run === undefined) throw new Error(`version ${version} has no read ${JSON.stringify(name)}`);
-    this.#moment = hereAndNow();
+    this.#sqlEnvironment = localEnvironment();
     return this.#open.read((db) => this.#result(`read.${name}`, () => run(db, argument as never)));
   }
 
   snapshot(): Iterable<Uint8Array> {
     this.#commitNow();
-    return this.place.pagesOf(this.#open);
+    return this.databaseStore.pagesOf(this.#open);
   }
 
   restore(pieces: Iterable<Uint8Array>): void {
@@ -322,20 +331,20 @@ export class SqliteMachine implements StateMachine<Command, EncodedReply | Reply
   }
 
   restoring(): Restoring {
-    const taken = this.place.take();
+    const taken = this.databaseStore.take();
     return {
       add: (piece) => taken.add(piece),
       finish: () => {
         this.#commitNow();
         const before = this.#db;
-        const db = taken.open(this.rules[0].migrate, () => this.#moment);
+        const db = taken.open(this.rules[0].migrate, () => this.#sqlEnvironment);
         try {
           if (this.rules !== NO_FUNCTIONS) checkKnown(this, 'the database', db.version);
         } catch (error) {
           db.close();
           throw error;
         }
-        if (db.isOfAnotherSchema && this.rules !== NO_FUNCTIONS) this.tell(NOT_MADE_AGAIN);
+        if (db.isOfAnotherSchema && this.rules !== NO_FUNCTIONS) this.tell(SCHEMA_MISMATCH_WARNING);
         this.#db = db;
         before?.close();
         this.#local?.onChange();

@@ -1,18 +1,19 @@
 import type { Connection } from './driver.js';
-import { guarded } from './guards.js';
-import { bareOf, quoted } from './parameters.js';
+import { withGuardTriggers } from './guards.js';
+import { quoteIdentifier, stripCommentsAndQuoted } from './sql-text.js';
 
 /** Pragmas that tools put in migrations and that behave the same on every node, regardless of when the node started. */
-const HARMLESS = /^(foreign_keys|defer_foreign_keys|foreign_key_check|user_version|application_id)\b|^journal_mode\s*=\s*(wal|'')\s*$/i;
-const KEYS_ON = /^foreign_keys\s*[=(]\s*['"]?(on|1|true|yes)\b/i;
+const HARMLESS_PRAGMAS =
+  /^(foreign_keys|defer_foreign_keys|foreign_key_check|user_version|application_id)\b|^journal_mode\s*=\s*(wal|'')\s*$/i;
+const FOREIGN_KEYS_ON = /^foreign_keys\s*[=(]\s*['"]?(on|1|true|yes)\b/i;
 const QUOTED_ON = /^['"](on|1|true|yes)['"]$/i;
 /** Matches a `CREATE TRIGGER` statement, finding its end the way SQLite does. */
 const TRIGGER = /\bcreate\s+(temp\w*\s+)?trigger\b.*?;\s*end\b/gis;
-const OF_TRANSACTIONS = /^(begin|commit|end|rollback(?!.*\bto\b)|vacuum|attach)\b/is;
+const TRANSACTION_CONTROL = /^(begin|commit|end|rollback(?!.*\bto\b)|vacuum|attach)\b/is;
 
 /** Splits SQL into statements, with quoted text and trigger definitions removed. */
 const statementsIn = (sql: string): readonly string[] =>
-  bareOf(sql, QUOTED_ON)
+  stripCommentsAndQuoted(sql, QUOTED_ON)
     .replace(TRIGGER, '')
     .split(';')
     .map((each) => each.trim());
@@ -20,16 +21,16 @@ const statementsIn = (sql: string): readonly string[] =>
 const pragmasIn = (sql: string): readonly string[] => statementsIn(sql).flatMap((each) => /^pragma\b\s*(.*)/is.exec(each)?.[1] ?? []);
 
 /** If this SQL is not valid as a schema or migration, returns the reason and the remedy, as a sentence without its subject. */
-export const mistakeIn = (sql: string): string | undefined => {
-  const setting = pragmasIn(sql).find((text) => !HARMLESS.test(text));
+export const migrationProblem = (sql: string): string | undefined => {
+  const setting = pragmasIn(sql).find((text) => !HARMLESS_PRAGMAS.test(text));
   if (setting !== undefined) return `has PRAGMA ${setting}, which would not hold at every node, or not for long. Leave it out`;
-  const other = statementsIn(sql).find((each) => OF_TRANSACTIONS.test(each));
+  const other = statementsIn(sql).find((each) => TRANSACTION_CONTROL.test(each));
   return other && `has ${other}, and is one transaction already. Leave out BEGIN, COMMIT, END, ROLLBACK, VACUUM and ATTACH`;
 };
 
 /** True if the SQL has a pragma that turns foreign keys off. */
-export const turnsKeysOff = (sql: string): boolean =>
-  pragmasIn(sql).some((text) => /^foreign_keys\s*[=(]/i.test(text) && !KEYS_ON.test(text));
+export const disablesForeignKeys = (sql: string): boolean =>
+  pragmasIn(sql).some((text) => /^foreign_keys\s*[=(]/i.test(text) && !FOREIGN_KEYS_ON.test(text));
 
 /**
  * Executes the SQL of the `schema` or `migrate` option, and then `end`, in one transaction. Rolls back if anything throws.
@@ -37,18 +38,18 @@ export const turnsKeysOff = (sql: string): boolean =>
  * SQLite ignores `PRAGMA foreign_keys = OFF` inside a transaction, and rebuilding a table would then delete the rows that reference it. So
  * foreign keys are turned off before the transaction starts, and checked at the end.
  */
-export const changeTables = (
+export const runMigration = (
   db: Connection,
   sql: readonly string[],
   option: 'schema' | 'migrate',
   end: () => 'COMMIT' | 'ROLLBACK',
 ): void => {
-  const areKeysOff = sql.some(turnsKeysOff);
+  const areKeysOff = sql.some(disablesForeignKeys);
   if (areKeysOff) db.pragma('foreign_keys = OFF');
   try {
     db.exec('BEGIN IMMEDIATE');
     for (const each of sql) {
-      guarded(db, () => {
+      withGuardTriggers(db, () => {
         db.exec(each);
         dropTemporary(db);
       });
@@ -62,7 +63,7 @@ export const changeTables = (
     throw error;
   } finally {
     if (areKeysOff) db.pragma('foreign_keys = ON');
-    rereadTables(db);
+    reloadSchema(db);
   }
 };
 
@@ -70,10 +71,10 @@ export const changeTables = (
  * Executes one schema-changing statement within a call. Rolls the statement back if it throws, because the call may catch the error and
  * continue.
  */
-export const changeInCall = <T>(db: Connection, run: () => T): T => {
+export const changeSchemaInCall = <T>(db: Connection, run: () => T): T => {
   db.exec('SAVEPOINT change');
   try {
-    return guarded(db, run);
+    return withGuardTriggers(db, run);
   } catch (error) {
     if (db.inTransaction) db.exec('ROLLBACK TO change');
     throw error;
@@ -86,7 +87,7 @@ export const changeInCall = <T>(db: Connection, run: () => T): T => {
  * Forces SQLite to reload the schema. Otherwise it keeps planning with `ANALYZE` statistics that were rolled back, and may return rows in a
  * different order than other nodes.
  */
-export const rereadTables = (db: Connection): void => void db.pragma('writable_schema = RESET');
+export const reloadSchema = (db: Connection): void => void db.pragma('writable_schema = RESET');
 
 /** Drops the user's temporary objects, which a restarted node would not have. */
 const dropTemporary = (db: Connection): void => {
@@ -94,7 +95,8 @@ const dropTemporary = (db: Connection): void => {
   if (db.prepare("SELECT 1 FROM temp.sqlite_schema WHERE name = 'sqlite_sequence'").get() !== undefined)
     throw new Error('a temporary table has AUTOINCREMENT, of which something would stay until the next start. Leave that word out');
   const made = "SELECT type, name FROM temp.sqlite_schema WHERE type <> 'index' AND name NOT GLOB '_synod*' AND name NOT GLOB 'sqlite_*'";
-  for (const [type, name] of db.prepare(made).raw().all() as [string, string][]) db.exec(`DROP ${type} IF EXISTS temp.${quoted(name)}`);
+  for (const [type, name] of db.prepare(made).raw().all() as [string, string][])
+    db.exec(`DROP ${type} IF EXISTS temp.${quoteIdentifier(name)}`);
 };
 
 const checkKeys = (db: Connection): void => {

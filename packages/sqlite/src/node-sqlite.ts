@@ -1,12 +1,12 @@
 import { createRequire } from 'node:module';
 import type { Connection, Driver, DriverStatement, Statement } from './driver.js';
-import { isEmpty } from './parameters.js';
 import { codeOf } from './result-codes.js';
+import { isEmpty } from './sql-text.js';
 
 type Value = null | number | bigint | string | Uint8Array;
 
 /** The subset of `node:sqlite` that is used here, declared locally because Node 20 lacks the types. */
-interface Prepared {
+interface NativeStatement {
   readonly sourceSQL: string;
   run(...values: unknown[]): { readonly changes: number | bigint; readonly lastInsertRowid: number | bigint };
   get(...values: unknown[]): Value[] | undefined;
@@ -19,7 +19,7 @@ interface Prepared {
 
 interface DatabaseSync {
   readonly isTransaction: boolean;
-  prepare(sql: string): Prepared;
+  prepare(sql: string): NativeStatement;
   exec(sql: string): void;
   function(name: string, options: object, run: (...given: never[]) => unknown): void;
   setAuthorizer(callback: (action: number, first: string | null) => number): void;
@@ -39,18 +39,18 @@ interface Module {
  */
 const REQUIRED_METHODS = ['function', 'setAuthorizer', 'serialize', 'deserialize'];
 /** Authorizer actions of a read-only statement. */
-const READS = ['SELECT', 'READ', 'FUNCTION', 'RECURSIVE'];
+const READ_ACTIONS = ['SELECT', 'READ', 'FUNCTION', 'RECURSIVE'];
 /**
  * Authorizer actions that may harmlessly touch this package's own triggers and tables. For example, `DROP TABLE` drops the table's rowid
  * guard triggers.
  */
-const ALLOWED = ['DROP_TEMP_TRIGGER', 'ANALYZE'];
+const ALLOWED_ACTIONS = ['DROP_TEMP_TRIGGER', 'ANALYZE'];
 /** Authorizer actions that would differ between nodes or end the call's transaction. */
-const REFUSED = /^(PRAGMA|TRANSACTION|SAVEPOINT|ATTACH|DETACH|(CREATE|DROP)_TEMP_.*)$/;
-const NOT_YOURS = /^(_synod|pragma_)/i;
+const REFUSED_ACTIONS = /^(PRAGMA|TRANSACTION|SAVEPOINT|ATTACH|DETACH|(CREATE|DROP)_TEMP_.*)$/;
+const RESERVED_NAME = /^(_synod|pragma_)/i;
 
 /** The authorizer's findings about the statement being prepared. */
-interface Seen {
+interface AuthorizerFindings {
   readonly isUsers: boolean;
   isRefused: boolean;
   reads: boolean;
@@ -79,7 +79,7 @@ export const nodeSqlite = (): Driver | undefined => {
   return class implements Connection {
     readonly #db: DatabaseSync;
     /** The authorizer's findings; set only while a statement is being prepared. */
-    #seen: Seen | undefined;
+    #authorizerFindings: AuthorizerFindings | undefined;
 
     constructor(at: string | Uint8Array, { readonly = false }: { readonly readonly?: boolean } = {}) {
       const db = named(() => new module.DatabaseSync(typeof at === 'string' ? at : ':memory:', { readOnly: readonly }));
@@ -88,11 +88,11 @@ export const nodeSqlite = (): Driver | undefined => {
       // Match the busy timeout of better-sqlite3.
       db.exec('PRAGMA busy_timeout = 5000');
       db.setAuthorizer((action, first) => {
-        const seen = this.#seen;
+        const seen = this.#authorizerFindings;
         const name = actions.get(action) ?? '';
         if (seen === undefined) return constants.SQLITE_OK as number;
-        seen.reads &&= READS.includes(name);
-        const isNotYours = !ALLOWED.includes(name) && (REFUSED.test(name) || NOT_YOURS.test(first ?? ''));
+        seen.reads &&= READ_ACTIONS.includes(name);
+        const isNotYours = !ALLOWED_ACTIONS.includes(name) && (REFUSED_ACTIONS.test(name) || RESERVED_NAME.test(first ?? ''));
         if (!seen.isUsers || !isNotYours) return constants.SQLITE_OK as number;
         seen.isRefused = true;
         return constants.SQLITE_DENY as number;
@@ -117,7 +117,7 @@ export const nodeSqlite = (): Driver | undefined => {
     #prepare(sql: string, isUsers: boolean): DriverStatement {
       if (isEmpty(sql)) throw new RangeError('The supplied SQL string contains no statements');
       const seen = { isUsers, isRefused: false, reads: true };
-      this.#seen = seen;
+      this.#authorizerFindings = seen;
       try {
         return new NodeStatement(
           named(() => this.#db.prepare(sql)),
@@ -127,7 +127,7 @@ export const nodeSqlite = (): Driver | undefined => {
       } catch (error) {
         throw seen.isRefused ? new Error(`a call may not do that: ${sql}`, { cause: error }) : error;
       } finally {
-        this.#seen = undefined;
+        this.#authorizerFindings = undefined;
       }
     }
 
@@ -161,11 +161,11 @@ export const nodeSqlite = (): Driver | undefined => {
 class NodeStatement implements DriverStatement {
   readonly reader: boolean;
   readonly readonly: boolean;
-  readonly #statement: Prepared;
+  readonly #statement: NativeStatement;
   #shape: 'object' | 'array' | 'first' = 'object';
   #hasBigInts = false;
 
-  constructor(statement: Prepared, sql: string, { reads }: Seen) {
+  constructor(statement: NativeStatement, sql: string, { reads }: AuthorizerFindings) {
     this.readonly = reads;
     if (!isEmpty(sql.slice(statement.sourceSQL.length))) throw new RangeError('The supplied SQL string contains more than one statement');
     statement.setReturnArrays(true);

@@ -1,12 +1,12 @@
 import { read, readSync } from 'node:fs';
-import type { OpenFile } from './open-file.js';
+import type { DatabaseFileHandles } from './database-file-handles.js';
 
-const WINDOW = 2 * 1024 * 1024;
+const WINDOW_BYTES = 2 * 1024 * 1024;
 /**
  * Number of windows to prefetch: enough to hide 0.1 s of disk latency, but fewer than Node's thread pool has threads, since the log also
  * needs them.
  */
-const AHEAD = 3;
+const PREFETCH_WINDOWS = 3;
 
 interface Window {
   readonly at: number;
@@ -26,7 +26,7 @@ export class ReadAhead {
   #at = 0;
 
   constructor(
-    private readonly opened: OpenFile,
+    private readonly opened: DatabaseFileHandles,
     private readonly end: number,
   ) {
     this.#readOn();
@@ -40,7 +40,7 @@ export class ReadAhead {
     const begin = at - now.at;
     const bytes = now.isRead ? now.bytes.slice(begin, begin + length) : new Uint8Array(length);
     if (!now.isRead) readSync(this.opened.file, bytes, 0, length, at);
-    if (this.#at >= now.at + WINDOW) {
+    if (this.#at >= now.at + WINDOW_BYTES) {
       this.#windows.shift();
       // Reuse only a window whose read has completed, since a thread may still be writing to any other.
       if (now.isRead) this.#free.push(now.bytes);
@@ -50,8 +50,8 @@ export class ReadAhead {
   }
 
   #readOn(): void {
-    while (this.#windows.length <= AHEAD && this.#begun < this.end) {
-      const length = Math.min(WINDOW, this.end - this.#begun);
+    while (this.#windows.length <= PREFETCH_WINDOWS && this.#begun < this.end) {
+      const length = Math.min(WINDOW_BYTES, this.end - this.#begun);
       const window: Window = { at: this.#begun, bytes: this.#free.pop() ?? new Uint8Array(length), isRead: false };
       this.#begun += length;
       this.#windows.push(window);

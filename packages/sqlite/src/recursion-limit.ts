@@ -1,7 +1,7 @@
 import type { TransactionError } from './calls.js';
 import type { Connection } from './driver.js';
-import { blanked } from './parameters.js';
 import { sqliteError } from './result-codes.js';
+import { blankCommentsAndQuoted } from './sql-text.js';
 
 /** Max steps for the recursive common table expressions of one statement. Unlike a time limit, a step count is the same on every node. */
 export const MAX_RECURSION_STEPS = 2_000_000;
@@ -22,7 +22,7 @@ interface Scope {
 
 /** Rewrites a statement so that every recursive term calls `_synod_step()`. Neither driver offers another way to interrupt a statement. */
 export const withRecursionLimit = (sql: string): string => {
-  const blank = blanked(sql);
+  const blank = blankCommentsAndQuoted(sql);
   if (!/\bwith\b/i.test(blank)) return sql;
   const insertions: (readonly [at: number, text: string])[] = [];
   const endTerm = (scope: Scope, end: number): void => {

@@ -73,7 +73,8 @@ export const sqliteError = (
  * Error codes of local failures. Excludes the codes that a statement causes identically on every node, by deleting an entry that a
  * full-text index never had, or by writing to an R*Tree that it is reading.
  */
-const TROUBLE = /^SQLITE_(FULL|IOERR|CORRUPT(?!_VTAB)|NOTADB|BUSY|NOMEM|READONLY|CANTOPEN|PERM|PROTOCOL|INTERNAL)/;
+const LOCAL_FAILURE_CODES = /^SQLITE_(FULL|IOERR|CORRUPT(?!_VTAB)|NOTADB|BUSY|NOMEM|READONLY|CANTOPEN|PERM|PROTOCOL|INTERNAL)/;
 
 /** True if a SQLite error indicates a failure of this machine rather than a problem with the statement. */
-export const isTrouble = (error: unknown): boolean => TROUBLE.test(String((error as { readonly code?: unknown } | null | undefined)?.code));
+export const isLocalFailure = (error: unknown): boolean =>
+  LOCAL_FAILURE_CODES.test(String((error as { readonly code?: unknown } | null | undefined)?.code));

@@ -1,7 +1,7 @@
 import { digestText, extendDigest } from '@synod/core/consensus';
 import { digestOf } from './digest.js';
 import type { Connection } from './driver.js';
-import { quoted } from './parameters.js';
+import { quoteIdentifier } from './sql-text.js';
 
 /** Every supported SQLite accepts a function call with this many arguments. */
 const MAX_ARGUMENTS = 100;
@@ -48,14 +48,14 @@ export class RowChecksum {
     const { db } = this;
     for (const [table, isWithoutRowid] of db.prepare(UNWATCHED_TABLES).raw().all() as [string, number][]) {
       const columns = db.prepare('SELECT name, pk FROM pragma_table_info(?)').raw().all(table) as [name: string, pk: number][];
-      const key = isWithoutRowid ? columns.filter(([, pk]) => pk > 0).map(([name]) => quoted(name)) : ['_rowid_'];
-      const stored = [...key, ...columns.map(([name]) => quoted(name))].map((name) => `new.${name}`);
+      const key = isWithoutRowid ? columns.filter(([, pk]) => pk > 0).map(([name]) => quoteIdentifier(name)) : ['_rowid_'];
+      const stored = [...key, ...columns.map(([name]) => quoteIdentifier(name))].map((name) => `new.${name}`);
       const events = { INSERT: stored, UPDATE: stored, DELETE: key.map((name) => `old.${name}`) };
       for (const [event, values] of Object.entries(events)) {
         let body = '';
         for (let i = 0; i < values.length; i += MAX_ARGUMENTS)
           body += `SELECT _synod_row(${digestText(`${event} ${table} ${i}`)}, ${values.slice(i, i + MAX_ARGUMENTS).join()});`;
-        db.exec(`CREATE TEMP TRIGGER _synod_row_${triggers++} AFTER ${event} ON main.${quoted(table)} BEGIN ${body} END`);
+        db.exec(`CREATE TEMP TRIGGER _synod_row_${triggers++} AFTER ${event} ON main.${quoteIdentifier(table)} BEGIN ${body} END`);
       }
     }
   }

@@ -1,11 +1,11 @@
 import type { Connection } from './driver.js';
-import { quoted } from './parameters.js';
+import { quoteIdentifier } from './sql-text.js';
 
 /** Exclusive upper bound for rowids. It is far below the maximum, because `AUTOINCREMENT` also counts ignored rows. */
-const LIMIT = 2n ** 63n - 2n ** 32n;
+const ROWID_LIMIT = 2n ** 63n - 2n ** 32n;
 
 /** Selects the unguarded tables whose primary key is the rowid. Any other primary key has an index. */
-const UNGUARDED = `
+const UNGUARDED_TABLES_SQL = `
   SELECT t.name, c.name FROM pragma_table_list t, pragma_table_info(t.name) c
   WHERE t.schema = 'main' AND t.type = 'table' AND t.name NOT GLOB '_synod*' AND t.name NOT IN (SELECT tbl_name FROM temp.sqlite_schema WHERE type = 'trigger')
     AND c.pk = 1 AND NOT EXISTS (SELECT 1 FROM pragma_index_list(t.name) WHERE origin = 'pk')`;
@@ -14,8 +14,8 @@ const UNGUARDED = `
 let guards = 0;
 
 /** Returns a trigger statement that aborts if the column `key` reaches the rowid limit. */
-export const refusingLargest = (key: string): string =>
-  `SELECT RAISE(ABORT, 'an INTEGER PRIMARY KEY must be less than ${LIMIT}, so that all nodes agree on the next one') WHERE new.${key} >= ${LIMIT};`;
+export const rowidLimitCheck = (key: string): string =>
+  `SELECT RAISE(ABORT, 'an INTEGER PRIMARY KEY must be less than ${ROWID_LIMIT}, so that all nodes agree on the next one') WHERE new.${key} >= ${ROWID_LIMIT};`;
 
 /**
  * Creates triggers that reject rowids near the maximum, which a caller could insert like any other key. Past the maximum, SQLite picks
@@ -23,10 +23,10 @@ export const refusingLargest = (key: string): string =>
  * that already have a temporary trigger.
  */
 export const guardRowids = (db: Connection): void => {
-  for (const [table, key] of db.prepare(UNGUARDED).raw().all() as [string, string][]) {
-    for (const event of ['BEFORE INSERT', 'AFTER INSERT', `AFTER UPDATE OF ${quoted(key)}, rowid, oid, _rowid_`])
+  for (const [table, key] of db.prepare(UNGUARDED_TABLES_SQL).raw().all() as [string, string][]) {
+    for (const event of ['BEFORE INSERT', 'AFTER INSERT', `AFTER UPDATE OF ${quoteIdentifier(key)}, rowid, oid, _rowid_`])
       db.exec(`
-        CREATE TEMP TRIGGER _synod_${guards++} ${event} ON main.${quoted(table)} WHEN new.${quoted(key)} >= ${LIMIT}
-        BEGIN ${refusingLargest(quoted(key))} END`);
+        CREATE TEMP TRIGGER _synod_${guards++} ${event} ON main.${quoteIdentifier(table)} WHEN new.${quoteIdentifier(key)} >= ${ROWID_LIMIT}
+        BEGIN ${rowidLimitCheck(quoteIdentifier(key))} END`);
   }
 };

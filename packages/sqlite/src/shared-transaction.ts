@@ -1,20 +1,20 @@
 import type { Connection, Statement } from './driver.js';
-import { bareOf, isSchemaChange, uncommented } from './parameters.js';
 import { withRecursionLimit } from './recursion-limit.js';
+import { isSchemaChange, stripComments, stripCommentsAndQuoted } from './sql-text.js';
 
 const ROLLBACK = /\b((insert|update)\s+or|on\s+conflict)\s+rollback\b|\braise\s*\(\s*rollback\b/i;
 const DEFERRED_KEY = /(?<!\bnot\s+)\bdeferrable\s+initially\s+deferred\b/i;
 
 /** True if the SQL uses `ROLLBACK` as a conflict resolution or in `RAISE`. */
-export const rollbackIn = (sql: string): boolean => ROLLBACK.test(bareOf(sql));
+export const usesRollback = (sql: string): boolean => ROLLBACK.test(stripCommentsAndQuoted(sql));
 
-export const hasDeferredKey = (sql: string): boolean => DEFERRED_KEY.test(bareOf(sql));
+export const hasDeferredKey = (sql: string): boolean => DEFERRED_KEY.test(stripCommentsAndQuoted(sql));
 
 /**
  * SQL patterns that are forbidden in calls. Calls share one transaction and are answered before it commits, so no call may end it or make
  * its commit fail.
  */
-const HARMS = [
+const FORBIDDEN_PATTERNS = [
   [ROLLBACK, 'has ROLLBACK, which would take back other calls, too. Write ABORT instead: then the call throws, and nothing of it stays'],
   [
     DEFERRED_KEY,
@@ -23,26 +23,28 @@ const HARMS = [
 ] as const;
 
 /** If this SQL would harm other calls in the shared transaction, returns the reason and the remedy, as a sentence without its subject. */
-export const harmIn = (sql: string): string | undefined => {
-  const bare = bareOf(sql);
-  return HARMS.find(([pattern]) => pattern.test(bare))?.[1];
+export const sharedTransactionProblem = (sql: string): string | undefined => {
+  const bare = stripCommentsAndQuoted(sql);
+  return FORBIDDEN_PATTERNS.find(([pattern]) => pattern.test(bare))?.[1];
 };
 
 /** Statements that a call may not run: each call is already its own transaction, and a temporary table would be gone after a restart. */
-const NOT_YOURS =
+const FORBIDDEN_STATEMENTS =
   /^[\s;]*(begin|commit|end|rollback|savepoint|release|pragma|attach|detach|vacuum|create\s+(temp|[a-z\s]*(\btemp|['"`[]temp['"`\]])\s*\.))/i;
 const QUOTED_TEMP = /^.temp.$/i;
 /** Matches this package's internal tables and the `pragma_` tables, which describe the local file. */
-const NOT_DATA = /\b(_synod|pragma_)/i;
+const INTERNAL_TABLES = /\b(_synod|pragma_)/i;
 
 /** True if the statement creates a temporary object. Valid only for a statement that writes. */
-export const createsTemporary = (sql: string): boolean => NOT_YOURS.test(bareOf(sql, QUOTED_TEMP));
+export const createsTemporary = (sql: string): boolean => FORBIDDEN_STATEMENTS.test(stripCommentsAndQuoted(sql, QUOTED_TEMP));
 
 /** Prepares a statement of a named read or write. Throws if the statement is not allowed in a call. */
 export const prepareForCall = (db: Connection, sql: string, limitsRecursion: boolean): Statement => {
-  if (NOT_YOURS.test(bareOf(sql, QUOTED_TEMP))) throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
-  if (NOT_DATA.test(uncommented(sql))) throw new Error(`not allowed here, since _synod and pragma_… may differ between nodes: ${sql}`);
-  const harm = harmIn(sql);
+  if (FORBIDDEN_STATEMENTS.test(stripCommentsAndQuoted(sql, QUOTED_TEMP)))
+    throw new Error(`not allowed here, since each call is a transaction of its own: ${sql}`);
+  if (INTERNAL_TABLES.test(stripComments(sql)))
+    throw new Error(`not allowed here, since _synod and pragma_… may differ between nodes: ${sql}`);
+  const harm = sharedTransactionProblem(sql);
   if (harm !== undefined) throw new Error(`this statement ${harm}: ${sql}`);
   const text = limitsRecursion && !isSchemaChange(sql) ? withRecursionLimit(sql) : sql;
   try {

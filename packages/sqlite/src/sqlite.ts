@@ -10,8 +10,17 @@ import {
   type SubmitOptions,
 } from '@synod/core';
 import { ContainerModule } from 'inversify';
-import { type Db, type EncodedReply, type NamedCall, type Read, type Reply, type Rules, TransactionError, type Write } from './calls.js';
-import { checkOptions } from './given.js';
+import {
+  type DatabaseDefinition,
+  type Db,
+  type EncodedReply,
+  type NamedCall,
+  type Read,
+  type Reply,
+  TransactionError,
+  type Write,
+} from './calls.js';
+import { checkOptions } from './check-options.js';
 import { machinePart } from './machine-part.js';
 
 type Writes = Readonly<Record<string, Write>>;
@@ -70,7 +79,7 @@ export class Sqlite<Client, W = unknown, R = unknown> extends ContainerModule im
     /** The underlying group, for group-wide operations such as `upgrade` or `changeMembers`. */
     readonly group: Group<Log>,
     /** All versions, oldest first. */
-    readonly versions: readonly [Rules, ...Rules[]],
+    readonly versions: readonly [DatabaseDefinition, ...DatabaseDefinition[]],
     readonly settings: MultiPaxosSettings,
     /** The write functions of this version, so that the next version can reuse the unchanged ones. */
     readonly write: W,
@@ -86,7 +95,7 @@ export class Sqlite<Client, W = unknown, R = unknown> extends ContainerModule im
   }
 
   #clientOf(log: Log): Client {
-    const { write, read } = this.versions.at(-1) as Rules;
+    const { write, read } = this.versions.at(-1) as DatabaseDefinition;
     const calls = [
       ...Object.keys(write).map((name) => [
         name,
@@ -128,6 +137,6 @@ export const sqlite = <W, R>(
           settings: options.settings ?? {},
           versions: [{ version: 1, migrate: options.schema, write, read }] as const,
         };
-  const rules = versions as unknown as readonly [Rules, ...Rules[]];
+  const rules = versions as unknown as readonly [DatabaseDefinition, ...DatabaseDefinition[]];
   return new Sqlite(group(name, multiPaxos(settings), machinePart(name, rules, settings)), rules, settings, write, read);
 };

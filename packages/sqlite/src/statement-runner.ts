@@ -1,15 +1,15 @@
 import { extendDigest } from '@synod/core/consensus';
+import { makeFunctionsDeterministic, type SqlEnvironment } from './deterministic-functions.js';
 import { digestOf, statementDigest } from './digest.js';
 import { DraftSavepoints } from './draft-savepoints.js';
 import type { Connection, Statement } from './driver.js';
-import { changeInCall, rereadTables } from './migration.js';
+import { changeSchemaInCall, reloadSchema } from './migration.js';
 import { MAX_RECURSION_STEPS, RecursionLimit } from './recursion-limit.js';
-import { isTrouble } from './result-codes.js';
+import { isLocalFailure } from './result-codes.js';
 import { RowChecksum } from './row-checksum.js';
-import { answerTheSame, type Moment } from './same-everywhere.js';
-import { shapeOf } from './shape.js';
+import { schemaDigest } from './schema-digest.js';
 import { prepareForCall } from './shared-transaction.js';
-import { type Access, Prepared } from './statement.js';
+import { CachedStatement, type DatabaseAccess } from './statement.js';
 
 const MAX_CACHED_STATEMENTS = 1000;
 
@@ -17,7 +17,7 @@ export interface GuardedStatement {
   readonly sql: string;
   readonly isSchemaChange: boolean;
   readonly values: readonly unknown[];
-  readonly moment: Moment;
+  readonly moment: SqlEnvironment;
   readonly maxSteps: number;
 }
 
@@ -37,7 +37,7 @@ export class StatementRunner {
    * Prepared-statement cache. Cleared on schema changes, because a node that starts later could not prepare a statement for a dropped
    * table.
    */
-  readonly #statements = new Map<string, Prepared>();
+  readonly #statements = new Map<string, CachedStatement>();
   readonly #recursion: RecursionLimit;
   readonly #rows: RowChecksum;
   readonly #zero: Statement;
@@ -46,16 +46,16 @@ export class StatementRunner {
   #schemaEpoch = 0;
   #defersKeys = false;
   /** Time and randomness of the statement that `run` is executing. */
-  #moment: Moment | undefined;
+  #sqlEnvironment: SqlEnvironment | undefined;
 
   constructor(
     private readonly db: Connection,
-    moment: () => Moment,
+    moment: () => SqlEnvironment,
     private readonly host: Host,
   ) {
     this.#recursion = new RecursionLimit(db);
     this.#rows = new RowChecksum(db);
-    answerTheSame(db, () => this.#moment ?? moment());
+    makeFunctionsDeterministic(db, () => this.#sqlEnvironment ?? moment());
     db.exec('CREATE TEMP TABLE _synod_zero (id INTEGER PRIMARY KEY)');
     this.#zero = db.prepare('REPLACE INTO temp._synod_zero VALUES (0)');
     this.#flush = [db.prepare('SAVEPOINT flush'), db.prepare('RELEASE flush')];
@@ -83,13 +83,13 @@ export class StatementRunner {
   }
 
   /** Returns the cached prepared statement for this SQL, preparing it on first use. */
-  readonly #prepared = (sql: string): Prepared => {
+  readonly #prepared = (sql: string): CachedStatement => {
     if (this.host.trouble() !== undefined) throw this.host.trouble();
     this.#recursion.remaining = MAX_RECURSION_STEPS;
     this.#rows.take();
     let prepared = this.#statements.get(sql);
     if (prepared === undefined) {
-      prepared = new Prepared(prepareForCall(this.db, sql, this.#isFormat8), sql);
+      prepared = new CachedStatement(prepareForCall(this.db, sql, this.#isFormat8), sql);
       // Bound the cache: a caller that inlines values in its SQL produces a new statement each time.
       if (this.#statements.size >= MAX_CACHED_STATEMENTS) this.#statements.clear();
       this.#statements.set(sql, prepared);
@@ -97,8 +97,8 @@ export class StatementRunner {
     return prepared;
   };
 
-  readonly toRead: Access = { prepared: this.#prepared, taken: (sql) => this.#statements.delete(sql) };
-  readonly toWrite: Access = {
+  readonly toRead: DatabaseAccess = { prepared: this.#prepared, taken: (sql) => this.#statements.delete(sql) };
+  readonly toWrite: DatabaseAccess = {
     prepared: this.#prepared,
     wrote: ({ digest: text }, values, how, result) => {
       if (!this.#isFormat8) this.digest = extendDigest(this.digest, statementDigest(text, values, how, result));
@@ -106,7 +106,7 @@ export class StatementRunner {
     },
     changing: (sql, run) => this.#changeSchema(sql, run),
     threw: (error) => {
-      if (!this.db.inTransaction || isTrouble(error)) this.host.giveUp(error);
+      if (!this.db.inTransaction || isLocalFailure(error)) this.host.giveUp(error);
     },
   };
 
@@ -117,13 +117,13 @@ export class StatementRunner {
   }
 
   #changeSchema<T>(sql: string, run: () => T): T {
-    const result = this.changingTables(sql, () => changeInCall(this.db, run));
+    const result = this.changingTables(sql, () => changeSchemaInCall(this.db, run));
     if (!this.#isFormat8) return result;
     // The connection may cache statistics that the file no longer has. A restarted node would plan differently, and return rows in another
     // order.
-    if (this.db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_stat1'").get() !== undefined) rereadTables(this.db);
+    if (this.db.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_stat1'").get() !== undefined) reloadSchema(this.db);
     // Exclude the statistics tables, because which ones ANALYZE creates depends on the driver.
-    this.#rows.add(shapeOf(this.db, (name) => !name.startsWith('sqlite_stat')));
+    this.#rows.add(schemaDigest(this.db, (name) => !name.startsWith('sqlite_stat')));
     return result;
   }
 
@@ -145,23 +145,23 @@ export class StatementRunner {
 
   schemaRolledBack(): void {
     this.#schemaChanged();
-    rereadTables(this.db);
+    reloadSchema(this.db);
   }
 
   /** Runs one statement of a read, a draft or an entry, with the guards and the checksum. */
   run<Result extends { readonly rowsAffected: number }>(statement: GuardedStatement, run: () => Result): Result {
     this.#recursion.remaining = statement.maxSteps;
-    this.#moment = statement.moment;
+    this.#sqlEnvironment = statement.moment;
     this.#rows.take();
     try {
       const result = statement.isSchemaChange ? this.#changeSchema(statement.sql, run) : run();
       if (!this.drafts.isOpen) this.#checksumWrite(statement.values, result.rowsAffected > 0);
       return result;
     } catch (error) {
-      if (isTrouble(error)) this.host.giveUp(error);
+      if (isLocalFailure(error)) this.host.giveUp(error);
       throw error;
     } finally {
-      this.#moment = undefined;
+      this.#sqlEnvironment = undefined;
     }
   }
 

@@ -1,12 +1,12 @@
 import { digestText } from '@synod/core/consensus';
 import type { Db } from './calls.js';
 import type { Statement } from './driver.js';
-import { isSchemaChange, Placeholders } from './parameters.js';
+import { isSchemaChange, Placeholders } from './sql-text.js';
 
 type Rows = 'objects' | 'raw' | 'pluck';
 
 /** A driver's prepared statement, cached by the database for all calls that use the same SQL. */
-export class Prepared {
+export class CachedStatement {
   readonly placeholders: Placeholders;
   readonly digest: number;
   readonly readonly: boolean;
@@ -42,10 +42,10 @@ export class Prepared {
 }
 
 /** The database access that a user's read or write function runs against. */
-export interface Access {
-  prepared(sql: string): Prepared;
+export interface DatabaseAccess {
+  prepared(sql: string): CachedStatement;
   /** Called after each statement that may have written. `result` is the return value of `run`, or the rows. Absent in a read. */
-  readonly wrote?: (prepared: Prepared, values: readonly unknown[], how: 'run' | 'rows', result: unknown) => void;
+  readonly wrote?: (prepared: CachedStatement, values: readonly unknown[], how: 'run' | 'rows', result: unknown) => void;
   /** Runs a statement that changes the schema. Absent in a read. */
   readonly changing?: (sql: string, run: () => unknown) => unknown;
   /** Called when an open iterator occupies the statement for this SQL, so that the next user gets a fresh statement. */
@@ -55,7 +55,7 @@ export interface Access {
 }
 
 /** The call in progress. Calls are synchronous, so there is at most one across all databases. */
-let running: { readonly access: Access; readonly iterators: IterableIterator<unknown>[] } | undefined;
+let running: { readonly access: DatabaseAccess; readonly iterators: IterableIterator<unknown>[] } | undefined;
 
 const call = (sql: string): NonNullable<typeof running> => {
   if (running !== undefined) return running;
@@ -63,7 +63,7 @@ const call = (sql: string): NonNullable<typeof running> => {
 };
 
 /** Runs a user function, then closes the iterators that it left open, which would keep the database busy for later calls. */
-export const withAccess = <T>(access: Access, run: (db: Db) => T): T => {
+export const withAccess = <T>(access: DatabaseAccess, run: (db: Db) => T): T => {
   const around = running;
   const iterators: IterableIterator<unknown>[] = [];
   running = { access, iterators };
@@ -134,7 +134,7 @@ class CallStatement implements Statement {
     return this;
   }
 
-  get #prepared(): Prepared {
+  get #prepared(): CachedStatement {
     const { access } = call(this.sql);
     try {
       const prepared = access.prepared(this.sql);

@@ -1,11 +1,11 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, writeFileSync } from 'node:fs';
-import type { OpenFile } from './open-file.js';
+import type { DatabaseFileHandles } from './database-file-handles.js';
 
 // Detects a database file that was replaced by an older copy. SQLite applies a WAL to any file with the matching name, and an older file
 // then silently lacks the pages in between. So `N.sqlite-base` records the current WAL's salt, and the slot that the main file had reached
 // when that WAL started. (https://www.sqlite.org/fileformat2.html)
 
-const TABLE_LEAF = 13;
+const TABLE_LEAF_PAGE_TYPE = 13;
 /** Size in bytes of an integer in a SQLite record, by serial type. */
 const INTEGER_BYTES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 3, 4: 4, 5: 6 };
 const SERIAL_TYPE_ONE = 9;
@@ -35,7 +35,7 @@ const nextSlotIn = (file: number): number => {
   const size = readAt(file, 16, 2).readUInt16BE();
   const pageBytes = size === 1 ? 65_536 : size;
   const header = readAt(file, pageBytes, 10);
-  if (header[0] !== TABLE_LEAF) return 0;
+  if (header[0] !== TABLE_LEAF_PAGE_TYPE) return 0;
   // The cell has one byte each for its length, its rowid, the length of the record header, and the types of `id` and `next`.
   const cell = readAt(file, pageBytes + header.readUInt16BE(8), 300);
   const type = cell.readUInt8(4);
@@ -54,7 +54,7 @@ export const isOlderThanWal = (path: string): boolean => {
 export class WalBase {
   #salt: string;
 
-  constructor(private readonly opened: OpenFile) {
+  constructor(private readonly opened: DatabaseFileHandles) {
     this.#salt = saltOf(opened.wal);
   }
 

@@ -1,7 +1,7 @@
 import type { StatsFs } from 'node:fs';
 
 /** The `statfs` `type` of FUSE and virtiofs on Linux. */
-const FUSE = 0x65735546;
+const FUSE_FS_TYPE = 0x65735546;
 
 /**
  * Returns the size in bytes of the blocks that `statfs` counts. Node 26 and later report it as `frsize`. Earlier versions only have
@@ -9,4 +9,4 @@ const FUSE = 0x65735546;
  * FUSE blocks are capped at 4 KiB. Smaller blocks are rare, and larger ones only make the disk appear smaller than it is.
  */
 export const blockBytes = ({ type, bsize, frsize }: Pick<StatsFs, 'type' | 'bsize'> & { readonly frsize?: number }): number =>
-  frsize || (type === FUSE ? Math.min(bsize, 4096) : bsize);
+  frsize || (type === FUSE_FS_TYPE ? Math.min(bsize, 4096) : bsize);

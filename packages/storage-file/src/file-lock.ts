@@ -2,7 +2,7 @@ import { access, chmod, constants, open, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { StorageError } from '@synod/core';
 import { lockByKeeper } from './lock-keeper.js';
-import { OWN_FILE } from './node-file.js';
+import { PRIVATE_FILE_MODE } from './node-file.js';
 
 /** An exclusive file lock. The kernel releases it when its holder dies, but keeps it while the holder is suspended. */
 export interface FileLock {
@@ -19,7 +19,7 @@ interface Sqlite {
 }
 
 /** The byte range to lock. Windows locks also block readers, so there the lock covers one byte beyond the end of any file. */
-const RANGE: readonly number[] = process.platform === 'win32' ? [2 ** 52, 1] : [];
+const LOCK_BYTE_RANGE: readonly number[] = process.platform === 'win32' ? [2 ** 52, 1] : [];
 
 /**
  * Loads the prebuilt locking addon where one exists: Node on glibc, macOS and Windows. Skipped on Bun and Deno, which abort the process
@@ -35,14 +35,14 @@ const native = async (): Promise<NativeLocks | undefined> =>
 
 const lockNatively = async (locks: NativeLocks, path: string): Promise<FileLock | undefined> => {
   for (;;) {
-    const file = await open(path, 'a+', OWN_FILE);
+    const file = await open(path, 'a+', PRIVATE_FILE_MODE);
     try {
       if (!locks.tryLock(file.fd)) {
         await file.close();
         return undefined;
       }
       const [own, there] = await Promise.all([file.stat({ bigint: true }), stat(path, { bigint: true }).catch(() => undefined)]);
-      if (there?.ino === own.ino) return { add: (fd) => locks.tryLock(fd, ...RANGE), release: () => file.close() };
+      if (there?.ino === own.ino) return { add: (fd) => locks.tryLock(fd, ...LOCK_BYTE_RANGE), release: () => file.close() };
     } catch (error) {
       await file.close();
       throw error;
@@ -68,7 +68,7 @@ const lockWithSqlite = async ({ DatabaseSync }: Sqlite, path: string): Promise<F
   try {
     database.exec('PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE');
     // SQLite creates the file readable by other users, so restrict it.
-    if (!isThere) await chmod(path, OWN_FILE);
+    if (!isThere) await chmod(path, PRIVATE_FILE_MODE);
   } catch (error) {
     database.close();
     if (error instanceof Error && error.message.includes('database is locked')) return undefined;

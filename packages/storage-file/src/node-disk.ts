@@ -7,8 +7,8 @@ import type { Disk } from '@synod/core/storage';
 import { defer, lastValueFrom, type Observable } from 'rxjs';
 import { blockBytes } from './block-bytes.js';
 import { type FileLock, lockFile } from './file-lock.js';
-import { NodeFile, naming, OWN_DIRECTORY } from './node-file.js';
-import { Place } from './place.js';
+import { InodeGuard } from './inode-guard.js';
+import { NodeFile, PRIVATE_DIRECTORY_MODE, withPathInError } from './node-file.js';
 
 /** Opens a directory for syncing. Returns undefined on Windows, which cannot open directories and makes their entries durable by itself. */
 const openDirectory = async (directory: string): Promise<FileHandle | undefined> =>
@@ -17,7 +17,7 @@ const openDirectory = async (directory: string): Promise<FileHandle | undefined>
 /** Syncs by file descriptor, because `handle.sync()` is not implemented under Yarn Plug'n'Play. */
 const sync = async (handle: FileHandle, directory: string): Promise<void> =>
   promisify(fs.fsync)(handle.fd).catch((error: Error) => {
-    throw naming(error, directory);
+    throw withPathInError(error, directory);
   });
 
 const syncDirectory = async (directory: string): Promise<void> => {
@@ -31,7 +31,7 @@ const syncDirectory = async (directory: string): Promise<void> => {
  */
 const makeAll = async (directory: string): Promise<string | undefined> => {
   const make = (): Promise<string | undefined> =>
-    mkdir(directory, OWN_DIRECTORY).then(
+    mkdir(directory, PRIVATE_DIRECTORY_MODE).then(
       () => directory,
       async (error: NodeJS.ErrnoException) => {
         if (error.code !== 'ENOENT' && (await stat(directory).catch(() => undefined))?.isDirectory()) return undefined;
@@ -73,13 +73,13 @@ export class NodeDisk implements Disk {
   readonly directory: string;
   #lock: FileLock | undefined;
   /** Detects whether the locked directory has been moved or replaced. */
-  #place: Place | undefined;
+  #inodeGuard: InodeGuard | undefined;
   /**
    * Handle of the locked directory. It is kept open for syncing, because the process may be out of file descriptors when a sync is needed.
    */
   #handle: FileHandle | undefined;
   /** Inode guards of the opened files, by name, so that a file can be renamed while it is open. */
-  readonly #places = new Map<string, Place>();
+  readonly #places = new Map<string, InodeGuard>();
 
   /** `lockName` is the name of the directory's lock file, which `list` omits. */
   constructor(
@@ -97,7 +97,7 @@ export class NodeDisk implements Disk {
   lock(): Observable<boolean> {
     return defer(async () => {
       await makeDirectory(this.directory);
-      this.#place = await Place.of(this.directory);
+      this.#inodeGuard = await InodeGuard.of(this.directory);
       // Open the directory before taking the lock, so that running out of file descriptors here does not leave the lock held.
       const handle = await openDirectory(this.directory);
       try {
@@ -193,12 +193,12 @@ export class NodeDisk implements Disk {
   }
 
   async #moved(): Promise<Error | undefined> {
-    return this.#lock && this.#place?.look();
+    return this.#lock && this.#inodeGuard?.look();
   }
 
   /** Fails all files after the lock is lost. Another process may be using the directory, so later writes must not be acknowledged. */
   #lose(error: Error): void {
-    for (const place of [this.#place, ...this.#places.values()]) place?.lose(error);
+    for (const place of [this.#inodeGuard, ...this.#places.values()]) place?.lose(error);
   }
 
   #admit(fd: number, path: string): void {

@@ -3,8 +3,8 @@ import { promisify } from 'node:util';
 import { SynodError } from '@synod/core';
 import type { DiskFile } from '@synod/core/storage';
 import { Observable } from 'rxjs';
-import { hasTooManyFiles } from './log/full.js';
-import { Place } from './place.js';
+import { InodeGuard } from './inode-guard.js';
+import { hasTooManyFiles } from './log/resource-errors.js';
 
 /**
  * Flags for a second descriptor, used for durable writes. Such a write takes one trip through the thread pool, because `write` returns only
@@ -19,16 +19,16 @@ import { Place } from './place.js';
  * `writeSync` is as fast, but it blocks the event loop, and so heartbeats, when the disk stalls and the page cache is full, or when the
  * page is under writeback. Other platforms use `fdatasync`: Windows has no O_DSYNC, and on macOS it does not flush the drive's cache.
  */
-const DURABLE_WRITES = process.platform === 'linux' ? fs.constants.O_RDWR | fs.constants.O_DSYNC : undefined;
+const DURABLE_WRITE_FLAGS = process.platform === 'linux' ? fs.constants.O_RDWR | fs.constants.O_DSYNC : undefined;
 
 /** Mode of a node's data files: readable and writable only by the owner. */
-export const OWN_FILE = 0o600;
-export const OWN_DIRECTORY = 0o700;
+export const PRIVATE_FILE_MODE = 0o600;
+export const PRIVATE_DIRECTORY_MODE = 0o700;
 
 type Callback<T> = (error: Error | null, result: T) => void;
 
 /** Adds the file's path to an error. Node omits it from the errors of calls that take a descriptor. */
-export const naming = (error: Error, path: string): Error => {
+export const withPathInError = (error: Error, path: string): Error => {
   const { code } = error as NodeJS.ErrnoException;
   return Object.assign(new Error(`${error.message} '${path}'`, { cause: error }), { code, path });
 };
@@ -71,17 +71,17 @@ export class NodeFile implements DiskFile {
     readonly fd: number,
     readonly durableFd: number | undefined,
     readonly size: number,
-    readonly place: Place,
+    readonly place: InodeGuard,
   ) {}
 
   /** Opens a file. `admit` is called with the descriptor first, and throws if the file must not be used. */
   static async open(path: string, mode: 'create' | 'existing', admit: (fd: number) => void): Promise<NodeFile> {
-    const fd = await openFile(path, mode === 'create' ? 'wx+' : 'r+', OWN_FILE);
+    const fd = await openFile(path, mode === 'create' ? 'wx+' : 'r+', PRIVATE_FILE_MODE);
     try {
       admit(fd);
       const stats = await promisify(fs.fstat)(fd, { bigint: true });
-      const durableFd = DURABLE_WRITES === undefined ? undefined : await openAnother(path, DURABLE_WRITES);
-      return new NodeFile(fd, durableFd, Number(stats.size), new Place(path, stats));
+      const durableFd = DURABLE_WRITE_FLAGS === undefined ? undefined : await openAnother(path, DURABLE_WRITE_FLAGS);
+      return new NodeFile(fd, durableFd, Number(stats.size), new InodeGuard(path, stats));
     } catch (error) {
       await promisify(fs.close)(fd);
       // Remove the new file, so that the caller can retry creating it.
@@ -157,7 +157,7 @@ export class NodeFile implements DiskFile {
   #call<T>(start: (done: Callback<T>) => void): Observable<T> {
     return new Observable((subscriber) =>
       start((error, result) => {
-        if (error) return subscriber.error(error instanceof SynodError ? error : naming(error, this.path));
+        if (error) return subscriber.error(error instanceof SynodError ? error : withPathInError(error, this.path));
         subscriber.next(result);
         subscriber.complete();
       }),

@@ -6,7 +6,7 @@ import { NodeDisk } from './node-disk.js';
 
 const LOCK = 'LOCK';
 /** Error codes for media or copies that this user may only read, which means that no node is running there. */
-const MAY_NOT_WRITE: readonly unknown[] = ['EROFS', 'EACCES', 'EPERM'];
+const READ_ONLY_CODES: readonly unknown[] = ['EROFS', 'EACCES', 'EPERM'];
 
 /** A file that serves reads and discards writes. */
 class ReadOnlyFile implements DiskFile {
@@ -73,7 +73,7 @@ export class ReadOnlyDisk implements Disk {
         if (!(await lastValueFrom(disk.lock()))) return false;
         this.#locked = disk;
       } catch (error) {
-        if (!MAY_NOT_WRITE.includes((error as NodeJS.ErrnoException).code)) throw error;
+        if (!READ_ONLY_CODES.includes((error as NodeJS.ErrnoException).code)) throw error;
       }
       return true;
     });

@@ -2,34 +2,38 @@ import { errorFrom, StorageError, SynodError } from '@synod/core';
 import { adviceOn, STAYS_OUT } from '@synod/storage-file/log';
 
 // A node restored from an older copy would have lost Paxos promises, which is worse than a node that is down.
-const WHAT_TO_DO = `this node must not go on with what is left. Bring back the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
+const DATA_LOSS_ADVICE = `this node must not go on with what is left. Bring back the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
 
-export const damagedLog = (directory: string, what: string, cause?: Error): StorageError =>
-  new StorageError('DAMAGED_LOG', `the database in ${directory} is damaged: ${what}. Acknowledged records are lost, so ${WHAT_TO_DO}`, {
-    cause,
-  });
-
-export const damagedCheckpoint = (directory: string, key: string): StorageError =>
+export const corruptLogError = (directory: string, what: string, cause?: Error): StorageError =>
   new StorageError(
-    'DAMAGED_CHECKPOINT',
-    `the database in ${directory} is damaged at ${key}: it was acknowledged, and what it replaced is gone, so ${WHAT_TO_DO}`,
+    'DAMAGED_LOG',
+    `the database in ${directory} is damaged: ${what}. Acknowledged records are lost, so ${DATA_LOSS_ADVICE}`,
+    {
+      cause,
+    },
   );
 
-export const damagedIdentity = (directory: string, what: string): StorageError =>
+export const corruptCheckpointError = (directory: string, key: string): StorageError =>
+  new StorageError(
+    'DAMAGED_CHECKPOINT',
+    `the database in ${directory} is damaged at ${key}: it was acknowledged, and what it replaced is gone, so ${DATA_LOSS_ADVICE}`,
+  );
+
+export const corruptIdentityError = (directory: string, what: string): StorageError =>
   new StorageError(
     'DAMAGED_IDENTITY',
     `${what}, so whose data ${directory} holds is unknown. Bring back the disk as it was last written; ${STAYS_OUT}`,
   );
 
 /** Creates the error for a directory that holds the files of `@synod/storage-file`. */
-export const otherStorage = (directory: string, name: string): StorageError =>
+export const otherStorageError = (directory: string, name: string): StorageError =>
   new StorageError(
     'FOREIGN_STORAGE',
     `${directory} holds ${name}, which @synod/storage-file wrote: with another storage this node would forget what is there. Go on with ` +
       'that storage, or, to change it, give this node an empty directory, and take it in again: members.change({ replace: [its name] }). One node after the other (docs/change-a-deployment.md)',
   );
 
-export const locked = (directory: string): StorageError =>
+export const lockedError = (directory: string): StorageError =>
   new StorageError(
     'STORAGE_LOCKED',
     `${directory} is in use by another storage, of this process or of another, running or suspended; stop it, or give this node a ` +
@@ -37,7 +41,7 @@ export const locked = (directory: string): StorageError =>
   );
 
 /** Maps messages to OS error codes, because LevelDB reports OS errors only as text. */
-const WORDS: readonly (readonly [code: string, words: RegExp])[] = [
+const OS_ERROR_PATTERNS: readonly (readonly [code: string, words: RegExp])[] = [
   ['ENOSPC', /No space left on device|Disk quota exceeded/],
   ['EACCES', /Permission denied/],
   ['EROFS', /Read-only file system/],
@@ -45,7 +49,8 @@ const WORDS: readonly (readonly [code: string, words: RegExp])[] = [
   ['EIO', /Input\/output error/],
 ];
 
-const codeOf = ({ code, message }: Error & { code?: unknown }): unknown => WORDS.find(([, words]) => words.test(message))?.[0] ?? code;
+const codeOf = ({ code, message }: Error & { code?: unknown }): unknown =>
+  OS_ERROR_PATTERNS.find(([, words]) => words.test(message))?.[0] ?? code;
 
 /** Returns the innermost cause of an error, because abstract-level wraps LevelDB's error when an open fails. */
 const root = (error: Error): Error & { code?: unknown } => (error.cause instanceof Error ? root(error.cause) : error);
@@ -54,8 +59,8 @@ const root = (error: Error): Error & { code?: unknown } => (error.cause instance
 export const storageFailed = (directory: string, thrown: unknown): Error => {
   if (thrown instanceof SynodError) return thrown;
   const cause = root(errorFrom(thrown));
-  if (cause.code === 'LEVEL_LOCKED') return locked(directory);
-  if (cause.code === 'LEVEL_CORRUPTION') return damagedLog(directory, `LevelDB says "${cause.message}"`, cause);
+  if (cause.code === 'LEVEL_LOCKED') return lockedError(directory);
+  if (cause.code === 'LEVEL_CORRUPTION') return corruptLogError(directory, `LevelDB says "${cause.message}"`, cause);
   const failed = `the storage in ${directory} failed: ${cause.message}; it acknowledges nothing more.`;
   const code = codeOf(cause);
   return code === 'ENOSPC'
@@ -64,12 +69,12 @@ export const storageFailed = (directory: string, thrown: unknown): Error => {
 };
 
 /** Max time in ms that `close` waits for an unresponsive disk. */
-export const CLOSES_WITHIN = 4_000;
+export const CLOSE_TIMEOUT_MS = 4_000;
 
 /** Creates the error for a `close` that timed out. The lock is kept, because pending operations may still write. */
-export const diskHangs = (directory: string): StorageError =>
+export const closeTimeoutError = (directory: string): StorageError =>
   new StorageError(
     'DISK_HANGS',
-    `the database in ${directory} cannot be closed: the disk has not answered for ${CLOSES_WITHIN / 1000} s. What was acknowledged is ` +
+    `the database in ${directory} cannot be closed: the disk has not answered for ${CLOSE_TIMEOUT_MS / 1000} s. What was acknowledged is ` +
       'kept. The directory stays locked until this process ends, which process.exit() would put off until the disk answers: end it with SIGKILL',
   );

@@ -1,24 +1,24 @@
 import { StorageError } from '@synod/core';
 import type { StorageIdentity } from '@synod/core/storage';
-import { damagedIdentity } from './errors.js';
+import { corruptIdentityError } from './errors.js';
 import { type Database, DURABLE, FORMAT, IDENTITY, POSITION, type Put, put, sealJson, unsealJson } from './layout.js';
 
 /** The identity record as stored in the database. */
-export interface Written {
+export interface IdentityRecord {
   readonly format: number;
   readonly cluster: string;
   readonly node: string;
   readonly generation: string;
 }
 
-export interface Identified {
+export interface VerifiedIdentity {
   readonly generation: string;
   /** True if the data has no file outside the database yet that records the acknowledged position. */
   readonly isOldFormat: boolean;
 }
 
-const write = async (db: Database, written: Written, ...others: readonly Put[]): Promise<void> => {
-  await db.batch([put(IDENTITY, sealJson(IDENTITY, written)), ...others], DURABLE);
+const write = async (db: Database, identityRecord: IdentityRecord, ...others: readonly Put[]): Promise<void> => {
+  await db.batch([put(IDENTITY, sealJson(IDENTITY, identityRecord)), ...others], DURABLE);
   // Compact the record into a table, because corruption at the end of LevelDB's log would drop it silently.
   await db.compactRange(IDENTITY, POSITION);
 };
@@ -31,16 +31,20 @@ export const upgrade = (db: Database, { cluster, node }: StorageIdentity, genera
  * Verifies that the database belongs to this node, and returns its generation. Claims a new database for this node, initially in the old
  * format.
  */
-export const identify = async (db: Database, { cluster, node, newGeneration }: StorageIdentity, directory: string): Promise<Identified> => {
+export const identify = async (
+  db: Database,
+  { cluster, node, newGeneration }: StorageIdentity,
+  directory: string,
+): Promise<VerifiedIdentity> => {
   const bytes = await db.get(IDENTITY);
   if (bytes === undefined) {
     const [first] = await db.keys({ limit: 1 }).all();
-    if (first !== undefined) throw damagedIdentity(directory, `there is ${first}, but no ${IDENTITY}`);
+    if (first !== undefined) throw corruptIdentityError(directory, `there is ${first}, but no ${IDENTITY}`);
     await write(db, { format: 1, cluster, node, generation: newGeneration }, put(POSITION, sealJson(POSITION, 0)));
     return { generation: newGeneration, isOldFormat: true };
   }
-  const found = unsealJson<Written>(IDENTITY, bytes);
-  if (found === undefined) throw damagedIdentity(directory, `${IDENTITY} is damaged`);
+  const found = unsealJson<IdentityRecord>(IDENTITY, bytes);
+  if (found === undefined) throw corruptIdentityError(directory, `${IDENTITY} is damaged`);
   if (found.format > FORMAT)
     throw new StorageError(
       'UNKNOWN_FORMAT',

@@ -36,7 +36,7 @@ export const IDENTITY = 'identity';
 export const POSITION = 'position';
 
 /** Describes a role's active checkpoint. */
-export interface Head {
+export interface CheckpointHead {
   /** The number under which the checkpoint's chunks are stored. */
   readonly number: number;
   readonly pieces: number;
@@ -50,7 +50,7 @@ const digits = (number: number): string => String(number).padStart(16, '0');
 
 export const recordKey = (role: string, position: number): string => `record/${encodeURIComponent(role)}/${digits(position)}`;
 export const headKey = (role: string): string => `checkpoint/${encodeURIComponent(role)}`;
-export const pieceKey = (number: number, index: number): string => `piece/${digits(number)}/${digits(index)}`;
+export const chunkKey = (number: number, index: number): string => `piece/${digits(number)}/${digits(index)}`;
 
 export interface Range {
   readonly gte: string;
@@ -58,12 +58,12 @@ export interface Range {
 }
 
 /** Returns the range of all keys that start with `prefix` and a slash. The character after a slash in ASCII is `0`. */
-export const below = (prefix: string): Range => ({ gte: `${prefix}/`, lt: `${prefix}0` });
+export const prefixRange = (prefix: string): Range => ({ gte: `${prefix}/`, lt: `${prefix}0` });
 
-export const allPieces = (number: number): Range => below(`piece/${digits(number)}`);
+export const allChunks = (number: number): Range => prefixRange(`piece/${digits(number)}`);
 export const recordsBelow = (role: string, covers: number): Range => ({ gte: recordKey(role, 0), lt: recordKey(role, covers) });
 export const recordsFrom = (role: string, covers: number): Range => ({
-  ...below(`record/${encodeURIComponent(role)}`),
+  ...prefixRange(`record/${encodeURIComponent(role)}`),
   gte: recordKey(role, covers),
 });
 

@@ -4,11 +4,11 @@ import { join, resolve } from 'node:path';
 import { errorFrom, StorageError } from '@synod/core';
 import type { DataCopy, LeftData } from '@synod/core/storage';
 import { databaseIn } from './database.js';
-import { HeldDirectory, LOCK } from './directory.js';
-import { damagedIdentity } from './errors.js';
-import type { Written } from './identity.js';
+import { corruptIdentityError } from './errors.js';
+import type { IdentityRecord } from './identity.js';
 import { IDENTITY, unsealJson } from './layout.js';
 import { LevelStorage } from './level-storage.js';
+import { LOCK, LockedDirectory } from './locked-directory.js';
 
 /**
  * Gives read-only access to the database of a stopped node, or to a copy of it, for `readData` and `restoreNode` of `@synod/core`.
@@ -26,7 +26,7 @@ const readCopy = async (directory: string): Promise<LeftData> => {
   if (!names.includes('CURRENT'))
     throw new StorageError('NO_DATA', `${directory} holds no data of a node: there is no file CURRENT of LevelDB in it`);
   // A running node would have created the lock file.
-  const held = names.includes(LOCK) ? await HeldDirectory.take(directory) : undefined;
+  const held = names.includes(LOCK) ? await LockedDirectory.take(directory) : undefined;
   let temporary = directory;
   try {
     temporary = await mkdtemp(join(tmpdir(), 'synod-read-'));
@@ -62,8 +62,8 @@ const whoseData = async (directory: string): Promise<{ readonly cluster: string;
   const db = databaseIn(directory, { createIfMissing: false });
   await db.open();
   try {
-    const found = unsealJson<Written>(IDENTITY, await db.get(IDENTITY));
-    if (found === undefined) throw damagedIdentity(directory, `${IDENTITY} is damaged or missing`);
+    const found = unsealJson<IdentityRecord>(IDENTITY, await db.get(IDENTITY));
+    if (found === undefined) throw corruptIdentityError(directory, `${IDENTITY} is damaged or missing`);
     return { cluster: found.cluster, node: found.node };
   } finally {
     await db.close();

@@ -2,20 +2,19 @@ import { StoppedError, StorageError } from '@synod/core';
 import type { LogRecord, Recovered, Storage, StorageCapabilities, StorageIdentity } from '@synod/core/storage';
 import { type Attempt, Room, SMALL, sequence, wait } from '@synod/storage-file/log';
 import { asyncScheduler, firstValueFrom, from, lastValueFrom, throwError, timeout } from 'rxjs';
-import { Acknowledged } from './acknowledged.js';
+import { AckWatermark } from './ack-watermark.js';
 import { Compaction } from './compaction.js';
 import { databaseIn } from './database.js';
-import { HeldDirectory } from './directory.js';
-import { CLOSES_WITHIN, damagedLog, diskHangs, storageFailed } from './errors.js';
+import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, storageFailed } from './errors.js';
 import { identify, upgrade } from './identity.js';
 import {
-  allPieces,
+  allChunks,
+  chunkKey,
   type Database,
   DURABLE,
   headKey,
   POSITION,
   type Put,
-  pieceKey,
   put,
   recordKey,
   recordsBelow,
@@ -25,8 +24,9 @@ import {
   sealRecord,
   unsealRecord,
 } from './layout.js';
+import { LockedDirectory } from './locked-directory.js';
 import { type LevelStorageOptions, withDefaults } from './options.js';
-import { type Found, recover } from './recovery.js';
+import { type RecoveredState, recover } from './recovery.js';
 
 /** Max size in bytes of one batch. LevelDB holds a batch in memory and writes it whole. */
 const MAX_BATCH_BYTES = 1 << 30;
@@ -35,10 +35,10 @@ const MAX_BATCH_BYTES = 1 << 30;
  * Bytes of disk space to allow for LevelDB's compaction, which rewrites several write buffers together with the sorted data that they
  * overlap.
  */
-const SORTED_AT_ONCE = 8 << 20;
+const COMPACTION_HEADROOM_BYTES = 8 << 20;
 
 /** Checkpoint chunks are written in batches of about this many bytes, and other work runs between batches. */
-const PIECES_BYTES = 256 << 10;
+const CHUNK_BATCH_BYTES = 256 << 10;
 
 /**
  * Stores records and checkpoints in LevelDB. One `append` is one batch, and one sync of LevelDB's log.
@@ -55,12 +55,12 @@ export class LevelStorage implements Storage {
   readonly #options: Required<LevelStorageOptions>;
   readonly #running = new Set<Promise<unknown>>();
   #database: Database | undefined;
-  #directory: HeldDirectory | undefined;
-  #acknowledged: Acknowledged | undefined;
+  #directory: LockedDirectory | undefined;
+  #ackWatermark: AckWatermark | undefined;
   /** Upgrades old-format data to the new format, once a rollback to a version that only reads the old format is ruled out. */
   #upgrade: (() => Promise<void>) | undefined;
   #room: Room<{ check: () => void }> | undefined;
-  #found: Omit<Found, 'roles' | 'sizes'> = { position: 0, counts: new Map(), heads: new Map(), nextNumber: 0 };
+  #found: Omit<RecoveredState, 'roles' | 'sizes'> = { position: 0, counts: new Map(), heads: new Map(), nextNumber: 0 };
   readonly #compaction = new Compaction(({ gte, lt }) => this.#run(() => this.#db.compactRange(gte, lt)));
   #failure: Error | undefined;
   #closed: Promise<void> | undefined;
@@ -96,7 +96,7 @@ export class LevelStorage implements Storage {
       await this.#inPlace(db.batch([...batch, put(POSITION, sealJson(POSITION, position))], DURABLE));
       // Update the counters only after the batch is durable.
       this.#found.position = position;
-      this.#acknowledged?.reaches(position);
+      this.#ackWatermark?.reaches(position);
       for (const [role, count] of counts) this.#found.counts.set(role, count);
     });
   }
@@ -121,7 +121,7 @@ export class LevelStorage implements Storage {
       const older = heads.get(role);
       heads.set(role, { number, pieces, covers, records });
       // If a crash interrupts this cleanup, the next `open` finishes it.
-      const freed = [recordsBelow(role, covers), ...(older ? [allPieces(older.number)] : [])];
+      const freed = [recordsBelow(role, covers), ...(older ? [allChunks(older.number)] : [])];
       for (const range of freed) await db.clear(range);
       void this.#compaction.free(freed);
     });
@@ -137,21 +137,23 @@ export class LevelStorage implements Storage {
 
   close(): Promise<void> {
     this.#closed ??= firstValueFrom(
-      from(this.#shut()).pipe(timeout({ first: CLOSES_WITHIN, with: () => throwError(() => diskHangs(this.#options.directory)) })),
+      from(this.#shut()).pipe(
+        timeout({ first: CLOSE_TIMEOUT_MS, with: () => throwError(() => closeTimeoutError(this.#options.directory)) }),
+      ),
     );
     return this.#closed;
   }
 
   async #open(identity: StorageIdentity): Promise<Recovered> {
     const { directory, writeBufferBytes: writeBufferSize, logger } = this.#options;
-    const held = await HeldDirectory.take(directory);
+    const held = await LockedDirectory.take(directory);
     try {
       const db = databaseIn(directory, { writeBufferSize });
       await db.open();
       try {
         await held.keepManifest();
         const { generation, isOldFormat } = await identify(db, identity, directory);
-        const segmentBytes = SORTED_AT_ONCE + 2 * writeBufferSize;
+        const segmentBytes = COMPACTION_HEADROOM_BYTES + 2 * writeBufferSize;
         const room = new Room(
           held.disk,
           { check: () => this.#check() },
@@ -159,18 +161,18 @@ export class LevelStorage implements Storage {
         );
         const place = { disk: held.disk, generation, take: room.take };
         const run = (work: () => Promise<void>): Promise<void> => this.#run(work);
-        this.#acknowledged = isOldFormat ? undefined : await Acknowledged.found(place, run);
-        if (!this.#acknowledged && !isOldFormat) throw damagedLog(directory, 'its file CONTENTS is missing or damaged');
-        const { roles, sizes, ...found } = await recover(db, directory, this.#acknowledged?.position ?? 0, () => this.#check());
+        this.#ackWatermark = isOldFormat ? undefined : await AckWatermark.found(place, run);
+        if (!this.#ackWatermark && !isOldFormat) throw corruptLogError(directory, 'its file CONTENTS is missing or damaged');
+        const { roles, sizes, ...found } = await recover(db, directory, this.#ackWatermark?.position ?? 0, () => this.#check());
         for (const [role, bytes] of sizes) room.found(role, bytes);
-        this.#acknowledged?.reaches(found.position);
+        this.#ackWatermark?.reaches(found.position);
         this.#found = found;
         const { newGeneration, isPastReturn = () => true } = identity;
         if (isOldFormat)
           this.#upgrade = async () => {
             if (generation !== newGeneration && !isPastReturn()) return;
             this.#upgrade = undefined;
-            this.#acknowledged = await Acknowledged.create(place, this.#found.position, run);
+            this.#ackWatermark = await AckWatermark.create(place, this.#found.position, run);
             await upgrade(db, identity, generation);
           };
         await this.#upgrade?.();
@@ -178,8 +180,8 @@ export class LevelStorage implements Storage {
         return { generation, position: found.position, roles };
       } catch (error) {
         await db.close();
-        await this.#acknowledged?.close();
-        this.#acknowledged = undefined;
+        await this.#ackWatermark?.close();
+        this.#ackWatermark = undefined;
         throw error;
       }
     } catch (error) {
@@ -212,7 +214,7 @@ export class LevelStorage implements Storage {
     const [first] = await this.#db.iterator({ ...recordsFrom(role, covers), limit: 1 }).all();
     if (first === undefined) return all;
     const found = unsealRecord(...first);
-    if (found === undefined) throw damagedLog(this.#options.directory, `${first[0]} is not what was written`);
+    if (found === undefined) throw corruptLogError(this.#options.directory, `${first[0]} is not what was written`);
     return found.count;
   }
 
@@ -233,10 +235,10 @@ export class LevelStorage implements Storage {
         yield* take(bytes, () => db.batch(batch, DURABLE));
       };
       for (const piece of state) {
-        const key = pieceKey(number, pieces++);
+        const key = chunkKey(number, pieces++);
         batch.push(put(key, seal(key, piece)));
         bytes += key.length + piece.length;
-        if (bytes < PIECES_BYTES) continue;
+        if (bytes < CHUNK_BATCH_BYTES) continue;
         yield* flush();
         this.#check();
         batch = [];
@@ -245,7 +247,7 @@ export class LevelStorage implements Storage {
       if (batch.length > 0) yield* flush();
     };
     const giveUp: Attempt['giveUp'] = function* () {
-      const { gte, lt } = allPieces(number);
+      const { gte, lt } = allChunks(number);
       yield* wait(db.clear({ gte, lt }));
       yield* wait(db.compactRange(gte, lt));
     };
@@ -296,9 +298,9 @@ export class LevelStorage implements Storage {
       if (this.#failure === undefined) await this.#database?.compactRange(POSITION, POSITION);
       await this.#database?.close();
       // This save is best effort: if the disk is full, the next start finds the end of the log without it.
-      await this.#acknowledged?.save().catch(() => {});
+      await this.#ackWatermark?.save().catch(() => {});
     } finally {
-      await this.#acknowledged?.close();
+      await this.#ackWatermark?.close();
       await this.#directory?.release();
     }
   }

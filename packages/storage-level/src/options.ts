@@ -11,8 +11,8 @@ export interface LevelStorageOptions {
   readonly logger?: Logger;
 }
 
-const MIN_BUFFER = 64 << 10;
-const MAX_BUFFER = 1 << 30;
+const MIN_WRITE_BUFFER_BYTES = 64 << 10;
+const MAX_WRITE_BUFFER_BYTES = 1 << 30;
 
 const refuse = (what: string): never => {
   throw new ConfigurationError('BAD_OPTION', `storage: ${what}`);
@@ -26,7 +26,9 @@ export const withDefaults = (given: LevelStorageOptions): Required<LevelStorageO
   const { directory, writeBufferBytes = 4 << 20, logger = silentLogger, ...unknown } = given;
   for (const name of Object.keys(unknown)) refuse(`there is no option ${name}; there are directory, writeBufferBytes, logger`);
   if (typeof directory !== 'string' || directory === '') refuse(`directory is ${JSON.stringify(directory)}; it must be a path`);
-  if (!Number.isSafeInteger(writeBufferBytes) || writeBufferBytes < MIN_BUFFER || writeBufferBytes > MAX_BUFFER)
-    refuse(`writeBufferBytes is ${writeBufferBytes}; it must be a whole number from ${MIN_BUFFER} to ${MAX_BUFFER} bytes`);
+  if (!Number.isSafeInteger(writeBufferBytes) || writeBufferBytes < MIN_WRITE_BUFFER_BYTES || writeBufferBytes > MAX_WRITE_BUFFER_BYTES)
+    refuse(
+      `writeBufferBytes is ${writeBufferBytes}; it must be a whole number from ${MIN_WRITE_BUFFER_BYTES} to ${MAX_WRITE_BUFFER_BYTES} bytes`,
+    );
   return { directory: resolve(directory), writeBufferBytes, logger };
 };

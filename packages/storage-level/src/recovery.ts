@@ -1,12 +1,12 @@
 import type { RecoveredRole } from '@synod/core/storage';
-import { damagedCheckpoint, damagedLog } from './errors.js';
+import { corruptCheckpointError, corruptLogError } from './errors.js';
 import {
-  below,
+  type CheckpointHead,
+  chunkKey,
   type Database,
-  type Head,
   numberOf,
   POSITION,
-  pieceKey,
+  prefixRange,
   recordsBelow,
   roleOf,
   unseal,
@@ -15,7 +15,7 @@ import {
 } from './layout.js';
 
 /** The state recovered from the database. */
-export interface Found {
+export interface RecoveredState {
   readonly roles: ReadonlyMap<string, RecoveredRole>;
   /** Size in bytes of each role's checkpoint. */
   readonly sizes: ReadonlyMap<string, number>;
@@ -23,7 +23,7 @@ export interface Found {
   /** Total number of records that each role has ever appended. */
   readonly counts: Map<string, number>;
   /** The active checkpoint of each role. */
-  readonly heads: Map<string, Head>;
+  readonly heads: Map<string, CheckpointHead>;
   /** The next checkpoint number. No stored chunk has this number or a higher one. */
   nextNumber: number;
 }
@@ -37,18 +37,18 @@ const UNCACHED = { fillCache: false } as const;
  *
  * `check` throws if the storage has been closed in the meantime, since recovery may take a long time.
  */
-export const recover = async (db: Database, directory: string, acknowledged: number, check: () => void): Promise<Found> => {
+export const recover = async (db: Database, directory: string, acknowledged: number, check: () => void): Promise<RecoveredState> => {
   const position = unsealJson<number>(POSITION, await db.get(POSITION, UNCACHED));
-  if (position === undefined) throw damagedLog(directory, `${POSITION} is missing or wrong`);
-  if (position < acknowledged) throw damagedLog(directory, `${acknowledged} records were acknowledged, and it ends after ${position}`);
+  if (position === undefined) throw corruptLogError(directory, `${POSITION} is missing or wrong`);
+  if (position < acknowledged) throw corruptLogError(directory, `${acknowledged} records were acknowledged, and it ends after ${position}`);
   const roles = new Map<string, { checkpoint?: Uint8Array[]; records: Uint8Array[] }>();
   const sizes = new Map<string, number>();
-  const heads = new Map<string, Head>();
+  const heads = new Map<string, CheckpointHead>();
   const counts = new Map<string, number>();
-  for await (const [key, value] of db.iterator({ ...below('checkpoint'), ...UNCACHED })) {
+  for await (const [key, value] of db.iterator({ ...prefixRange('checkpoint'), ...UNCACHED })) {
     check();
-    const head = unsealJson<Head>(key, value);
-    if (head === undefined) throw damagedCheckpoint(directory, key);
+    const head = unsealJson<CheckpointHead>(key, value);
+    if (head === undefined) throw corruptCheckpointError(directory, key);
     const role = roleOf(key);
     heads.set(role, head);
     counts.set(role, head.records);
@@ -59,34 +59,34 @@ export const recover = async (db: Database, directory: string, acknowledged: num
     );
     roles.set(role, { checkpoint, records: [] });
   }
-  for await (const [key, value] of db.iterator({ ...below('record'), ...UNCACHED })) {
+  for await (const [key, value] of db.iterator({ ...prefixRange('record'), ...UNCACHED })) {
     check();
     const role = roleOf(key);
     // Skip records that a checkpoint covers but a crash left undeleted.
     if (numberOf(key) < (heads.get(role)?.covers ?? 0)) continue;
     const found = unsealRecord(key, value);
-    if (found === undefined) throw damagedLog(directory, `${key} is not what was written`);
+    if (found === undefined) throw corruptLogError(directory, `${key} is not what was written`);
     const count = counts.get(role) ?? 0;
     if (found.count !== count)
-      throw damagedLog(directory, `before ${key} there were ${found.count} records of its role, and ${count} are left`);
+      throw corruptLogError(directory, `before ${key} there were ${found.count} records of its role, and ${count} are left`);
     counts.set(role, count + 1);
     const recovered = roles.get(role);
     if (recovered) recovered.records.push(found.record);
     else roles.set(role, { records: [found.record] });
   }
   const all = [...counts.values()].reduce((sum, count) => sum + count, 0);
-  if (all !== position) throw damagedLog(directory, `there were ${position} records, and ${all} are left`);
+  if (all !== position) throw corruptLogError(directory, `there were ${position} records, and ${all} are left`);
   return { position, roles, sizes, counts, heads, nextNumber: await tidy(db, heads) };
 };
 
-const readPieces = async (db: Database, { number, pieces: length }: Head, directory: string): Promise<Uint8Array[]> => {
+const readPieces = async (db: Database, { number, pieces: length }: CheckpointHead, directory: string): Promise<Uint8Array[]> => {
   const pieces: Uint8Array[] = [];
-  for await (const [key, value] of db.iterator({ gte: pieceKey(number, 0), lt: pieceKey(number, length), ...UNCACHED })) {
+  for await (const [key, value] of db.iterator({ gte: chunkKey(number, 0), lt: chunkKey(number, length), ...UNCACHED })) {
     const piece = unseal(key, value);
-    if (piece === undefined || key !== pieceKey(number, pieces.length)) throw damagedCheckpoint(directory, key);
+    if (piece === undefined || key !== chunkKey(number, pieces.length)) throw corruptCheckpointError(directory, key);
     pieces.push(piece);
   }
-  if (pieces.length !== length) throw damagedCheckpoint(directory, pieceKey(number, pieces.length));
+  if (pieces.length !== length) throw corruptCheckpointError(directory, chunkKey(number, pieces.length));
   return pieces;
 };
 
@@ -94,15 +94,15 @@ const readPieces = async (db: Database, { number, pieces: length }: Head, direct
  * Deletes leftovers of a crash: records covered by a checkpoint, and chunks of superseded or never activated checkpoints. Returns the next
  * checkpoint number.
  */
-const tidy = async (db: Database, heads: ReadonlyMap<string, Head>): Promise<number> => {
+const tidy = async (db: Database, heads: ReadonlyMap<string, CheckpointHead>): Promise<number> => {
   for (const [role, { covers }] of heads) await db.clear(recordsBelow(role, covers));
-  const [last] = await db.keys({ ...below('piece'), reverse: true, limit: 1 }).all();
+  const [last] = await db.keys({ ...prefixRange('piece'), reverse: true, limit: 1 }).all();
   const nextNumber = last === undefined ? 0 : numberOf(last, 1) + 1;
   let from = 0;
   for (const number of [...heads.values()].map(({ number }) => number).sort((a, b) => a - b)) {
-    await db.clear({ gte: pieceKey(from, 0), lt: pieceKey(number, 0) });
+    await db.clear({ gte: chunkKey(from, 0), lt: chunkKey(number, 0) });
     from = number + 1;
   }
-  await db.clear({ gte: pieceKey(from, 0), lt: pieceKey(nextNumber, 0) });
+  await db.clear({ gte: chunkKey(from, 0), lt: chunkKey(nextNumber, 0) });
   return Math.max(nextNumber, from);
 };

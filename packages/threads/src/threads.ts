@@ -5,13 +5,13 @@ import { isMainThread, Worker, workerData } from 'node:worker_threads';
 import { ConfigurationError, type Part, SCHEDULER, THREADS, type ThreadPort, type Threads } from '@synod/core';
 import { ContainerModule } from 'inversify';
 import { defer, Observable, of, type SchedulerLike, timeout } from 'rxjs';
-import { thisMoment } from './clock.js';
+import { readClocks } from './clock.js';
 import { importExports } from './import-exports.js';
-import type { Start } from './worker.js';
+import type { WorkerStartData } from './worker.js';
 
 const WORKER = new URL('./worker.js', import.meta.url);
 /** Max number of threads; more than any machine has processors. */
-const MOST = 1024;
+const MAX_THREADS = 1024;
 const DEFAULT_TIMEOUT_MS = 30_000;
 const MIN_TIMEOUT_MS = 1000;
 /** Max time in ms to wait for a thread to terminate, which is impossible during a native call. After that, the node stops without it. */
@@ -33,11 +33,11 @@ export interface ThreadsOptions {
  * Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export const threads = (count: number, module: URL | string, options: ThreadsOptions = {}): Part => {
-  if (!Number.isInteger(count) || count < 1 || count > MOST)
-    throw new ConfigurationError('BAD_OPTION', `threads(…) was given ${String(count)} threads; allowed are 1 to ${MOST}`);
+  if (!Number.isInteger(count) || count < 1 || count > MAX_THREADS)
+    throw new ConfigurationError('BAD_OPTION', `threads(…) was given ${String(count)} threads; allowed are 1 to ${MAX_THREADS}`);
   const url = urlOf(module);
   const timeout = timeoutOf(options);
-  if (!isMainThread && (workerData as Partial<Start> | null)?.module === url)
+  if (!isMainThread && (workerData as Partial<WorkerStartData> | null)?.module === url)
     throw new ConfigurationError(
       'BAD_OPTION',
       `the module of threads(…), ${url}, starts the node itself: each thread would start it again. Put the groups in a module of their own`,
@@ -99,8 +99,8 @@ const urlOf = (module: URL | string): string => {
 };
 
 const opened = (module: string): ThreadPort => {
-  const start: Start = { module, moment: thisMoment(), argv: argvFor(module) };
-  const worker = new Worker(WORKER, { workerData: start, name: 'synod groups' });
+  const workerStartData: WorkerStartData = { module, moment: readClocks(), argv: argvFor(module) };
+  const worker = new Worker(WORKER, { workerData: workerStartData, name: 'synod groups' });
   let isClosed = false;
   return {
     post: (message, owned) => worker.postMessage(message, [...new Set(owned)] as ArrayBuffer[]),

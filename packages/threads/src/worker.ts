@@ -1,20 +1,20 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { runGroups, schedulerOn, type ThreadPort } from '@synod/core';
 import { NEVER, Observable } from 'rxjs';
-import { clockOf, type Moment } from './clock.js';
+import { type ClockReading, clockOf } from './clock.js';
 import { importExports } from './import-exports.js';
 
 /** The `workerData` that a thread is started with. */
-export interface Start {
+export interface WorkerStartData {
   /** URL of the module that exports the groups. */
   readonly module: string;
-  readonly moment: Moment;
+  readonly moment: ClockReading;
   readonly argv: readonly string[];
 }
 
 if (parentPort === null) throw new Error('this module runs in the threads of a node: see threads(…)');
 const parent = parentPort;
-const { module, moment, argv } = workerData as Start;
+const { module, moment, argv } = workerData as WorkerStartData;
 process.argv = [...argv];
 const exports = await importExports(module);
 const port: ThreadPort = {

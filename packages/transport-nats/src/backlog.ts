@@ -1,7 +1,7 @@
 /** Bytes sent between the PINGs that measure the server's progress. */
-const ASK_EVERY = 256 * 1024;
+const PING_INTERVAL_BYTES = 256 * 1024;
 /** Bytes that the client adds to each frame besides the subject: verb, length and line endings. */
-const OVERHEAD = 32;
+const FRAME_OVERHEAD_BYTES = 32;
 
 /**
  * Backpressure for a NATS connection: counts the bytes passed to the client that the server has not confirmed. The client itself buffers
@@ -22,7 +22,7 @@ export class Backlog {
   constructor(flush: () => Promise<void>, most: number) {
     this.#flush = flush;
     this.#most = most;
-    this.#askEvery = Math.min(ASK_EVERY, most / 4);
+    this.#askEvery = Math.min(PING_INTERVAL_BYTES, most / 4);
   }
 
   /**
@@ -36,7 +36,7 @@ export class Backlog {
   }
 
   add(subject: string, frame: Uint8Array): void {
-    const size = subject.length + frame.length + OVERHEAD;
+    const size = subject.length + frame.length + FRAME_OVERHEAD_BYTES;
     this.#bytes += size;
     this.#unasked += size;
     if (this.#unasked >= this.#askEvery) this.#ask();

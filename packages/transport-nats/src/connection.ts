@@ -41,7 +41,7 @@ const tells = (error: unknown, sign: RegExp): boolean => {
 };
 
 /** True if a request failed because its subject has no subscribers. */
-export const isDeserted = (error: unknown): boolean => tells(error, /\b503\b|no responders/i);
+export const isNoResponders = (error: unknown): boolean => tells(error, /\b503\b|no responders/i);
 
 /** True if a request failed because its subject has no subscribers, or timed out. */
 export const isUnanswered = (error: unknown): boolean => tells(error, /\b503\b|no responders|timeout/i);

@@ -5,16 +5,16 @@ import { randomBelow, SynodError, systemRandom } from '@synod/core';
 import { HostNames, whyNoAddress } from '@synod/core/transport';
 import { connect } from 'nats';
 import { isTlsFailure, isUnauthorized, type NatsConnection } from './connection.js';
-import type { Access } from './options.js';
+import type { ServerAccess } from './options.js';
 import { probe } from './probe.js';
-import { tlsFor } from './secure.js';
 import { hostAndPort } from './servers.js';
+import { tlsFor } from './tls.js';
 
 /** Max time in ms to connect to one server, allowing for TLS and a slow network. */
-export const CONNECT_TIMEOUT = 3_000;
+export const CONNECT_TIMEOUT_MS = 3_000;
 /** Backoff in ms between rounds over all servers. It doubles from the min to the max, with jitter between half and the full value. */
-const MIN_PAUSE = 20;
-const MAX_PAUSE = 1_000;
+const MIN_BACKOFF_MS = 20;
+const MAX_BACKOFF_MS = 1_000;
 
 const hostNames = new HostNames(async (host) => (await lookup(host, { all: true })).map(({ address }) => address));
 
@@ -25,7 +25,7 @@ export interface Failure {
 }
 
 /** Returns the configuration error that caused a failure, or undefined if retrying may help. */
-export const permanent = ({ server, error }: Failure): SynodError | undefined => {
+export const permanentErrorOf = ({ server, error }: Failure): SynodError | undefined => {
   if (isUnauthorized(error))
     return new SynodError(
       'NOT_AUTHORIZED',
@@ -50,7 +50,7 @@ export const permanent = ({ server, error }: Failure): SynodError | undefined =>
  * handling of a stalled server and of buffered frames cannot be configured.
  */
 export class Dialer {
-  readonly #access: Access;
+  readonly #serverAccess: ServerAccess;
   readonly #name: string;
   readonly #random = systemRandom();
   /** Servers advertised by the most recently connected server. */
@@ -61,14 +61,14 @@ export class Dialer {
   #rounds = 0;
 
   /** `name` is the connection name that the server displays. */
-  constructor(access: Access, name: string) {
-    this.#access = access;
+  constructor(serverAccess: ServerAccess, name: string) {
+    this.#serverAccess = serverAccess;
     this.#name = name;
   }
 
   /** The configured servers, as a comma-separated list. */
   get servers(): string {
-    return this.#access.servers.join(', ');
+    return this.#serverAccess.servers.join(', ');
   }
 
   /** Records the servers that the connected server advertises, since they may be the only ones left later. */
@@ -107,20 +107,20 @@ export class Dialer {
   }
 
   async #connect(server: string, signal: AbortSignal): Promise<NatsConnection> {
-    const { tls, ...access } = this.#access;
+    const { tls, ...serverAccess } = this.#serverAccess;
     const { host, port } = hostAndPort(server);
     const address = isIP(host) === 0 ? await this.#addressOf(host, signal) : host;
     const at = `${isIP(address) === 6 ? `[${address}]` : address}:${port}`;
     const secure = tls === undefined ? {} : { tls: tls && (await tlsFor(tls, host, address)) };
-    await probe(at, tls?.handshakeFirst === true ? 'client' : 'server', CONNECT_TIMEOUT, signal);
+    await probe(at, tls?.handshakeFirst === true ? 'client' : 'server', CONNECT_TIMEOUT_MS, signal);
     return connect({
-      ...access,
+      ...serverAccess,
       ...secure,
       servers: [at],
       name: this.#name,
       noEcho: true,
       reconnect: false,
-      timeout: CONNECT_TIMEOUT,
+      timeout: CONNECT_TIMEOUT_MS,
     });
   }
 
@@ -129,7 +129,7 @@ export class Dialer {
     const late = new AbortController();
     const addresses = await Promise.race([
       hostNames.addresses(host).catch((error: unknown) => new Error(`its host name ${whyNoAddress(error)}`)),
-      delay(CONNECT_TIMEOUT, new Error('its host name cannot be looked up now: the name server does not answer'), {
+      delay(CONNECT_TIMEOUT_MS, new Error('its host name cannot be looked up now: the name server does not answer'), {
         signal: AbortSignal.any([signal, late.signal]),
       }),
     ]);
@@ -143,8 +143,8 @@ export class Dialer {
    * may be unreachable or untrusted.
    */
   #candidates(): string[] {
-    const rank = (server: string): number => (this.#failed.has(server) ? 2 : 0) + (this.#access.servers.includes(server) ? 0 : 1);
-    const order = [...new Set([...this.#access.servers, ...this.#told])];
+    const rank = (server: string): number => (this.#failed.has(server) ? 2 : 0) + (this.#serverAccess.servers.includes(server) ? 0 : 1);
+    const order = [...new Set([...this.#serverAccess.servers, ...this.#told])];
     for (const server of this.#failed) if (!order.includes(server)) this.#failed.delete(server);
     for (let i = order.length - 1; i > 0; i--) {
       const j = randomBelow(this.#random, i + 1);
@@ -155,7 +155,7 @@ export class Dialer {
 
   async #pause(signal: AbortSignal): Promise<void> {
     if (this.#rounds++ === 0) return;
-    const longest = Math.min(MAX_PAUSE, MIN_PAUSE * 2 ** Math.min(this.#rounds - 2, 10));
+    const longest = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(this.#rounds - 2, 10));
     await delay(longest / 2 + randomBelow(this.#random, longest / 2), undefined, { signal }).catch(() => {});
   }
 }

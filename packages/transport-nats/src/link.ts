@@ -2,12 +2,12 @@ import { SynodError } from '@synod/core';
 import { nobodyAnswers, type Tally } from '@synod/core/transport';
 import { Backlog } from './backlog.js';
 import type { NatsConnection, NatsMessage, NatsSubscription } from './connection.js';
+import { DuplicateNodeDetector, permissionError } from './duplicate-node-detector.js';
 import type { NatsLimits } from './options.js';
-import { forbidden, Presence } from './presence.js';
 import type { Subjects } from './subjects.js';
 
 /** Max time in ms for a drain. The server responds immediately unless it has stalled. */
-const DRAIN_TIMEOUT = 2_000;
+const DRAIN_TIMEOUT_MS = 2_000;
 
 /** State shared by all links of a transport. */
 export interface LinkContext {
@@ -30,13 +30,13 @@ interface ClientEvent {
 }
 
 /** A change in a connection's state. `updated` means that the server advertised other servers. */
-export type Turn = 'online' | 'offline' | 'updated';
+export type LinkStateChange = 'online' | 'offline' | 'updated';
 
 /** A node's subscriptions and publishing on one NATS connection. */
 export class Link {
   readonly connection: NatsConnection;
   readonly #context: LinkContext;
-  readonly #presence: Presence;
+  readonly #duplicateNodeDetector: DuplicateNodeDetector;
   readonly #subscriptions: NatsSubscription[] = [];
   #backlog: Backlog;
   #online = true;
@@ -46,7 +46,7 @@ export class Link {
   constructor(connection: NatsConnection, context: LinkContext) {
     this.connection = connection;
     this.#context = context;
-    this.#presence = new Presence(connection, context.subjects, context.life);
+    this.#duplicateNodeDetector = new DuplicateNodeDetector(connection, context.subjects, context.life);
     this.#backlog = this.#emptyBacklog();
   }
 
@@ -60,13 +60,13 @@ export class Link {
    * finds this node itself, and slowly.
    */
   taken(): Promise<boolean> {
-    return this.whileOpen(this.#presence.taken());
+    return this.whileOpen(this.#duplicateNodeDetector.taken());
   }
 
   /** Rejects with `SynodError` `NOBODY_ANSWERS` if no node with this name is running. */
   async find(node: string): Promise<void> {
     try {
-      await this.whileOpen(this.#presence.find(node));
+      await this.whileOpen(this.#duplicateNodeDetector.find(node));
     } catch (error) {
       throw error instanceof SynodError ? error : nobodyAnswers(node, (error as Error).message);
     }
@@ -74,12 +74,12 @@ export class Link {
 
   /** Starts answering presence requests, which prevents other nodes with this id from starting unless they have precedence. */
   answer(): void {
-    this.#subscriptions.push(this.#presence.answer((error) => this.#deny(error)));
+    this.#subscriptions.push(this.#duplicateNodeDetector.answer((error) => this.#deny(error)));
   }
 
   /** Claims the node id and subscribes to its subject. Frames arrive once the server has processed the subscription. */
   listen(): void {
-    this.#presence.hold();
+    this.#duplicateNodeDetector.hold();
     const callback = (error: Error | null, message: NatsMessage): void => this.#receive(error, message);
     this.#subscriptions.push(this.connection.subscribe(this.#context.subjects.own, { callback }));
   }
@@ -125,7 +125,7 @@ export class Link {
    * Watches the client's status until the connection is closed or left. Calls `turned` when the client disconnects, reconnects, or learns
    * of other servers.
    */
-  follow(turned: (state: Turn) => void): void {
+  follow(turned: (state: LinkStateChange) => void): void {
     this.#follow(turned).catch((error: unknown) => this.#context.tally.refused(`the client’s events ended: ${error}`));
   }
 
@@ -170,7 +170,7 @@ export class Link {
     if (!ended) for (const subscription of this.#subscriptions) subscription.unsubscribe();
   }
 
-  async #follow(turned: (state: Turn) => void): Promise<void> {
+  async #follow(turned: (state: LinkStateChange) => void): Promise<void> {
     this.#events = this.connection.status();
     for await (const event of this.#events) {
       if (event.type === 'error') this.#context.tally.refused(`by the server: ${wordingOf(event)}`);
@@ -219,7 +219,7 @@ export class Link {
   }
 
   #deny(error: Error): void {
-    this.#denied ??= forbidden(error, this.#context.subjects);
+    this.#denied ??= permissionError(error, this.#context.subjects);
   }
 }
 
@@ -227,7 +227,7 @@ export class Link {
 const inTime = async (end: Promise<unknown>): Promise<boolean> => {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const late = new Promise<false>((resolve) => {
-    timer = setTimeout(() => resolve(false), DRAIN_TIMEOUT);
+    timer = setTimeout(() => resolve(false), DRAIN_TIMEOUT_MS);
   });
   try {
     return await Promise.race([

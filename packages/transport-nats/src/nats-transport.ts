@@ -10,15 +10,15 @@ import {
 } from '@synod/core/transport';
 import type { Observable } from 'rxjs';
 import type { NatsConnection } from './connection.js';
-import { GivenUplink } from './given-uplink.js';
+import { ExternalUplink } from './external-uplink.js';
+import { ManagedUplink } from './managed-uplink.js';
 import { checkOptions, type NatsOptions } from './options.js';
-import { OwnUplink } from './own-uplink.js';
-import { certificatesIn } from './secure.js';
 import { Subjects } from './subjects.js';
+import { certificatesIn } from './tls.js';
 import type { Uplink, UplinkContext } from './uplink.js';
 
 /** Placeholder node name under which dropped broadcasts are counted. */
-const EVERYBODY = '*';
+const BROADCAST_NODE = '*';
 
 /**
  * A transport over NATS. Every node, whether or not the topology lists it, subscribes to its own subject. One NATS message is one frame.
@@ -71,8 +71,8 @@ export class NatsTransport implements Transport {
     };
     this.#uplink =
       connection !== undefined
-        ? new GivenUplink(context, connection)
-        : new OwnUplink(context, access!, `synod ${identity.cluster} ${identity.self}`);
+        ? new ExternalUplink(context, connection)
+        : new ManagedUplink(context, access!, `synod ${identity.cluster} ${identity.self}`);
   }
 
   /**
@@ -97,8 +97,8 @@ export class NatsTransport implements Transport {
    */
   broadcast(frame: Uint8Array): boolean {
     if (!this.#lifetime.running) return false;
-    if (frame.length > this.#maxFrameBytes) return this.#drop(EVERYBODY, 'frame too large');
-    return this.#uplink.link?.send(EVERYBODY, this.#subjects.all, frame) ?? this.#drop(EVERYBODY, 'not connected');
+    if (frame.length > this.#maxFrameBytes) return this.#drop(BROADCAST_NODE, 'frame too large');
+    return this.#uplink.link?.send(BROADCAST_NODE, this.#subjects.all, frame) ?? this.#drop(BROADCAST_NODE, 'not connected');
   }
 
   hearBroadcasts(): void {

@@ -51,11 +51,11 @@ export type NatsOptions = NatsServersOptions | NatsConnectionOptions;
 export interface CheckedOptions {
   readonly limits: Required<NatsLimits>;
   readonly connection?: NatsConnection;
-  readonly access?: Access;
+  readonly access?: ServerAccess;
 }
 
 /** The servers to connect to, with TLS settings and credentials. */
-export interface Access {
+export interface ServerAccess {
   readonly servers: readonly string[];
   readonly tls?: TlsOptions | null;
   readonly user?: string;
@@ -73,8 +73,8 @@ const BOUNDS: LimitBounds<keyof NatsLimits> = {
 };
 
 /** The options that identify a user, one per authentication method. */
-export const IDENTITIES = ['user', 'token', 'nkey', 'creds', 'authenticator'] as const;
-const SERVERS_KEYS = ['servers', 'tls', 'pass', ...IDENTITIES, ...Object.keys(BOUNDS)];
+export const AUTH_OPTIONS = ['user', 'token', 'nkey', 'creds', 'authenticator'] as const;
+const SERVERS_KEYS = ['servers', 'tls', 'pass', ...AUTH_OPTIONS, ...Object.keys(BOUNDS)];
 const CONNECTION_KEYS = ['connection', 'maxFrameBytes', 'queueBytes'];
 const METHODS = ['publish', 'subscribe', 'request', 'flush', 'status', 'closed', 'isClosed', 'getServer', 'drain', 'close'];
 
@@ -119,10 +119,10 @@ const authenticatorOf = ({ nkey, creds, authenticator }: NatsServersOptions): Au
   return authenticator;
 };
 
-const checkAccess = (options: NatsServersOptions): Access => {
+const checkAccess = (options: NatsServersOptions): ServerAccess => {
   const { servers, secure } = checkServers(options.servers);
   for (const key of ['user', 'pass', 'token', 'nkey', 'creds'] as const) checkText(options, key);
-  const identities = IDENTITIES.filter((key) => options[key] !== undefined);
+  const identities = AUTH_OPTIONS.filter((key) => options[key] !== undefined);
   if (identities.length > 1) refuse(`${identities.join(' and ')} are given; give one way to authenticate`);
   if (options.pass !== undefined && options.user === undefined) refuse('pass is given without user; give both');
   const { tls = secure ? {} : undefined, user, pass, token } = options;

@@ -2,7 +2,7 @@ import { LOGGER, type Logger, NODE_IDENTITY, type NodeIdentity } from '@synod/co
 import { onNetwork, TRANSPORT } from '@synod/core/transport';
 import { ContainerModule } from 'inversify';
 import { NatsTransport } from './nats-transport.js';
-import { IDENTITIES, type NatsOptions } from './options.js';
+import { AUTH_OPTIONS, type NatsOptions } from './options.js';
 
 /**
  * A part that provides the NATS transport, for both listed nodes and clients. `natsTransport({ servers })` opens its own connection, and
@@ -24,4 +24,4 @@ export const natsTransport = (options: NatsOptions): ContainerModule =>
  * client with that name is refused.
  */
 const isKnown = (options: NatsOptions | undefined): boolean =>
-  options?.connection !== undefined || IDENTITIES.some((key) => options?.[key] !== undefined) || Boolean(options?.tls);
+  options?.connection !== undefined || AUTH_OPTIONS.some((key) => options?.[key] !== undefined) || Boolean(options?.tls);

@@ -2,13 +2,13 @@ import { connect } from 'node:net';
 import { hostAndPort } from './servers.js';
 
 /** Which side sends first on a new connection: the server, unless the TLS handshake comes first. */
-export type FirstWord = 'server' | 'client';
+export type FirstSender = 'server' | 'client';
 
 /**
  * Checks that a server is responsive: resolves if it sends a line in time. The NATS client leaks the socket of an attempt that times out,
  * so it is never pointed at a stalled server.
  */
-export const probe = (server: string, firstWord: FirstWord, timeout: number, signal: AbortSignal): Promise<void> =>
+export const probe = (server: string, firstSender: FirstSender, timeout: number, signal: AbortSignal): Promise<void> =>
   new Promise((resolve, reject) => {
     const socket = connect(hostAndPort(server));
     const end = (settle: () => void) => (): void => {
@@ -24,7 +24,7 @@ export const probe = (server: string, firstWord: FirstWord, timeout: number, sig
     signal.addEventListener('abort', aborted);
     if (signal.aborted) return aborted();
     const spoken = end(resolve);
-    if (firstWord === 'client') socket.once('connect', spoken);
+    if (firstSender === 'client') socket.once('connect', spoken);
     // Wait for the complete first line, as the client does.
     else socket.on('data', (bytes) => void (bytes.includes('\n') && spoken()));
     socket.once('close', fail('the connection was closed'));

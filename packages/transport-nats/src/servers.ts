@@ -1,6 +1,6 @@
 import { ConfigurationError } from '@synod/core';
 
-const FORM = 'nats://<host>:<port> or tls://<host>:<port>, of a name, an IPv4 or a bracketed IPv6 address';
+const SERVER_FORMATS = 'nats://<host>:<port> or tls://<host>:<port>, of a name, an IPv4 or a bracketed IPv6 address';
 const SERVER = /^(?:(nats|tls):\/\/)?(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9_.-]+)(?::(\d{1,5}))?\/?$/;
 const DEFAULT_PORT = 4222;
 
@@ -13,14 +13,14 @@ const bad = (found: unknown, allowed: string): ConfigurationError =>
  */
 export const checkServers = (given: unknown): { readonly servers: readonly string[]; readonly secure: boolean } => {
   const list: readonly unknown[] = Array.isArray(given) ? given : [given];
-  if (list.length === 0) throw bad(list, `at least one server: ${FORM}`);
+  if (list.length === 0) throw bad(list, `at least one server: ${SERVER_FORMATS}`);
   let secure = false;
   const servers = list.map((server) => {
     // Do not echo the value, because it may contain a password.
     if (typeof server === 'string' && server.includes('@'))
       throw bad('<user>@<host>', 'no user in a server; give the options user and pass, or token');
     const [, scheme, host, port = `${DEFAULT_PORT}`] = (typeof server === 'string' && SERVER.exec(server)) || [];
-    if (host === undefined) throw bad(server, FORM);
+    if (host === undefined) throw bad(server, SERVER_FORMATS);
     if (Number(port) === 0 || Number(port) > 65_535) throw bad(server, 'a port from 1 to 65535');
     secure ||= scheme === 'tls';
     return `${host}:${port}`;

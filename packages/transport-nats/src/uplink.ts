@@ -22,7 +22,7 @@ export interface UplinkContext extends LinkContext {
 }
 
 /** Creates the startup error for a node id that is already in use. */
-export const duplicate = (self: string, link: Link): SynodError =>
+export const duplicateNodeError = (self: string, link: Link): SynodError =>
   new SynodError(
     'DUPLICATE_NODE',
     `a node ${JSON.stringify(self)} is up already, as the NATS server ${link.connection.getServer()} knows; stop it first, or choose another id`,
@@ -53,11 +53,11 @@ export const warnOfDuplicate = ({ self, logger, tally }: UplinkContext, link: Li
     (taken) => {
       if (!taken) return;
       tally.refused(`another node ${self}: both answer to the id`);
-      logger.error(`transport-nats: ${duplicate(self, link).message}`);
+      logger.error(`transport-nats: ${duplicateNodeError(self, link).message}`);
     },
     // The connection was lost again. The next one repeats the check.
     () => {},
   );
 };
 
-export const listening = (link: Link): TransportStatus => ({ status: 'listening', at: `nats://${link.connection.getServer()}` });
+export const listeningStatus = (link: Link): TransportStatus => ({ status: 'listening', at: `nats://${link.connection.getServer()}` });

@@ -1,15 +1,15 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import type { Common } from './common.js';
 import { FrameReader } from './frame-reader.js';
 import { SendQueue } from './send-queue.js';
 import { checkName, checkSender } from './tls.js';
-import { checkRefusal, type Frame, HEARTBEAT, type Hello, prefix, prefixed, readHello, WireError, writeRefusal } from './wire.js';
+import type { TcpTransportContext } from './transport-context.js';
+import { checkRefusal, type Frame, HEARTBEAT_MARKER, type Hello, prefix, prefixed, readHello, WireError, writeRefusal } from './wire.js';
 
 /** Bytes buffered in the socket at which writing pauses. It is enough to keep the network busy. */
-const PORTION = 256 * 1024;
+const SOCKET_HIGH_WATER_BYTES = 256 * 1024;
 /** Number of heartbeat intervals without any input after which a connection is considered dead. */
-export const SILENT_HEARTBEATS = 5;
+export const MAX_SILENT_HEARTBEATS = 5;
 
 export interface ConnectionEvents {
   /** Called with the remote end's identity. Throws `WireError` to reject it. */
@@ -38,10 +38,10 @@ export class Connection {
   constructor(
     readonly socket: Socket,
     private readonly name: string,
-    private readonly common: Common,
+    private readonly tcpTransportContext: TcpTransportContext,
     private readonly events: ConnectionEvents,
   ) {
-    common.connections.add(this);
+    tcpTransportContext.connections.add(this);
     socket.on('data', (chunk: Buffer) => this.#take(chunk));
     socket.on('drain', () => this.#flush());
     // Only record the error, since a `close` event follows.
@@ -49,7 +49,7 @@ export class Connection {
       this.#why ??= error;
     });
     socket.on('close', () => this.#closed());
-    const sayHello = (): void => void socket.write(prefixed(common.parts.hello));
+    const sayHello = (): void => void socket.write(prefixed(tcpTransportContext.parts.hello));
     // Do not send the hello until the remote end has presented its certificate.
     if (socket instanceof TLSSocket && !socket.authorized) socket.once('secureConnect', sayHello);
     else sayHello();
@@ -57,7 +57,7 @@ export class Connection {
 
   /** Queues a frame. Returns false if it was dropped. */
   send(frame: Frame): boolean {
-    const { limits, tally } = this.common.parts;
+    const { limits, tally } = this.tcpTransportContext.parts;
     const waiting = this.#queue.bytes + this.socket.writableLength + frame.length;
     if (this.#queue.length >= limits.queueFrames || waiting > limits.queueBytes) {
       tally.dropped(this.#node ?? this.name, 'queue full');
@@ -73,10 +73,10 @@ export class Connection {
 
   /** Sends a heartbeat, or closes the connection if it has been silent too long. Call it once per heartbeat interval. */
   beat(): void {
-    if (this.#silence++ >= SILENT_HEARTBEATS) {
+    if (this.#silence++ >= MAX_SILENT_HEARTBEATS) {
       this.fellSilent = true;
       this.socket.destroy();
-    } else if (this.socket.writableLength === 0) this.socket.write(prefix(HEARTBEAT));
+    } else if (this.socket.writableLength === 0) this.socket.write(prefix(HEARTBEAT_MARKER));
   }
 
   /** The remote end's node id, once its hello has arrived. */
@@ -91,7 +91,7 @@ export class Connection {
 
   /** Sends the reason for a refusal, and closes the connection. */
   refuse(reason: string): void {
-    this.common.refused(`${this.name}: ${reason}`);
+    this.tcpTransportContext.refused(`${this.name}: ${reason}`);
     this.socket.end(writeRefusal(reason));
   }
 
@@ -114,7 +114,7 @@ export class Connection {
     // Queued frames are counted as dropped when the socket closes.
     if (this.socket.destroyed) return;
     this.socket.cork();
-    while (this.socket.writableLength < PORTION) {
+    while (this.socket.writableLength < SOCKET_HIGH_WATER_BYTES) {
       const next = this.#queue.next();
       if (next === undefined) break;
       if (next instanceof Uint8Array) this.socket.write(next);
@@ -140,13 +140,13 @@ export class Connection {
     } catch (error) {
       if (!(error instanceof WireError)) throw error;
       this.#why = error;
-      this.common.refused(`${this.name}: ${error.message}`);
+      this.tcpTransportContext.refused(`${this.name}: ${error.message}`);
       this.socket.destroy();
     }
   }
 
   #welcome(frame: Uint8Array): void {
-    const { cluster, limits } = this.common.parts;
+    const { cluster, limits } = this.tcpTransportContext.parts;
     const hello = readHello(frame, cluster);
     checkName(this.socket, hello.node);
     this.#node = hello.node;
@@ -155,14 +155,14 @@ export class Connection {
     this.#silence = 0;
     const { maxFrameBytes: most } = limits;
     this.#reader.allow(most, () =>
-      this.common.refused(`${this.name}: a frame of more than ${most} bytes; give all nodes the same maxFrameBytes`),
+      this.tcpTransportContext.refused(`${this.name}: a frame of more than ${most} bytes; give all nodes the same maxFrameBytes`),
     );
   }
 
   #closed(): void {
-    this.common.connections.delete(this);
+    this.tcpTransportContext.connections.delete(this);
     const lost = this.#queue.takeAll().length;
-    if (lost > 0) this.common.parts.tally.dropped(this.#node ?? this.name, 'connection lost', lost);
+    if (lost > 0) this.tcpTransportContext.parts.tally.dropped(this.#node ?? this.name, 'connection lost', lost);
     this.events.closed(this.#why);
   }
 }

@@ -11,7 +11,7 @@ const hostNames = new HostNames(async (host) => (await lookUp(host, { all: true 
  * Connect timeout in ms for each of a host's addresses except the last. It allows for a distant host, and for retransmitting a lost first
  * packet.
  */
-const ATTEMPT = 1_500;
+const ADDRESS_CONNECT_TIMEOUT_MS = 1_500;
 
 /**
  * Consecutive failed connection attempts per host. The count rotates the address list, so that each address gets a turn at being tried
@@ -48,7 +48,7 @@ export const dial = (endpoint: Endpoint, certificates: Certificates | undefined)
 };
 
 const begin = ({ host, port }: Endpoint, certificates: Certificates | undefined): Socket => {
-  const options = { host, port, lookup, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: ATTEMPT };
+  const options = { host, port, lookup, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: ADDRESS_CONNECT_TIMEOUT_MS };
   if (certificates === undefined) return connect(options);
   return connectSecurely({
     ...options,

@@ -7,29 +7,29 @@ export interface Endpoint {
   readonly port: number;
 }
 
-const FORM = /^(?:tcp:\/\/)?(?:\[([\da-f:.]+(?:%\w+)?)\]|(\*|[\w.-]{1,253})):(\d{1,5})$/i;
-const EVERY_ADDRESS = new Set(['*', '0.0.0.0', '::']);
+const ENDPOINT_PATTERN = /^(?:tcp:\/\/)?(?:\[([\da-f:.]+(?:%\w+)?)\]|(\*|[\w.-]{1,253})):(\d{1,5})$/i;
+const WILDCARD_ADDRESSES = new Set(['*', '0.0.0.0', '::']);
 
 /** The accepted endpoint formats, for error messages. */
-export const FORMS = '<host>:<port> or [<IPv6>]:<port>';
+export const ENDPOINT_FORMATS = '<host>:<port> or [<IPv6>]:<port>';
 
 /** Parses an endpoint, with an optional `tcp://` prefix. Returns undefined if it is invalid. */
-export const endpointIn = (text: unknown): Endpoint | undefined => {
-  const [, ipv6, name, port] = (typeof text === 'string' && FORM.exec(text)) || [];
+export const parseEndpoint = (text: unknown): Endpoint | undefined => {
+  const [, ipv6, name, port] = (typeof text === 'string' && ENDPOINT_PATTERN.exec(text)) || [];
   const host = ipv6 ?? name;
   return host === undefined || Number(port) > 65_535 ? undefined : { host, port: Number(port) };
 };
 
 /** True for a wildcard address, which can be listened on but not connected to. */
-export const isEveryAddress = ({ host }: Endpoint): boolean => EVERY_ADDRESS.has(host);
+export const isWildcard = ({ host }: Endpoint): boolean => WILDCARD_ADDRESSES.has(host);
 
-export const isConnectable = (endpoint: Endpoint): boolean => !isEveryAddress(endpoint) && endpoint.port !== 0;
+export const isConnectable = (endpoint: Endpoint): boolean => !isWildcard(endpoint) && endpoint.port !== 0;
 
-export const textOf = ({ host, port }: Endpoint): string => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`);
+export const formatEndpoint = ({ host, port }: Endpoint): string => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`);
 
 /** Parses an address to connect to. Throws `SynodError` `BAD_ADDRESS`. */
-export const addressIn = (at: unknown): Endpoint => {
-  const endpoint = endpointIn(at);
-  if (endpoint === undefined || !isConnectable(endpoint)) throw badAddress(at, `${FORMS}, at which others can connect`);
+export const parseAddress = (at: unknown): Endpoint => {
+  const endpoint = parseEndpoint(at);
+  if (endpoint === undefined || !isConnectable(endpoint)) throw badAddress(at, `${ENDPOINT_FORMATS}, at which others can connect`);
   return endpoint;
 };

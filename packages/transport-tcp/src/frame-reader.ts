@@ -1,7 +1,16 @@
-import { HEARTBEAT, MAX_HELLO_BYTES, MOST_FRAME_BYTES, PART, PART_HEAD, PREFIX_BYTES, UNKNOWN, WireError } from './wire.js';
+import {
+  FRAGMENT_HEADER_BYTES,
+  FRAGMENT_MARKER,
+  HEARTBEAT_MARKER,
+  MAX_HELLO_BYTES,
+  MAX_WIRE_FRAME_BYTES,
+  PREFIX_BYTES,
+  UNKNOWN_PROTOCOL_REASON,
+  WireError,
+} from './wire.js';
 
 /** A partially received frame. */
-interface Begun {
+interface PartialFrame {
   readonly bytes: Buffer;
   filled: number;
 }
@@ -16,10 +25,10 @@ export class FrameReader {
   /** Leftover bytes of an incomplete length prefix. */
   #rest: Buffer = Buffer.alloc(0);
   /** The frame that the next bytes belong to. `#until` is the offset up to which they fill it. */
-  #frame: Begun | undefined;
+  #frame: PartialFrame | undefined;
   #until = 0;
   /** The large frame that is arriving in fragments. */
-  #large: Begun | undefined;
+  #large: PartialFrame | undefined;
   /** Bytes still to skip of an oversized frame or of its current fragment. */
   #ignored = 0;
   #tooLong = (): void => {};
@@ -46,10 +55,10 @@ export class FrameReader {
     const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
     while (bytes.length - at >= PREFIX_BYTES) {
       const length = bytes.readUInt32BE(at);
-      if (length === PART && this.#limit !== undefined) {
-        if (bytes.length - at < PART_HEAD) break;
+      if (length === FRAGMENT_MARKER && this.#limit !== undefined) {
+        if (bytes.length - at < FRAGMENT_HEADER_BYTES) break;
         this.#beginPart(bytes.readUInt32BE(at + 4), bytes.readUInt32BE(at + 8), bytes.readUInt32BE(at + 12));
-        at += PART_HEAD;
+        at += FRAGMENT_HEADER_BYTES;
         if (this.#frame === undefined) {
           at += this.#ignore(bytes.length - at);
           continue;
@@ -61,9 +70,9 @@ export class FrameReader {
         continue;
       }
       at += PREFIX_BYTES;
-      if (length === HEARTBEAT) continue;
+      if (length === HEARTBEAT_MARKER) continue;
       if (length > (this.#limit ?? MAX_HELLO_BYTES)) {
-        if (this.#limit === undefined || length > MOST_FRAME_BYTES) throw new WireError(UNKNOWN);
+        if (this.#limit === undefined || length > MAX_WIRE_FRAME_BYTES) throw new WireError(UNKNOWN_PROTOCOL_REASON);
         this.#tooLong();
         this.#ignored = length;
         at += this.#ignore(bytes.length - at);
@@ -82,7 +91,7 @@ export class FrameReader {
   }
 
   /** Copies bytes into a partial frame. Returns the offset in `from` of the first byte not consumed. */
-  #fill(frame: Begun, from: Buffer, at: number): number {
+  #fill(frame: PartialFrame, from: Buffer, at: number): number {
     const copied = from.copy(frame.bytes, frame.filled, at, at + this.#until - frame.filled);
     frame.filled += copied;
     return at + copied;
@@ -106,14 +115,14 @@ export class FrameReader {
   }
 
   #beginPart(length: number, start: number, bytes: number): void {
-    if (length > MOST_FRAME_BYTES || bytes === 0 || start + bytes > length) throw new WireError(UNKNOWN);
+    if (length > MAX_WIRE_FRAME_BYTES || bytes === 0 || start + bytes > length) throw new WireError(UNKNOWN_PROTOCOL_REASON);
     if (length > (this.#limit as number)) {
       if (start === 0) this.#tooLong();
       this.#ignored = bytes;
       return;
     }
     if (start === 0) this.#large = { bytes: Buffer.allocUnsafe(length), filled: 0 };
-    if (this.#large?.filled !== start || this.#large.bytes.length !== length) throw new WireError(UNKNOWN);
+    if (this.#large?.filled !== start || this.#large.bytes.length !== length) throw new WireError(UNKNOWN_PROTOCOL_REASON);
     this.#frame = this.#large;
     this.#until = start + bytes;
   }

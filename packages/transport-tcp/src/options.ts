@@ -1,9 +1,9 @@
 import { isIPv6 } from 'node:net';
 import { ConfigurationError, type NodeIdentity } from '@synod/core';
 import { checkLimits, type LimitBounds, underOwnName } from '@synod/core/transport';
-import { type Endpoint, endpointIn, FORMS, isConnectable, isEveryAddress, textOf } from './endpoint.js';
+import { ENDPOINT_FORMATS, type Endpoint, formatEndpoint, isConnectable, isWildcard, parseEndpoint } from './endpoint.js';
 import type { TcpTls } from './tls.js';
-import { MOST_FRAME_BYTES } from './wire.js';
+import { MAX_WIRE_FRAME_BYTES } from './wire.js';
 
 /** Limits and intervals of the TCP transport. All have defaults. */
 export interface TcpLimits {
@@ -65,7 +65,7 @@ const DEFAULTS: Required<TcpLimits> = {
 };
 
 const BOUNDS: LimitBounds<keyof TcpLimits> = {
-  maxFrameBytes: [1_024, MOST_FRAME_BYTES, 'bytes'],
+  maxFrameBytes: [1_024, MAX_WIRE_FRAME_BYTES, 'bytes'],
   queueFrames: [1, 1_000_000, 'frames'],
   queueBytes: [1_024, 1024 ** 4, 'bytes'],
   maxConnections: [1, 1_000_000, 'connections'],
@@ -79,7 +79,7 @@ const refuse = (code: string, message: string): never => {
 };
 
 const endpointOf = (key: string, text: unknown): Endpoint =>
-  endpointIn(text) ?? refuse('BAD_ENDPOINT', `${key} is ${JSON.stringify(text)}; expected ${FORMS}`);
+  parseEndpoint(text) ?? refuse('BAD_ENDPOINT', `${key} is ${JSON.stringify(text)}; expected ${ENDPOINT_FORMATS}`);
 
 /** Checks that `listen` is set for a listed or joining node, and not for a client. */
 const checkPlace = ({ self, topology, join, joins = false }: NodeIdentity, { listen }: TcpOptions): void => {
@@ -106,7 +106,7 @@ const peersOf = ({ self, topology, join }: NodeIdentity, { listen, peers }: TcpO
     if (join !== undefined) refuse('BAD_OPTION', `peers names ${node}; with "join" a node is told where the others are`);
     if (!others.includes(node)) refuse('UNKNOWN_NODE', `peers names ${node}; the topology lists ${topology.nodes.join(', ')}`);
     const endpoint = endpointOf(`peers.${node}`, text);
-    const at = textOf(endpoint);
+    const at = formatEndpoint(endpoint);
     if (!isConnectable(endpoint)) refuse('BAD_ENDPOINT', `peers.${node} is ${at}; expected one address and port that can be connected to`);
     const other = seen.get(at);
     if (other !== undefined) refuse('BAD_ENDPOINT', `peers.${other} and peers.${node} are both ${at}; each node has its own`);
@@ -122,12 +122,12 @@ const peersOf = ({ self, topology, join }: NodeIdentity, { listen, peers }: TcpO
 
 /** Returns this node's advertised endpoint, as far as it is known before listening. */
 const hereOf = ({ self }: NodeIdentity, { peers, host }: TcpOptions, listen: Endpoint): Endpoint | undefined => {
-  const named = host === undefined ? undefined : endpointIn(isIPv6(host) ? `[${host}]:0` : `${host}:0`);
-  if (host !== undefined && (named === undefined || isEveryAddress(named)))
+  const named = host === undefined ? undefined : parseEndpoint(isIPv6(host) ? `[${host}]:0` : `${host}:0`);
+  if (host !== undefined && (named === undefined || isWildcard(named)))
     refuse('BAD_OPTION', `host is ${JSON.stringify(host)}; expected the host name or address of this machine, without a port`);
   const said = peers?.[self] === undefined ? undefined : endpointOf(`peers.${self}`, peers[self]);
   if (said !== undefined && isConnectable(said)) return said;
-  if (!isEveryAddress(listen)) return listen;
+  if (!isWildcard(listen)) return listen;
   return named && { host: named.host, port: listen.port };
 };
 

@@ -1,20 +1,20 @@
 import type { TransportStatus } from '@synod/core/transport';
-import type { Common } from './common.js';
+import { type ConnectFailure, explainConnectFailure } from './connect-failure.js';
 import { Connection } from './connection.js';
 import { dial } from './dial.js';
-import { type Endpoint, textOf } from './endpoint.js';
-import { type NotReached, notReached } from './not-reached.js';
+import { type Endpoint, formatEndpoint } from './endpoint.js';
+import type { TcpTransportContext } from './transport-context.js';
 import { type Frame, WireError } from './wire.js';
 
-/** Initial reconnect delay in ms. It doubles with each attempt, up to `MAX_DELAY`. */
-const MIN_DELAY = 20;
-const MAX_DELAY = 1_000;
+/** Initial reconnect delay in ms. It doubles with each attempt, up to `MAX_RECONNECT_DELAY_MS`. */
+const MIN_RECONNECT_DELAY_MS = 20;
+const MAX_RECONNECT_DELAY_MS = 1_000;
 /** Max frames queued for a disconnected node: enough to cover connection setup, and few enough not to go stale. */
-const ABSENT_FRAMES = 64;
+const MAX_DISCONNECTED_FRAMES = 64;
 /** Time in ms after a definite connection failure during which vaguer reasons from other attempts are not reported. */
-const STAYS = 10_000;
+const DEFINITE_FAILURE_TTL_MS = 10_000;
 /** Time in ms for which attempts must fail before a node is reported as unreachable. A node that is starting or restarting needs less. */
-const UNANSWERED = 2_000;
+const UNREACHABLE_AFTER_MS = 2_000;
 
 export interface PeerEvents {
   status(status: TransportStatus): void;
@@ -29,7 +29,7 @@ export class Peer {
   #connection: Connection | undefined;
   #waiting: Frame[] = [];
   #waitingBytes = 0;
-  #delay = MIN_DELAY;
+  #delay = MIN_RECONNECT_DELAY_MS;
   #redial: ReturnType<typeof setTimeout> | undefined;
   /** The time since which connection attempts have been failing. */
   #awaySince: number | undefined;
@@ -42,7 +42,7 @@ export class Peer {
   constructor(
     private readonly node: string,
     readonly endpoint: Endpoint,
-    private readonly common: Common,
+    private readonly tcpTransportContext: TcpTransportContext,
     private readonly events: PeerEvents,
   ) {}
 
@@ -54,14 +54,14 @@ export class Peer {
   dial(): void {
     if (this.#dialled !== undefined || this.#closed) return;
     clearTimeout(this.#redial);
-    const socket = dial(this.endpoint, this.common.parts.certificates);
+    const socket = dial(this.endpoint, this.tcpTransportContext.parts.certificates);
     let taken = false;
     socket.once('connect', () => {
       taken = true;
     });
-    const connection = new Connection(socket, `at ${this.node}`, this.common, {
+    const connection = new Connection(socket, `at ${this.node}`, this.tcpTransportContext, {
       hello: ({ node }) => {
-        if (node !== this.node) throw new WireError(`node ${node} is at ${textOf(this.endpoint)}; check the address`);
+        if (node !== this.node) throw new WireError(`node ${node} is at ${formatEndpoint(this.endpoint)}; check the address`);
         this.#connected(connection);
       },
       frame: this.events.frame,
@@ -76,11 +76,11 @@ export class Peer {
    */
   send(frame: Frame): boolean {
     if (this.#connection !== undefined) return this.#connection.send(frame);
-    const { limits, tally } = this.common.parts;
+    const { limits, tally } = this.tcpTransportContext.parts;
     this.#waiting.push(frame);
     this.#waitingBytes += frame.length;
     let count = 0;
-    for (; this.#waiting.length > Math.min(ABSENT_FRAMES, limits.queueFrames) || this.#waitingBytes > limits.queueBytes; count++)
+    for (; this.#waiting.length > Math.min(MAX_DISCONNECTED_FRAMES, limits.queueFrames) || this.#waitingBytes > limits.queueBytes; count++)
       this.#waitingBytes -= this.#waiting.shift()!.length;
     if (count > 0) tally.dropped(this.node, 'not connected', count);
     return true;
@@ -95,7 +95,7 @@ export class Peer {
 
   #connected(connection: Connection): void {
     this.#connection = connection;
-    this.#delay = MIN_DELAY;
+    this.#delay = MIN_RECONNECT_DELAY_MS;
     this.#awaySince = undefined;
     this.#told = undefined;
     this.#strangerAt = Number.NEGATIVE_INFINITY;
@@ -113,22 +113,26 @@ export class Peer {
       this.events.status({ status: 'disconnected', node: this.node, ...(why instanceof WireError && { reason: why.message }) });
     else
       this.#notReached(
-        notReached(why, this.endpoint, { taken, silent: taken && silent, secure: this.common.parts.certificates !== undefined }),
+        explainConnectFailure(why, this.endpoint, {
+          taken,
+          silent: taken && silent,
+          secure: this.tcpTransportContext.parts.certificates !== undefined,
+        }),
       );
     // Add jitter, so that the peers of a failed node do not all reconnect at once.
     this.#redial = setTimeout(() => this.dial(), this.#delay * (0.5 + Math.random() / 2));
-    this.#delay = Math.min(2 * this.#delay, MAX_DELAY);
+    this.#delay = Math.min(2 * this.#delay, MAX_RECONNECT_DELAY_MS);
   }
 
   /** Reports why the node is unreachable once the failure is definite or persistent, and again if the reason changes. */
-  #notReached({ reason, certain }: NotReached): void {
+  #notReached({ reason, certain }: ConnectFailure): void {
     const now = performance.now();
     this.#awaySince ??= now;
     if (certain) this.#strangerAt = now;
-    else if (now - this.#awaySince < UNANSWERED || now - this.#strangerAt < STAYS) return;
+    else if (now - this.#awaySince < UNREACHABLE_AFTER_MS || now - this.#strangerAt < DEFINITE_FAILURE_TTL_MS) return;
     if (reason === this.#told) return;
     this.#told = reason;
-    if (certain) this.common.parts.logger.warn(`transport-tcp: no way to ${this.node}: ${reason}`);
+    if (certain) this.tcpTransportContext.parts.logger.warn(`transport-tcp: no way to ${this.node}: ${reason}`);
     this.events.status({ status: 'disconnected', node: this.node, reason });
   }
 }

@@ -1,13 +1,13 @@
-import { type Frame, FrameInPieces, partHead, prefix, prefixed } from './wire.js';
+import { type Frame, fragmentHeader, prefix, prefixed, SegmentedFrame } from './wire.js';
 
 /** Up to this many bytes, copying a frame after its length prefix is cheaper than two writes. */
-const SHORT = 4 * 1024;
+const MAX_COPIED_FRAME_BYTES = 4 * 1024;
 /** Fragment size in bytes. Longer frames are sent in fragments, if the remote end supports that. */
-export const PART_BYTES = 256 * 1024;
+export const FRAGMENT_BYTES = 256 * 1024;
 /** Max time in ms that small frames wait for a large one before overtaking it, so that a large value cannot delay a heartbeat. */
-const PATIENCE = 20;
+const OVERTAKE_AFTER_MS = 20;
 
-const piecesOf = (frame: Frame): readonly Uint8Array[] => (frame instanceof FrameInPieces ? frame.pieces : [frame]);
+const piecesOf = (frame: Frame): readonly Uint8Array[] => (frame instanceof SegmentedFrame ? frame.pieces : [frame]);
 
 /** Queue of outgoing frames that do not fit in the socket's buffer yet. */
 export class SendQueue {
@@ -18,7 +18,7 @@ export class SendQueue {
   #taken = 0;
   #bytes = 0;
   /** The frame that is being sent in fragments, the bytes sent so far, and the start time. */
-  #large: { readonly frame: FrameInPieces; sent: number; readonly since: number } | undefined;
+  #large: { readonly frame: SegmentedFrame; sent: number; readonly since: number } | undefined;
 
   constructor(private readonly now: () => number = () => performance.now()) {}
 
@@ -41,8 +41,8 @@ export class SendQueue {
     const frame = this.#frames[this.#taken];
     if (frame === undefined) return undefined;
     this.#taken++;
-    if (this.takesParts && frame.length > PART_BYTES) {
-      this.#large = { frame: frame instanceof FrameInPieces ? frame : new FrameInPieces([frame]), sent: 0, since: this.now() };
+    if (this.takesParts && frame.length > FRAGMENT_BYTES) {
+      this.#large = { frame: frame instanceof SegmentedFrame ? frame : new SegmentedFrame([frame]), sent: 0, since: this.now() };
       return this.#part();
     }
     return this.#whole(frame);
@@ -67,24 +67,26 @@ export class SendQueue {
 
   #whole(frame: Frame): readonly Uint8Array[] | Uint8Array {
     this.#bytes -= frame.length;
-    return frame.length <= SHORT && frame instanceof Uint8Array ? prefixed(frame) : [prefix(frame.length), ...piecesOf(frame)];
+    return frame.length <= MAX_COPIED_FRAME_BYTES && frame instanceof Uint8Array
+      ? prefixed(frame)
+      : [prefix(frame.length), ...piecesOf(frame)];
   }
 
   #part(): readonly Uint8Array[] {
     const large = this.#large!;
     const { frame, sent: start } = large;
-    const end = Math.min(frame.length, start + PART_BYTES);
+    const end = Math.min(frame.length, start + FRAGMENT_BYTES);
     large.sent = end;
     this.#bytes -= end - start;
     if (end === frame.length) this.#large = undefined;
-    return [partHead(frame.length, start, end), ...frame.between(start, end)];
+    return [fragmentHeader(frame.length, start, end), ...frame.between(start, end)];
   }
 
   /** If the large frame has taken too long, dequeues the first frame that is small enough to overtake it. */
   #passing(): readonly Uint8Array[] | Uint8Array | undefined {
-    if (this.#frames.length === this.#taken || this.now() - this.#large!.since < PATIENCE) return undefined;
+    if (this.#frames.length === this.#taken || this.now() - this.#large!.since < OVERTAKE_AFTER_MS) return undefined;
     this.tidy();
-    const at = this.#frames.findIndex(({ length }) => length <= PART_BYTES);
+    const at = this.#frames.findIndex(({ length }) => length <= FRAGMENT_BYTES);
     const [frame] = at < 0 ? [] : this.#frames.splice(at, 1);
     return frame && this.#whole(frame);
   }

@@ -11,17 +11,17 @@ import {
   type TransportStatus,
 } from '@synod/core/transport';
 import type { Observable } from 'rxjs';
-import { Common } from './common.js';
-import { Connection, SILENT_HEARTBEATS } from './connection.js';
-import { addressIn, type Endpoint, endpointIn, isConnectable, textOf } from './endpoint.js';
-import { Inquiries } from './inquiries.js';
-import { Port } from './listen.js';
+import { Connection, MAX_SILENT_HEARTBEATS } from './connection.js';
+import { DuplicateNodeDetector } from './duplicate-node-detector.js';
+import { type Endpoint, formatEndpoint, isConnectable, parseAddress, parseEndpoint } from './endpoint.js';
+import { IdentityProbe } from './identity-probe.js';
+import { InboundConnections } from './inbound-connections.js';
+import { Listener } from './listener.js';
 import { type Settings, settingsOf, type TcpOptions } from './options.js';
 import { Peer } from './peer.js';
-import { Rivals } from './rivals.js';
 import { Certificates } from './tls.js';
-import { Visitors } from './visitors.js';
-import { type Frame, FrameInPieces, WireError, writeHello } from './wire.js';
+import { TcpTransportContext } from './transport-context.js';
+import { type Frame, SegmentedFrame, WireError, writeHello } from './wire.js';
 
 /** The sockets that `unwrap()` returns. Reading from or writing to them breaks the transport. */
 export interface TcpSockets {
@@ -43,22 +43,22 @@ export class TcpTransport implements Transport {
   readonly self: string;
   readonly #settings: Settings;
   readonly #outlets: Outlets;
-  readonly #common: Common;
+  readonly #tcpTransportContext: TcpTransportContext;
   /** Outbound connections to the known nodes. */
   readonly #peers = new Map<string, Peer>();
   /** Inbound connections from nodes, whether known or not. */
-  readonly #callers = new Visitors((connection) => !this.#rivals.doubts(connection));
-  readonly #clients = new Visitors();
-  readonly #rivals = new Rivals(
+  readonly #callers = new InboundConnections((connection) => !this.#duplicateNodeDetector.doubts(connection));
+  readonly #clients = new InboundConnections();
+  readonly #duplicateNodeDetector = new DuplicateNodeDetector(
     (frame, connection) => this.#deliver(frame, connection),
     (connection, first) => this.#refuseTwin(connection, first),
   );
-  readonly #inquiries: Inquiries;
+  readonly #identityProbe: IdentityProbe;
   /** The connection whose frame is being delivered. */
   #speaking: Connection | undefined;
   /** This node's address in its previous incarnation. */
   #before: Endpoint | undefined;
-  #port: Port | undefined;
+  #listener: Listener | undefined;
   /** The listening port number, known once the transport has started. */
   #number = 0;
   #heartbeat: ReturnType<typeof setInterval> | undefined;
@@ -87,8 +87,8 @@ export class TcpTransport implements Transport {
         // Attach the reload error to the first certificate only, so that it is reported once.
         return notReplaced === undefined ? current : current.map((each, i) => (i === 0 ? { ...each, notReplaced } : each));
       };
-    this.#common = new Common({ cluster, hello, limits, certificates, tally: this.#outlets.tally, logger });
-    this.#inquiries = new Inquiries(this.#common);
+    this.#tcpTransportContext = new TcpTransportContext({ cluster, hello, limits, certificates, tally: this.#outlets.tally, logger });
+    this.#identityProbe = new IdentityProbe(this.#tcpTransportContext);
     for (const [node, endpoint] of peers) this.#meet(node, endpoint);
     this.kind = certificates === undefined ? 'TCP' : 'TCP with TLS';
     this.capabilities = { maxFrameBytes: limits.maxFrameBytes, clients: true, tellsPeers: true };
@@ -100,11 +100,11 @@ export class TcpTransport implements Transport {
   get reachedAt(): string | undefined {
     const { here } = this.#settings;
     const endpoint = here && { host: here.host, port: here.port || this.#number };
-    return endpoint && isConnectable(endpoint) ? textOf(endpoint) : undefined;
+    return endpoint && isConnectable(endpoint) ? formatEndpoint(endpoint) : undefined;
   }
 
   wasAt(at: string): void {
-    this.#before = endpointIn(at);
+    this.#before = parseEndpoint(at);
   }
 
   /**
@@ -120,7 +120,7 @@ export class TcpTransport implements Transport {
   }
 
   sendPieces(node: string, pieces: readonly Uint8Array[]): boolean {
-    return this.#send(node, new FrameInPieces(pieces));
+    return this.#send(node, new SegmentedFrame(pieces));
   }
 
   answer(frame: Uint8Array): boolean {
@@ -128,11 +128,11 @@ export class TcpTransport implements Transport {
   }
 
   reach(node: string, at: string): void {
-    const endpoint = addressIn(at);
+    const endpoint = parseAddress(at);
     const known = this.#peers.get(node);
-    if (node === this.self || (known !== undefined && textOf(known.endpoint) === textOf(endpoint))) return;
+    if (node === this.self || (known !== undefined && formatEndpoint(known.endpoint) === formatEndpoint(endpoint))) return;
     const waiting = known?.close() ?? [];
-    if (known?.connected) this.#outlets.tell({ status: 'disconnected', node, reason: `it is at ${textOf(endpoint)} now` });
+    if (known?.connected) this.#outlets.tell({ status: 'disconnected', node, reason: `it is at ${formatEndpoint(endpoint)} now` });
     const peer = this.#meet(node, endpoint);
     for (const frame of waiting) peer.send(frame);
     if (this.#heartbeat !== undefined) peer.dial();
@@ -143,24 +143,24 @@ export class TcpTransport implements Transport {
     this.#peers.delete(node);
     this.#callers.forget(node);
     this.#clients.forget(node);
-    this.#common.parts.tally.forget(node);
+    this.#tcpTransportContext.parts.tally.forget(node);
   }
 
   async whoIs(at: string): Promise<string> {
-    const endpoint = addressIn(at);
+    const endpoint = parseAddress(at);
     if (!this.#lifetime.running) throw new StoppedError('NOT_RUNNING', 'this transport asks nobody: it is not started, or stopped');
-    return this.#inquiries.ask(endpoint);
+    return this.#identityProbe.ask(endpoint);
   }
 
   stop(): Promise<void> {
     // Abort probes first, because `start` may still be waiting for an endpoint that accepts connections but never responds.
-    this.#inquiries.close();
+    this.#identityProbe.close();
     return this.#lifetime.stop();
   }
 
   unwrap(): TcpSockets {
-    const connections = [...this.#common.connections].map(({ socket }) => socket);
-    return { ...(this.#port && { server: this.#port.server }), connections };
+    const connections = [...this.#tcpTransportContext.connections].map(({ socket }) => socket);
+    return { ...(this.#listener && { server: this.#listener.server }), connections };
   }
 
   #send(node: string, frame: Frame): boolean {
@@ -169,12 +169,15 @@ export class TcpTransport implements Transport {
     const to = peer?.connected ? peer : (this.#callers.get(node) ?? peer);
     const fits = frame.length <= this.capabilities.maxFrameBytes;
     const sent = fits ? (to === undefined ? this.#clients.sendAll(node, frame) : to.send(frame)) : undefined;
-    if (sent === undefined) this.#common.parts.tally.dropped(node, fits ? 'unknown node' : 'frame too large');
+    if (sent === undefined) this.#tcpTransportContext.parts.tally.dropped(node, fits ? 'unknown node' : 'frame too large');
     return sent ?? false;
   }
 
   #meet(node: string, endpoint: Endpoint): Peer {
-    const peer = new Peer(node, endpoint, this.#common, { status: (status) => this.#outlets.tell(status), frame: this.#frame });
+    const peer = new Peer(node, endpoint, this.#tcpTransportContext, {
+      status: (status) => this.#outlets.tell(status),
+      frame: this.#frame,
+    });
     this.#peers.set(node, peer);
     return peer;
   }
@@ -184,48 +187,48 @@ export class TcpTransport implements Transport {
     if (listen !== undefined) {
       // Probe before listening, because otherwise the probe could reach this node itself.
       const twin = await this.#twin();
-      this.#port = await Port.open(listen, {
+      this.#listener = await Listener.open(listen, {
         maxConnections: limits.maxConnections,
-        certificates: this.#common.parts.certificates,
-        patience: SILENT_HEARTBEATS * limits.heartbeat,
+        certificates: this.#tcpTransportContext.parts.certificates,
+        patience: MAX_SILENT_HEARTBEATS * limits.heartbeat,
         accept: (socket) => this.#accept(socket),
-        refused: (reason) => this.#common.refused(reason),
+        refused: (reason) => this.#tcpTransportContext.refused(reason),
       });
-      if (twin !== undefined) throw runsAlready(this.self, textOf(twin));
-      this.#number = this.#port.number;
-      this.#outlets.tell({ status: 'listening', at: textOf({ host: listen.host, port: this.#number }) });
+      if (twin !== undefined) throw runsAlready(this.self, formatEndpoint(twin));
+      this.#number = this.#listener.number;
+      this.#outlets.tell({ status: 'listening', at: formatEndpoint({ host: listen.host, port: this.#number }) });
     }
     if (this.#lifetime.stopped) return;
     for (const peer of this.#peers.values()) peer.dial();
     this.#heartbeat = setInterval(() => {
-      for (const connection of this.#common.connections) connection.beat();
-      this.#rivals.beat();
+      for (const connection of this.#tcpTransportContext.connections) connection.beat();
+      this.#duplicateNodeDetector.beat();
     }, limits.heartbeat);
   }
 
   /** Returns the endpoint at which another node with this name is running, if any. */
   async #twin(): Promise<Endpoint | undefined> {
     const { here } = this.#settings;
-    const isHere = this.#before !== undefined && here !== undefined && textOf(here) === textOf(this.#before);
+    const isHere = this.#before !== undefined && here !== undefined && formatEndpoint(here) === formatEndpoint(this.#before);
     const places = [here, isHere ? undefined : this.#before].filter((each) => each !== undefined && isConnectable(each)) as Endpoint[];
-    const isUp = await Promise.all(places.map((each) => this.#inquiries.isUp(this.self, each)));
+    const isUp = await Promise.all(places.map((each) => this.#identityProbe.isUp(this.self, each)));
     return places[isUp.indexOf(true)];
   }
 
   #accept(socket: Socket): void {
     let left = (): void => {};
-    const connection = new Connection(socket, `from ${socket.remoteAddress}`, this.#common, {
+    const connection = new Connection(socket, `from ${socket.remoteAddress}`, this.#tcpTransportContext, {
       hello: ({ node, kind }) => {
         const peer = this.#peers.get(node);
         if (node === this.self) throw new WireError(`it has this node's own id, ${node}`);
         if (kind === 'client' && peer !== undefined) throw new WireError(`a client has the id of node ${node}; give it another`);
         const visitors = kind === 'client' ? this.#clients : this.#callers;
         const first = kind === 'client' ? undefined : visitors.first(node);
-        if (first !== undefined) this.#rivals.came(connection, first);
+        if (first !== undefined) this.#duplicateNodeDetector.came(connection, first);
         visitors.came(node, connection);
         left = () => {
           visitors.left(node, connection);
-          this.#rivals.left(connection);
+          this.#duplicateNodeDetector.left(connection);
         };
         // The node is back up, so reconnect now instead of waiting for the backoff.
         peer?.dial();
@@ -239,12 +242,12 @@ export class TcpTransport implements Transport {
   #refuseTwin(connection: Connection, first: Connection): void {
     const { node = '' } = first;
     const peer = this.#peers.get(node);
-    const at = peer?.connected ? textOf(peer.endpoint) : String(first.socket.remoteAddress);
+    const at = peer?.connected ? formatEndpoint(peer.endpoint) : String(first.socket.remoteAddress);
     connection.refuse(runsAlready(node, at).message);
   }
 
   readonly #frame = (frame: Uint8Array, connection: Connection): void => {
-    if (!this.#rivals.holds(frame, connection)) this.#deliver(frame, connection);
+    if (!this.#duplicateNodeDetector.holds(frame, connection)) this.#deliver(frame, connection);
   };
 
   #deliver(frame: Uint8Array, connection: Connection): void {
@@ -258,8 +261,8 @@ export class TcpTransport implements Transport {
     clearInterval(this.#heartbeat);
     this.#heartbeat = undefined;
     for (const peer of this.#peers.values()) peer.close();
-    const closed = this.#port?.close();
-    await Promise.all([...this.#common.connections].map((connection) => connection.close()));
+    const closed = this.#listener?.close();
+    await Promise.all([...this.#tcpTransportContext.connections].map((connection) => connection.close()));
     await closed;
     this.#outlets.close();
   }

@@ -2,9 +2,9 @@
 const NOT_TLS: readonly (string | undefined)[] = ['ERR_SSL_WRONG_VERSION_NUMBER', 'ERR_SSL_PACKET_LENGTH_TOO_LONG', 'ERR_SSL_HTTP_REQUEST'];
 
 /** True if the error means that the remote end does not use TLS. */
-export const isPlain = ({ code }: NodeJS.ErrnoException): boolean => NOT_TLS.includes(code);
+export const isPlaintextPeerError = ({ code }: NodeJS.ErrnoException): boolean => NOT_TLS.includes(code);
 
-export const ALL_OR_NONE = 'all nodes and clients have it, or none';
+export const TLS_MISMATCH_ADVICE = 'all nodes and clients have it, or none';
 
 /** Returns a human-readable reason. The raw message of an OpenSSL error names source files and ends with a newline. */
-export const wordsOf = (error: Error & { readonly reason?: string }): string => error.reason ?? error.message.trim();
+export const describeTlsError = (error: Error & { readonly reason?: string }): string => error.reason ?? error.message.trim();

@@ -18,7 +18,7 @@ export interface TcpTls {
   readonly ca: string | Buffer;
 }
 
-const PARTS = ['key', 'cert', 'ca'] as const;
+const TLS_FIELDS = ['key', 'cert', 'ca'] as const;
 
 /** Normalizes PEM data that an editor saved with a byte order mark or as UTF-16. Missing fields stay missing. */
 const plain = (given: TcpTls): TcpTls => {
@@ -28,7 +28,7 @@ const plain = (given: TcpTls): TcpTls => {
 };
 
 const checked = (given: TcpTls): TcpTls => {
-  for (const part of PARTS) {
+  for (const part of TLS_FIELDS) {
     const found: unknown = given?.[part];
     // Require all three, because without `ca` Node would trust all public certificate authorities.
     if ((typeof found !== 'string' && !Buffer.isBuffer(found)) || found.length === 0)
@@ -55,7 +55,7 @@ const checked = (given: TcpTls): TcpTls => {
 };
 
 const isSame = (one: TcpTls | undefined, other: TcpTls): boolean =>
-  PARTS.every((part) => Buffer.from(one?.[part] ?? '').equals(Buffer.from(other[part])));
+  TLS_FIELDS.every((part) => Buffer.from(one?.[part] ?? '').equals(Buffer.from(other[part])));
 
 /** Provides the current TLS certificates, and reloads them when they change. */
 export class Certificates {

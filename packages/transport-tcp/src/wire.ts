@@ -11,17 +11,17 @@ import { isPlainName } from '@synod/core/transport';
  * values, which are the frame's length, the fragment's offset, and the fragment's length. Fragments are sent only to peers that announce
  * support in their hello.
  */
-export const HEARTBEAT = 0xffffffff;
+export const HEARTBEAT_MARKER = 0xffffffff;
 /** Length prefix that marks a fragment of a large frame. */
-export const PART = 0xfffffffe;
+export const FRAGMENT_MARKER = 0xfffffffe;
 /** Size in bytes of a fragment header. */
-export const PART_HEAD = 16;
+export const FRAGMENT_HEADER_BYTES = 16;
 
 /** A frame, either contiguous or split across several buffers. */
-export type Frame = Uint8Array | FrameInPieces;
+export type Frame = Uint8Array | SegmentedFrame;
 
 /** A large frame that consists of several buffers. */
-export class FrameInPieces {
+export class SegmentedFrame {
   readonly length: number;
 
   constructor(readonly pieces: readonly Uint8Array[]) {
@@ -41,13 +41,13 @@ export class FrameInPieces {
 }
 
 const VERSION = 'synod-tcp/2';
-export const UNKNOWN = `it does not speak ${VERSION}: another program is there, or a node with another transport`;
+export const UNKNOWN_PROTOCOL_REASON = `it does not speak ${VERSION}: another program is there, or a node with another transport`;
 export const PREFIX_BYTES = 4;
 /** Max size in bytes of a hello. No larger frame is accepted before the hello. */
 export const MAX_HELLO_BYTES = 1_024;
 
 /** Upper bound of any node's frame size limit. A larger length prefix is a protocol error. */
-export const MOST_FRAME_BYTES = 1024 ** 3;
+export const MAX_WIRE_FRAME_BYTES = 1024 ** 3;
 
 /** The received data is not in this transport's protocol, or is not meant for this node. */
 export class WireError extends Error {}
@@ -59,9 +59,9 @@ export const prefix = (length: number): Buffer => {
 };
 
 /** Returns the header of the fragment that holds bytes `[start, end)` of a frame. */
-export const partHead = (length: number, start: number, end: number): Buffer => {
-  const bytes = Buffer.allocUnsafe(PART_HEAD);
-  for (const [i, value] of [PART, length, start, end - start].entries()) bytes.writeUInt32BE(value, 4 * i);
+export const fragmentHeader = (length: number, start: number, end: number): Buffer => {
+  const bytes = Buffer.allocUnsafe(FRAGMENT_HEADER_BYTES);
+  for (const [i, value] of [FRAGMENT_MARKER, length, start, end - start].entries()) bytes.writeUInt32BE(value, 4 * i);
   return bytes;
 };
 
@@ -77,15 +77,15 @@ export const prefixed = (frame: Uint8Array): Buffer => {
  * Prefix of a refusal message, which is sent in place of a frame to explain why the connection is closing. Versions without it see a
  * malformed frame.
  */
-const REFUSAL = `${VERSION} refused: `;
+const REFUSAL_PREFIX = `${VERSION} refused: `;
 
-export const writeRefusal = (reason: string): Buffer => prefixed(Buffer.from(`${REFUSAL}${reason}`));
+export const writeRefusal = (reason: string): Buffer => prefixed(Buffer.from(`${REFUSAL_PREFIX}${reason}`));
 
 /** Throws `WireError` with the remote end's reason if the frame is a refusal message. */
 export const checkRefusal = (frame: Uint8Array): void => {
-  if (frame[0] !== REFUSAL.charCodeAt(0) || frame.length > MAX_HELLO_BYTES) return;
+  if (frame[0] !== REFUSAL_PREFIX.charCodeAt(0) || frame.length > MAX_HELLO_BYTES) return;
   const text = Buffer.from(frame).toString();
-  if (text.startsWith(REFUSAL)) throw new WireError(text.slice(REFUSAL.length));
+  if (text.startsWith(REFUSAL_PREFIX)) throw new WireError(text.slice(REFUSAL_PREFIX.length));
 };
 
 /** The handshake message, which identifies the sender. */
@@ -97,14 +97,14 @@ export interface Hello {
   readonly takesParts?: boolean;
 }
 
-const TAKES_PARTS = 'parts';
+const FRAGMENTS_CAPABILITY = 'parts';
 
 /**
  * Encodes a hello: one line each for the version, node name and kind, then the cluster name. Later versions may append words to the kind
  * line.
  */
 export const writeHello = ({ node, kind, takesParts }: Hello, cluster: string): Uint8Array => {
-  const hello = Buffer.from(`${VERSION}\n${node}\n${kind}${takesParts ? ` ${TAKES_PARTS}` : ''}\n${cluster}`);
+  const hello = Buffer.from(`${VERSION}\n${node}\n${kind}${takesParts ? ` ${FRAGMENTS_CAPABILITY}` : ''}\n${cluster}`);
   if (hello.length > MAX_HELLO_BYTES)
     throw new ConfigurationError('BAD_OPTION', `tcpTransport: the cluster's name has ${cluster.length} characters; take a shorter one`);
   return hello;
@@ -113,9 +113,9 @@ export const writeHello = ({ node, kind, takesParts }: Hello, cluster: string): 
 /** Decodes a hello. Throws `WireError` if it is invalid or from another cluster. */
 export const readHello = (hello: Uint8Array, cluster: string): Hello => {
   const [version, node = '', kind = '', ...name] = Buffer.from(hello).toString().split('\n');
-  if (version !== VERSION) throw new WireError(UNKNOWN);
+  if (version !== VERSION) throw new WireError(UNKNOWN_PROTOCOL_REASON);
   if (name.join('\n') !== cluster) throw new WireError('it is of another cluster');
   if (!isPlainName(node)) throw new WireError('it has no valid node id');
   const [what, ...more] = kind.split(' ');
-  return { node, kind: what === 'client' ? 'client' : 'node', ...(more.includes(TAKES_PARTS) && { takesParts: true }) };
+  return { node, kind: what === 'client' ? 'client' : 'node', ...(more.includes(FRAGMENTS_CAPABILITY) && { takesParts: true }) };
 };

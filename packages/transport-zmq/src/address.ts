@@ -4,26 +4,26 @@ import { endpointAt, hostAndPort, isConnectable, isWildcard } from './endpoint.j
 import type { ZmqServerOptions } from './options.js';
 
 /** Selects one of an address's two endpoints: nodes connect to `bind`, and clients to `door`. */
-export type Caller = 'node' | 'client';
+export type CallerKind = 'node' | 'client';
 
-const MAX_BYTES = 1_024;
+const MAX_ADDRESS_BYTES = 1_024;
 /** Suffixes that follow the node endpoint in an advertised address. A manually entered address has neither. */
-const DOOR = ' door ';
-const NO_DOOR = ' no door';
+const CLIENT_ENDPOINT_SUFFIX = ' door ';
+const NO_CLIENT_ENDPOINT_SUFFIX = ' no door';
 const EXPECTED = 'tcp://<host>:<port>, tcp://[<IPv6>]:<port> or ipc://<path>, at which others can connect';
 
 /**
  * Returns the endpoint of an address that this kind of caller connects to, or undefined if the node has none for it. A single, manually
  * entered endpoint serves both kinds. Throws `SynodError` `BAD_ADDRESS`.
  */
-export const endpointIn = (address: string, caller: Caller): string | undefined => {
-  if (typeof address !== 'string' || Buffer.byteLength(address) > MAX_BYTES) throw badAddress(address, EXPECTED);
-  const hasDoor = !address.endsWith(NO_DOOR);
+export const endpointIn = (address: string, callerKind: CallerKind): string | undefined => {
+  if (typeof address !== 'string' || Buffer.byteLength(address) > MAX_ADDRESS_BYTES) throw badAddress(address, EXPECTED);
+  const hasDoor = !address.endsWith(NO_CLIENT_ENDPOINT_SUFFIX);
   const [forNodes = '', forClients = hasDoor ? forNodes : undefined] = hasDoor
-    ? address.split(DOOR, 2)
-    : [address.slice(0, -NO_DOOR.length)];
+    ? address.split(CLIENT_ENDPOINT_SUFFIX, 2)
+    : [address.slice(0, -NO_CLIENT_ENDPOINT_SUFFIX.length)];
   for (const endpoint of [forNodes, forClients ?? forNodes]) if (!isConnectable(endpoint)) throw badAddress(address, EXPECTED);
-  return caller === 'node' ? forNodes : forClients;
+  return callerKind === 'node' ? forNodes : forClients;
 };
 
 /** Returns the endpoint at which others reach a socket bound to `bound`; undefined while the host or port is unknown. */
@@ -36,35 +36,35 @@ const outside = (bound: string, host: string | undefined): string | undefined =>
 };
 
 /** The endpoints that a node has actually bound, once it is listening. */
-export interface Bound {
+export interface BoundEndpoints {
   readonly bind?: string | null | undefined;
   readonly door?: string | null | undefined;
 }
 
 /** Matches endpoints that fit in a control frame: up to 170 printable ASCII characters. */
-const SIGNALLED = /^[ -~]{1,170}$/;
+const ANNOUNCEABLE_ENDPOINT = /^[ -~]{1,170}$/;
 
 /** Returns this node's advertised endpoint, if it fits in a control frame. */
-export const signalledEndpoint = (options: ZmqServerOptions, self: string, bound: Bound): string | undefined => {
+export const announcedEndpoint = (options: ZmqServerOptions, self: string, bound: BoundEndpoints): string | undefined => {
   const endpoint = ownEndpoint(options, self, bound);
-  return endpoint !== undefined && SIGNALLED.test(endpoint) ? endpoint : undefined;
+  return endpoint !== undefined && ANNOUNCEABLE_ENDPOINT.test(endpoint) ? endpoint : undefined;
 };
 
 /**
  * Returns the endpoint at which other nodes reach this one: its own entry in `peers`, or else its bound endpoint, with `host` replacing a
  * wildcard.
  */
-const ownEndpoint = ({ bind, peers, host }: ZmqServerOptions, self: string, bound: Bound): string | undefined => {
+const ownEndpoint = ({ bind, peers, host }: ZmqServerOptions, self: string, bound: BoundEndpoints): string | undefined => {
   const said = peers?.[self];
   return said !== undefined && isConnectable(said) ? said : outside(bound.bind ?? bind, host);
 };
 
 /** Returns this node's advertised address, or undefined while it is unknown. */
-export const ownAddress = (options: ZmqServerOptions, self: string, bound: Bound = {}): string | undefined => {
+export const ownAddress = (options: ZmqServerOptions, self: string, bound: BoundEndpoints = {}): string | undefined => {
   const forNodes = ownEndpoint(options, self, bound);
   if (forNodes === undefined) return undefined;
-  if (options.door === undefined) return forNodes + NO_DOOR;
+  if (options.door === undefined) return forNodes + NO_CLIENT_ENDPOINT_SUFFIX;
   const door = outside(bound.door ?? options.door, options.host ?? hostAndPort(forNodes)?.host);
-  if (door !== undefined) return forNodes + DOOR + door;
-  return bound.door ? forNodes + NO_DOOR : undefined;
+  if (door !== undefined) return forNodes + CLIENT_ENDPOINT_SUFFIX + door;
+  return bound.door ? forNodes + NO_CLIENT_ENDPOINT_SUFFIX : undefined;
 };

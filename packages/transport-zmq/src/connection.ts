@@ -1,30 +1,30 @@
 import type { Logger } from '@synod/core';
 import type { TransportStatus } from '@synod/core/transport';
 import type { Event } from 'zeromq';
+import type { ConnectionMonitor } from './connection-monitor.js';
 import type { CurveKeys } from './curve.js';
+import { EndpointResolver } from './endpoint-resolver.js';
 import type { Outbox } from './outbox.js';
-import type { Pulse } from './pulse.js';
-import { Route } from './route.js';
-import { HANDSHAKE_TIMEOUT } from './sockets.js';
+import { HANDSHAKE_TIMEOUT_MS } from './sockets.js';
 import { Dealer, type Push } from './zeromq.js';
 
 /** Delay in ms before redialing a connection that ZeroMQ does not retry itself. */
-const REDIAL_DELAY = 1_000;
+const REDIAL_DELAY_MS = 1_000;
 
 /** Time in ms for which attempts must fail before a node is reported as unreachable. A node that is starting or restarting needs less. */
-const UNANSWERED = 2_000;
+const UNREACHABLE_AFTER_MS = 2_000;
 
 /**
  * An empty frame that registers a client with a node on connect, because the node that replies may not be the one that the client asked.
  */
-const HERE_I_AM = new Uint8Array();
+const CLIENT_HELLO_FRAME = new Uint8Array();
 
-export interface ConnectionParts {
+export interface ConnectionDependencies {
   readonly node: string;
   readonly endpoint: string;
   readonly socket: Push | Dealer;
   readonly outbox: Outbox;
-  readonly pulse: Pulse;
+  readonly pulse: ConnectionMonitor;
   /** Control frames sent on connect and then periodically: this node's endpoint, and a ping. */
   readonly greetings: readonly Uint8Array[];
   readonly curve: CurveKeys | undefined;
@@ -40,8 +40,8 @@ export interface ConnectionParts {
 export class Connection {
   readonly outbox: Outbox;
   readonly socket: Push | Dealer;
-  readonly #parts: ConnectionParts;
-  readonly #route: Route;
+  readonly #parts: ConnectionDependencies;
+  readonly #endpointResolver: EndpointResolver;
   /** The resolved endpoint that was passed to ZeroMQ, once there is one. */
   #at: string | undefined;
   /** The last reported reason why the node cannot be located. */
@@ -59,11 +59,11 @@ export class Connection {
   #redial: ReturnType<typeof setTimeout> | undefined;
   #closed = false;
 
-  constructor(parts: ConnectionParts) {
+  constructor(parts: ConnectionDependencies) {
     this.#parts = parts;
     this.socket = parts.socket;
     this.outbox = parts.outbox;
-    this.#route = new Route(parts.endpoint, {
+    this.#endpointResolver = new EndpointResolver(parts.endpoint, {
       found: (at) => {
         this.#hangUp();
         this.#at = at;
@@ -82,7 +82,7 @@ export class Connection {
   }
 
   connect(): void {
-    this.#route.open();
+    this.#endpointResolver.open();
   }
 
   /** Queues the greetings ahead of any frame, so that the node can reply to the very first one. */
@@ -93,7 +93,7 @@ export class Connection {
   /** Closes the connection and stops reporting status. Returns the queued frames. */
   close(): readonly Uint8Array[] {
     this.#closed = true;
-    this.#route.settled();
+    this.#endpointResolver.settled();
     this.#cancelRedial();
     return this.outbox.close();
   }
@@ -128,10 +128,10 @@ export class Connection {
       case 'handshake':
         this.#phase = 'connected';
         this.#lost = undefined;
-        this.#route.settled();
+        this.#endpointResolver.settled();
         this.#cancelRedial();
         this.outbox.connected();
-        if (this.socket instanceof Dealer) this.outbox.send(HERE_I_AM);
+        if (this.socket instanceof Dealer) this.outbox.send(CLIENT_HELLO_FRAME);
         this.#parts.pulse.begin(this.outbox.sent);
         this.#greet();
         return this.#parts.report({ status: 'connected', node: this.#parts.node });
@@ -145,7 +145,7 @@ export class Connection {
           this.#why = `${this.#parts.endpoint} ${this.#parts.curve ? 'has no' : 'wants'} CURVE`;
         return;
       case 'connect:retry':
-        this.#route.failed();
+        this.#endpointResolver.failed();
         if (!this.#keyFailed) this.#cancelRedial();
         this.#reachedNobody();
         return;
@@ -161,7 +161,7 @@ export class Connection {
   #reachedNobody(): void {
     const now = performance.now();
     this.#unanswered ??= now;
-    if (now - this.#unanswered < UNANSWERED) return;
+    if (now - this.#unanswered < UNREACHABLE_AFTER_MS) return;
     this.#unanswered = Number.POSITIVE_INFINITY;
     const { node, endpoint, report } = this.#parts;
     report({ status: 'disconnected', node, reason: `nobody answers at ${endpoint}` });
@@ -175,7 +175,7 @@ export class Connection {
     if (was === 'connected') {
       this.outbox.disconnected();
       report({ status: 'disconnected', node: node });
-    } else if (performance.now() - this.#reachedAt > 0.9 * HANDSHAKE_TIMEOUT) {
+    } else if (performance.now() - this.#reachedAt > 0.9 * HANDSHAKE_TIMEOUT_MS) {
       this.#tellLost(
         `somebody takes connections at ${endpoint}, and says nothing; if it is a node, its process is suspended, or has too much to do`,
       );
@@ -190,7 +190,7 @@ export class Connection {
     // ZeroMQ retries a broken connection, and emits an event for that. But it does not retry after a protocol error, such as a rejected
     // key, and it never tries another key.
     this.#keyFailed = was === 'reached' && keys.length > 1;
-    this.#redial ??= setTimeout(this.#again, REDIAL_DELAY).unref();
+    this.#redial ??= setTimeout(this.#again, REDIAL_DELAY_MS).unref();
   }
 
   /** Drops and redials a connection that ZeroMQ would keep open. */

@@ -2,16 +2,16 @@ import { type Logger, silentLogger } from '@synod/core';
 import { Signals, type Tally, type TransportStatus } from '@synod/core/transport';
 import type { Dealer } from 'zeromq';
 import { Connection } from './connection.js';
-import type { Ask, InquiryEvents } from './inquiries.js';
+import { ConnectionMonitor } from './connection-monitor.js';
+import { ANNOUNCE_ENDPOINT, IDENTITY_REQUEST, PING } from './control-frames.js';
+import type { ProbeEvents, SendProbe } from './identity-probe.js';
 import type { OpenSockets } from './open-sockets.js';
 import { Outbox } from './outbox.js';
-import { Pulse } from './pulse.js';
 import type { Refusals } from './refusals.js';
-import { HERE, QUESTION, WHO } from './signs.js';
-import { dealerSocket, pushSocket, type Shared } from './sockets.js';
+import { dealerSocket, pushSocket, type SocketSettings } from './sockets.js';
 
-export interface DialerParts {
-  readonly shared: Shared;
+export interface DialerDependencies {
+  readonly shared: SocketSettings;
   readonly self: string;
   readonly cluster: string;
   /** This node's advertised endpoint; undefined on a client. */
@@ -28,11 +28,11 @@ export interface DialerParts {
 
 /** Opens connections to other nodes, each with its own socket and queue. */
 export class Dialer {
-  readonly #parts: DialerParts;
+  readonly #parts: DialerDependencies;
   readonly #signals: Signals;
   #inquiries = 0;
 
-  constructor(parts: DialerParts) {
+  constructor(parts: DialerDependencies) {
     this.#parts = parts;
     this.#signals = new Signals(parts.self, parts.cluster);
   }
@@ -44,19 +44,19 @@ export class Dialer {
   readonly toCaller = (node: string, endpoint: string): Connection | undefined => this.#toNode(node, endpoint, () => {});
 
   /** Returns the probes that ask the node at an endpoint for its name: one for each key that it may have. */
-  waysTo(endpoint: string): readonly Ask[] {
+  waysTo(endpoint: string): readonly SendProbe[] {
     const { curve } = this.#parts.shared;
     if (curve === undefined) return [(number, events) => this.#ask(endpoint, [], number, events)];
     return [...curve.nodes.values()].flat().map((key) => (number, events) => this.#ask(endpoint, [key], number, events));
   }
 
-  #ask(endpoint: string, keys: readonly string[], number: string, events: InquiryEvents): Connection {
+  #ask(endpoint: string, keys: readonly string[], number: string, events: ProbeEvents): Connection {
     const { cluster, here, isClient, self } = this.#parts;
     // A client probes under a unique name, because the server would treat a second connection with the same name as a replacement for the
     // first.
     const name = isClient ? `${self.slice(0, 40)}-asks-${process.pid}-${++this.#inquiries}` : self;
     const signals = new Signals(name, cluster);
-    const question = signals.write(WHO, '', isClient ? number : `${number} ${here}`);
+    const question = signals.write(IDENTITY_REQUEST, '', isClient ? number : `${number} ${here}`);
     return this.#dial(endpoint, endpoint, { ...events, keys, signals, name, greetings: [question], logger: silentLogger });
   }
 
@@ -70,7 +70,10 @@ export class Dialer {
       refusals.tell(`to connect to ${node}: ${reason}`);
       return undefined;
     }
-    const greetings = [...(here === undefined ? [] : [this.#signals.write(HERE, node, here)]), this.#signals.write(QUESTION, node)];
+    const greetings = [
+      ...(here === undefined ? [] : [this.#signals.write(ANNOUNCE_ENDPOINT, node, here)]),
+      this.#signals.write(PING, node),
+    ];
     const refused = (said: string | undefined, guess: string) =>
       refusals.tell(`by ${node}: ${said ?? guess}`, '', curve && { key: curve.publicKey });
     return this.#dial(node, endpoint, { report, refused, keys, signals: this.#signals, name: self, greetings, logger });
@@ -79,7 +82,7 @@ export class Dialer {
   #dial(
     node: string,
     endpoint: string,
-    line: InquiryEvents & {
+    line: ProbeEvents & {
       readonly keys: readonly string[];
       readonly signals: Signals;
       readonly name: string;
@@ -93,7 +96,7 @@ export class Dialer {
     const socket = dealer ?? pushSocket(shared, endpoint);
     const { limits, curve } = shared;
     const outbox = new Outbox(node, socket, limits, tally);
-    const connection = new Connection({ ...heard, node, endpoint, socket, outbox, pulse: new Pulse(limits.heartbeat), curve });
+    const connection = new Connection({ ...heard, node, endpoint, socket, outbox, pulse: new ConnectionMonitor(limits.heartbeat), curve });
     sockets.watch(socket, connection.on);
     connection.connect();
     if (dealer !== undefined) read(dealer, signals);

@@ -4,12 +4,12 @@ import { ConfigurationError } from '@synod/core';
 /** How an endpoint is used. A wildcard address can be bound, but not connected to. */
 export type EndpointUse = 'bind' | 'connect';
 
-const FORMS = {
+const ENDPOINT_FORMATS = {
   bind: 'tcp://<address or *>:<port>, tcp://[<IPv6>]:<port> or ipc://<path>',
   connect: 'tcp://<host>:<port>, tcp://[<IPv6>]:<port> or ipc://<path>',
 };
 const TCP = /^tcp:\/\/(\*|\[[0-9A-Fa-f:.%\w]+\]|[A-Za-z0-9_.-]+):(\*|\d{1,5})$/;
-const ANY_ADDRESS = new Set(['*', '0.0.0.0', '[::]']);
+const WILDCARD_ADDRESSES = new Set(['*', '0.0.0.0', '[::]']);
 /** Max length in bytes of a UNIX domain socket path: `sun_path` without its terminating NUL. */
 const MAX_PATH_BYTES = 107;
 
@@ -18,7 +18,7 @@ const bad = (key: string, found: unknown, allowed: string): ConfigurationError =
 
 /** Validates an endpoint. Throws `ConfigurationError` `BAD_ENDPOINT`, naming `key`, the invalid value and the allowed forms. */
 export const checkEndpoint = (key: string, endpoint: unknown, use: EndpointUse): void => {
-  if (typeof endpoint !== 'string') throw bad(key, endpoint, FORMS[use]);
+  if (typeof endpoint !== 'string') throw bad(key, endpoint, ENDPOINT_FORMATS[use]);
   if (endpoint.startsWith('ipc://')) {
     const path = ipcPath(endpoint)!;
     if (path === '' || path === '*' || Buffer.byteLength(path) > MAX_PATH_BYTES)
@@ -26,9 +26,9 @@ export const checkEndpoint = (key: string, endpoint: unknown, use: EndpointUse):
     return;
   }
   const [, host, port] = TCP.exec(endpoint) ?? [];
-  if (host === undefined || port === undefined) throw bad(key, endpoint, FORMS[use]);
+  if (host === undefined || port === undefined) throw bad(key, endpoint, ENDPOINT_FORMATS[use]);
   if (port !== '*' && Number(port) > 65_535) throw bad(key, endpoint, 'a port up to 65535');
-  if (use === 'connect' && (ANY_ADDRESS.has(host) || port === '*' || Number(port) === 0))
+  if (use === 'connect' && (WILDCARD_ADDRESSES.has(host) || port === '*' || Number(port) === 0))
     throw bad(key, endpoint, 'one address and port that can be connected to, no wildcard');
 };
 
@@ -44,7 +44,7 @@ export const isConnectable = (endpoint: string): boolean => {
 export const endpointAt = (host: string, port: string): string => `tcp://${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
 
 /** True if a validated endpoint has a wildcard address. */
-export const isWildcard = (endpoint: string): boolean => ANY_ADDRESS.has(TCP.exec(endpoint)?.[1] ?? '');
+export const isWildcard = (endpoint: string): boolean => WILDCARD_ADDRESSES.has(TCP.exec(endpoint)?.[1] ?? '');
 
 /** Returns the path of an `ipc` endpoint, or undefined for any other endpoint. */
 export const ipcPath = (endpoint: string): string | undefined => (endpoint.startsWith('ipc://') ? endpoint.slice(6) : undefined);

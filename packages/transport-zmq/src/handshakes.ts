@@ -2,7 +2,7 @@ import type { Event } from 'zeromq';
 import type { CurveKeys } from './curve.js';
 
 /** Returns the reason why an inbound handshake failed. Undefined if the remote end's key was rejected, or it aborted the handshake. */
-export const whyNoHandshake = (event: Event, curve: CurveKeys | undefined): string | undefined => {
+export const handshakeFailureReason = (event: Event, curve: CurveKeys | undefined): string | undefined => {
   if (event.type !== 'handshake:error:protocol') return undefined;
   switch (event.error.code) {
     case 'ERR_ZMTP_MECHANISM_MISMATCH':
@@ -15,4 +15,4 @@ export const whyNoHandshake = (event: Event, curve: CurveKeys | undefined): stri
 };
 
 /** Socket events that are reported elsewhere: a failed bind by `start`, and a rejected key by the allow-list. */
-export const TOLD_ELSEWHERE = new Set<Event['type']>(['bind:error', 'handshake:error:auth']);
+export const EVENTS_REPORTED_ELSEWHERE = new Set<Event['type']>(['bind:error', 'handshake:error:auth']);

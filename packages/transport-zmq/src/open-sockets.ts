@@ -1,9 +1,9 @@
 import type { Logger } from '@synod/core';
 import type { Event, Socket } from 'zeromq';
-import { monitor } from './monitor.js';
+import { monitorSocket } from './socket-events.js';
 
 /** Max time in ms to wait for ZeroMQ's threads to close all sockets. It normally takes a few ms. */
-export const CLOSE_TIMEOUT = 2_000;
+export const CLOSE_TIMEOUT_MS = 2_000;
 
 /** Tracks a transport's sockets until they are fully gone. ZeroMQ releases a closed socket and its port asynchronously. */
 export class OpenSockets {
@@ -17,7 +17,7 @@ export class OpenSockets {
 
   /** Tracks a socket, and passes its events to `on`. */
   watch(socket: Socket, on: (event: Event) => void): void {
-    const closing = monitor(socket, on).then(
+    const closing = monitorSocket(socket, on).then(
       () => {
         this.#closing.delete(closing);
         return true;
@@ -34,7 +34,7 @@ export class OpenSockets {
   async gone(): Promise<boolean> {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const late = new Promise<false>((resolve) => {
-      timer = setTimeout(() => resolve(false), CLOSE_TIMEOUT);
+      timer = setTimeout(() => resolve(false), CLOSE_TIMEOUT_MS);
     });
     const gone = Promise.all(this.#closing).then((ends) => ends.every((gone) => gone));
     const done = await Promise.race([gone, late]);

@@ -83,7 +83,7 @@ const eachWithProtocol = (endpoints: unknown): unknown =>
  * Normalizes options written in the style of `tcpTransport`: renames `listen` to `bind`, and adds a missing `tcp://` to endpoints. Throws
  * `ConfigurationError`.
  */
-export const inOwnWords = (given: ZmqOptions | ZmqListenOptions): ZmqOptions => {
+export const normalizeOptions = (given: ZmqOptions | ZmqListenOptions): ZmqOptions => {
   const options = underOwnName<object>(given, 'bind', 'listen', (message) => refuse('BAD_OPTION', message));
   const worded = Object.entries(options).map(([name, value]) => {
     if (name === 'bind' || name === 'door') return [name, withProtocol(value)];

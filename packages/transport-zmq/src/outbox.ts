@@ -2,10 +2,10 @@ import type { Tally } from '@synod/core/transport';
 import type { Dealer, Push } from 'zeromq';
 
 /** Max frames queued for a disconnected peer: enough to cover connection setup, and few enough not to go stale. */
-const ABSENT_FRAMES = 64;
+const MAX_DISCONNECTED_FRAMES = 64;
 
 /** Delay in ms before retrying a send on a connected socket that was full, unless an event triggers the retry earlier. */
-const RETRY_DELAY = 2;
+const SEND_RETRY_DELAY_MS = 2;
 
 export interface OutboxBounds {
   readonly queueFrames: number;
@@ -88,7 +88,11 @@ export class Outbox {
 
   #dropStale(): void {
     let count = 0;
-    for (; this.#queue.length > Math.min(ABSENT_FRAMES, this.#bounds.queueFrames) || this.#queuedBytes > this.#bounds.queueBytes; count++)
+    for (
+      ;
+      this.#queue.length > Math.min(MAX_DISCONNECTED_FRAMES, this.#bounds.queueFrames) || this.#queuedBytes > this.#bounds.queueBytes;
+      count++
+    )
       this.#queuedBytes -= this.#queue.shift()!.length;
     if (count > 0) this.#tally.dropped(this.#node, 'not connected', count);
   }
@@ -115,7 +119,7 @@ export class Outbox {
     if (this.#closed) return;
     if (error.code === 'EAGAIN') {
       this.#stuck = true;
-      if (this.#connected) this.#retry = setTimeout(this.#again, RETRY_DELAY).unref();
+      if (this.#connected) this.#retry = setTimeout(this.#again, SEND_RETRY_DELAY_MS).unref();
       return;
     }
     this.#tally.dropped(this.#node, `the socket failed: ${error.code}`);

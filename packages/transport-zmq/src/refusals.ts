@@ -2,7 +2,7 @@ import type { Logger } from '@synod/core';
 import type { Tally } from '@synod/core/transport';
 
 /** Max number of distinct refusals to log, since an unknown client may keep connecting with new keys. */
-const MAX_LINES = 1_000;
+const MAX_LOGGED_REFUSALS = 1_000;
 
 /** Records refusals by and of this transport. Each is counted, but logged only once, because a refused peer retries forever. */
 export class Refusals {
@@ -19,10 +19,10 @@ export class Refusals {
   tell(reason: string, who = '', details?: object): void {
     this.#tally.refused(reason);
     const line = `${reason} ${who}`;
-    if (this.#logged.has(line) || this.#logged.size >= MAX_LINES) return;
+    if (this.#logged.has(line) || this.#logged.size >= MAX_LOGGED_REFUSALS) return;
     this.#logged.add(line);
     this.#logger.warn(`transport-zmq: refused ${reason}`, details);
-    if (this.#logged.size === MAX_LINES)
-      this.#logger.warn(`transport-zmq: ${MAX_LINES} refusals were logged; from here on they are only counted, on status$`);
+    if (this.#logged.size === MAX_LOGGED_REFUSALS)
+      this.#logger.warn(`transport-zmq: ${MAX_LOGGED_REFUSALS} refusals were logged; from here on they are only counted, on status$`);
   }
 }

@@ -4,33 +4,33 @@ import { SynodError } from '@synod/core';
 import type { CurveKeys } from './curve.js';
 import { ipcPath, isIpv6 } from './endpoint.js';
 import type { ZmqLimits } from './options.js';
-import type { Entrance } from './zap.js';
+import type { ZapDomain } from './zap.js';
 import { Context, Dealer, Pull, Push, Router } from './zeromq.js';
 
 /**
  * Max frames per connection between this transport's queue and the network. ZeroMQ limits only the count, so a stalled peer holds this many
  * frames plus `queueBytes`. Below 256, waiting for the I/O thread costs throughput (measured: a sixth of 40,000 frames per second at 128).
  */
-const SEND_HIGH_WATER_MARK = 256;
-const RECEIVE_HIGH_WATER_MARK = 64;
+const SEND_HIGH_WATER_FRAMES = 256;
+const RECEIVE_HIGH_WATER_FRAMES = 64;
 /**
  * Max frames that ZeroMQ queues per client. The `door` socket has no application queue in front of it, so that one slow client cannot block
  * the others.
  */
-const CLIENT_HIGH_WATER_MARK = 1_000;
-const MIN_RECONNECT = 20;
-const MAX_RECONNECT = 1_000;
+const CLIENT_HIGH_WATER_FRAMES = 1_000;
+const MIN_RECONNECT_DELAY_MS = 20;
+const MAX_RECONNECT_DELAY_MS = 1_000;
 /** Handshake timeout in ms, after which ZeroMQ closes the connection. */
-export const HANDSHAKE_TIMEOUT = 5_000;
-const SILENT_HEARTBEATS = 5;
-const SECOND = 1_000;
+export const HANDSHAKE_TIMEOUT_MS = 5_000;
+const MAX_SILENT_HEARTBEATS = 5;
+const SECOND_MS = 1_000;
 /** Bytes that CURVE adds to a message: command name, nonce, authenticator and flags. */
-const CURVE_BYTES = 33;
+const CURVE_OVERHEAD_BYTES = 33;
 /**
  * Lower bound for ZeroMQ's message size limit. ZeroMQ silently closes a connection that carries a longer message. So frames up to the
  * default max size are let through, and a node with a lower limit can report them itself.
  */
-const LEAST_MESSAGE_LIMIT = 16 * 1024 * 1024;
+const MIN_MESSAGE_LIMIT_BYTES = 16 * 1024 * 1024;
 
 /** Pool of unused contexts. A context's threads live until the process exits, so a new transport reuses the context of a stopped one. */
 const idleContexts: Context[] = [];
@@ -46,7 +46,7 @@ export const returnContext = (context: Context): void => {
 };
 
 /** Settings shared by all sockets of a transport. */
-export interface Shared {
+export interface SocketSettings {
   readonly context: Context;
   readonly limits: Required<ZmqLimits>;
   readonly curve: CurveKeys | undefined;
@@ -61,54 +61,55 @@ export interface Shared {
  * is busy or stalled, or when a client reconnects under the same name.
  */
 const alive = (heartbeat: number) => {
-  const seconds = Math.max(1, Math.round(heartbeat / SECOND));
+  const seconds = Math.max(1, Math.round(heartbeat / SECOND_MS));
   return {
     tcpKeepalive: 1,
     tcpKeepaliveIdle: seconds,
     tcpKeepaliveInterval: seconds,
-    tcpKeepaliveCount: SILENT_HEARTBEATS,
-    tcpMaxRetransmitTimeout: heartbeat * SILENT_HEARTBEATS,
+    tcpKeepaliveCount: MAX_SILENT_HEARTBEATS,
+    tcpMaxRetransmitTimeout: heartbeat * MAX_SILENT_HEARTBEATS,
   };
 };
 
-const common = ({ context, limits: { maxFrameBytes, heartbeat }, curve }: Shared, endpoint: string) => ({
+const common = ({ context, limits: { maxFrameBytes, heartbeat }, curve }: SocketSettings, endpoint: string) => ({
   context,
   linger: 0,
   ipv6: isIpv6(endpoint),
-  maxMessageSize: Math.max(maxFrameBytes, LEAST_MESSAGE_LIMIT) + (curve === undefined ? 0 : CURVE_BYTES),
-  handshakeInterval: HANDSHAKE_TIMEOUT,
+  maxMessageSize: Math.max(maxFrameBytes, MIN_MESSAGE_LIMIT_BYTES) + (curve === undefined ? 0 : CURVE_OVERHEAD_BYTES),
+  handshakeInterval: HANDSHAKE_TIMEOUT_MS,
   ...alive(heartbeat),
 });
 
 /** Returns the options for outbound sockets. The remote node's key is set separately, before connecting. */
-const connecting = ({ curve }: Shared) => ({
+const connecting = ({ curve }: SocketSettings) => ({
   // Without this, ZeroMQ queues frames for disconnected peers and later delivers stale ones.
   immediate: true,
-  sendHighWaterMark: SEND_HIGH_WATER_MARK,
-  reconnectInterval: MIN_RECONNECT,
-  reconnectMaxInterval: MAX_RECONNECT,
-  connectTimeout: HANDSHAKE_TIMEOUT,
+  sendHighWaterMark: SEND_HIGH_WATER_FRAMES,
+  reconnectInterval: MIN_RECONNECT_DELAY_MS,
+  reconnectMaxInterval: MAX_RECONNECT_DELAY_MS,
+  connectTimeout: HANDSHAKE_TIMEOUT_MS,
   ...(curve && { curvePublicKey: curve.publicKey, curveSecretKey: curve.secretKey }),
 });
 
-const accepting = ({ curve }: Shared, entrance: Entrance) => ({
+const accepting = ({ curve }: SocketSettings, entrance: ZapDomain) => ({
   backlog: 512,
-  receiveHighWaterMark: RECEIVE_HIGH_WATER_MARK,
+  receiveHighWaterMark: RECEIVE_HIGH_WATER_FRAMES,
   // A CURVE server accepts any key that its ZAP handler does not reject. `zapEnforceDomain` makes it reject all keys if there is no
   // handler.
   ...(curve && { curveServer: true, curveSecretKey: curve.secretKey, zapDomain: entrance, zapEnforceDomain: true }),
 });
 
-export const pullSocket = (shared: Shared, endpoint: string): Pull =>
-  new Pull({ ...common(shared, endpoint), ...accepting(shared, 'bind') });
+export const pullSocket = (socketSettings: SocketSettings, endpoint: string): Pull =>
+  new Pull({ ...common(socketSettings, endpoint), ...accepting(socketSettings, 'bind') });
 
-export const pushSocket = (shared: Shared, endpoint: string): Push => new Push({ ...common(shared, endpoint), ...connecting(shared) });
+export const pushSocket = (socketSettings: SocketSettings, endpoint: string): Push =>
+  new Push({ ...common(socketSettings, endpoint), ...connecting(socketSettings) });
 
-export const routerSocket = (shared: Shared, endpoint: string): Router =>
+export const routerSocket = (socketSettings: SocketSettings, endpoint: string): Router =>
   new Router({
-    ...common(shared, endpoint),
-    ...accepting(shared, 'door'),
-    sendHighWaterMark: CLIENT_HIGH_WATER_MARK,
+    ...common(socketSettings, endpoint),
+    ...accepting(socketSettings, 'door'),
+    sendHighWaterMark: CLIENT_HIGH_WATER_FRAMES,
     sendTimeout: 0,
     // Make a send to a disconnected client fail instead of dropping the frame silently.
     mandatory: true,
@@ -116,11 +117,11 @@ export const routerSocket = (shared: Shared, endpoint: string): Router =>
     handover: true,
   });
 
-export const dealerSocket = (shared: Shared, endpoint: string, self: string): Dealer =>
+export const dealerSocket = (socketSettings: SocketSettings, endpoint: string, self: string): Dealer =>
   new Dealer({
-    ...common(shared, endpoint),
-    ...connecting(shared),
-    receiveHighWaterMark: RECEIVE_HIGH_WATER_MARK,
+    ...common(socketSettings, endpoint),
+    ...connecting(socketSettings),
+    receiveHighWaterMark: RECEIVE_HIGH_WATER_FRAMES,
     // zeromq.js must not block on send for a socket that also receives: while polling for capacity it can lose the wake-up for a receive,
     // and the reply stays unread. With a timeout of 0 it rejects the send instead, and checks for input after every send.
     sendTimeout: 0,

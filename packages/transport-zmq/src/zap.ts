@@ -8,10 +8,10 @@ import { type Context, Router } from './zeromq.js';
 /** The endpoint at which ZeroMQ requests authorization of a key, once per handshake with any CURVE server in the context. */
 const ADDRESS = 'inproc://zeromq.zap.01';
 /** Delay in ms before retrying a failed receive. */
-const RETRY_DELAY = 100;
+const RECEIVE_RETRY_DELAY_MS = 100;
 
 /** The listening socket that a peer connects to. It is also the ZAP domain. */
-export type Entrance = 'bind' | 'door';
+export type ZapDomain = 'bind' | 'door';
 
 interface Verdict {
   readonly status: '200' | '400' | '500';
@@ -53,7 +53,7 @@ export class Zap {
       } catch (error) {
         if (socket.closed || (error as { code?: string }).code === 'EAGAIN') continue;
         this.#logger.error('transport-zmq: a request for authentication was lost', { error });
-        await delay(RETRY_DELAY, undefined, { ref: false });
+        await delay(RECEIVE_RETRY_DELAY_MS, undefined, { ref: false });
       }
   }
 
@@ -76,7 +76,7 @@ export class Zap {
     return { status: '400', text: 'this key may not come in here' };
   }
 
-  #whyNot(at: Entrance, key: string): string | undefined {
+  #whyNot(at: ZapDomain, key: string): string | undefined {
     const node = this.#nodes.get(key);
     if (at === 'bind') {
       if (node !== undefined) return undefined;

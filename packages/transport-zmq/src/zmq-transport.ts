@@ -10,18 +10,18 @@ import {
 } from '@synod/core/transport';
 import type { Observable } from 'rxjs';
 import type { Context, Dealer, Pull, Push, Router } from 'zeromq';
-import { Acquaintances } from './acquaintances.js';
-import { ownAddress, signalledEndpoint } from './address.js';
-import { Callers } from './callers.js';
+import { announcedEndpoint, ownAddress } from './address.js';
+import { ConnectionManager } from './connection-manager.js';
+import { PING_INTERVAL_HEARTBEATS } from './connection-monitor.js';
 import { type CurveKeys, checkCurve } from './curve.js';
 import { Dialer } from './dialer.js';
-import { Entrances } from './entrances.js';
-import { CLOSE_TIMEOUT, OpenSockets } from './open-sockets.js';
-import { checkOptions, inOwnWords, type ZmqLimits, type ZmqListenOptions, type ZmqOptions } from './options.js';
-import { PULSE_HEARTBEATS } from './pulse.js';
+import { Listeners } from './listeners.js';
+import { CLOSE_TIMEOUT_MS, OpenSockets } from './open-sockets.js';
+import { checkOptions, normalizeOptions, type ZmqLimits, type ZmqListenOptions, type ZmqOptions } from './options.js';
 import { frameOf, receive } from './receive.js';
 import { Refusals } from './refusals.js';
-import { returnContext, type Shared, takeContext } from './sockets.js';
+import { returnContext, type SocketSettings, takeContext } from './sockets.js';
+import { UnknownPeers } from './unknown-peers.js';
 
 /** The sockets that `unwrap()` returns. Sending on, receiving from or closing them breaks the transport. With CURVE, they hold its keys. */
 export interface ZmqSockets {
@@ -55,10 +55,10 @@ export class ZmqTransport implements Transport {
   readonly #logger: Logger;
   readonly #refusals: Refusals;
   readonly #sockets: OpenSockets;
-  readonly #others: Acquaintances;
+  readonly #others: ConnectionManager;
   #pulse: ReturnType<typeof setInterval> | undefined;
   #context: Context | undefined;
-  #entrances: Entrances | undefined;
+  #listeners: Listeners | undefined;
   readonly #lifetime = new Lifetime(
     () => this.#open(),
     () => this.#close(),
@@ -66,7 +66,7 @@ export class ZmqTransport implements Transport {
 
   /** Validates the options without opening any socket. Throws `ConfigurationError`, naming the invalid option. */
   constructor(identity: NodeIdentity, given: ZmqOptions | ZmqListenOptions, logger: Logger = silentLogger) {
-    const options = inOwnWords(given);
+    const options = normalizeOptions(given);
     this.#identity = identity;
     this.#options = options;
     this.#limits = checkOptions(options, identity);
@@ -78,7 +78,7 @@ export class ZmqTransport implements Transport {
     this.#tally = this.#outlets.tally;
     this.#refusals = new Refusals(this.#tally, logger);
     this.#sockets = new OpenSockets(logger);
-    this.#others = new Acquaintances(identity, options, this.#tally, this.#report);
+    this.#others = new ConnectionManager(identity, options, this.#tally, this.#report);
     const clients = options.door !== undefined || options.bind === undefined;
     this.capabilities = { maxFrameBytes: this.#limits.maxFrameBytes, clients, tellsPeers: true };
     this.inbound$ = this.#outlets.inbound$;
@@ -92,7 +92,7 @@ export class ZmqTransport implements Transport {
   /** This node's advertised address. Undefined on a client, and while the host or port is unknown: see the options `peers` and `host`. */
   get reachedAt(): string | undefined {
     const options = this.#options;
-    return options.bind === undefined ? undefined : ownAddress(options, this.#identity.self, this.#entrances?.bound);
+    return options.bind === undefined ? undefined : ownAddress(options, this.#identity.self, this.#listeners?.bound);
   }
 
   /** Starts the transport. If an endpoint cannot be bound, rejects with `SynodError` `BIND_FAILED` and leaves nothing open. */
@@ -128,7 +128,7 @@ export class ZmqTransport implements Transport {
   /** Returns the underlying ZeroMQ sockets. Throws `StoppedError` before `start` and after `stop`. */
   unwrap(): ZmqSockets {
     if (this.#context === undefined) throw new StoppedError('NOT_RUNNING', 'this transport has no sockets: it is not started, or stopped');
-    const { pull, router, zap } = this.#entrances ?? {};
+    const { pull, router, zap } = this.#listeners ?? {};
     return {
       context: this.#context,
       ...(pull && { pull }),
@@ -140,17 +140,17 @@ export class ZmqTransport implements Transport {
 
   async #open(): Promise<void> {
     const context = (this.#context = takeContext(this.#limits.ioThreads));
-    const shared: Shared = { context, limits: this.#limits, curve: this.#curve };
+    const shared: SocketSettings = { context, limits: this.#limits, curve: this.#curve };
     const { self, cluster } = this.#identity;
     const options = this.#options;
     const common = { shared, sockets: this.#sockets, tally: this.#tally, refusals: this.#refusals, logger: this.#logger };
     if (options.bind !== undefined) {
       const isNode = (name: string): boolean => name === self || this.#others.peers.has(name);
       const listening = (at: string): void => this.#report({ status: 'listening', at });
-      this.#entrances = new Entrances({ ...common, options, isNode, listening });
-      await this.#entrances.open();
+      this.#listeners = new Listeners({ ...common, options, isNode, listening });
+      await this.#listeners.open();
     }
-    const here = options.bind === undefined ? undefined : signalledEndpoint(options, self, this.#entrances?.bound ?? {});
+    const here = options.bind === undefined ? undefined : announcedEndpoint(options, self, this.#listeners?.bound ?? {});
     const dialer = new Dialer({
       ...common,
       self,
@@ -160,9 +160,9 @@ export class ZmqTransport implements Transport {
       report: this.#report,
       read: (dealer, signals) => void receive(dealer, frameOf(this.#tally), (frame) => this.#hear(frame, signals), this.#logger),
     });
-    this.#others.open({ dialer, callers: new Callers(dialer.toCaller), door: this.#entrances?.door, here });
-    this.#entrances?.read((frame) => this.#hear(frame));
-    this.#pulse = setInterval(() => this.#others.beat(), this.#limits.heartbeat * PULSE_HEARTBEATS);
+    this.#others.open({ dialer, callers: new UnknownPeers(dialer.toCaller), door: this.#listeners?.door, here });
+    this.#listeners?.read((frame) => this.#hear(frame));
+    this.#pulse = setInterval(() => this.#others.beat(), this.#limits.heartbeat * PING_INTERVAL_HEARTBEATS);
   }
 
   #hear(frame: Uint8Array, signals?: Signals): void {
@@ -174,10 +174,10 @@ export class ZmqTransport implements Transport {
   async #close(): Promise<void> {
     clearInterval(this.#pulse);
     this.#others.close();
-    this.#entrances?.close();
+    this.#listeners?.close();
     if (this.#context !== undefined) {
       if (await this.#sockets.gone()) returnContext(this.#context);
-      else this.#logger.warn(`transport-zmq: sockets are still open ${CLOSE_TIMEOUT} ms after stop`);
+      else this.#logger.warn(`transport-zmq: sockets are still open ${CLOSE_TIMEOUT_MS} ms after stop`);
     }
     this.#context = undefined;
     this.#outlets.close();

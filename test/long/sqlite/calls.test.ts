@@ -3,7 +3,7 @@ import type { Db, NamedCall, Reply } from '../../../packages/sqlite/dist/calls.j
 import { replyCodec } from '../../../packages/sqlite/dist/calls.js';
 import type { Statement } from '../../../packages/sqlite/dist/driver.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
-import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
+import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
 import { sqlite } from '../../../packages/sqlite/dist/sqlite.js';
 import { buildDriver } from './driver.js';
 
@@ -13,7 +13,7 @@ const TABLES = 'CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT)';
 
 /** A database in memory with this schema, whose one write does this. */
 const machineOf = (run: (db: Db, argument: never) => unknown, migrate = TABLES): ((argument?: unknown) => Reply) => {
-  const machine = new SqliteMachine([{ version: 1, migrate, write: { run }, read: {} }], new MemoryPlace(), () => {});
+  const machine = new SqliteMachine([{ version: 1, migrate, write: { run }, read: {} }], new MemoryDatabaseStore(), () => {});
   let index = 0;
   return (argument) =>
     replyCodec.decode(replyCodec.encode(machine.apply(['run', argument] as NamedCall, { index: index++, time: 1e12 }))) as Reply;
@@ -57,7 +57,11 @@ test.each([
 test('rows that a write or a read leaves unread hold up no later call', () => {
   const first = (db: Db): unknown => db.prepare('SELECT id FROM items ORDER BY id').pluck().iterate().next().value;
   const add = (db: Db): unknown => db.prepare('INSERT INTO items VALUES (NULL, 1), (NULL, 2)').run().changes && first(db);
-  const machine = new SqliteMachine([{ version: 1, migrate: TABLES, write: { add }, read: { first } }], new MemoryPlace(), () => {});
+  const machine = new SqliteMachine(
+    [{ version: 1, migrate: TABLES, write: { add }, read: { first } }],
+    new MemoryDatabaseStore(),
+    () => {},
+  );
   for (const index of [0, 1]) {
     expect(replyCodec.decode(replyCodec.encode(machine.apply(['add'], { index, time: 0 })))).toEqual({ value: 1 });
     expect(machine.query(['first'])).toBe(1);
@@ -125,7 +129,7 @@ test('an error of the user keeps its code', () => {
 test('of a schema that was changed, and not by a later version, an operator is told', () => {
   const said: string[] = [];
   const withSchema = (migrate: string): SqliteMachine =>
-    new SqliteMachine([{ version: 1, migrate, write: {}, read: {} }], new MemoryPlace(), (message) => said.push(message));
+    new SqliteMachine([{ version: 1, migrate, write: {}, read: {} }], new MemoryDatabaseStore(), (message) => said.push(message));
   const state = [...withSchema(TABLES).snapshot()];
   withSchema(`${TABLES.replaceAll(' ', '\n ')} ; -- the same`).restore(state);
   expect(said).toEqual([]);
@@ -139,7 +143,7 @@ test('an operator is told once of a call that holds up its node, and how to mend
     for (const end = performance.now() + ms; performance.now() < end; );
   };
   const rules = { version: 1, migrate: TABLES, write: { long: run }, read: { long: run } };
-  const machine = new SqliteMachine([rules], new MemoryPlace(), (message) => said.push(message));
+  const machine = new SqliteMachine([rules], new MemoryDatabaseStore(), (message) => said.push(message));
   for (const index of [0, 1]) machine.apply(['long', 201], { index, time: 0 });
   machine.query(['long', 201]);
   expect(said).toEqual([
@@ -227,7 +231,7 @@ test('a read may run a statement again while it goes through the rows of that', 
       yield* [id, ...below(db, id)];
   }
   const read = { all: (db: Db) => [...below(db, 0)] };
-  expect(new SqliteMachine([{ version: 1, migrate, write: {}, read }], new MemoryPlace(), () => {}).query(['all'])).toEqual([
+  expect(new SqliteMachine([{ version: 1, migrate, write: {}, read }], new MemoryDatabaseStore(), () => {}).query(['all'])).toEqual([
     1, 3, 4, 2, 5,
   ]);
 });

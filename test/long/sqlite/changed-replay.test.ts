@@ -5,8 +5,8 @@ import { sqlite } from '@synod/sqlite';
 import { fileStorage } from '@synod/storage-file';
 import { firstValueFrom, lastValueFrom } from 'rxjs';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { ChangedWrites } from '../../../packages/sqlite/dist/changed-writes.js';
-import { Directory } from '../../../packages/sqlite/dist/directory.js';
+import { ChangedWriteDetector } from '../../../packages/sqlite/dist/changed-write-detector.js';
+import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
@@ -63,8 +63,8 @@ test('after a crash, a write that has become stricter stops the node instead of 
   };
   const strict = [{ ...lenient[0], write: { pay: refuse } }] as const;
   const machineIn = (path: string, rules: typeof lenient, accepts = false): SqliteMachine => {
-    const changed = new ChangedWrites(join(path, 'writes.json'), rules, accepts);
-    const machine = new SqliteMachine(rules, new Directory(path), () => {}, undefined, changed);
+    const changed = new ChangedWriteDetector(join(path, 'writes.json'), rules, accepts);
+    const machine = new SqliteMachine(rules, new DirectoryStore(path), () => {}, undefined, changed);
     onTestFinished(() => machine.onDisk?.close());
     return machine;
   };

@@ -4,7 +4,7 @@ import { firstValueFrom } from 'rxjs';
 import { beforeAll, expect, test } from 'vitest';
 import { NO_FUNCTIONS } from '../../../packages/sqlite/dist/calls.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
-import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
+import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
 import { packTransactions } from '../../../packages/sqlite/dist/statements/entry.js';
 import { encodeArguments } from '../../../packages/sqlite/dist/statements/values.js';
 import { nodesWith } from './cluster.js';
@@ -58,7 +58,7 @@ test('a node whose schema differs stops, and one that only wrote it otherwise do
 test('replicas compare the stored values, and not the text of statements', () => {
   const digestAfter = (sql: string): string => {
     const write = { add: (db: Db) => db.prepare(sql).run().changes };
-    const machine = new SqliteMachine([{ ...same.versions[0], write }], new MemoryPlace(), () => {});
+    const machine = new SqliteMachine([{ ...same.versions[0], write }], new MemoryDatabaseStore(), () => {});
     const { batch } = machine.codecs.command;
     for (const call of batch?.decodeAll(batch.encodeAll([['add']])) ?? []) machine.apply(call, { index: 0, time: 0 });
     return machine.digest();
@@ -73,7 +73,7 @@ test('the result of an entry of statements depends on its rows, so busy replicas
     const statements = ['CREATE TABLE items (name)', `INSERT INTO items VALUES (${value})`].map((sql) => [sql, encodeArguments()] as const);
     const turn = { writer: 'a 1', seq: 1, base: 1, next: 'release', leaseMs: 1000, isolation: null } as const;
     const entry = { ...turn, ...packTransactions([[0, new Uint8Array(16), false, statements]]) };
-    return new SqliteMachine(NO_FUNCTIONS, new MemoryPlace(), () => {}).apply(entry, { index: 0, time: 0 }).bytes;
+    return new SqliteMachine(NO_FUNCTIONS, new MemoryDatabaseStore(), () => {}).apply(entry, { index: 0, time: 0 }).bytes;
   };
   expect(resultOf('1 + 1')).toEqual(resultOf('2'));
   expect(resultOf('3')).not.toEqual(resultOf('2'));

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, r
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Database } from '../../../packages/sqlite/dist/database.js';
-import { Directory } from '../../../packages/sqlite/dist/directory.js';
+import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import { connect, driverModule } from '../../../packages/sqlite/dist/driver.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { directory } from '../../support/machine.js';
@@ -19,7 +19,7 @@ const TOOL = `const loaded = require(process.argv[1]); const db = new (loaded.Da
 
 const write = (db: Database, slot: number): void => execute(db, slot, (tables) => tables.prepare('INSERT INTO items VALUES (?)').run(slot));
 
-const open = (place: Directory, pieces: Iterable<Uint8Array>): Database => {
+const open = (place: DirectoryStore, pieces: Iterable<Uint8Array>): Database => {
   const taken = place.take();
   for (const piece of pieces) taken.add(piece);
   return taken.open(...HOW);
@@ -28,7 +28,7 @@ const open = (place: Directory, pieces: Iterable<Uint8Array>): Database => {
 /** A node has ended with slots 0 to 7 in its database, and a checkpoint after the first. */
 const ended = async () => {
   const path = await directory();
-  const place = new Directory(path);
+  const place = new DirectoryStore(path);
   const db = place.begin(...HOW);
   write(db, 0);
   const checkpoint = place.onDisk.checkpoint(db);
@@ -42,13 +42,13 @@ test('a database that cannot be opened just now does not count as lost', async (
   const { path, file, checkpoint } = await ended();
   renameSync(file, join(path, 'aside'));
   mkdirSync(file);
-  expect(() => open(new Directory(path), [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_NOT_KEPT' }));
+  expect(() => open(new DirectoryStore(path), [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_NOT_KEPT' }));
 });
 
 test('a damaged database stays until a checkpoint names another', async () => {
   const { path, file, checkpoint } = await ended();
   writeFileSync(file, 'x'.repeat(8192));
-  const place = new Directory(path);
+  const place = new DirectoryStore(path);
   expect(() => open(place, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
   const db = place.begin(...HOW);
   onTestFinished(() => db.close());
@@ -62,12 +62,12 @@ test('a damaged database stays until a checkpoint names another', async () => {
 test('no new database takes the name of one that is missing, so that it can be put back', async () => {
   const { path, file, checkpoint } = await ended();
   renameSync(file, join(path, 'aside'));
-  const place = new Directory(path);
+  const place = new DirectoryStore(path);
   expect(() => open(place, [checkpoint])).toThrow(expect.objectContaining({ code: 'STATE_LOST' }));
   place.begin(...HOW).close();
   expect(existsSync(file)).toBe(false);
   renameSync(join(path, 'aside'), file);
-  const db = open(new Directory(path), [checkpoint]);
+  const db = open(new DirectoryStore(path), [checkpoint]);
   onTestFinished(() => db.close());
   expect(db.progress.next).toBe(8);
 });
@@ -75,7 +75,7 @@ test('no new database takes the name of one that is missing, so that it can be p
 test('a database of which the log knows nothing is set aside, and the operator is told; one without calls just goes', async () => {
   const { path } = await ended();
   const said: string[] = [];
-  for (let life = 0; life < 2; life++) new Directory(path, (message) => said.push(message)).begin(...HOW).close();
+  for (let life = 0; life < 2; life++) new DirectoryStore(path, (message) => said.push(message)).begin(...HOW).close();
   const [, aside = ''] = readdirSync(path).toSorted();
   expect(readdirSync(path).toSorted()).toEqual(['1.sqlite', aside]);
   expect(said).toEqual([expect.stringContaining(`moved to ${join(path, aside)}`)]);
@@ -87,19 +87,19 @@ test('a database of which the log knows nothing is set aside, and the operator i
 test('a copy from before a migration counts as older, though no call came since', async () => {
   const { path, file, checkpoint } = await ended();
   const copy = readFileSync(file);
-  const place = new Directory(path);
+  const place = new DirectoryStore(path);
   const db = open(place, [checkpoint]);
   db.migrate('ALTER TABLE items ADD paid', 2, db.progress.next);
   const later = place.onDisk.checkpoint(db);
   await place.onDisk.sync();
   db.close();
   writeFileSync(file, copy);
-  expect(() => open(new Directory(path), [later])).toThrow(/older copy than the log: it has version 1/);
+  expect(() => open(new DirectoryStore(path), [later])).toThrow(/older copy than the log: it has version 1/);
 });
 
 test('the results of slots before a checkpoint go with later commits, and no others', async () => {
   const path = await directory();
-  const place = new Directory(path);
+  const place = new DirectoryStore(path);
   const db = place.begin(...HOW);
   onTestFinished(() => db.close());
   for (let slot = 0; slot < 40; slot++) write(db, slot);
@@ -113,7 +113,7 @@ test('the results of slots before a checkpoint go with later commits, and no oth
 });
 
 test('a checkpoint becomes durable although its database is closed meanwhile, for one of another node', async () => {
-  const place = new Directory(await directory());
+  const place = new DirectoryStore(await directory());
   const db = place.begin(...HOW);
   write(db, 0);
   place.onDisk.checkpoint(db);
@@ -123,11 +123,11 @@ test('a checkpoint becomes durable although its database is closed meanwhile, fo
 
 test('a node that gets the database is told how far the calls have come again, each time anew', async () => {
   const { path, checkpoint } = await ended();
-  const place = new Directory(path);
+  const place = new DirectoryStore(path);
   const db = open(place, [checkpoint]);
   onTestFinished(() => db.close());
   const received = async (): Promise<unknown> => {
-    const copy = open(new Directory(await directory()), place.pagesOf(db));
+    const copy = open(new DirectoryStore(await directory()), place.pagesOf(db));
     const [reached, digest] = [copy.progress.reached, copy.digest];
     copy.close();
     return { reached, digest };
@@ -139,7 +139,7 @@ test('a node that gets the database is told how far the calls have come again, e
 
 test('pages that nobody has read are let go when the node ends, and do not pass for a whole database', async () => {
   const path = await directory();
-  const place = new Directory(path);
+  const place = new DirectoryStore(path);
   const db = place.begin(...HOW);
   const pages = place.pagesOf(db);
   place.onDisk.close();
@@ -152,11 +152,11 @@ test('pages that nobody has read are let go when the node ends, and do not pass 
 test('what a last life in this process closes late leaves the locks of the next one alone', async () => {
   const path = await directory();
   const file = join(path, '1.sqlite');
-  const first = new Directory(path);
+  const first = new DirectoryStore(path);
   const before = first.begin(...HOW);
   const checkpoint = first.onDisk.checkpoint(before);
   await first.onDisk.sync();
-  const db = open(new Directory(path), [checkpoint]);
+  const db = open(new DirectoryStore(path), [checkpoint]);
   onTestFinished(() => db.close());
   write(db, 0);
   before.close();
@@ -166,17 +166,17 @@ test('what a last life in this process closes late leaves the locks of the next 
 
 test('a database whose schema fails is left closed', async () => {
   const path = await directory();
-  expect(() => new Directory(path).begin('CREATE TABLE', moment)).toThrow(/schema/);
+  expect(() => new DirectoryStore(path).begin('CREATE TABLE', moment)).toThrow(/schema/);
   // SQLite removes the WAL with the last connection.
   expect(readdirSync(path)).toEqual(['1.sqlite']);
 });
 
 test('a database that is too new for the program is left closed', async () => {
   const { path, checkpoint } = await ended();
-  const db = open(new Directory(path), [checkpoint]);
+  const db = open(new DirectoryStore(path), [checkpoint]);
   db.migrate('ALTER TABLE items ADD COLUMN price', 2, db.progress.next);
   db.close();
-  const machine = new SqliteMachine([{ version: 1, migrate: HOW[0], write: {}, read: {} }], new Directory(path), () => {});
+  const machine = new SqliteMachine([{ version: 1, migrate: HOW[0], write: {}, read: {} }], new DirectoryStore(path), () => {});
   expect(() => machine.restore([checkpoint])).toThrow(expect.objectContaining({ code: 'OLDER_PROGRAM' }));
   expect(readdirSync(path)).toEqual(['1.sqlite']);
 });
@@ -184,7 +184,7 @@ test('a database that is too new for the program is left closed', async () => {
 test.runIf(process.platform === 'linux')('a copy made in this process does not let a tool delete the WAL', async () => {
   const path = await directory();
   const file = join(path, '1.sqlite');
-  const db = new Directory(path).begin(...HOW);
+  const db = new DirectoryStore(path).begin(...HOW);
   onTestFinished(() => db.close());
   write(db, 0);
   for (const suffix of ['', '-wal', '-shm']) readFileSync(file + suffix);
@@ -195,7 +195,7 @@ test.runIf(process.platform === 'linux')('a copy made in this process does not l
 
 test('a deleted WAL is noticed before the log is truncated, and at the next commit', async () => {
   const path = await directory();
-  const place = new Directory(path);
+  const place = new DirectoryStore(path);
   const db = place.begin(...HOW);
   onTestFinished(() => db.close());
   write(db, 0);
@@ -207,17 +207,17 @@ test('a deleted WAL is noticed before the log is truncated, and at the next comm
 test('an old file beside a newer WAL counts as lost, and the right one does not', async () => {
   const { path, file, checkpoint } = await ended();
   const yesterday = readFileSync(file);
-  const second = open(new Directory(path), [checkpoint]);
+  const second = open(new DirectoryStore(path), [checkpoint]);
   write(second, 300);
   second.close();
-  const third = open(new Directory(path), [checkpoint]);
+  const third = open(new DirectoryStore(path), [checkpoint]);
   onTestFinished(() => third.close());
   write(third, 301);
   const [crashed, restored] = [await directory(), await directory()];
   for (const copy of [crashed, restored]) cpSync(path, copy, { recursive: true });
   writeFileSync(join(restored, '1.sqlite'), yesterday);
-  expect(() => open(new Directory(restored), [checkpoint])).toThrow('is an older copy than its WAL');
-  const db = open(new Directory(crashed), [checkpoint]);
+  expect(() => open(new DirectoryStore(restored), [checkpoint])).toThrow('is an older copy than its WAL');
+  const db = open(new DirectoryStore(crashed), [checkpoint]);
   onTestFinished(() => db.close());
   expect(db.progress.next).toBe(302);
 });

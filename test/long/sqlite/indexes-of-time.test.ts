@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Db } from '../../../packages/sqlite/dist/calls.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
-import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
+import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
 import { buildDriver } from './driver.js';
 
 beforeAll(buildDriver, 600_000);
@@ -22,7 +22,7 @@ const databaseOf = (migrate: string, next = '') => {
     },
   };
   const first = { version: 1, migrate, write, read: {} };
-  const open = () => new SqliteMachine([first, { ...first, version: 2, migrate: next }], new MemoryPlace(), () => {});
+  const open = () => new SqliteMachine([first, { ...first, version: 2, migrate: next }], new MemoryDatabaseStore(), () => {});
   let [machine, index] = [open(), 0];
   const at = () => ({ index: index++, time: 1e12 + index * 864e5 });
   return {

@@ -1,9 +1,9 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { Db } from '../../../packages/sqlite/dist/calls.js';
 import { replyCodec } from '../../../packages/sqlite/dist/calls.js';
-import { Directory } from '../../../packages/sqlite/dist/directory.js';
+import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
-import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
+import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
 import { sqlite } from '../../../packages/sqlite/dist/sqlite.js';
 import { directory } from '../../support/machine.js';
 import { nodesWith } from './cluster.js';
@@ -24,7 +24,7 @@ const before = sqlite({
 });
 
 const machineWith = (migrate: string): SqliteMachine =>
-  new SqliteMachine(sqlite({ version: 2, before, migrate, ...functions }).versions, new MemoryPlace(), () => {});
+  new SqliteMachine(sqlite({ version: 2, before, migrate, ...functions }).versions, new MemoryDatabaseStore(), () => {});
 
 const rebuilding = (rows: string): string => `
   PRAGMA foreign_keys=OFF;
@@ -119,7 +119,7 @@ test.each([
       migrate: third,
       ...functions,
     });
-    const machine = new SqliteMachine(versions, new MemoryPlace(), () => {});
+    const machine = new SqliteMachine(versions, new MemoryDatabaseStore(), () => {});
     machine.tryNewest();
     expect([machine.inForce, machine.query(['orders'])]).toEqual([1, [1, 2]]);
     machine.switchTo(3, { index: 0, time: 0 });
@@ -133,7 +133,7 @@ test.each([
 ])('the trial of several versions, of which one turns keys off, throws if %s', async (_, second, message) => {
   const migrations = [second, rebuilding('SELECT id FROM users'), 'DELETE FROM nowhere'];
   const versions = migrations.map((migrate, i) => ({ version: i + 2, migrate, ...functions }));
-  const machine = new SqliteMachine([...before.versions, ...versions], new Directory(await directory()), () => {});
+  const machine = new SqliteMachine([...before.versions, ...versions], new DirectoryStore(await directory()), () => {});
   onTestFinished(() => machine.onDisk?.close());
   machine.switchTo(2, { index: 0, time: 0 });
   expect(() => machine.tryNewest()).toThrow(message);
@@ -150,7 +150,10 @@ test('last_insert_rowid() in a migration tells of nothing before it', () => {
 test('a database that was migrated has no digest while the log before that comes again', async () => {
   const place = await directory();
   const { versions } = sqlite({ version: 2, before, migrate: 'CREATE TABLE more (id)', ...functions });
-  const [first, second] = [0, 1].map(() => new SqliteMachine(versions, new Directory(place), () => {})) as [SqliteMachine, SqliteMachine];
+  const [first, second] = [0, 1].map(() => new SqliteMachine(versions, new DirectoryStore(place), () => {})) as [
+    SqliteMachine,
+    SqliteMachine,
+  ];
   const checkpoint = [...(first.onDisk?.checkpoint() ?? [])];
   await first.onDisk?.sync?.();
   first.apply(['order', 1], { index: 0, time: 0 });
@@ -168,7 +171,7 @@ test('a database that was migrated has no digest while the log before that comes
 test('in a trial, keys that one version defers are checked at once in the next, as at the switch', () => {
   const migrations = ['PRAGMA defer_foreign_keys = ON', 'INSERT INTO orders VALUES (9)'];
   const versions = migrations.map((migrate, i) => ({ version: i + 2, migrate, ...functions }));
-  const machine = new SqliteMachine([...before.versions, ...versions], new MemoryPlace(), () => {});
+  const machine = new SqliteMachine([...before.versions, ...versions], new MemoryDatabaseStore(), () => {});
   expect(() => machine.tryNewest()).toThrow('FOREIGN KEY');
   machine.switchTo(3, { index: 0, time: 0 });
   expect(machine.inForce).toBe(2);
@@ -188,7 +191,7 @@ test.each(['a trial', 'a call that throws'])('queries are planned as at other no
   const read = { any: (db: Db) => db.prepare("SELECT id FROM jobs WHERE queue = 'mail' AND rank > 990 LIMIT 1").pluck().get() };
   const migrate = 'CREATE TABLE jobs (id, queue, rank); CREATE INDEX queues ON jobs (queue); CREATE INDEX ranks ON jobs (rank); ANALYZE';
   const first = { version: 1, migrate, write, read };
-  const machine = new SqliteMachine([first, { ...first, version: 2, migrate: 'ANALYZE' }], new MemoryPlace(), () => {});
+  const machine = new SqliteMachine([first, { ...first, version: 2, migrate: 'ANALYZE' }], new MemoryDatabaseStore(), () => {});
   machine.apply(['fill'], { index: 0, time: 0 });
   if (where === 'a trial') machine.tryNewest();
   else machine.apply(['analyze'], { index: 1, time: 0 });
@@ -202,14 +205,14 @@ test('a migration that later rows have broken leaves the old version active, unt
   const first = { ...before.versions[0], write };
   const second = { ...first, version: 2, migrate: 'CREATE UNIQUE INDEX one_each ON orders (user)' };
   const said: string[] = [];
-  const machine = new SqliteMachine([first, second], new MemoryPlace(), (message) => said.push(message));
+  const machine = new SqliteMachine([first, second], new MemoryDatabaseStore(), (message) => said.push(message));
   machine.tryNewest();
   machine.apply(['order', 1], { index: 0, time: 0 });
   machine.switchTo(2, { index: 1, time: 0 });
   expect([machine.inForce, said]).toEqual([1, [expect.stringMatching(/UNIQUE.*Version 1 stays active/)]]);
   machine.apply(['clear'], { index: 2, time: 0 });
 
-  const next = new SqliteMachine([first, second, { ...first, version: 3, migrate: '' }], new MemoryPlace(), () => {});
+  const next = new SqliteMachine([first, second, { ...first, version: 3, migrate: '' }], new MemoryDatabaseStore(), () => {});
   next.restore(machine.snapshot());
   // A new leader repeats the version, while the programs of the nodes may differ.
   next.switchTo(2, { index: 3, time: 0 });

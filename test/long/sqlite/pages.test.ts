@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Database } from '../../../packages/sqlite/dist/database.js';
-import { Directory } from '../../../packages/sqlite/dist/directory.js';
+import { DatabaseFileHandles } from '../../../packages/sqlite/dist/database-file-handles.js';
+import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import { connect } from '../../../packages/sqlite/dist/driver.js';
-import { OpenFile } from '../../../packages/sqlite/dist/open-file.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
 import { execute, moment } from './execute.js';
@@ -51,7 +51,7 @@ const moveWal = (path: string): void => {
 
 test('nodes get the database as it was at their moment, while others still read it and writes go on', async () => {
   const place = await directory();
-  const source = new Directory(join(place, 'source'));
+  const source = new DirectoryStore(join(place, 'source'));
   const db = source.begin(SCHEMA, moment);
   onTestFinished(() => db.close());
   const [transfers, expected]: [Iterable<Uint8Array>[], unknown[]] = [[], []];
@@ -62,7 +62,7 @@ test('nodes get the database as it was at their moment, while others still read 
     expected.push(rowsOf(join(place, 'source/1.sqlite')));
   }
   for (const [i, pages] of transfers.entries()) {
-    const to = new Directory(join(place, `${i}`));
+    const to = new DirectoryStore(join(place, `${i}`));
     const taken = to.take();
     for (const piece of pages) taken.add(piece);
     taken.open(SCHEMA, moment).close();
@@ -72,14 +72,14 @@ test('nodes get the database as it was at their moment, while others still read 
 
 test('a node gets the database as it was if the thread moves all of the WAL just as the transfer begins', async () => {
   const place = await directory();
-  const source = new Directory(join(place, 'source'));
+  const source = new DirectoryStore(join(place, 'source'));
   const path = join(place, 'source/1.sqlite');
   const db = source.begin(SCHEMA, moment);
   onTestFinished(() => db.close());
   write(db, 0);
   const expected = rowsOf(path);
-  const { get } = Object.getOwnPropertyDescriptor(OpenFile.prototype, 'frames') as { get(): OpenFile['frames'] };
-  const looked = vi.spyOn(OpenFile.prototype, 'frames', 'get').mockImplementation(function (this: OpenFile) {
+  const { get } = Object.getOwnPropertyDescriptor(DatabaseFileHandles.prototype, 'frames') as { get(): DatabaseFileHandles['frames'] };
+  const looked = vi.spyOn(DatabaseFileHandles.prototype, 'frames', 'get').mockImplementation(function (this: DatabaseFileHandles) {
     const frames = get.call(this);
     moveWal(path);
     return frames;
@@ -88,7 +88,7 @@ test('a node gets the database as it was if the thread moves all of the WAL just
   expect(looked).toHaveBeenCalledOnce();
   looked.mockRestore();
   for (const round of [1, 2]) write(db, round);
-  const taken = new Directory(join(place, 'other')).take();
+  const taken = new DirectoryStore(join(place, 'other')).take();
   for (const piece of pages) taken.add(piece);
   taken.open(SCHEMA, moment).close();
   expect(rowsOf(join(place, 'other/1.sqlite'))).toEqual(expected);
@@ -96,13 +96,13 @@ test('a node gets the database as it was if the thread moves all of the WAL just
 
 test('a node gets what is in a WAL so long that its index has several blocks', async () => {
   const place = await directory();
-  const source = new Directory(join(place, 'source'));
+  const source = new DirectoryStore(join(place, 'source'));
   const db = source.begin(SCHEMA, moment);
   onTestFinished(() => db.close());
   write(db, 0);
   addLarge(db, 1, 10_000);
   write(db, 2);
-  const taken = new Directory(join(place, 'other')).take();
+  const taken = new DirectoryStore(join(place, 'other')).take();
   for (const piece of source.pagesOf(db)) taken.add(piece);
   taken.open(SCHEMA, moment).close();
   expect(rowsOf(join(place, 'other/1.sqlite'))).toEqual(rowsOf(join(place, 'source/1.sqlite')));
@@ -110,7 +110,7 @@ test('a node gets what is in a WAL so long that its index has several blocks', a
 
 test('pages that were read ahead stay what they are while later ones are read', async () => {
   const place = await directory();
-  const source = new Directory(place);
+  const source = new DirectoryStore(place);
   const db = source.begin(SCHEMA, moment);
   onTestFinished(() => db.close());
   // No thread writes to the file with which they are compared.
@@ -127,11 +127,11 @@ test('pages that were read ahead stay what they are while later ones are read', 
 
 test('what comes from another node is no database until it is whole, and goes when another comes', async () => {
   const place = await directory();
-  const source = new Directory(join(place, 'source'));
+  const source = new DirectoryStore(join(place, 'source'));
   const db = source.begin(SCHEMA, moment);
   onTestFinished(() => db.close());
   write(db, 0);
-  const to = new Directory(join(place, 'other'));
+  const to = new DirectoryStore(join(place, 'other'));
   const [first] = source.pagesOf(db);
   to.take().add(first as Uint8Array);
   expect(readdirSync(join(place, 'other'))).toEqual(['1.sqlite.part']);
@@ -144,7 +144,7 @@ test('what comes from another node is no database until it is whole, and goes wh
 
 test('a node that cannot write what comes from another says so', async () => {
   const place = await directory();
-  const taken = new Directory(join(place, 'gone')).take();
+  const taken = new DirectoryStore(join(place, 'gone')).take();
   await rm(join(place, 'gone'), { recursive: true });
   expect(() => taken.add(new Uint8Array(10))).toThrow(expect.objectContaining({ code: 'STATE_NOT_KEPT' }));
 });

@@ -10,8 +10,8 @@ import type { StatementLog } from '../../../packages/sqlite/dist/statements/clie
 import { BARRIER } from '../../../packages/sqlite/dist/statements/entry.js';
 import type { Session } from '../../../packages/sqlite/dist/statements/job.js';
 import { LocalReplica } from '../../../packages/sqlite/dist/statements/local-replica.js';
-import { LEASE_MS } from '../../../packages/sqlite/dist/statements/turn.js';
 import { encodeArguments } from '../../../packages/sqlite/dist/statements/values.js';
+import { LEASE_MS } from '../../../packages/sqlite/dist/statements/write-turn.js';
 import { Writer } from '../../../packages/sqlite/dist/statements/writer.js';
 import { seeds } from '../../support/histories.js';
 import { buildDriver } from './driver.js';

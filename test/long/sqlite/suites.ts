@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type StateMachinePlace, stateMachineSuite, type TestRunner } from '@synod/core/testing';
 import { from, lastValueFrom } from 'rxjs';
-import type { EncodedReply, NamedCall, Reply, Rules } from '../../../packages/sqlite/dist/calls.js';
-import { Directory } from '../../../packages/sqlite/dist/directory.js';
+import type { DatabaseDefinition, EncodedReply, NamedCall, Reply } from '../../../packages/sqlite/dist/calls.js';
+import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
-import { MemoryPlace } from '../../../packages/sqlite/dist/memory-place.js';
+import { MemoryDatabaseStore } from '../../../packages/sqlite/dist/memory-store.js';
 import type { Entry } from '../../../packages/sqlite/dist/statements/entry.js';
 
 type Machine = SqliteMachine;
 type Place = StateMachinePlace<NamedCall | Entry, EncodedReply | Reply, NamedCall | null, unknown>;
 
-const RULES: readonly [Rules] = [
+const RULES: readonly [DatabaseDefinition] = [
   {
     version: 1,
     migrate: `
@@ -65,7 +65,7 @@ class RealPlace implements Place {
   }
 
   open(): Machine {
-    const machine = new SqliteMachine(RULES, new Directory(this.#path), () => {});
+    const machine = new SqliteMachine(RULES, new DirectoryStore(this.#path), () => {});
     this.#machine = machine;
     const { onDisk } = machine;
     if (onDisk === undefined) throw new Error('it is not on disk');
@@ -116,6 +116,6 @@ export const databaseSuites = (runner: TestRunner): void => {
   stateMachineSuite(runner, {
     ...subject,
     name: 'of a database in memory',
-    create: () => ({ open: () => new SqliteMachine(RULES, new MemoryPlace(), () => {}), crash: () => {}, remove: () => {} }),
+    create: () => ({ open: () => new SqliteMachine(RULES, new MemoryDatabaseStore(), () => {}), crash: () => {}, remove: () => {} }),
   });
 };

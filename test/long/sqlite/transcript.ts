@@ -2,7 +2,7 @@ import type { Db } from '../../../packages/sqlite/dist/calls.js';
 import type { connect } from '../../../packages/sqlite/dist/driver.js';
 import { guardRowids } from '../../../packages/sqlite/dist/rowids.js';
 import { prepareForCall } from '../../../packages/sqlite/dist/shared-transaction.js';
-import { Prepared, withAccess } from '../../../packages/sqlite/dist/statement.js';
+import { CachedStatement, withAccess } from '../../../packages/sqlite/dist/statement.js';
 
 const CHANGES: readonly (readonly [sql: string, ...values: readonly unknown[]])[] = [
   ['INSERT INTO t VALUES (1, ?, ?, NULL)', 'x', 5],
@@ -88,7 +88,7 @@ export const transcript = (open: typeof connect): readonly string[] => {
   db.function('fails', {}, () => {
     throw new Error('mine');
   });
-  const prepared = (sql: string): Prepared => new Prepared(prepareForCall(db, sql, true), sql);
+  const prepared = (sql: string): CachedStatement => new CachedStatement(prepareForCall(db, sql, true), sql);
   const write = (what: string, run: (db: Db) => unknown): void => say(what, () => withAccess({ prepared, wrote: () => {} }, run));
   for (const [sql, ...values] of CHANGES) write(`run ${sql}`, (db) => [db.prepare(sql).readonly, db.prepare(sql).run(...values)]);
   write('run with bigints', (db) => db.prepare('INSERT INTO t (a) VALUES (13)').safeIntegers().run());

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Db, NamedCall } from '../../../packages/sqlite/dist/calls.js';
-import { Directory } from '../../../packages/sqlite/dist/directory.js';
+import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import { type Connection, connect } from '../../../packages/sqlite/dist/driver.js';
 import { SqliteMachine } from '../../../packages/sqlite/dist/machine.js';
 import { directory } from '../../support/machine.js';
@@ -39,7 +39,7 @@ const opened = async () => {
     { version: 1, migrate: SCHEMA, ...functions },
     { version: 2, migrate: 'PRAGMA foreign_keys = OFF; CREATE TABLE more AS SELECT zeroblob(1000000)', ...functions },
   ] as const;
-  const machine = new SqliteMachine(versions, new Directory(place), () => {});
+  const machine = new SqliteMachine(versions, new DirectoryStore(place), () => {});
   onTestFinished(() => machine.onDisk?.close());
   expect(machine.inForce).toBe(1);
   const own = pragma.mock.contexts[0] as Connection;

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { Database } from '../../../packages/sqlite/dist/database.js';
-import { Directory } from '../../../packages/sqlite/dist/directory.js';
+import { DatabaseFileHandles } from '../../../packages/sqlite/dist/database-file-handles.js';
+import { DirectoryStore } from '../../../packages/sqlite/dist/directory-store.js';
 import { connect } from '../../../packages/sqlite/dist/driver.js';
-import { OpenFile } from '../../../packages/sqlite/dist/open-file.js';
-import { WalMover } from '../../../packages/sqlite/dist/wal-mover.js';
+import { WalCheckpointer } from '../../../packages/sqlite/dist/wal-checkpointer.js';
 import { directory } from '../../support/machine.js';
 import { buildDriver } from './driver.js';
 import { execute, moment } from './execute.js';
@@ -20,7 +20,7 @@ const MEGABYTES = 20;
 /** A database to which each write adds a megabyte. */
 const growing = async () => {
   const place = await directory();
-  const source = new Directory(join(place, 'source'));
+  const source = new DirectoryStore(join(place, 'source'));
   const db = source.begin(SCHEMA, moment);
   onTestFinished(() => db.close());
   const path = join(place, 'source/1.sqlite');
@@ -106,7 +106,7 @@ test.each(['write', 'transfer'])('a %s that comes while the thread has the datab
   expect(db.isLent).toBe(false);
   const rows = db.progress.next;
   write(2);
-  const taken = new Directory(join(place, 'other')).take();
+  const taken = new DirectoryStore(join(place, 'other')).take();
   for (const piece of pages) taken.add(piece);
   taken.open(SCHEMA, moment).close();
   expect([countIn(join(place, 'other/1.sqlite')), countIn(path)]).toEqual([rows, rows + 2]);
@@ -130,9 +130,9 @@ test('the WAL begins anew while writes never end', async () => {
 test('the WAL stays if the file could not be synced, for only it may have what was moved', async () => {
   const path = join(await directory(), '1.sqlite');
   const db = new Database(path, SCHEMA, moment);
-  const file = new OpenFile(path);
+  const file = new DatabaseFileHandles(path);
   const noDescriptor = 2 ** 30;
-  const mover = new WalMover(Object.create({ path, file: noDescriptor }, { frames: { get: () => file.frames } }), db);
+  const mover = new WalCheckpointer(Object.create({ path, file: noDescriptor }, { frames: { get: () => file.frames } }), db);
   execute(db, 0, (tables) => tables.prepare('INSERT INTO items VALUES (zeroblob(?))').run(MEGABYTES * 1e6));
   mover.committed();
   await expect.poll(() => db.trouble).toMatchObject({ code: 'EBADF' });

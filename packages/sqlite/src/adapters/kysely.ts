@@ -1,5 +1,5 @@
-import { quoted } from '../parameters.js';
 import { sqliteError } from '../result-codes.js';
+import { quoteIdentifier } from '../sql-text.js';
 import type { ManualSqlTransaction, SqlClient, SqlTransactionOptions } from '../statements/api.js';
 import type { SqlValue } from '../statements/values.js';
 
@@ -64,10 +64,11 @@ const driverOf = (db: SqlClient, options: SqlTransactionOptions) => ({
   },
   commitTransaction: (connection: object): Promise<void> => (connection as Connection).end('commit'),
   rollbackTransaction: (connection: object): Promise<void> => (connection as Connection).end('rollback'),
-  savepoint: (connection: object, name: string): Promise<void> => (connection as Connection).control(`SAVEPOINT ${quoted(name)}`),
+  savepoint: (connection: object, name: string): Promise<void> => (connection as Connection).control(`SAVEPOINT ${quoteIdentifier(name)}`),
   rollbackToSavepoint: (connection: object, name: string): Promise<void> =>
-    (connection as Connection).control(`ROLLBACK TO ${quoted(name)}`),
-  releaseSavepoint: (connection: object, name: string): Promise<void> => (connection as Connection).control(`RELEASE ${quoted(name)}`),
+    (connection as Connection).control(`ROLLBACK TO ${quoteIdentifier(name)}`),
+  releaseSavepoint: (connection: object, name: string): Promise<void> =>
+    (connection as Connection).control(`RELEASE ${quoteIdentifier(name)}`),
 });
 
 /**

@@ -3,7 +3,7 @@ import { encodeReply } from '../calls.js';
 import type { Database } from '../database.js';
 import { type Entry, type EntryResult, unpackTransactions } from './entry.js';
 import { Executor } from './executor.js';
-import { advanceTurn } from './turn.js';
+import { advanceTurn } from './write-turn.js';
 
 /**
  * Applies a log entry and returns its encoded result. Every replica replays the statements, including the replica that first ran them. If a

@@ -1,6 +1,6 @@
 import { ConfigurationError, type LogClient, type QueryOptions } from '@synod/core';
+import { localEnvironment } from '../deterministic-functions.js';
 import { sqliteError } from '../result-codes.js';
-import { hereAndNow } from '../same-everywhere.js';
 import type {
   ManualSqlTransaction,
   SqlClient,
@@ -18,12 +18,12 @@ import { endedError, type Job, timeoutError } from './job.js';
 import { LocalReplica } from './local-replica.js';
 import { planOf } from './plan.js';
 import { SnapshotReader } from './snapshot-reader.js';
-import { LEASE_MS, nodeOf } from './turn.js';
 import { asTransactionError, emptyResult, encodeArguments, type RawResult, type SqlArguments, type SqlResult, withRows } from './values.js';
+import { LEASE_MS, nodeOf } from './write-turn.js';
 import { Writer, type WriterOptions } from './writer.js';
 
-const DEADLINE_MS = 15_000;
-const TIMEOUT_MS = 5000;
+const DEFAULT_DEADLINE_MS = 15_000;
+const DEFAULT_TIMEOUT_MS = 5000;
 const LONG_TIMEOUT_MS = 60_000;
 /** Max delay in ms that `setTimeout` supports. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
@@ -46,14 +46,14 @@ const checkedMs = (name: string, value: number): number => {
 
 const limitsOf = (options: SqlTransactionOptions): Pick<Job, 'isolation' | 'skipsKeyCheck' | 'deadlineMs' | 'timeoutMs' | 'leaseMs'> => {
   const {
-    deadline = DEADLINE_MS,
+    deadline = DEFAULT_DEADLINE_MS,
     foreignKeys = true,
     readOnly = false,
-    timeout = foreignKeys && !readOnly ? TIMEOUT_MS : LONG_TIMEOUT_MS,
+    timeout = foreignKeys && !readOnly ? DEFAULT_TIMEOUT_MS : LONG_TIMEOUT_MS,
   } = options;
   const timeoutMs = checkedMs('timeout', timeout);
   // A long statement blocks the event loop, so its node cannot renew the lease.
-  const leaseMs = timeoutMs > TIMEOUT_MS && !readOnly ? timeoutMs : LEASE_MS;
+  const leaseMs = timeoutMs > DEFAULT_TIMEOUT_MS && !readOnly ? timeoutMs : LEASE_MS;
   return { isolation: foreignKeys ? null : 'foreign keys off', deadlineMs: checkedMs('deadline', deadline), timeoutMs, leaseMs };
 };
 
@@ -62,7 +62,7 @@ const requireRead = (sql: string): void => {
 };
 
 /** An open transaction and its outcome. The outcome rejects early on a timeout. */
-interface Begun {
+interface TransactionHandle {
   readonly execute: SqlTransaction['execute'];
   commit(value: unknown): void;
   rollback(error: unknown): void;
@@ -126,7 +126,7 @@ export class StatementClient implements SqlClient {
   }
 
   async importFile(path: string, { onProgress }: Parameters<SqlClient['importFile']>[1] = {}): Promise<void> {
-    const limits = { ...limitsOf({ foreignKeys: false, timeout: TIMEOUT_MS, deadline: LONG_TIMEOUT_MS }), skipsKeyCheck: true };
+    const limits = { ...limitsOf({ foreignKeys: false, timeout: DEFAULT_TIMEOUT_MS, deadline: LONG_TIMEOUT_MS }), skipsKeyCheck: true };
     const write: ImportTarget['write'] = (statements) =>
       this.#write(
         statements.map(({ sql, args }) => requestOf(sql, args)),
@@ -156,7 +156,7 @@ export class StatementClient implements SqlClient {
   }
 
   /** Resolves once the local replica is as up to date as `consistency` requires. */
-  async #barrier({ consistency = 'linearizable', deadline = DEADLINE_MS }: QueryOptions): Promise<Writer> {
+  async #barrier({ consistency = 'linearizable', deadline = DEFAULT_DEADLINE_MS }: QueryOptions): Promise<Writer> {
     const replica = LocalReplica.find(await this.log.query(BARRIER, { consistency, deadline }));
     if (replica?.services.node !== this.node)
       throw new ConfigurationError(
@@ -174,7 +174,7 @@ export class StatementClient implements SqlClient {
   async #read(requests: readonly Request[], options: QueryOptions): Promise<RawResult[]> {
     const db = (await this.#barrier(options)).replica.database();
     try {
-      return db.read(() => requests.map((request) => Executor.of(db).run(request, 'read', hereAndNow())));
+      return db.read(() => requests.map((request) => Executor.of(db).run(request, 'read', localEnvironment())));
     } catch (error) {
       throw asTransactionError(error);
     }
@@ -187,7 +187,7 @@ export class StatementClient implements SqlClient {
     );
   }
 
-  async #begin(options: SqlTransactionOptions): Promise<Begun> {
+  async #begin(options: SqlTransactionOptions): Promise<TransactionHandle> {
     const limits = limitsOf(options);
     const { readOnly = false } = options;
     if (readOnly) {
@@ -202,7 +202,7 @@ export class StatementClient implements SqlClient {
     return new Promise((begun, failed) => {
       const outcome: Promise<unknown> = new Promise((resolve, reject) => {
         const start: Job['start'] = (session) => {
-          const execute: Begun['execute'] = async (sql, args, given) => {
+          const execute: TransactionHandle['execute'] = async (sql, args, given) => {
             if (readOnly) requireRead(sql);
             return withRows(session.execute(requestOf(sql, args, given)));
           };
@@ -227,7 +227,7 @@ const repeatable = (requests: readonly Request[]): Pick<Job, 'isRepeatable' | 's
   },
 });
 
-const snapshotTransaction = (reader: SnapshotReader, timeoutMs: number): Begun => {
+const snapshotTransaction = (reader: SnapshotReader, timeoutMs: number): TransactionHandle => {
   let closedBy: (() => unknown) | undefined;
   let end: (settle: () => unknown, reason?: () => unknown) => void = () => {};
   const outcome = new Promise((resolve) => {

@@ -3,8 +3,8 @@ import { sqliteError } from '../result-codes.js';
 import { hasDeferredKey } from '../shared-transaction.js';
 import type { LoggedStatement, LoggedTransaction } from './entry.js';
 import { Executor, type Request } from './executor.js';
-import { momentOf } from './moment.js';
 import { type Plan, planOf } from './plan.js';
+import { statementEnvironment } from './transaction-environment.js';
 import { emptyResult, type RawResult } from './values.js';
 
 /** Upper bounds in bytes of the encoding overhead per statement and per transaction. */
@@ -12,14 +12,14 @@ const STATEMENT_OVERHEAD_BYTES = 16;
 const TRANSACTION_OVERHEAD_BYTES = 48;
 
 /** Creates the error for a transaction that lost a conflict with another write. */
-export const lostTurn = (): Error =>
+export const writeConflictError = (): Error =>
   sqliteError(
     'BUSY',
     'another write came first, and nothing of this transaction was stored. Run it again. If one of its statements takes a second or more, give it a longer timeout',
   );
 
 /** A locally completed transaction that has statements to log. */
-export interface Finished {
+export interface FinishedTransaction {
   readonly logged: LoggedTransaction;
   readonly bytes: number;
 }
@@ -53,7 +53,7 @@ export interface DraftOptions {
  */
 export class Draft {
   #base: number;
-  readonly #finished: Finished[] = [];
+  readonly #finishedTransaction: FinishedTransaction[] = [];
   #open: OpenTransaction | undefined;
   /** The entry in flight, and how many of the finished transactions it contains. */
   #sent: { readonly id: string; readonly count: number } | undefined;
@@ -70,7 +70,7 @@ export class Draft {
   get base(): number | undefined {
     const db = this.database();
     if (this.#sent !== undefined && db.base === this.#base + 1 && db.turn.lastWrite === this.#sent.id) {
-      this.#finished.splice(0, this.#sent.count);
+      this.#finishedTransaction.splice(0, this.#sent.count);
       this.#sent = undefined;
       this.#base++;
     }
@@ -106,7 +106,7 @@ export class Draft {
   }
 
   /** Ends the open transaction and returns it, or undefined if it wrote nothing. If this throws, the transaction is rolled back. */
-  commit(): Finished | undefined {
+  commit(): FinishedTransaction | undefined {
     const open = this.#open as OpenTransaction;
     try {
       const executor = this.#resume();
@@ -117,7 +117,7 @@ export class Draft {
       this.#open = undefined;
       if (statements.length === 0) return undefined;
       const finished = { logged: loggedOf(open), bytes };
-      this.#finished.push(finished);
+      this.#finishedTransaction.push(finished);
       return finished;
     } catch (error) {
       this.rollback();
@@ -155,7 +155,7 @@ export class Draft {
       throw sqliteError('MISUSE', `named writes cannot check deferred foreign keys. Remove "from" before you run: ${sql}`);
     try {
       open.sawDeferredKey ||= executor.deferredTables.length > 0;
-      const result = executor.run(request, 'write', momentOf(open.time, open.seed, open.statements.length));
+      const result = executor.run(request, 'write', statementEnvironment(open.time, open.seed, open.statements.length));
       open.statements.push([sql, values]);
       open.texts.add(sql);
       open.bytes = bytes;
@@ -201,13 +201,13 @@ export class Draft {
 
   /** Restores this draft's changes on the connection, replaying them if they were rolled back. */
   #resume(): Executor {
-    if (this.base === undefined) throw lostTurn();
+    if (this.base === undefined) throw writeConflictError();
     const executor = Executor.of(this.database());
     const { db } = executor;
     if (db.runner.drafts.isOpenFor(this)) return executor;
     db.openDraft(this, this.options.areKeysOff);
     this.#orLose(() => {
-      for (const { logged } of this.#finished) executor.replay(logged);
+      for (const { logged } of this.#finishedTransaction) executor.replay(logged);
       if (this.#open === undefined) return;
       db.runner.drafts.mark();
       this.#replayOpen(executor, this.#open);

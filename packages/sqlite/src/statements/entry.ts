@@ -1,4 +1,4 @@
-import type { TurnRequest } from './turn.js';
+import type { TurnRequest } from './write-turn.js';
 
 /**
  * A statement as stored in the log. `values` are encoded once and decoded for every execution, so the first execution binds exactly the

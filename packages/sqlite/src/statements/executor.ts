@@ -1,17 +1,17 @@
 import type { Database } from '../database.js';
+import type { SqlEnvironment } from '../deterministic-functions.js';
 import type { DriverStatement } from '../driver.js';
-import { isSchemaChange, Placeholders } from '../parameters.js';
 import { MAX_RECURSION_STEPS, withRecursionLimit } from '../recursion-limit.js';
 import { sqliteError } from '../result-codes.js';
-import type { Moment } from '../same-everywhere.js';
 import { hasDeferredKey } from '../shared-transaction.js';
+import { isSchemaChange, Placeholders } from '../sql-text.js';
 import type { LoggedTransaction } from './entry.js';
-import { momentOf } from './moment.js';
+import { statementEnvironment } from './transaction-environment.js';
 import { decodeArguments, type RawResult } from './values.js';
 
 const MAX_CACHED_STATEMENTS = 1000;
 
-interface Compiled {
+interface CompiledStatement {
   readonly statement: DriverStatement;
   readonly placeholders: Placeholders;
   readonly columns: readonly string[];
@@ -29,7 +29,7 @@ const executors = new WeakMap<Database, Executor>();
 
 /** Prepares and runs statements on one database. For statements that write, the caller must have opened a transaction. */
 export class Executor {
-  readonly #compiled = new Map<string, Compiled>();
+  readonly #compiled = new Map<string, CompiledStatement>();
   #deferredTables: readonly string[] | undefined;
   #schemaEpoch: number;
 
@@ -43,7 +43,7 @@ export class Executor {
     return executor;
   }
 
-  run({ sql, values, bigints }: Request, kind: 'read' | 'write', moment: Moment, maxSteps = MAX_RECURSION_STEPS): RawResult {
+  run({ sql, values, bigints }: Request, kind: 'read' | 'write', moment: SqlEnvironment, maxSteps = MAX_RECURSION_STEPS): RawResult {
     const { statement, placeholders, columns, isSchemaChange } = this.#compile(sql);
     const bound = placeholders.fill(decodeArguments(values));
     statement.safeIntegers(bigints);
@@ -66,7 +66,7 @@ export class Executor {
     // otherwise fail the shared commit.
     if (defersKeys) this.db.runner.deferKeys(true);
     for (const [nth, [sql, values]] of statements.entries())
-      this.run({ sql, values, bigints: false }, 'write', momentOf(time, seed, nth), Number.POSITIVE_INFINITY);
+      this.run({ sql, values, bigints: false }, 'write', statementEnvironment(time, seed, nth), Number.POSITIVE_INFINITY);
     if (defersKeys) this.db.runner.deferKeys(false);
   }
 
@@ -96,7 +96,7 @@ export class Executor {
     this.#deferredTables = undefined;
   }
 
-  #compile(sql: string): Compiled {
+  #compile(sql: string): CompiledStatement {
     this.#followSchema();
     let compiled = this.#compiled.get(sql);
     if (compiled !== undefined) return compiled;

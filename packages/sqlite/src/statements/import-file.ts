@@ -1,12 +1,12 @@
 import { type Connection, connect } from '../driver.js';
-import { bareOf, quoted } from '../parameters.js';
 import { sqliteError } from '../result-codes.js';
+import { quoteIdentifier, stripCommentsAndQuoted } from '../sql-text.js';
 import type { ImportProgress, SqlStatement } from './api.js';
 import { planOf } from './plan.js';
 import type { SqlValue } from './values.js';
 
 /** Name of a table that exists only during an import. It prevents a second import, and reveals an interrupted one. */
-const MARKER = 'synod_import_in_progress';
+const IMPORT_MARKER_TABLE = 'synod_import_in_progress';
 const MAX_BATCH_BYTES = 96 * 1024;
 /** Upper bounds in bytes of the encoding overhead per row and per value. */
 const ROW_OVERHEAD_BYTES = 24;
@@ -40,7 +40,7 @@ const columnsOf = (source: Connection, table: string): readonly string[] => {
   const isWithoutRowid = source.prepare('SELECT wr FROM pragma_table_list(?)').pluck().get(table) === 1;
   const hasKey = source.prepare('SELECT 1 FROM pragma_table_info(?) WHERE pk').get(table) !== undefined;
   const hasKeyIndex = source.prepare("SELECT 1 FROM pragma_index_list(?) WHERE origin = 'pk'").get(table) !== undefined;
-  return [...(isWithoutRowid || (hasKey && !hasKeyIndex) ? [] : ['_rowid_']), ...columns.map(quoted)];
+  return [...(isWithoutRowid || (hasKey && !hasKeyIndex) ? [] : ['_rowid_']), ...columns.map(quoteIdentifier)];
 };
 
 /** Validates the source before anything is written, to reject a file that would fail partway through. Returns the number of rows. */
@@ -58,7 +58,7 @@ const checkSource = (source: Connection, definitions: readonly Definition[], max
     const columns = columnsOf(source, name);
     const size = columns.map((column) => `coalesce(octet_length(${column}), 0) + ${VALUE_OVERHEAD_BYTES}`);
     const [count, largest] = source
-      .prepare(`SELECT count(*), max(${size.join('+')}) FROM ${quoted(name)}`)
+      .prepare(`SELECT count(*), max(${size.join('+')}) FROM ${quoteIdentifier(name)}`)
       .raw()
       .get() as [number, number];
     if (largest + 2 * Buffer.byteLength(sql) + 256 > maxBytes)
@@ -70,10 +70,10 @@ const checkSource = (source: Connection, definitions: readonly Definition[], max
 
 function* batchesOf(source: Connection, table: string, maxBytes: number): Generator<readonly SqlStatement[]> {
   const columns = columnsOf(source, table);
-  const sql = `INSERT INTO ${quoted(table)} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`;
+  const sql = `INSERT INTO ${quoteIdentifier(table)} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`;
   let [batch, bytes]: [SqlStatement[], number] = [[], 0];
   for (const args of source
-    .prepare(`SELECT ${columns.join()} FROM ${quoted(table)}`)
+    .prepare(`SELECT ${columns.join()} FROM ${quoteIdentifier(table)}`)
     .raw()
     .safeIntegers()
     .iterate() as Iterable<SqlValue[]>) {
@@ -97,7 +97,10 @@ export const importFile = async (path: string, target: ImportTarget, onProgress?
     const totalRows = checkSource(source, definitions, target.maxBytes);
     const ofTypes = (...types: readonly string[]) => definitions.filter(([type]) => types.includes(type));
     // Create indexes before the rows, because building one later would block every node.
-    await target.writeIfEmpty([{ sql: `CREATE TABLE ${MARKER} (id)` }, ...ofTypes('table', 'index').map(([, , sql]) => ({ sql }))]);
+    await target.writeIfEmpty([
+      { sql: `CREATE TABLE ${IMPORT_MARKER_TABLE} (id)` },
+      ...ofTypes('table', 'index').map(([, , sql]) => ({ sql })),
+    ]);
     let rows = 0;
     for (const [, table] of ofTypes('table'))
       for (const batch of batchesOf(source, table, Math.min(MAX_BATCH_BYTES, target.maxBytes / 2))) {
@@ -109,7 +112,7 @@ export const importFile = async (path: string, target: ImportTarget, onProgress?
       ...sequencesOf(source, definitions),
       ...['user_version', 'application_id'].map((name) => ({ sql: `PRAGMA ${name} = ${source.pragma(name, { simple: true })}` })),
       ...ofTypes('view', 'trigger').map(([, , sql]) => ({ sql })),
-      { sql: `DROP TABLE ${MARKER}` },
+      { sql: `DROP TABLE ${IMPORT_MARKER_TABLE}` },
     ]);
   } finally {
     source.close();
@@ -118,7 +121,7 @@ export const importFile = async (path: string, target: ImportTarget, onProgress?
 
 /** Returns the statements that copy `sqlite_sequence`, so that `AUTOINCREMENT` does not reuse the ids of deleted rows. */
 const sequencesOf = (source: Connection, definitions: readonly Definition[]): readonly SqlStatement[] => {
-  if (!definitions.some(([type, , sql]) => type === 'table' && /\bautoincrement\b/i.test(bareOf(sql)))) return [];
+  if (!definitions.some(([type, , sql]) => type === 'table' && /\bautoincrement\b/i.test(stripCommentsAndQuoted(sql)))) return [];
   const rows = source.prepare('SELECT name, seq FROM sqlite_sequence').raw().safeIntegers().all() as SqlValue[][];
   return [{ sql: 'DELETE FROM sqlite_sequence' }, ...rows.map((args) => ({ sql: 'INSERT INTO sqlite_sequence VALUES (?, ?)', args }))];
 };

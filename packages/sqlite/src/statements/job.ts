@@ -1,11 +1,11 @@
 import { RefusedError, UnknownOutcomeError } from '@synod/core';
 import { map } from 'rxjs';
 import { sqliteError } from '../result-codes.js';
-import { type Finished, lostTurn } from './draft.js';
+import { type FinishedTransaction, writeConflictError } from './draft.js';
 import type { EntryResult, Isolation } from './entry.js';
 import type { Request } from './executor.js';
-import { nodeOf, type WriterId } from './turn.js';
 import type { RawResult } from './values.js';
+import { nodeOf, type WriterId } from './write-turn.js';
 
 /** A running transaction. The first call of `commit` or `rollback` ends it. */
 export interface Session {
@@ -43,7 +43,7 @@ export interface WaitingJob {
 /** A transaction that has ended locally. Its caller is answered only after a log entry has confirmed the state that it saw. */
 export interface EndedJob extends WaitingJob {
   readonly outcome: { readonly value: unknown } | { readonly error: unknown };
-  readonly finished: Finished | undefined;
+  readonly finished: FinishedTransaction | undefined;
   readonly durationMs: number;
 }
 
@@ -57,7 +57,7 @@ export const commitError = ({ job, outcome, finished }: EndedJob, error: unknown
       cause: error,
     });
   const resultOf = (reply: unknown): unknown => {
-    if (!(reply as { readonly value: EntryResult }).value.isAccepted) throw lostTurn();
+    if (!(reply as { readonly value: EntryResult }).value.isAccepted) throw writeConflictError();
     return outcome.value;
   };
   return new UnknownOutcomeError(error.message, (options) => error.retry$(options).pipe(map(resultOf)), {

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Random, WallClock } from '@synod/core';
 import type { SchedulerLike } from 'rxjs';
 import type { Database } from '../database.js';
-import type { WriterId } from './turn.js';
+import type { WriterId } from './write-turn.js';
 
 /** The services that a client uses from its replica's node. */
 export interface NodeServices {

@@ -1,6 +1,6 @@
-import { bareOf, isEmpty, uncommented } from '../parameters.js';
 import { sqliteError } from '../result-codes.js';
-import { createsTemporary, rollbackIn } from '../shared-transaction.js';
+import { createsTemporary, usesRollback } from '../shared-transaction.js';
+import { isEmpty, stripComments, stripCommentsAndQuoted } from '../sql-text.js';
 import { nonPortablePartOf } from './portable-sql.js';
 
 /**
@@ -14,9 +14,10 @@ export type Plan =
 const MAX_CACHED_PLANS = 1000;
 
 /** Pragmas that are read-only with any argument. */
-const INSPECTING = /^(table_x?info|table_list|index_x?info|index_list|foreign_key_list|foreign_key_check|integrity_check|quick_check)$/;
+const READ_ONLY_PRAGMAS =
+  /^(table_x?info|table_list|index_x?info|index_list|foreign_key_list|foreign_key_check|integrity_check|quick_check)$/;
 /** Pragmas that are read-only when they have no argument. */
-const SETTINGS =
+const SETTING_PRAGMAS =
   /^(user_version|application_id|foreign_keys|journal_mode|page_count|page_size|freelist_count|encoding|(function|module|collation)_list|compile_options)$/;
 const PRAGMA = /^pragma\s+(?:main\s*\.\s*)?(\w+)\s*(?:[=(]\s*([^;]*?)\s*\)?)?$/is;
 const SAVEPOINT = /^(savepoint|release|rollback)(?:\s+transaction)?(\s+to)?(?:\s+savepoint)?\s+(\w+|"[^"]+"|`[^`]+`|'[^']+'|\[[^\]]+\])$/i;
@@ -30,7 +31,7 @@ const planPragma = (text: string): Plan => {
   const [, given = '', argument] = PRAGMA.exec(text) ?? [];
   const name = given.toLowerCase();
   const value = argument?.replace(/['"]/g, '').toLowerCase();
-  if (INSPECTING.test(name) || (value === undefined && SETTINGS.test(name))) return { kind: 'read' };
+  if (READ_ONLY_PRAGMAS.test(name) || (value === undefined && SETTING_PRAGMAS.test(name))) return { kind: 'read' };
   const isOn = /^(on|1|true|yes)$/.test(value ?? '');
   if (name === 'user_version' || name === 'application_id') return { kind: 'write' };
   if (name === 'foreign_keys') return { kind: isOn ? 'nothing' : 'keys off' };
@@ -41,7 +42,7 @@ const planPragma = (text: string): Plan => {
 
 const planWrite = (sql: string): Plan => {
   if (createsTemporary(sql)) refuse('a temporary object would be gone after a restart, so create an ordinary one', sql);
-  if (rollbackIn(sql)) refuse('ROLLBACK would undo other transactions too, so write ABORT instead', sql);
+  if (usesRollback(sql)) refuse('ROLLBACK would undo other transactions too, so write ABORT instead', sql);
   const part = nonPortablePartOf(sql);
   if (part !== undefined)
     refuse(`a write cannot use ${part}, which is not the same in every supported SQLite. Read the values first, and bind them`, sql);
@@ -50,12 +51,12 @@ const planWrite = (sql: string): Plan => {
 
 const plan = (sql: string): Plan => {
   if (isEmpty(sql)) return { kind: 'nothing' };
-  const text = uncommented(sql)
+  const text = stripComments(sql)
     .replace(/^[\s;]+/, '')
     .replace(/(?<![\s;])[\s;]+$/, '');
   if (/\p{Surrogate}|\0/u.test(sql)) refuse('the SQL contains a NUL or an unpaired surrogate, so bind that value instead', sql);
   if (/\b_synod/i.test(text)) refuse('names that begin with _synod are reserved', sql);
-  const bare = bareOf(text);
+  const bare = stripCommentsAndQuoted(text);
   const verb = /^\w*/.exec(bare)?.[0].toLowerCase() ?? '';
   if (verb === 'pragma') return planPragma(text);
   if (/^vacuum(\s+main)?$/i.test(text)) return { kind: 'vacuum' };

@@ -1,5 +1,5 @@
 import { connect } from '../driver.js';
-import { bareOf, uncommented } from '../parameters.js';
+import { stripComments, stripCommentsAndQuoted } from '../sql-text.js';
 
 /** The functions of SQLite 3.50, the oldest supported version, that both drivers have and whose results depend only on the data. */
 const PORTABLE_FUNCTIONS = new Set(
@@ -50,8 +50,8 @@ const hasLimitedChange = (bare: string): boolean => {
 
 /** Returns the construct in a writing statement that another node's SQLite may lack or evaluate differently, if there is one. */
 export const nonPortablePartOf = (sql: string): string | undefined => {
-  const code = uncommented(sql).replace(STRINGS, "''");
-  const bare = bareOf(sql);
+  const code = stripComments(sql).replace(STRINGS, "''");
+  const bare = stripCommentsAndQuoted(sql);
   const called = [...code.matchAll(CALL)].find(([, name = '']) => nonPortableFunctions().has(name.toLowerCase()));
   if (called !== undefined) return `${called[1]}()`;
   const [, alteration, reindex] = NEWER_SYNTAX.exec(bare) ?? [];

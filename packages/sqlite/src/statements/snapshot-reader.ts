@@ -1,8 +1,8 @@
 import { Worker } from 'node:worker_threads';
 import { driverModule } from '../driver.js';
-import { Placeholders } from '../parameters.js';
 import { MAX_RECURSION_STEPS, recursionError, withRecursionLimit } from '../recursion-limit.js';
 import { codeOf, sqliteError } from '../result-codes.js';
+import { Placeholders } from '../sql-text.js';
 import type { Request } from './executor.js';
 import { asTransactionError, decodeArguments, type RawResult } from './values.js';
 
@@ -12,7 +12,7 @@ const MAX_THREADS = 2;
  * Source of the reader thread. It loads the same driver as the node, because two copies of SQLite in one process do not see each other's
  * locks.
  */
-const PROGRAM = `
+const WORKER_SOURCE = `
   const { parentPort, workerData: { module, maxSteps, tooManySteps } } = require('node:worker_threads');
   const loaded = require(module);
   const connections = new Map();
@@ -50,7 +50,7 @@ const PROGRAM = `
     }
   });`;
 
-type Answer =
+type ReaderReply =
   | { readonly value: unknown }
   | { readonly error: { readonly message: string; readonly code?: string; readonly errcode?: number } };
 
@@ -60,14 +60,14 @@ const threads = new Set<ReaderThread>();
 class ReaderThread {
   snapshots = 0;
   readonly #worker: Worker;
-  readonly #pending: ((answer: Answer) => void)[] = [];
-  #failure: Answer | undefined;
+  readonly #pending: ((answer: ReaderReply) => void)[] = [];
+  #failure: ReaderReply | undefined;
 
   constructor() {
     const { message, code } = recursionError();
     const workerData = { module: driverModule(), maxSteps: MAX_RECURSION_STEPS, tooManySteps: { message, code } };
-    this.#worker = new Worker(PROGRAM, { eval: true, workerData, execArgv: [] });
-    this.#worker.on('message', (answer: Answer) => {
+    this.#worker = new Worker(WORKER_SOURCE, { eval: true, workerData, execArgv: [] });
+    this.#worker.on('message', (answer: ReaderReply) => {
       this.#pending.shift()?.(answer);
       if (this.#pending.length === 0) this.#worker.unref();
     });
@@ -82,7 +82,7 @@ class ReaderThread {
   async ask(...task: readonly unknown[]): Promise<unknown> {
     const answer =
       this.#failure ??
-      (await new Promise<Answer>((resolve) => {
+      (await new Promise<ReaderReply>((resolve) => {
         this.#worker.postMessage(task);
         this.#worker.ref();
         this.#pending.push(resolve);

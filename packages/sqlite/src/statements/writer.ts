@@ -1,6 +1,6 @@
 import { isCallError, type LogClient, OverloadedError, RefusedError } from '@synod/core';
 import type { Subscription } from 'rxjs';
-import { Draft, type Finished, lostTurn } from './draft.js';
+import { Draft, type FinishedTransaction, writeConflictError } from './draft.js';
 import { type Entry, type EntryResult, packTransactions } from './entry.js';
 import {
   commitError,
@@ -14,13 +14,13 @@ import {
   type WaitingJob,
 } from './job.js';
 import type { LocalReplica } from './local-replica.js';
-import { drawSeed } from './moment.js';
-import { entryId, LEASE_MS } from './turn.js';
+import { generateSeed } from './transaction-environment.js';
 import { asTransactionError } from './values.js';
+import { entryId, LEASE_MS } from './write-turn.js';
 
 /** Batch limits. No further transaction joins a batch once it reaches this age in ms, transaction count or size in bytes. */
 const MAX_BATCH = { ms: 20, transactions: 512, bytes: 64 * 1024 };
-const MAX_WAITING = 65_536;
+const MAX_WAITING_TRANSACTIONS = 65_536;
 /** Interval in ms at which the holder of the turn renews its lease, and a waiting node repeats its request. */
 const RENEW_MS = LEASE_MS / 4;
 /** Interval in ms between deadline checks. */
@@ -41,7 +41,7 @@ export interface WriterOptions {
   readonly hasNamedWrites: boolean;
 }
 
-interface Running {
+interface RunningJob {
   readonly startedAt: number;
   readonly waiting: WaitingJob;
   /** Rolls the transaction back and rejects its job immediately. */
@@ -54,7 +54,7 @@ interface Running {
  */
 export class Writer {
   #waiting: WaitingJob[] = [];
-  #running: Running | undefined;
+  #runningJob: RunningJob | undefined;
   #ended: EndedJob[] = [];
   #draft: Draft | undefined;
   #batch = { startedAt: 0, bytes: 0 };
@@ -78,7 +78,7 @@ export class Writer {
   }
 
   enqueue(job: Job): void {
-    if (this.#waiting.length >= MAX_WAITING) return job.reject(new OverloadedError('too many transactions wait on this node'));
+    if (this.#waiting.length >= MAX_WAITING_TRANSACTIONS) return job.reject(new OverloadedError('too many transactions wait on this node'));
     this.#waiting.push({ job, expiresAt: this.#now + job.deadlineMs, leaseMs: job.leaseMs });
     this.#wake(NEXT_ROUND_MS);
   }
@@ -110,8 +110,8 @@ export class Writer {
     } finally {
       this.#isStepping = false;
     }
-    if (this.#running !== undefined && this.#ended.length > 0 && !this.#isInFlight) this.#wake(FLUSH_MS);
-    else if (this.#running !== undefined || this.#waiting.length > 0 || this.#ended.length > 0) this.#wake(TICK_MS);
+    if (this.#runningJob !== undefined && this.#ended.length > 0 && !this.#isInFlight) this.#wake(FLUSH_MS);
+    else if (this.#runningJob !== undefined || this.#waiting.length > 0 || this.#ended.length > 0) this.#wake(TICK_MS);
   }
 
   get #isReady(): boolean {
@@ -125,7 +125,7 @@ export class Writer {
 
   #checkDeadlines(): void {
     const now = this.#now;
-    const running = this.#running;
+    const running = this.#runningJob;
     if (running !== undefined && now - running.startedAt > running.waiting.job.timeoutMs)
       running.abort(timeoutError(running.waiting.job.timeoutMs));
     const expired = this.#waiting.filter(({ expiresAt }) => expiresAt <= now);
@@ -138,8 +138,8 @@ export class Writer {
 
   #advance(): void {
     if (this.#draft !== undefined && this.#draft.base === undefined) this.#dropDraft();
-    while (this.#running === undefined && this.#canStart) this.#start(this.#waiting.shift() as WaitingJob);
-    const running = this.#running;
+    while (this.#runningJob === undefined && this.#canStart) this.#start(this.#waiting.shift() as WaitingJob);
+    const running = this.#runningJob;
     const isRenewalDue = this.#now - this.#sentAt >= RENEW_MS;
     if (running !== undefined) {
       if (isRenewalDue || (this.#ended.length > 0 && this.#now - running.startedAt >= FLUSH_MS)) this.#sendBatch();
@@ -185,21 +185,21 @@ export class Writer {
     const end = (given: EndedJob['outcome']): void => {
       if (closedBy !== undefined) return;
       closedBy = endedError;
-      let [outcome, finished]: [EndedJob['outcome'], Finished | undefined] = [given, undefined];
+      let [outcome, finished]: [EndedJob['outcome'], FinishedTransaction | undefined] = [given, undefined];
       try {
         if ('value' in given) finished = draft.commit();
         else draft.rollback();
       } catch (error) {
         outcome = { error: asTransactionError(error) };
       }
-      this.#running = undefined;
+      this.#runningJob = undefined;
       this.#ended.push({ ...waiting, outcome, finished, durationMs: this.#now - startedAt });
       this.#batch.bytes += finished?.bytes ?? 0;
       this.#step(false);
     };
     const abort = (error: unknown): void => {
       closedBy = () => error;
-      this.#running = undefined;
+      this.#runningJob = undefined;
       job.reject(error);
       draft.rollback();
     };
@@ -215,8 +215,8 @@ export class Writer {
       commit: (value) => end({ value }),
       rollback: (error) => end({ error }),
     };
-    this.#running = { startedAt, waiting, abort };
-    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), drawSeed(random));
+    this.#runningJob = { startedAt, waiting, abort };
+    draft.begin(Math.floor(Math.max(clock.now(), this.replica.time)), generateSeed(random));
     job.start(session);
   }
 
@@ -234,12 +234,12 @@ export class Writer {
     const maxBytes = Math.min(2 * MAX_BATCH.bytes, this.options.maxBytes);
     const excess = this.#ended.findIndex(({ finished }, i) => (bytes += finished?.bytes ?? 0) > maxBytes && i > 0);
     const batch = this.#ended.splice(0, excess < 0 ? this.#ended.length : excess);
-    const continues = this.#running !== undefined || this.#ended.length > 0;
+    const continues = this.#runningJob !== undefined || this.#ended.length > 0;
     // Callers tend to submit again right away, and an interactive transaction would need an extra round trip to get the turn.
     const expectsMore =
       this.#waiting.length > 0 || this.replica.database().turn.queue.length > 0 || batch.some(({ job }) => !job.isRepeatable);
     if (!continues) draft.suspend();
-    this.#send(batch, base, continues ? 'keep' : expectsMore ? 'requeue' : 'release', this.#running?.waiting.leaseMs ?? LEASE_MS);
+    this.#send(batch, base, continues ? 'keep' : expectsMore ? 'requeue' : 'release', this.#runningJob?.waiting.leaseMs ?? LEASE_MS);
   }
 
   #send(batch: readonly EndedJob[], base: number | null, next: Entry['next'], leaseMs: number): void {
@@ -275,7 +275,7 @@ export class Writer {
           this.#upgradesAfter(error) ||
           (isCallError(error) && ['UNAVAILABLE', 'UNKNOWN_OUTCOME', 'OVERLOADED'].includes(error.code));
         if (!mayPass) this.#rejectAll(error);
-        else if (this.#waiting.length > 0 || this.#running !== undefined || this.#ended.length > 0) this.#wake(TICK_MS);
+        else if (this.#waiting.length > 0 || this.#runningJob !== undefined || this.#ended.length > 0) this.#wake(TICK_MS);
       },
     });
   }
@@ -295,7 +295,7 @@ export class Writer {
 
   /** Discards the draft. Aborts the running transaction, and retries or rejects the ended ones that were not sent. */
   #dropDraft(): void {
-    this.#running?.abort(lostTurn());
+    this.#runningJob?.abort(writeConflictError());
     this.#retry(this.#ended.splice(0));
     this.#draft?.suspend();
     this.#draft = undefined;
@@ -310,14 +310,14 @@ export class Writer {
       .filter(({ job }) => job.isRepeatable)
       .map(({ job, expiresAt, leaseMs, durationMs }) => ({ job, expiresAt, leaseMs: Math.max(leaseMs, Math.ceil(4 * durationMs)) }));
     this.#waiting = [...repeated, ...this.#waiting];
-    for (const { job } of lost) if (!job.isRepeatable) job.reject(lostTurn());
+    for (const { job } of lost) if (!job.isRepeatable) job.reject(writeConflictError());
   }
 
   #rejectAll(error: unknown): void {
     for (const { job } of [...this.#ended.splice(0), ...this.#waiting.splice(0)]) job.reject(error);
     this.#draft?.lose();
     try {
-      this.#running?.abort(error);
+      this.#runningJob?.abort(error);
     } catch {
       // The job is already rejected. The rollback failed because the database is closed or has failed.
     }

@@ -1,7 +1,7 @@
 import type { DiskFile } from '@synod/core/storage';
 import { crc32 } from './crc32.js';
-import type { TakeFor } from './drafts.js';
 import { getUint64, setUint64, viewOf } from './frame.js';
+import type { CheckpointAllocator } from './pending-checkpoints.js';
 import { type Steps, wait } from './sequence.js';
 
 /**
@@ -25,12 +25,12 @@ const MAGIC = 0x434e_5953;
 const FIXED_HEADER_BYTES = 20;
 const BLOCK_HEADER_BYTES = 8;
 const FOOTER_BYTES = 16;
-const FOOTER = 0xffff_ffff;
+const FOOTER_MARKER = 0xffff_ffff;
 /**
  * Max bytes of small chunks to coalesce into one write: 64 KiB plus a chunk header. The buffer starts small, because most checkpoints are
  * small.
  */
-const WRITE_BYTES = (64 << 10) + BLOCK_HEADER_BYTES;
+const MAX_COALESCED_WRITE_BYTES = (64 << 10) + BLOCK_HEADER_BYTES;
 const FIRST_BUFFER_BYTES = 4 << 10;
 const READ_BYTES = 4 << 20;
 
@@ -48,7 +48,7 @@ export class CheckpointWriter {
   constructor(
     private readonly write: DiskFile['write'],
     salt: number,
-    private readonly take: TakeFor,
+    private readonly take: CheckpointAllocator,
   ) {
     this.#checksum = salt;
   }
@@ -80,7 +80,7 @@ export class CheckpointWriter {
   *footer(): Steps<void> {
     const bytes = new Uint8Array(FOOTER_BYTES);
     const view = viewOf(bytes);
-    view.setUint32(0, FOOTER, true);
+    view.setUint32(0, FOOTER_MARKER, true);
     setUint64(view, 8, this.#pieces);
     view.setUint32(4, crc32(bytes, crc32(bytes, this.#checksum, 0, 4), 8), true);
     yield* this.#add(bytes);
@@ -88,8 +88,8 @@ export class CheckpointWriter {
   }
 
   *#add(bytes: Uint8Array): Steps<void> {
-    if (this.#buffered + bytes.length > WRITE_BYTES) yield* this.#flush();
-    if (bytes.length > WRITE_BYTES) {
+    if (this.#buffered + bytes.length > MAX_COALESCED_WRITE_BYTES) yield* this.#flush();
+    if (bytes.length > MAX_COALESCED_WRITE_BYTES) {
       yield* this.take(bytes.length, () => this.write(this.#position, bytes));
       this.#position += bytes.length;
     } else {
@@ -101,7 +101,7 @@ export class CheckpointWriter {
   }
 
   #grow(least: number): void {
-    const grown = new Uint8Array(Math.min(WRITE_BYTES, 2 * least));
+    const grown = new Uint8Array(Math.min(MAX_COALESCED_WRITE_BYTES, 2 * least));
     grown.set(this.#buffer.subarray(0, this.#buffered));
     this.#buffer = grown;
   }
@@ -146,7 +146,7 @@ export class CheckpointReader {
       const header = yield* this.#take(BLOCK_HEADER_BYTES, start);
       const view = viewOf(header);
       const length = view.getUint32(0, true);
-      const isFooter = length === FOOTER;
+      const isFooter = length === FOOTER_MARKER;
       const piece = yield* this.#take(isFooter ? FOOTER_BYTES - BLOCK_HEADER_BYTES : length, start);
       this.#checksum = crc32(piece, crc32(header, this.#checksum, 0, 4));
       if (this.#checksum !== view.getUint32(4, true)) throw this.damaged(start);

@@ -1,24 +1,24 @@
 import type { Disk, DiskFile } from '@synod/core/storage';
 import { EMPTY } from 'rxjs';
 import { type CheckpointHeader, CheckpointReader, CheckpointWriter } from './checkpoint-file.js';
-import type { Contents, Held } from './contents.js';
-import { isOnce, type TakeFor } from './drafts.js';
-import { damagedCheckpoint, missingFile } from './errors.js';
-import { checkpointFiles, removeDraft, TEMPORARY } from './files.js';
+import type { Room } from './disk-space-budget.js';
+import { corruptCheckpointError, missingFileError } from './errors.js';
+import { checkpointFiles, removeTemporaryFor, TEMPORARY_SUFFIX } from './files.js';
 import { saltOf } from './frame.js';
-import type { Room } from './room.js';
+import type { Contents, ManifestData } from './manifest.js';
+import { type CheckpointAllocator, isSingleUseIterable } from './pending-checkpoints.js';
 import { type Steps, wait } from './sequence.js';
 
 export interface Checkpoint extends CheckpointHeader {
   readonly pieces: readonly Uint8Array[];
 }
 
-interface Kept extends CheckpointHeader {
+interface StoredCheckpoint extends CheckpointHeader {
   readonly number: number;
 }
 
 /** Bytes written between syncs of a checkpoint. One large sync at the end would stall the log, which syncs every record. */
-const SYNC_EVERY = 1 << 20;
+const SYNC_INTERVAL_BYTES = 1 << 20;
 
 /**
  * Stores the newest checkpoint of each role in its own file, under an increasing number. A checkpoint is written under a temporary name,
@@ -26,7 +26,7 @@ const SYNC_EVERY = 1 << 20;
  * that is not active is left over from an interruption, and is removed.
  */
 export class CheckpointStore {
-  readonly #newest = new Map<string, Kept>();
+  readonly #newest = new Map<string, StoredCheckpoint>();
   #lastNumber = 0;
 
   constructor(
@@ -55,7 +55,7 @@ export class CheckpointStore {
     const there = checkpointFiles.numbers(names);
     const found = new Set(there);
     const missing = inForce?.find((number) => !found.has(number));
-    if (missing !== undefined) throw missingFile(this.label, checkpointFiles.name(missing), 'DAMAGED_CHECKPOINT');
+    if (missing !== undefined) throw missingFileError(this.label, checkpointFiles.name(missing), 'DAMAGED_CHECKPOINT');
     this.#lastNumber = there.at(-1) ?? 0;
     for (const number of inForce ?? there) {
       const header = yield* this.#reading(number, (reader) => reader.header());
@@ -79,16 +79,16 @@ export class CheckpointStore {
   }
 
   /** Writes and activates a checkpoint, pulling `state` chunk by chunk. Throws as soon as the storage has failed or is closing. */
-  *write(header: CheckpointHeader, state: Iterable<Uint8Array>, contents: Contents<Held>): Steps<void> {
+  *write(header: CheckpointHeader, state: Iterable<Uint8Array>, contents: Contents<ManifestData>): Steps<void> {
     const { disk, room } = this;
     const number = ++this.#lastNumber;
     const name = checkpointFiles.name(number);
     yield* room.checkpoint(header.role, state, {
       write: (pieces, take) => this.#draft(header, number, pieces, take),
-      giveUp: () => removeDraft(room, name),
+      giveUp: () => removeTemporaryFor(room, name),
     });
     room.lifecycle.check();
-    yield* room.take(() => disk.rename(name + TEMPORARY, name));
+    yield* room.take(() => disk.rename(name + TEMPORARY_SUFFIX, name));
     yield* room.take(() => disk.syncDirectory());
     const older = this.#newest.get(header.role);
     this.#newest.set(header.role, { ...header, number });
@@ -97,12 +97,12 @@ export class CheckpointStore {
     if (older) yield* room.take(() => disk.remove(checkpointFiles.name(older.number)));
   }
 
-  *#draft(header: CheckpointHeader, number: number, pieces: Iterable<Uint8Array>, take: TakeFor): Steps<void> {
+  *#draft(header: CheckpointHeader, number: number, pieces: Iterable<Uint8Array>, take: CheckpointAllocator): Steps<void> {
     const { scheduler } = this.room.options;
-    const file = yield* take(0, () => this.disk.open(checkpointFiles.name(number) + TEMPORARY, 'create'));
+    const file = yield* take(0, () => this.disk.open(checkpointFiles.name(number) + TEMPORARY_SUFFIX, 'create'));
     // A sync that fails on a full disk may lose the unsynced data. If the state cannot be iterated again, make each write durable before
     // the next.
-    const isDurable = isOnce(pieces);
+    const isDurable = isSingleUseIterable(pieces);
     const sync = (): Steps<unknown> => take(0, () => (isDurable ? EMPTY : file.sync()));
     try {
       const write: DiskFile['write'] = (position, bytes) => (isDurable ? file.writeDurably(position, bytes) : file.write(position, bytes));
@@ -112,7 +112,7 @@ export class CheckpointStore {
       for (const piece of pieces) {
         yield* writer.piece(piece);
         unsynced += piece.length;
-        if (unsynced >= SYNC_EVERY) {
+        if (unsynced >= SYNC_INTERVAL_BYTES) {
           const begun = scheduler.now();
           yield* sync();
           // Pause for as long as the sync took, to leave half of the disk time to the log.
@@ -133,7 +133,7 @@ export class CheckpointStore {
     const name = checkpointFiles.name(number);
     const file = yield* wait(this.disk.open(name, 'existing'));
     try {
-      return yield* read(new CheckpointReader(file, this.#salt(number), (offset) => damagedCheckpoint(this.label, name, offset)));
+      return yield* read(new CheckpointReader(file, this.#salt(number), (offset) => corruptCheckpointError(this.label, name, offset)));
     } finally {
       yield* wait(file.close());
     }

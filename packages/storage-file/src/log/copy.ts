@@ -1,7 +1,7 @@
 import { errorFrom, StorageError } from '@synod/core';
 import type { DataCopy, Disk, LeftData } from '@synod/core/storage';
 import { FileStorage } from './file-storage.js';
-import { IDENTITY, readWhole } from './files.js';
+import { IDENTITY_FILE, readWholeFile } from './files.js';
 import { type Steps, sequence, wait } from './sequence.js';
 
 /** Returns a `DataCopy` that reads a node's data from a read-only disk. */
@@ -22,7 +22,7 @@ export const copyOn = (disk: Disk, label: string): DataCopy => ({
 
 function* identityOf(disk: Disk, label: string): Steps<Uint8Array | undefined> {
   try {
-    return (yield* wait(disk.list())).includes(IDENTITY) ? yield* readWhole(disk, IDENTITY) : undefined;
+    return (yield* wait(disk.list())).includes(IDENTITY_FILE) ? yield* readWholeFile(disk, IDENTITY_FILE) : undefined;
   } catch (thrown) {
     const cause = errorFrom(thrown);
     throw new StorageError('STORAGE_FAILED', `${label} cannot be read: ${cause.message}`, { cause });
@@ -31,7 +31,7 @@ function* identityOf(disk: Disk, label: string): Steps<Uint8Array | undefined> {
 
 function* whoseData(disk: Disk, label: string): Steps<{ readonly cluster: string; readonly node: string }> {
   const bytes = yield* identityOf(disk, label);
-  if (bytes === undefined) throw new StorageError('NO_DATA', `${label} holds no data of a node: there is no file ${IDENTITY} in it`);
+  if (bytes === undefined) throw new StorageError('NO_DATA', `${label} holds no data of a node: there is no file ${IDENTITY_FILE} in it`);
   const [, body = ''] = new TextDecoder().decode(bytes).split('\n');
   try {
     const { cluster, node } = JSON.parse(body) as { cluster: string; node: string };

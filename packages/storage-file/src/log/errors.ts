@@ -1,42 +1,42 @@
 import { StorageError } from '@synod/core';
 import { adviceOn, STAYS_OUT } from './advice.js';
-import { isFull } from './full.js';
+import { isDiskFull } from './resource-errors.js';
 
 /** Formats a file's path for messages. `label` names its directory. */
 export const pathOf = (label: string, name: string): string => `${label}/${name}`;
 
 // A node restored from an older copy would have lost Paxos promises, which is worse than a node that is down.
-const WHAT_TO_DO = `this node must not go on with what is left. Bring back the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
+const DATA_LOSS_ADVICE = `this node must not go on with what is left. Bring back the disk as it was last written (an older copy will not do); ${STAYS_OUT}`;
 
-export const damagedLog = (label: string, name: string, offset: number, what: string): StorageError =>
+export const corruptLogError = (label: string, name: string, offset: number, what: string): StorageError =>
   new StorageError(
     'DAMAGED_LOG',
-    `${pathOf(label, name)} is damaged at byte ${offset}: ${what}. Acknowledged records are lost, so ${WHAT_TO_DO}`,
+    `${pathOf(label, name)} is damaged at byte ${offset}: ${what}. Acknowledged records are lost, so ${DATA_LOSS_ADVICE}`,
   );
 
 /** Creates the error for a missing file. `code` identifies the kind of data that was lost with it. */
-export const missingFile = (label: string, name: string, code: 'DAMAGED_LOG' | 'DAMAGED_CHECKPOINT'): StorageError =>
+export const missingFileError = (label: string, name: string, code: 'DAMAGED_LOG' | 'DAMAGED_CHECKPOINT'): StorageError =>
   new StorageError(
     code,
     `${pathOf(label, name)} is missing, and it holds what was acknowledged. If this is a copy that was made while the node ran, make another: ` +
-      `with the node stopped, or by a snapshot of the whole volume. Otherwise ${WHAT_TO_DO}`,
+      `with the node stopped, or by a snapshot of the whole volume. Otherwise ${DATA_LOSS_ADVICE}`,
   );
 
-export const damagedCheckpoint = (label: string, name: string, offset: number): StorageError =>
+export const corruptCheckpointError = (label: string, name: string, offset: number): StorageError =>
   new StorageError(
     'DAMAGED_CHECKPOINT',
-    `${pathOf(label, name)} is damaged at byte ${offset}: it was acknowledged, and what it replaced is gone, so ${WHAT_TO_DO}`,
+    `${pathOf(label, name)} is damaged at byte ${offset}: it was acknowledged, and what it replaced is gone, so ${DATA_LOSS_ADVICE}`,
   );
 
 // The identity file is written once, so a copy of any age can restore it.
-export const damagedIdentity = (label: string, what: string): StorageError =>
+export const corruptIdentityError = (label: string, what: string): StorageError =>
   new StorageError(
     'DAMAGED_IDENTITY',
     `${what}, so whose data ${label} holds is unknown. Restore that file from a copy of any age; ${STAYS_OUT}`,
   );
 
 /** Creates the error for a directory that holds the files of another storage implementation. */
-export const otherStorage = (label: string, name: string, writer: string): StorageError =>
+export const otherStorageError = (label: string, name: string, writer: string): StorageError =>
   new StorageError(
     'FOREIGN_STORAGE',
     `${label} holds ${name}, which ${writer} wrote: with another storage this node would forget what is there. Go on with that ` +
@@ -46,18 +46,18 @@ export const otherStorage = (label: string, name: string, writer: string): Stora
 /** Wraps a disk error in a `StorageError` that explains its consequence and the remedy. */
 export const storageFailed = (label: string, cause: Error): StorageError => {
   const failed = `the storage in ${label} failed: ${cause.message}; it acknowledges nothing more.`;
-  return isFull(cause)
+  return isDiskFull(cause)
     ? new StorageError('NO_SPACE', `${failed} Make room, then start the node again: what was acknowledged is kept`, { cause })
     : new StorageError('STORAGE_FAILED', `${failed} ${adviceOn((cause as { code?: unknown }).code)}`, { cause });
 };
 
 /** Max time in ms that `close` waits for an unresponsive disk. */
-export const CLOSES_WITHIN = 4_000;
+export const CLOSE_TIMEOUT_MS = 4_000;
 
 /** Creates the error for a `close` that timed out. The lock is kept, because pending operations may still write. */
-export const diskHangs = (label: string): StorageError =>
+export const closeTimeoutError = (label: string): StorageError =>
   new StorageError(
     'DISK_HANGS',
-    `the storage in ${label} cannot be closed: the disk has not answered for ${CLOSES_WITHIN / 1000} s. What was acknowledged is kept. The ` +
+    `the storage in ${label} cannot be closed: the disk has not answered for ${CLOSE_TIMEOUT_MS / 1000} s. What was acknowledged is kept. The ` +
       'directory stays locked until this process ends, which process.exit() would put off until the disk answers: end it with SIGKILL',
   );

@@ -11,15 +11,15 @@ import type {
 } from '@synod/core/storage';
 import { defer, type Observable, throwError, timeout } from 'rxjs';
 import { type Checkpoint, CheckpointStore } from './checkpoint-store.js';
-import { Contents, type Held, type Place } from './contents.js';
-import { CLOSES_WITHIN, damagedLog, diskHangs, missingFile, otherStorage } from './errors.js';
-import { CONTENTS, checkpointFiles, IDENTITY, readWhole, removeTemporary, segmentFiles } from './files.js';
-import { lock, nobodysData, readIdentity, writeIdentity } from './identity.js';
+import { allocateOrFail, Room } from './disk-space-budget.js';
+import { CLOSE_TIMEOUT_MS, closeTimeoutError, corruptLogError, missingFileError, otherStorageError } from './errors.js';
+import { checkpointFiles, IDENTITY_FILE, MANIFEST_FILE, readWholeFile, removeTemporary, segmentFiles } from './files.js';
+import { lockDirectory, missingIdentityError, readIdentity, writeIdentity } from './identity.js';
 import { Lifecycle } from './lifecycle.js';
 import { Log } from './log.js';
+import { Contents, type ManifestData, type Place } from './manifest.js';
 import { type FileStorageOptions, withDefaults } from './options.js';
 import { type RecoveredLog, recoverLog } from './recovery.js';
-import { Room, takeOrFail } from './room.js';
 import { lastNonZero } from './scan.js';
 import { createSegment } from './segment.js';
 import { type Steps, sequence, start, wait } from './sequence.js';
@@ -43,7 +43,7 @@ export class FileStorage implements Storage {
   #locked = false;
   /** The identity file. It stays open as long as the storage does, because the disk locks open files against other processes. */
   #identity: DiskFile | undefined;
-  #contents: Contents<Held> | undefined;
+  #contents: Contents<ManifestData> | undefined;
   /** Upgrades old-format data to the new format, once a rollback to a version that only reads the old format is ruled out. */
   #upgrade: (() => Steps<void>) | undefined;
   #closed: Observable<void> | undefined;
@@ -102,12 +102,12 @@ export class FileStorage implements Storage {
     this.#lifecycle.close();
     const { label, scheduler } = this.#options;
     this.#closed ??= start(() => this.#shut());
-    return this.#closed.pipe(timeout({ first: CLOSES_WITHIN, scheduler, with: () => throwError(() => diskHangs(label)) }));
+    return this.#closed.pipe(timeout({ first: CLOSE_TIMEOUT_MS, scheduler, with: () => throwError(() => closeTimeoutError(label)) }));
   }
 
   *#open(identity: StorageIdentity): Steps<Recovered> {
     this.#lifecycle.check();
-    yield* lock(this.#disk, this.#options.label);
+    yield* lockDirectory(this.#disk, this.#options.label);
     try {
       const recovered = yield* this.#recover(identity);
       this.#locked = true;
@@ -122,23 +122,23 @@ export class FileStorage implements Storage {
     const [disk, options] = [this.#disk, this.#options];
     const { label, logger } = options;
     const left = yield* wait(disk.list());
-    const isNew = !left.includes(IDENTITY);
+    const isNew = !left.includes(IDENTITY_FILE);
     const { take } = this.#room;
     // The code below acts on directory entries that a crashed process may not have synced, so make them durable first.
-    yield* (isNew ? takeOrFail : take)(() => disk.syncDirectory());
+    yield* (isNew ? allocateOrFail : take)(() => disk.syncDirectory());
     if (isNew) yield* this.#create(identity, left);
-    this.#identity = yield* wait(disk.open(IDENTITY, 'existing'));
+    this.#identity = yield* wait(disk.open(IDENTITY_FILE, 'existing'));
     const { generation, isOldFormat } = yield* readIdentity(this.#identity, identity, label);
     // Delete temporary files only after verifying that the directory belongs to this node.
     yield* removeTemporary(disk, yield* wait(disk.list()), take);
     const names = yield* wait(disk.list());
     const place = { disk, generation, take };
-    this.#contents = isOldFormat ? undefined : yield* Contents.open<Held>(place, names);
+    this.#contents = isOldFormat ? undefined : yield* Contents.open<ManifestData>(place, names);
     const held = this.#contents?.facts;
     if (!held && !isOldFormat)
-      throw names.includes(CONTENTS)
-        ? damagedLog(label, CONTENTS, 0, 'neither of its two copies is whole')
-        : missingFile(label, CONTENTS, 'DAMAGED_LOG');
+      throw names.includes(MANIFEST_FILE)
+        ? corruptLogError(label, MANIFEST_FILE, 0, 'neither of its two copies is whole')
+        : missingFileError(label, MANIFEST_FILE, 'DAMAGED_LOG');
 
     const checkpoints = new CheckpointStore(this.#room, generation);
     const others: string[] = [];
@@ -160,7 +160,7 @@ export class FileStorage implements Storage {
     others: readonly string[],
     identity: StorageIdentity,
     place: Place,
-  ): Steps<Contents<Held>> {
+  ): Steps<Contents<ManifestData>> {
     try {
       const { number: from } = sealed[0] ?? active;
       const gaps = sealed.flatMap(({ gap, number, next }) => (gap ? [[number, next] as const] : []));
@@ -178,7 +178,7 @@ export class FileStorage implements Storage {
    * Saves the recovered state in the manifest. Old-format data has no manifest: it gets one, and is marked as the new format, once a
    * version rollback is ruled out.
    */
-  *#keep(facts: Held, identity: StorageIdentity, place: Place): Steps<Contents<Held>> {
+  *#keep(facts: ManifestData, identity: StorageIdentity, place: Place): Steps<Contents<ManifestData>> {
     if (this.#contents) {
       Object.assign(this.#contents.facts, facts);
       // Save even if nothing changed, because the last write of a killed process may exist only in the page cache.
@@ -195,7 +195,7 @@ export class FileStorage implements Storage {
       if (this.#identity) yield* wait(this.#identity.close());
       this.#identity = undefined;
       yield* writeIdentity(this.#disk, identity, place.generation, place.take);
-      this.#identity = yield* place.take(() => this.#disk.open(IDENTITY, 'existing'));
+      this.#identity = yield* place.take(() => this.#disk.open(IDENTITY_FILE, 'existing'));
     };
     this.#upgrade = upgrade.bind(this);
     yield* this.#upgrade();
@@ -209,13 +209,13 @@ export class FileStorage implements Storage {
   *#refuseNobodysData(names: readonly string[]): Steps<void> {
     const { label } = this.#options;
     // LevelDB writes CURRENT before any data. Continuing here would ignore the state that this node keeps in LevelDB.
-    if (names.includes('CURRENT')) throw otherStorage(label, 'CURRENT', '@synod/storage-level');
-    if (checkpointFiles.numbers(names).length > 0) throw nobodysData(label, 'a checkpoint');
+    if (names.includes('CURRENT')) throw otherStorageError(label, 'CURRENT', '@synod/storage-level');
+    if (checkpointFiles.numbers(names).length > 0) throw missingIdentityError(label, 'a checkpoint');
     const segments = segmentFiles.numbers(names);
-    if (names.includes(CONTENTS) && segments.length === 0) throw nobodysData(label, CONTENTS);
+    if (names.includes(MANIFEST_FILE) && segments.length === 0) throw missingIdentityError(label, MANIFEST_FILE);
     for (const number of segments) {
-      const bytes = yield* readWhole(this.#disk, segmentFiles.name(number));
-      if (number > 1 || lastNonZero(bytes, 0) > 0) throw nobodysData(label, 'a log');
+      const bytes = yield* readWholeFile(this.#disk, segmentFiles.name(number));
+      if (number > 1 || lastNonZero(bytes, 0) > 0) throw missingIdentityError(label, 'a log');
     }
   }
 
@@ -224,13 +224,13 @@ export class FileStorage implements Storage {
     const disk = this.#disk;
     yield* this.#refuseNobodysData(names);
     yield* removeTemporary(disk, names);
-    if (names.includes(CONTENTS)) yield* wait(disk.remove(CONTENTS));
+    if (names.includes(MANIFEST_FILE)) yield* wait(disk.remove(MANIFEST_FILE));
     yield* wait(disk.syncDirectory());
     for (const number of segmentFiles.numbers(names)) yield* wait(disk.remove(segmentFiles.name(number)));
     const { file } = yield* createSegment(disk, 1, this.#options.segmentBytes, identity.newGeneration, this.#lifecycle);
     yield* wait(file.close());
-    const place = { disk, generation: identity.newGeneration, take: takeOrFail };
-    const contents = yield* Contents.create<Held>(place, { from: 1, gaps: [], checkpoints: [], frames: 0 });
+    const place = { disk, generation: identity.newGeneration, take: allocateOrFail };
+    const contents = yield* Contents.create<ManifestData>(place, { from: 1, gaps: [], checkpoints: [], frames: 0 });
     yield* contents.close();
     yield* writeIdentity(disk, identity, identity.newGeneration);
   }

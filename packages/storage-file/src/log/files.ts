@@ -1,13 +1,13 @@
 import type { Disk } from '@synod/core/storage';
-import { type Room, type Take, takeOrFail } from './room.js';
+import { allocateOrFail, type Room, type SpaceAllocator } from './disk-space-budget.js';
 import { type Steps, wait } from './sequence.js';
 
 /** Name of the file that identifies the cluster and node that own the storage. */
-export const IDENTITY = 'IDENTITY';
+export const IDENTITY_FILE = 'IDENTITY';
 /** Name of the manifest file, which lists the other data that the storage must contain. */
-export const CONTENTS = 'CONTENTS';
+export const MANIFEST_FILE = 'CONTENTS';
 /** Name suffix of a file that is being written. Finding one on startup means that the write was interrupted. */
-export const TEMPORARY = '.tmp';
+export const TEMPORARY_SUFFIX = '.tmp';
 
 interface NumberedFiles {
   readonly name: (number: number) => string;
@@ -31,34 +31,36 @@ export const segmentFiles = numbered('segment');
 export const checkpointFiles = numbered('checkpoint');
 
 /** Removes the temporary files that a stopped process left. Files that do not belong to this storage are kept. */
-export function* removeTemporary(disk: Disk, names: readonly string[], take: Take = takeOrFail): Steps<void> {
+export function* removeTemporary(disk: Disk, names: readonly string[], take: SpaceAllocator = allocateOrFail): Steps<void> {
   for (const name of names) {
-    if (!name.endsWith(TEMPORARY)) continue;
-    const whole = name.slice(0, -TEMPORARY.length);
+    if (!name.endsWith(TEMPORARY_SUFFIX)) continue;
+    const whole = name.slice(0, -TEMPORARY_SUFFIX.length);
     const ours =
-      whole === IDENTITY || whole === CONTENTS || [segmentFiles, checkpointFiles].some(({ numbers }) => numbers([whole]).length > 0);
+      whole === IDENTITY_FILE ||
+      whole === MANIFEST_FILE ||
+      [segmentFiles, checkpointFiles].some(({ numbers }) => numbers([whole]).length > 0);
     if (ours) yield* take(() => disk.remove(name));
   }
 }
 
 /** Atomically replaces the file `name` with `bytes`: after a crash, either the old or the new file exists. */
-export function* writeWhole(disk: Disk, name: string, bytes: Uint8Array, take: Take = takeOrFail): Steps<void> {
-  const draft = yield* take(() => disk.open(name + TEMPORARY, 'create'));
+export function* writeAtomically(disk: Disk, name: string, bytes: Uint8Array, take: SpaceAllocator = allocateOrFail): Steps<void> {
+  const draft = yield* take(() => disk.open(name + TEMPORARY_SUFFIX, 'create'));
   try {
     yield* take(() => draft.writeDurably(0, bytes));
   } finally {
     yield* wait(draft.close());
   }
-  yield* take(() => disk.rename(name + TEMPORARY, name));
+  yield* take(() => disk.rename(name + TEMPORARY_SUFFIX, name));
   yield* take(() => disk.syncDirectory());
 }
 
 /** Removes the temporary file for `name`, if there is one, to free its space. */
-export function* removeDraft({ disk, take }: Pick<Room, 'disk' | 'take'>, name: string): Steps<void> {
-  if ((yield* take(() => disk.list())).includes(name + TEMPORARY)) yield* take(() => disk.remove(name + TEMPORARY));
+export function* removeTemporaryFor({ disk, take }: Pick<Room, 'disk' | 'take'>, name: string): Steps<void> {
+  if ((yield* take(() => disk.list())).includes(name + TEMPORARY_SUFFIX)) yield* take(() => disk.remove(name + TEMPORARY_SUFFIX));
 }
 
-export function* readWhole(disk: Disk, name: string): Steps<Uint8Array> {
+export function* readWholeFile(disk: Disk, name: string): Steps<Uint8Array> {
   const file = yield* wait(disk.open(name, 'existing'));
   try {
     return yield* wait(file.read(0, file.size));

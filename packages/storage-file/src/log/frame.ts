@@ -52,7 +52,7 @@ export interface EncodedFrame {
 }
 
 export const HEADER_BYTES = 48;
-export const ALIGNMENT = 8;
+export const ALIGNMENT_BYTES = 8;
 /** Max size in bytes of one batch. Its length is a 32-bit field, and readers load a whole frame into memory. */
 export const MAX_FRAME_BYTES = 0x4000_0000;
 
@@ -74,7 +74,7 @@ export const setUint64 = (view: DataView, offset: number, value: number): void =
 export const getUint64 = (view: DataView, offset: number): number =>
   view.getUint32(offset, true) + view.getUint32(offset + 4, true) * 0x1_0000_0000;
 
-const aligned = (length: number): number => Math.ceil(length / ALIGNMENT) * ALIGNMENT;
+const aligned = (length: number): number => Math.ceil(length / ALIGNMENT_BYTES) * ALIGNMENT_BYTES;
 
 /** Returns the size of a frame in bytes, including padding. */
 export const frameBytes = (header: FrameHeader): number => aligned(HEADER_BYTES + header.length);
@@ -144,7 +144,7 @@ export const readHeader = (bytes: Uint8Array, view: DataView, offset: number, sa
 };
 
 /** True if the payload after a header is complete and matches the header's checksum. */
-export const isWhole = (bytes: Uint8Array, offset: number, header: FrameHeader): boolean => {
+export const isPayloadValid = (bytes: Uint8Array, offset: number, header: FrameHeader): boolean => {
   const start = offset + HEADER_BYTES;
   const end = start + header.length;
   return end <= bytes.length && crc32(bytes, 0, start, end) === header.payload;

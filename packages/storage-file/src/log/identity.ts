@@ -1,9 +1,9 @@
 import { StorageError } from '@synod/core';
 import type { Disk, DiskFile, StorageIdentity } from '@synod/core/storage';
 import { crc32 } from './crc32.js';
-import { damagedIdentity, pathOf } from './errors.js';
-import { IDENTITY, writeWhole } from './files.js';
-import type { Take } from './room.js';
+import type { SpaceAllocator } from './disk-space-budget.js';
+import { corruptIdentityError, pathOf } from './errors.js';
+import { IDENTITY_FILE, writeAtomically } from './files.js';
 import { type Steps, wait } from './sequence.js';
 
 /**
@@ -24,22 +24,27 @@ const text = new TextDecoder();
 
 const hex = (checksum: number): string => checksum.toString(16).padStart(8, '0');
 
-export function* writeIdentity(disk: Disk, { cluster, node }: StorageIdentity, generation: string, take?: Take): Steps<void> {
+export function* writeIdentity(
+  disk: Disk,
+  { cluster, node }: StorageIdentity,
+  generation: string,
+  spaceAllocator?: SpaceAllocator,
+): Steps<void> {
   const lines = `synod storage, format ${FORMAT}\n${JSON.stringify({ cluster, node, generation })}\n`;
-  yield* writeWhole(disk, IDENTITY, utf8.encode(`${lines}crc32 ${hex(crc32(utf8.encode(lines)))}\n`), take);
+  yield* writeAtomically(disk, IDENTITY_FILE, utf8.encode(`${lines}crc32 ${hex(crc32(utf8.encode(lines)))}\n`), spaceAllocator);
 }
 
-interface Found {
+interface StoredIdentity {
   readonly generation: string;
   readonly isOldFormat: boolean;
 }
 
 /** Reads the identity file and verifies that the data belongs to this node. `label` names the directory in messages. */
-export function* readIdentity(file: DiskFile, expected: StorageIdentity, label: string): Steps<Found> {
+export function* readIdentity(file: DiskFile, expected: StorageIdentity, label: string): Steps<StoredIdentity> {
   const bytes = yield* wait(file.read(0, file.size));
   const [, lines, format, body, checksum] = LAYOUT.exec(text.decode(bytes)) ?? [];
   if (hex(crc32(utf8.encode(lines))) !== checksum) {
-    throw damagedIdentity(label, `${pathOf(label, IDENTITY)} is damaged`);
+    throw corruptIdentityError(label, `${pathOf(label, IDENTITY_FILE)} is damaged`);
   }
   if (Number(format) > FORMAT) {
     throw new StorageError(
@@ -59,11 +64,11 @@ export function* readIdentity(file: DiskFile, expected: StorageIdentity, label: 
 }
 
 /** Creates the error for a directory that has data but no identity file. */
-export const nobodysData = (label: string, what: string): StorageError =>
-  damagedIdentity(label, `there is ${what}, but no ${pathOf(label, IDENTITY)}`);
+export const missingIdentityError = (label: string, what: string): StorageError =>
+  corruptIdentityError(label, `there is ${what}, but no ${pathOf(label, IDENTITY_FILE)}`);
 
 /** Locks the directory for this process. */
-export function* lock(disk: Disk, label: string): Steps<void> {
+export function* lockDirectory(disk: Disk, label: string): Steps<void> {
   if (yield* wait(disk.lock())) return;
   throw new StorageError(
     'STORAGE_LOCKED',

@@ -1,10 +1,10 @@
 export { adviceOn, STAYS_OUT } from './advice.js';
-export { Contents, type Place } from './contents.js';
 export { copyOn } from './copy.js';
-export { type Attempt, SMALL } from './drafts.js';
+export { Room } from './disk-space-budget.js';
 export { FileStorage } from './file-storage.js';
-export { hasTooManyFiles } from './full.js';
+export { Contents, type Place } from './manifest.js';
 export { logStorage } from './module.js';
 export type { FileStorageOptions } from './options.js';
-export { Room } from './room.js';
+export { type Attempt, SMALL } from './pending-checkpoints.js';
+export { hasTooManyFiles } from './resource-errors.js';
 export { type Steps, sequence, wait } from './sequence.js';

@@ -1,6 +1,6 @@
 import { errorFrom, type StorageError } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
-import { damagedLog, storageFailed } from './errors.js';
+import { corruptLogError, storageFailed } from './errors.js';
 import { segmentFiles } from './files.js';
 import { type FrameHeader, forEachRecord, frameBytes, type LogEnd, viewOf } from './frame.js';
 import type { Gap } from './gap.js';
@@ -9,22 +9,22 @@ import { findFrame, lastNonZero } from './scan.js';
 import type { SealedSegment } from './segment.js';
 
 /** The contents of a segment, read into memory. */
-export interface Image {
+export interface SegmentImage {
   readonly number: number;
   readonly bytes: Uint8Array;
   readonly salt: number;
 }
 
 /** The point where scanning a segment stopped, because there was no valid frame. */
-export interface Stop {
-  readonly image: Image;
+export interface ScanStop {
+  readonly image: SegmentImage;
   readonly offset: number;
   /** True if the remainder of the segment is all zeros. */
   readonly clean: boolean;
 }
 
 /** Summary of one role's records in a segment. */
-interface Share {
+interface RoleSummary {
   readonly role: string;
   /** A checkpoint has replaced the role's records below this position. */
   readonly covers: number;
@@ -38,8 +38,8 @@ interface Share {
  * A role with at least this fraction of a segment rereads it on demand instead of keeping its records in memory. So at most four roles
  * reread any segment.
  */
-const LARGE_SHARE = 1 / 4;
-const RECORD_BYTES = 4;
+const REREAD_THRESHOLD_FRACTION = 1 / 4;
+const RECORD_OVERHEAD_BYTES = 4;
 
 const START: LogEnd = { sequence: 0, position: 0, checksum: 0 };
 
@@ -51,7 +51,7 @@ export class LogReader {
   /** The end of the log read so far. Undefined before the first frame of a log whose oldest segments were dropped. */
   end: LogEnd | undefined;
   /** Per-role summaries of the most recently read segment. */
-  #shares = new Map<string, Share>();
+  #shares = new Map<string, RoleSummary>();
   /** Offset in the current segment of the first frame that is not known to be durable. */
   unproven: number | undefined;
 
@@ -69,7 +69,7 @@ export class LogReader {
   }
 
   damaged(segment: number, offset: number, what: string): StorageError {
-    return damagedLog(this.label, segmentFiles.name(segment), offset, what);
+    return corruptLogError(this.label, segmentFiles.name(segment), offset, what);
   }
 
   /** True if `start` matches the end of the log read so far. */
@@ -79,7 +79,7 @@ export class LogReader {
   }
 
   /** Reads the valid frames at the start of a segment. Throws `DAMAGED_LOG` if one of them does not continue the log. */
-  read(image: Image): Stop {
+  read(image: SegmentImage): ScanStop {
     const { number, bytes, salt } = image;
     const view = viewOf(bytes);
     this.#shares = new Map();
@@ -97,17 +97,17 @@ export class LogReader {
   }
 
   /** Marks the most recently read segment as sealed: the log has moved on to another, so this one is immutable. */
-  seal(image: Image): void {
+  seal(image: SegmentImage): void {
     const { number } = image;
     this.sealed.push({ number, next: number + 1, lastPositions: this.lastPositions, end: this.end as LogEnd, gap: false });
-    this.keep(image, this.disk.readNow ? LARGE_SHARE * image.bytes.length : Number.POSITIVE_INFINITY);
+    this.keep(image, this.disk.readNow ? REREAD_THRESHOLD_FRACTION * image.bytes.length : Number.POSITIVE_INFINITY);
   }
 
   /** Retains the records of the most recently read segment. For roles with `most` bytes or more in it, retains only their location. */
-  keep(image: Image, most = Number.POSITIVE_INFINITY): void {
+  keep(image: SegmentImage, most = Number.POSITIVE_INFINITY): void {
     // Copy these fields, so that the closure below does not keep the whole image in memory.
     const { number, salt } = image;
-    const kept = new Map<Share, RecordList>();
+    const kept = new Map<RoleSummary, RecordList>();
     for (const share of this.#shares.values()) {
       if (share.live === 0) continue;
       let records = this.records.get(share.role);
@@ -118,7 +118,7 @@ export class LogReader {
     if (kept.size > 0) copyRecords(image, kept);
   }
 
-  #readAgain(number: number, salt: number, share: Share): RecordList {
+  #readAgain(number: number, salt: number, share: RoleSummary): RecordList {
     const list = new RecordList();
     let bytes: Uint8Array;
     try {
@@ -137,12 +137,12 @@ export class LogReader {
   }
 
   #take(frame: FrameHeader, bytes: Uint8Array, view: DataView, offset: number): void {
-    let share: Share | undefined;
+    let share: RoleSummary | undefined;
     forEachRecord(bytes, view, offset, frame, (role, position, start, end) => {
       // Consecutive records usually belong to the same role, so skip the lookup.
       if (share?.role !== role) share = this.#shareOf(role);
       share.last = position;
-      if (position >= share.covers) share.live += RECORD_BYTES + end - start;
+      if (position >= share.covers) share.live += RECORD_OVERHEAD_BYTES + end - start;
     });
     this.end = frame.end;
     // Each frame proves that the earlier ones are durable. A frame from an older version may not, because it could overtake the preceding
@@ -151,7 +151,7 @@ export class LogReader {
     else if (this.unproven === undefined || frame.durable === frame.start.sequence) this.unproven = offset;
   }
 
-  #shareOf(role: string): Share {
+  #shareOf(role: string): RoleSummary {
     let share = this.#shares.get(role);
     if (!share) this.#shares.set(role, (share = { role, covers: this.covers.get(role) ?? 0, last: 0, live: 0 }));
     return share;
@@ -159,7 +159,7 @@ export class LogReader {
 }
 
 /** Copies the records that no checkpoint covers into their roles' lists. Returns the number of bytes copied. */
-const copyRecords = ({ bytes, salt }: Image, lists: ReadonlyMap<Share, RecordList>): number => {
+const copyRecords = ({ bytes, salt }: SegmentImage, lists: ReadonlyMap<RoleSummary, RecordList>): number => {
   const byRole = new Map(Array.from(lists, ([{ role, covers }, list]) => [role, { covers, list }]));
   const view = viewOf(bytes);
   let copied = 0;
@@ -169,7 +169,7 @@ const copyRecords = ({ bytes, salt }: Image, lists: ReadonlyMap<Share, RecordLis
       const wanted = byRole.get(role);
       if (!wanted || position < wanted.covers) return;
       wanted.list.add(bytes, start, end);
-      copied += RECORD_BYTES + end - start;
+      copied += RECORD_OVERHEAD_BYTES + end - start;
     });
   return copied;
 };

@@ -1,25 +1,25 @@
 import { StoppedError, StorageError } from '@synod/core';
 import type { LogRecord } from '@synod/core/storage';
 import { from, Observable, type Subscriber, type Subscription } from 'rxjs';
-import type { Contents, Held } from './contents.js';
+import type { Room } from './disk-space-budget.js';
 import { batchBytes, encodeFrame, type LogEnd, MAX_FRAME_BYTES } from './frame.js';
-import { isFull } from './full.js';
 import type { Lifecycle } from './lifecycle.js';
+import type { Contents, ManifestData } from './manifest.js';
 import type { FileStorageOptions } from './options.js';
 import type { RecoveredLog } from './recovery.js';
-import type { Room } from './room.js';
-import { type ActiveSegment, createSegmentInTime } from './segment.js';
+import { isDiskFull } from './resource-errors.js';
+import { type ActiveSegment, createSegmentWhenSpaceFree } from './segment.js';
 import { SegmentDropper } from './segment-dropper.js';
 import { type Steps, sequence, wait } from './sequence.js';
 
 /** Max size in bytes of the reusable frame buffer. */
-const MAX_REUSED = 4 * 1024 * 1024;
+const MAX_REUSED_BUFFER_BYTES = 4 * 1024 * 1024;
 
 /** If the average frame exceeds this many bytes, new segments are not pre-filled with zeros. */
-const LARGE = 256 * 1024;
+const LARGE_FRAME_BYTES = 256 * 1024;
 
 /** A segment that the log has moved on from, and the log's end at that point. `areLarge` is true if its frames were large on average. */
-interface Left {
+interface RolledSegment {
   readonly segment: ActiveSegment;
   readonly end: LogEnd;
   readonly areLarge: boolean;
@@ -41,12 +41,12 @@ export class Log {
   /** Frames and bytes written to the active segment by this incarnation. */
   #written = { frames: 0, bytes: 0 };
   /** The previous segment, kept until the active one has a durable frame. */
-  #left: Left | undefined;
+  #rolledSegment: RolledSegment | undefined;
   readonly #dropper: SegmentDropper;
 
   constructor(
     readonly room: Room,
-    readonly contents: Contents<Held>,
+    readonly contents: Contents<ManifestData>,
     readonly generation: string,
     readonly options: Pick<Required<FileStorageOptions>, 'segmentBytes' | 'markDelay' | 'scheduler'>,
     recovered: RecoveredLog,
@@ -113,7 +113,7 @@ export class Log {
 
   *#closeFiles(): Steps<void> {
     yield* wait(this.#active.file.close());
-    if (this.#left) yield* wait(this.#left.segment.file.close());
+    if (this.#rolledSegment) yield* wait(this.#rolledSegment.segment.file.close());
     // By now `#next` has either emitted, or failed and left no file open.
     let next: ActiveSegment | undefined;
     this.#next.subscribe({ next: (segment) => (next = segment), error: () => {} });
@@ -123,8 +123,8 @@ export class Log {
 
   /** Returns a buffer for a frame. Appends are sequential, so all but large frames reuse one buffer. */
   readonly #room = (length: number): Uint8Array => {
-    if (length > MAX_REUSED) return new Uint8Array(length);
-    if (length > this.#buffer.length) this.#buffer = new Uint8Array(Math.min(MAX_REUSED, 2 * length));
+    if (length > MAX_REUSED_BUFFER_BYTES) return new Uint8Array(length);
+    if (length > this.#buffer.length) this.#buffer = new Uint8Array(Math.min(MAX_REUSED_BUFFER_BYTES, 2 * length));
     return this.#buffer.subarray(0, length);
   };
 
@@ -142,7 +142,7 @@ export class Log {
     const written = (): void => {
       this.contents.facts.frames = end.sequence;
       this.#markTimer ??= this.#markSoon();
-      if (this.#left) this.#moveOn(this.#left);
+      if (this.#rolledSegment) this.#moveOn(this.#rolledSegment);
       // If the disk failed in the meantime, the failed operation may be one that this batch depends on.
       if (this.lifecycle.failed) subscriber.error(this.lifecycle.obstacle);
       else subscriber.complete();
@@ -155,14 +155,14 @@ export class Log {
     const write = () => active.file.writeDurably(offset, bytes);
     const waitForRoom = (): void => void sequence(() => this.room.take(write)).subscribe({ error: failed, complete: written });
     // A copy-on-write file system needs free space even to overwrite allocated blocks. A failed write is retried from its first byte.
-    from(write()).subscribe({ error: (error) => (isFull(error) ? waitForRoom() : failed(error)), complete: written });
+    from(write()).subscribe({ error: (error) => (isDiskFull(error) ? waitForRoom() : failed(error)), complete: written });
   }
 
   *#leave(): Steps<void> {
     const next = yield* wait(this.#next);
     this.lifecycle.check();
     const { frames, bytes } = this.#written;
-    this.#left = { segment: this.#active, end: this.#end, areLarge: bytes > LARGE * frames };
+    this.#rolledSegment = { segment: this.#active, end: this.#end, areLarge: bytes > LARGE_FRAME_BYTES * frames };
     this.#active = next;
     this.#owedNext = 0;
     this.#written = { frames: 0, bytes: 0 };
@@ -171,8 +171,8 @@ export class Log {
   /**
    * Completes a segment switch. The active segment has a durable frame, so the previous one may be dropped and the next one preallocated.
    */
-  #moveOn({ segment, end, areLarge }: Left): void {
-    this.#left = undefined;
+  #moveOn({ segment, end, areLarge }: RolledSegment): void {
+    this.#rolledSegment = undefined;
     const { number, lastPositions } = segment;
     this.#dropper.add({ number, next: number + 1, lastPositions, end, gap: false });
     this.#next = this.#prepare(this.#active.number + 1, areLarge, segment);
@@ -186,7 +186,7 @@ export class Log {
     };
     return lifecycle.run(function* () {
       if (left) yield* wait(left.file.close());
-      return made(yield* createSegmentInTime(room, number, options.segmentBytes, generation, isHole));
+      return made(yield* createSegmentWhenSpaceFree(room, number, options.segmentBytes, generation, isHole));
     });
   }
 

@@ -3,7 +3,7 @@ import { viewOf } from './frame.js';
 const CHUNK_BYTES = 64 << 10;
 const LENGTH_BYTES = 4;
 /** Up to this many bytes, copying in a loop is faster than creating a view. */
-const COPIED_BY_HAND = 64;
+const MAX_LOOP_COPY_BYTES = 64;
 
 interface Chunk {
   readonly bytes: Uint8Array;
@@ -27,7 +27,7 @@ export class RecordList {
     const { bytes, view, used } = this.#last;
     view.setUint32(used, end - start);
     const to = used + LENGTH_BYTES;
-    if (end - start > COPIED_BY_HAND) bytes.set(source.subarray(start, end), to);
+    if (end - start > MAX_LOOP_COPY_BYTES) bytes.set(source.subarray(start, end), to);
     else for (let at = start; at < end; at++) bytes[to + at - start] = source[at] as number;
     this.#last.used += length;
   }

@@ -1,13 +1,13 @@
 import type { Logger } from '@synod/core';
 import type { Disk } from '@synod/core/storage';
-import type { Held } from './contents.js';
-import { missingFile, pathOf } from './errors.js';
-import { readWhole, segmentFiles } from './files.js';
+import type { SpaceAllocator } from './disk-space-budget.js';
+import { missingFileError, pathOf } from './errors.js';
+import { readWholeFile, segmentFiles } from './files.js';
 import { type LogEnd, saltOf } from './frame.js';
 import { readGap } from './gap.js';
-import { type Image, LogReader, type Stop } from './log-reader.js';
-import type { Take } from './room.js';
-import { frontOf, largestMark, lastNonZero } from './scan.js';
+import { LogReader, type ScanStop, type SegmentImage } from './log-reader.js';
+import type { ManifestData } from './manifest.js';
+import { lastNonZero, maxDurableMark, segmentStartOf } from './scan.js';
 import { type ActiveSegment, openSegment, type SealedSegment } from './segment.js';
 import { type Steps, wait } from './sequence.js';
 
@@ -62,8 +62,8 @@ export interface RecoverySource {
   /** For each role, the position below which a checkpoint has replaced its records. */
   readonly covers: ReadonlyMap<string, number>;
   /** The manifest's record of the segments and frames that the log must contain; undefined for old-format data. */
-  readonly held: Omit<Held, 'checkpoints'> | undefined;
-  readonly take: Take;
+  readonly held: Omit<ManifestData, 'checkpoints'> | undefined;
+  readonly take: SpaceAllocator;
   /** Throws if the storage has been closed in the meantime, since recovery may take a long time. */
   readonly check: () => void;
   /** Collects the names of obsolete segments that a crash left undeleted. */
@@ -74,9 +74,9 @@ export interface RecoverySource {
 }
 
 /** The segment in which the next expected frame was not found, and the segments after it. */
-interface Remainder {
-  readonly tail: Stop;
-  readonly later: readonly Image[];
+interface LogTail {
+  readonly tail: ScanStop;
+  readonly later: readonly SegmentImage[];
 }
 
 /**
@@ -95,26 +95,26 @@ function* readFrames(
   { disk, generation, held, label, others, check }: RecoverySource,
   reader: LogReader,
   numbers: readonly number[],
-): Steps<Remainder> {
-  const later: Image[] = [];
-  let tail: Stop | undefined;
+): Steps<LogTail> {
+  const later: SegmentImage[] = [];
+  let tail: ScanStop | undefined;
   let expected = held?.from ?? (numbers[0] as number);
   for (const number of numbers) {
     if (number < expected) {
       others.push(segmentFiles.name(number));
       continue;
     }
-    if (number > expected) throw missingFile(label, segmentFiles.name(expected), 'DAMAGED_LOG');
+    if (number > expected) throw missingFileError(label, segmentFiles.name(expected), 'DAMAGED_LOG');
     check();
     expected = number + 1;
-    const image: Image = { number, bytes: yield* readWhole(disk, segmentFiles.name(number)), salt: saltOf(generation, number) };
+    const image: SegmentImage = { number, bytes: yield* readWholeFile(disk, segmentFiles.name(number)), salt: saltOf(generation, number) };
     const gap = readGap(image.bytes, image.salt);
-    const front = gap?.start ?? frontOf(image);
+    const front = gap?.start ?? segmentStartOf(image);
 
     // A gap marker that is being extended stays unchanged until it is replaced, so it may cover less than `CONTENTS` records, on either
     // side.
     if (gap && held?.gaps.some(([at, next]) => at <= number && gap.next <= next) === false)
-      throw missingFile(label, segmentFiles.name(number), 'DAMAGED_LOG');
+      throw missingFileError(label, segmentFiles.name(number), 'DAMAGED_LOG');
     if (later.length > 0) later.push(image);
     else if (front && tail && !(tail.clean && reader.isAt(front))) {
       throw reader.damaged(tail.image.number, tail.offset, `frame ${reader.end?.sequence} is not whole, and the next segment was begun`);
@@ -132,21 +132,21 @@ function* readFrames(
     const [begun] = later;
     throw begun
       ? reader.damaged(begun.number, 0, 'the log should go on there')
-      : missingFile(label, segmentFiles.name(expected), 'DAMAGED_LOG');
+      : missingFileError(label, segmentFiles.name(expected), 'DAMAGED_LOG');
   }
   return { tail, later };
 }
 
 /** Decides whether the log ends cleanly, has a torn tail, or is corrupt: rows 3 and 5 to 9 of the table at `RecoveredLog`. */
-const judge = (reader: LogReader, { tail, later }: Remainder, { covers, held, logger, label }: RecoverySource): void => {
+const judge = (reader: LogReader, { tail, later }: LogTail, { covers, held, logger, label }: RecoverySource): void => {
   const { sequence, position } = reader.end as LogEnd;
   const { number, bytes, salt } = tail.image;
   const begun = later.find((image) => lastNonZero(image.bytes, 0) > 0);
   // Skip scanning ranges that are all zeros: they hold no durable mark, and can be megabytes long.
   const mark = Math.max(
     held?.frames ?? 0,
-    tail.clean ? 0 : largestMark(bytes, tail.offset, salt),
-    ...(begun ? later.map((image) => largestMark(image.bytes, 0, image.salt)) : []),
+    tail.clean ? 0 : maxDurableMark(bytes, tail.offset, salt),
+    ...(begun ? later.map((image) => maxDurableMark(image.bytes, 0, image.salt)) : []),
   );
   const stop = tail.clean && begun ? { segment: begun.number, offset: 0 } : { segment: number, offset: tail.offset };
   if (mark > sequence) {
@@ -172,7 +172,7 @@ const judge = (reader: LogReader, { tail, later }: Remainder, { covers, held, lo
   });
 };
 
-function* repair({ disk, generation, take }: RecoverySource, reader: LogReader, { tail, later }: Remainder): Steps<RecoveredLog> {
+function* repair({ disk, generation, take }: RecoverySource, reader: LogReader, { tail, later }: LogTail): Steps<RecoveredLog> {
   // Remove the newest first, so that a crash never leaves a segment without its predecessor. A preallocated segment is recreated later.
   for (const image of [...later].reverse()) {
     yield* take(() => disk.remove(segmentFiles.name(image.number)));
@@ -190,7 +190,7 @@ function* repair({ disk, generation, take }: RecoverySource, reader: LogReader, 
 }
 
 /** Makes the log's tail durable from offset `unproven` on, and zeroes any remnants after it. */
-function* settle({ file }: ActiveSegment, unproven: number, { image: { bytes }, offset }: Stop, take: Take): Steps<void> {
+function* settle({ file }: ActiveSegment, unproven: number, { image: { bytes }, offset }: ScanStop, take: SpaceAllocator): Steps<void> {
   const remnants = lastNonZero(bytes, offset) - offset;
   if (remnants > 0) yield* take(() => file.writeDurably(offset, new Uint8Array(remnants)));
   if (unproven < offset) yield* take(() => file.writeDurably(unproven, bytes.subarray(unproven, offset)));

@@ -1,21 +1,21 @@
-import { ALIGNMENT, type FrameHeader, isWhole, type LogEnd, readHeader, viewOf } from './frame.js';
+import { ALIGNMENT_BYTES, type FrameHeader, isPayloadValid, type LogEnd, readHeader, viewOf } from './frame.js';
 
 /** Returns the header of the frame at `offset`, if both header and payload are valid. */
 export const findFrame = (bytes: Uint8Array, view: DataView, offset: number, salt: number): FrameHeader | undefined => {
   const header = readHeader(bytes, view, offset, salt);
-  return header && isWhole(bytes, offset, header) ? header : undefined;
+  return header && isPayloadValid(bytes, offset, header) ? header : undefined;
 };
 
 /** Returns the log position from which a segment's first frame continues, if that frame is valid. */
-export const frontOf = ({ bytes, salt }: { bytes: Uint8Array; salt: number }): LogEnd | undefined =>
+export const segmentStartOf = ({ bytes, salt }: { bytes: Uint8Array; salt: number }): LogEnd | undefined =>
   findFrame(bytes, viewOf(bytes), 0, salt)?.start;
 
 /** Returns the largest durable mark in any valid header at or after offset `from`, or 0 if there is none. */
-export const largestMark = (bytes: Uint8Array, from: number, salt: number): number => {
+export const maxDurableMark = (bytes: Uint8Array, from: number, salt: number): number => {
   const view = viewOf(bytes);
   const end = lastNonZero(bytes, from);
   let largest = 0;
-  for (let offset = from; offset < end; offset += ALIGNMENT) {
+  for (let offset = from; offset < end; offset += ALIGNMENT_BYTES) {
     largest = Math.max(largest, readHeader(bytes, view, offset, salt)?.durable ?? 0);
   }
   return largest;

@@ -1,9 +1,9 @@
-import type { Contents, Held } from './contents.js';
-import { segmentFiles, writeWhole } from './files.js';
+import type { Room } from './disk-space-budget.js';
+import { segmentFiles, writeAtomically } from './files.js';
 import { saltOf } from './frame.js';
 import { encodeGap } from './gap.js';
 import type { Lifecycle } from './lifecycle.js';
-import type { Room } from './room.js';
+import type { Contents, ManifestData } from './manifest.js';
 import type { SealedSegment } from './segment.js';
 import type { Steps } from './sequence.js';
 
@@ -19,7 +19,7 @@ export class SegmentDropper {
 
   constructor(
     readonly room: Room,
-    readonly contents: Contents<Held>,
+    readonly contents: Contents<ManifestData>,
     readonly generation: string,
     /** The sealed segments, oldest first. */
     readonly sealed: SealedSegment[],
@@ -87,7 +87,7 @@ export class SegmentDropper {
     facts.gaps = [...facts.gaps.filter((gap) => gap[0] < number || gap[0] >= next), [number, next]];
     yield* this.contents.settle();
     const gap = encodeGap({ start: before.end, end, next }, saltOf(this.generation, number));
-    yield* writeWhole(disk, segmentFiles.name(number), gap, take);
+    yield* writeAtomically(disk, segmentFiles.name(number), gap, take);
     for (const other of dead.slice(1)) yield* take(() => disk.remove(segmentFiles.name(other.number)));
     yield* take(() => disk.syncDirectory());
     this.sealed.splice(this.sealed.indexOf(before) + 1, dead.length, { number, next, lastPositions: new Map(), end, gap: true });

@@ -1,8 +1,8 @@
 import type { Disk, DiskFile } from '@synod/core/storage';
-import { removeDraft, segmentFiles, TEMPORARY } from './files.js';
+import type { Room } from './disk-space-budget.js';
+import { removeTemporaryFor, segmentFiles, TEMPORARY_SUFFIX } from './files.js';
 import { type LogEnd, saltOf } from './frame.js';
 import type { Lifecycle } from './lifecycle.js';
-import type { Room } from './room.js';
 import { type Steps, sequence, wait } from './sequence.js';
 
 /**
@@ -53,7 +53,7 @@ export function* createSegment(
   isHole = false,
 ): Steps<ActiveSegment> {
   const name = segmentFiles.name(number);
-  const draft = yield* wait(disk.open(name + TEMPORARY, 'create'));
+  const draft = yield* wait(disk.open(name + TEMPORARY_SUFFIX, 'create'));
   try {
     if (isHole) {
       yield* wait(draft.truncate(bytes));
@@ -67,7 +67,7 @@ export function* createSegment(
   } finally {
     yield* wait(draft.close());
   }
-  yield* wait(disk.rename(name + TEMPORARY, name));
+  yield* wait(disk.rename(name + TEMPORARY_SUFFIX, name));
   yield* wait(disk.syncDirectory());
   return yield* openSegment(disk, number, 0, generation, new Map(), isHole);
 }
@@ -76,10 +76,16 @@ export function* createSegment(
  * Like `createSegment`, but waits until there is space for two segments. It allocates nothing until then, because checkpoints need that
  * space and free more than they use.
  */
-export const createSegmentInTime = (room: Room, number: number, bytes: number, generation: string, isHole: boolean): Steps<ActiveSegment> =>
+export const createSegmentWhenSpaceFree = (
+  room: Room,
+  number: number,
+  bytes: number,
+  generation: string,
+  isHole: boolean,
+): Steps<ActiveSegment> =>
   room.segment(
     () => sequence(() => createSegment(room.disk, number, bytes, generation, room.lifecycle, isHole)),
-    () => removeDraft(room, segmentFiles.name(number)),
+    () => removeTemporaryFor(room, segmentFiles.name(number)),
   );
 
 export function* openSegment(

@@ -1,0 +1,122 @@
+import { SynodError } from '@synod/core';
+import { knowCopies } from '@synod/core/consensus';
+import { type Grant, type LockClient, SAFE_LEASE_FRACTION } from './lock-client.js';
+
+/** The lease expired before the work ended, so others may have held the lock in the meantime. */
+export class LeaseLostError extends SynodError {
+  static {
+    knowCopies(LeaseLostError, 'LeaseLostError');
+  }
+
+  override readonly name = 'LeaseLostError';
+
+  constructor(name: string) {
+    super(
+      'LEASE_LOST',
+      `the lease of ${JSON.stringify(name)} ended before the work did, and others may have begun: the cluster could not be reached, or this process stood still. What the lock protects must refuse older tokens`,
+    );
+  }
+}
+
+/** The context passed to work that holds a lock. */
+export interface Turn {
+  /**
+   * The fencing token, which increases with every grant of any lock. A resource that the work writes to must reject a token below the
+   * highest that it has seen.
+   */
+  readonly token: number;
+  /** Aborts when the lock is lost, or must be released because the node is stopping. */
+  readonly signal: AbortSignal;
+}
+
+/** The context passed to a run of a scheduled job. */
+export interface JobTurn extends Turn {
+  /** When the run was due. A run that is restarted after a failure gets the same value. */
+  readonly due: Date;
+}
+
+/** Number of times that a lease is renewed within its duration. */
+const RENEWALS_PER_LEASE = 3;
+
+/** Lease keep-alive: renews a lock's lease while its work runs, and aborts the work's signal if the lease is lost. */
+export class LeaseKeeper implements Turn {
+  readonly token: number;
+  readonly #end = new AbortController();
+  #grant: Grant;
+  #lastMoment: NodeJS.Timeout | undefined;
+  #renewal: NodeJS.Timeout | undefined;
+  #isOver = false;
+  #isLost = false;
+  /** The lease's expiry on the wall clock, which keeps running while the machine is suspended, but may be adjusted. */
+  #timeOfDay = 0;
+
+  constructor(
+    private readonly locks: LockClient,
+    private readonly name: string,
+    private readonly lease: number,
+    grant: Grant,
+  ) {
+    this.token = grant.token;
+    this.#grant = grant;
+    this.#hold(grant);
+  }
+
+  get signal(): AbortSignal {
+    return this.#end.signal;
+  }
+
+  get isLost(): boolean {
+    // Check the clock directly, because timers fire late after the process has stalled.
+    if (!this.#isOver && performance.now() >= this.#grant.until) this.#lose();
+    return this.#isLost;
+  }
+
+  /** Aborts the work's signal. The lock stays held until `release`. */
+  end(reason: Error): void {
+    this.#end.abort(reason);
+  }
+
+  /**
+   * Releases the lock after the work has ended, and marks `run` as done if it is given. Afterwards `isLost` is final: false if the lock was
+   * held throughout.
+   */
+  async release(run?: number): Promise<void> {
+    const wasLost = this.isLost;
+    const isLate = Date.now() >= this.#timeOfDay;
+    this.#stop();
+    const released = this.locks.release(this.#grant, this.lease, run);
+    // A renewal may have succeeded after all, so send the release, but do not wait for it.
+    if (wasLost) return void released.catch(() => {});
+    // If the cluster cannot be reached, the lease expires on its own.
+    if (!(await released.catch(() => !isLate))) this.#lose();
+  }
+
+  #hold(grant: Grant): void {
+    this.#grant = grant;
+    clearTimeout(this.#lastMoment);
+    // Waiting for the reply may have used up part of the lease.
+    const left = grant.until - performance.now();
+    this.#timeOfDay = Date.now() + left;
+    this.#lastMoment = setTimeout(() => this.#lose(), left);
+    this.#renewal = setTimeout(() => void this.#renew(), left - this.lease * (SAFE_LEASE_FRACTION - 1 / RENEWALS_PER_LEASE));
+  }
+
+  async #renew(): Promise<void> {
+    const renewed = await this.locks.renew(this.#grant, this.lease).catch(() => undefined);
+    if (this.#isOver) return;
+    if (renewed === undefined) this.#lose();
+    else this.#hold(renewed);
+  }
+
+  #lose(): void {
+    this.#stop();
+    this.#isLost = true;
+    this.#end.abort(new LeaseLostError(this.name));
+  }
+
+  #stop(): void {
+    this.#isOver = true;
+    clearTimeout(this.#lastMoment);
+    clearTimeout(this.#renewal);
+  }
+}

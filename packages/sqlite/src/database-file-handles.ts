@@ -1,0 +1,143 @@
+import { close, closeSync, fdatasync, fstatSync, fsync, open, openSync, readSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { StorageError } from '@synod/core';
+import { holdOpenLocks } from './file-locks.js';
+import type { IncomingFile } from './incoming-file.js';
+
+/** Uses the callback API, because file handles from `node:fs/promises` cannot sync under Yarn Plug'n'Play. */
+const [opens, closes, syncs, syncsData] = [promisify(open), promisify(close), promisify(fsync), promisify(fdatasync)];
+
+const syncDirectory = async (path: string): Promise<void> => {
+  const file = await opens(path, 'r');
+  try {
+    await syncs(file);
+  } finally {
+    await closes(file);
+  }
+};
+
+/** Returns the directories that may have been created for the database file: `state/NAME`, `state` and the node's data directory. */
+const directoriesOf = (path: string): readonly string[] => [dirname(path), join(path, '../..'), join(path, '../../..')];
+
+/**
+ * Offsets of two counters in the WAL index header, in native byte order: total frames, and frames already checkpointed into the database
+ * file.
+ */
+const FRAME_COUNT_OFFSET = 16;
+const CHECKPOINTED_COUNT_OFFSET = 96;
+/**
+ * Size in bytes of a WAL index block. Each block holds the page number of each frame, and a lookup table.
+ * (https://www.sqlite.org/walformat.html#the_wal_index_file_format)
+ */
+const INDEX_BLOCK_BYTES = 32_768;
+const PAGES_IN_BLOCK = 4096;
+/** Number of page-number entries that the header displaces in the first block of the WAL index. */
+const INDEX_HEADER_ENTRIES = 34;
+
+const isLittle = new Uint8Array(new Uint32Array([1]).buffer)[0] === 1;
+
+interface SharedHandles {
+  users: number;
+  readonly descriptors: number[];
+}
+
+/**
+ * Reference-counted descriptors, keyed by the database file's device and inode. A node may restart in this process while a thread of its
+ * previous incarnation is still running.
+ */
+const uses = new Map<string, SharedHandles>();
+
+/**
+ * File descriptors for reading and syncing a database's files. They are closed last, because on any close POSIX drops all of the process's
+ * locks on that file, including SQLite's.
+ */
+export class DatabaseFileHandles {
+  readonly file: number;
+  readonly wal: number;
+  /** Descriptor of the WAL index (`-shm`) file. */
+  readonly #index: number;
+  readonly #key: string;
+  readonly #sharedHandles: SharedHandles;
+  /** True once the database file and its directory entry are durable. SQLite syncs later changes to that file itself. */
+  #isThere = false;
+  /** Releases the duplicate file locks. Call it before the last connection closes, so that SQLite can checkpoint and remove the WAL. */
+  readonly releaseLocks: () => void;
+
+  /** `written` is the file that SQLite opened at `path`, if it was received from another node. */
+  constructor(
+    readonly path: string,
+    private readonly written?: IncomingFile,
+  ) {
+    this.file = written?.file ?? openSync(path, 'r+');
+    this.wal = openSync(`${path}-wal`, 'r+');
+    this.#index = openSync(`${path}-shm`, 'r');
+    const { dev, ino } = fstatSync(this.file, { bigint: true });
+    this.#key = `${dev} ${ino}`;
+    this.#sharedHandles = uses.get(this.#key) ?? { users: 0, descriptors: [] };
+    uses.set(this.#key, this.#sharedHandles);
+    this.#sharedHandles.descriptors.push(this.file, this.wal, this.#index);
+    this.use();
+    this.releaseLocks = holdOpenLocks(this.file, this.#index);
+  }
+
+  /** Throws if the database or its WAL was deleted or replaced, because further commits would be lost on restart. */
+  checkLinked(): void {
+    if (fstatSync(this.file).nlink > 0 && fstatSync(this.wal).nlink > 0) return;
+    throw new StorageError(
+      'STATE_NOT_KEPT',
+      `${this.path} or its WAL was deleted while in use. An SQLite tool does that after this process has opened and closed the file elsewhere, for example to copy it. Restart the node: it recovers from its log`,
+    );
+  }
+
+  /**
+   * The number of WAL frames, and how many are checkpointed. Read from the shared WAL index, because querying SQLite would wait for the
+   * disk.
+   */
+  get frames(): { readonly count: number; readonly moved: number } {
+    const head = this.#read(0, CHECKPOINTED_COUNT_OFFSET + 4);
+    return { count: head.getUint32(FRAME_COUNT_OFFSET, isLittle), moved: head.getUint32(CHECKPOINTED_COUNT_OFFSET, isLittle) };
+  }
+
+  /** Yields the page number of each WAL frame from `first` (zero-based) up to, but excluding, `end`. */
+  *pagesOfFrames(first: number, end: number): Generator<readonly [frame: number, page: number]> {
+    for (let frame = first; frame < end; ) {
+      const place = (frame + INDEX_HEADER_ENTRIES) % PAGES_IN_BLOCK;
+      const count = Math.min(end - frame, PAGES_IN_BLOCK - place);
+      const pages = this.#read(Math.floor((frame + INDEX_HEADER_ENTRIES) / PAGES_IN_BLOCK) * INDEX_BLOCK_BYTES + place * 4, count * 4);
+      for (let i = 0; i < count; i++) yield [frame++, pages.getUint32(i * 4, isLittle)];
+    }
+  }
+
+  /** Makes all commits durable. A commit is either still in the WAL, or SQLite has checkpointed it and synced both files. */
+  async sync(): Promise<void> {
+    this.use();
+    try {
+      if (!this.#isThere) {
+        await this.written?.sync();
+        // Windows makes directory entries durable without an explicit sync.
+        if (process.platform !== 'win32') for (const directory of directoriesOf(this.path)) await syncDirectory(directory);
+        this.#isThere = true;
+      }
+      await syncsData(this.wal);
+    } finally {
+      this.release();
+    }
+  }
+
+  use(): void {
+    this.#sharedHandles.users++;
+  }
+
+  release(): void {
+    if (--this.#sharedHandles.users > 0) return;
+    uses.delete(this.#key);
+    for (const descriptor of this.#sharedHandles.descriptors) closeSync(descriptor);
+  }
+
+  #read(at: number, bytes: number): DataView {
+    const view = new DataView(new ArrayBuffer(bytes));
+    readSync(this.#index, view, 0, bytes, at);
+    return view;
+  }
+}

@@ -1,0 +1,126 @@
+import { type Connection, connect, type Statement } from './driver.js';
+import { blankCommentsAndQuoted } from './sql-text.js';
+
+/** The time and randomness available to SQL while a call runs. */
+export interface SqlEnvironment {
+  /** Unix time in ms. */
+  readonly time: number;
+  /** Returns a random number in [0, 1). */
+  random(): number;
+}
+
+/** Returns the local clock and RNG, for work that is not replicated: reads and trial migrations. */
+export const localEnvironment = (): SqlEnvironment => ({ time: Date.now(), random: Math.random });
+
+const refuseInSchema = (): never => {
+  throw new Error(
+    'each node makes the tables by itself, so their first rows can have no time and no chance that all agree on. Give such values, also for columns with a default, or insert these rows in a write',
+  );
+};
+
+/** The `SqlEnvironment` in effect while the initial schema is created. It throws on any use of time or randomness. */
+export const INITIAL_SCHEMA_ENVIRONMENT: SqlEnvironment = {
+  get time() {
+    return refuseInSchema();
+  },
+  random: refuseInSchema,
+};
+
+/** Positions of the time-value arguments of each time function. An omitted time value means the current time. */
+const TIME_FUNCTIONS = { date: [0], time: [0], datetime: [0], julianday: [0], unixepoch: [0], strftime: [1], timediff: [0, 1] } as const;
+const CURRENT_TIME_VALUES = ['now', 'subsec', 'subsecond'];
+/** Modifiers that depend on the machine's time zone. */
+const TIME_ZONE_MODIFIERS = ['localtime', 'utc'];
+const NONDETERMINISTIC_FUNCTIONS = ['sqlite_version', 'sqlite_source_id', 'total_changes'];
+
+/** Name prefix of each time function's twin, which throws instead of reading the current time. */
+const STRICT_FUNCTION_PREFIX = '_synod_';
+const TIME_FUNCTION_NAMES = Object.keys(TIME_FUNCTIONS).join('|');
+const CALL = new RegExp(`\\b(${TIME_FUNCTION_NAMES})\\s*\\(`, 'gi');
+const QUOTED_CALL = new RegExp(`["\`[](${TIME_FUNCTION_NAMES})["\`\\]]\\s*\\(`, 'gi');
+
+/** Rewrites an expression so that it throws if it reads the current time. */
+export const forbidCurrentTime = (given: string): string => {
+  const sql = given.replace(QUOTED_CALL, ' $1(');
+  return [...blankCommentsAndQuoted(sql).matchAll(CALL)].reduceRight(
+    (text, { index }) => text.slice(0, index) + STRICT_FUNCTION_PREFIX + text.slice(index),
+    sql,
+  );
+};
+
+const refuseNow = (): never => {
+  throw new Error(
+    "an index or a generated column depends on the present time, and would not fit its row later. Ask for the time in queries, and store a time in place of the word 'now'",
+  );
+};
+
+let asked = 0;
+
+/** Returns how often time functions have read the current time, across all databases. */
+export const currentTimeReadCount = (): number => asked;
+
+/** Returns 32 random bits. */
+const bits = ({ random }: SqlEnvironment): number => Math.floor(random() * 2 ** 32);
+
+/** Reads a keyword argument as SQLite does: from text or a blob, up to the first NUL. */
+const wordOf = (value: unknown): string =>
+  typeof value === 'string' || Buffer.isBuffer(value) ? String(value).replace(/\0.*/s, '').toLowerCase() : '';
+
+const isoOf = (time: number): string => new Date(time).toISOString().slice(0, -1);
+
+/**
+ * Makes SQL functions deterministic, so that all nodes write the same data. Time and random functions take their values from `moment`, also
+ * in defaults, triggers and views. Functions that depend on the machine throw.
+ */
+export const makeFunctionsDeterministic = (db: Connection, moment: () => SqlEnvironment): void => {
+  const plain = connect(':memory:');
+  const present = (): number => {
+    asked++;
+    return moment().time;
+  };
+  for (const [name, places] of Object.entries(TIME_FUNCTIONS)) {
+    const byCount = new Map<number, Statement>();
+    const real = (args: readonly unknown[]): unknown => {
+      let statement = byCount.get(args.length);
+      if (statement === undefined) {
+        statement = plain
+          .prepare(`SELECT ${name}(${args.map(() => '?').join()})`)
+          .pluck()
+          .safeIntegers();
+        byCount.set(args.length, statement);
+      }
+      return statement.get(...args);
+    };
+    const answer = (now: () => number, given: readonly unknown[]): unknown => {
+      const args = [...given];
+      const hasModifiers = places.length === 1;
+      for (const place of places) {
+        const wanted = hasModifiers && args.length <= place ? 'now' : wordOf(args[place]);
+        if (!CURRENT_TIME_VALUES.includes(wanted)) continue;
+        args[place] = isoOf(now());
+        if (hasModifiers && wanted !== 'now') args.push('subsec');
+      }
+      const zone = args.slice(places[0] + 1).find((each) => TIME_ZONE_MODIFIERS.includes(wordOf(each).trim()));
+      if (zone !== undefined)
+        throw new Error(`${name}(…, '${zone}') depends on the time zone of each machine; store UTC, and convert it where you show it`);
+      return real(args);
+    };
+    db.function(name, { varargs: true, deterministic: true }, (...given: unknown[]) => answer(present, given));
+    db.function(STRICT_FUNCTION_PREFIX + name, { varargs: true }, (...given: unknown[]) => answer(refuseNow, given));
+  }
+  db.function('current_timestamp', {}, () => isoOf(moment().time).slice(0, 19).replace('T', ' '));
+  db.function('current_date', {}, () => isoOf(moment().time).slice(0, 10));
+  db.function('current_time', {}, () => isoOf(moment().time).slice(11, 19));
+  db.function('random', {}, () => {
+    const [high, low] = [bits(moment()), bits(moment())];
+    return BigInt.asIntN(64, (BigInt(high) << 32n) | BigInt(low));
+  });
+  db.function('randomblob', {}, (size: unknown) => {
+    const now = moment();
+    return Buffer.from(Array.from({ length: Math.max(1, Number(size)) }, () => bits(now) & 255));
+  });
+  for (const name of NONDETERMINISTIC_FUNCTIONS)
+    db.function(name, {}, () => {
+      throw new Error(`${name}() is not the same at every node; use what run() returns`);
+    });
+};

@@ -1,0 +1,93 @@
+import { stat } from 'node:fs/promises';
+import { StorageError } from '@synod/core';
+
+/** Time in ms for which an inode check stays valid. A check costs a tenth of a durable write, which is too much to do on every write. */
+const INODE_CHECK_TTL_MS = 100;
+
+interface Inode {
+  readonly dev: bigint;
+  readonly ino: bigint;
+}
+
+/**
+ * Inode guard: detects whether a file or directory is still at its path. It, or a parent directory, may be removed, moved or replaced by a
+ * copy while in use. Writes would then keep succeeding, but the next start would not find them.
+ */
+export class InodeGuard {
+  #lookedAt = performance.now();
+  #path: string;
+  /** The rename that the file's owner has in progress, if any. */
+  #renaming: Promise<void> | undefined;
+  /** The reason why the file must not be used any more, regardless of its location. */
+  #lost: Error | undefined;
+
+  constructor(
+    path: string,
+    readonly opened: Inode,
+  ) {
+    this.#path = path;
+  }
+
+  /** Creates a guard for the file or directory that is currently at `path`. */
+  static async of(path: string): Promise<InodeGuard> {
+    return new InodeGuard(path, await stat(path, { bigint: true }));
+  }
+
+  get path(): string {
+    return this.#path;
+  }
+
+  /** Runs `rename`, which moves the file to `path`, and then tracks the new path. */
+  async renamed(path: string, rename: () => Promise<void>): Promise<void> {
+    this.#renaming = rename().then(() => {
+      this.#path = path;
+    });
+    try {
+      await this.#renaming;
+    } finally {
+      this.#renaming = undefined;
+    }
+  }
+
+  /** Makes every later check return this error. */
+  lose(error: Error): void {
+    this.#lost = error;
+  }
+
+  /** Checks the path. Resolves to an error if the file has been moved, replaced or removed. */
+  async look(): Promise<Error | undefined> {
+    if (this.#lost) return this.#lost;
+    // A failed rename is reported to its own caller.
+    await this.#renaming?.catch(() => {});
+    this.#lookedAt = performance.now();
+    const path = this.#path;
+    const found = await this.#lookAt(path);
+    // Check again if the owner renamed the file while this check was in flight.
+    return found !== undefined && (this.#renaming !== undefined || this.#path !== path) ? this.look() : found;
+  }
+
+  async #lookAt(path: string): Promise<Error | undefined> {
+    try {
+      const { dev, ino } = await stat(path, { bigint: true });
+      return dev === this.opened.dev && ino === this.opened.ino ? undefined : this.#moved('another one is there');
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      return code === 'ENOENT' || code === 'ENOTDIR' ? this.#moved('nothing is there') : (error as Error);
+    }
+  }
+
+  /** Like `look`, but returns undefined if the last check is recent enough. */
+  lookAgain(): Promise<Error | undefined> | undefined {
+    return this.#lost === undefined && performance.now() - this.#lookedAt < INODE_CHECK_TTL_MS ? undefined : this.look();
+  }
+
+  #moved(found: string): StorageError {
+    return new StorageError(
+      'DATA_MOVED',
+      `${this.path} was moved, replaced or removed while the node used it: ${found} now. The node stops, since what it writes would not be ` +
+        'found again. Put the directory that it had back in its place, then start the node again; never start it on a copy. If that ' +
+        'directory is gone, so is what the node promised: the other nodes serve without it, until you start it with an empty one, and ' +
+        'replace it (docs/membership.md)',
+    );
+  }
+}

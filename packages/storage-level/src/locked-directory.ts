@@ -1,0 +1,106 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { errorFrom } from '@synod/core';
+import { NodeDisk, type NodeFile } from '@synod/storage-file';
+import { hasTooManyFiles } from '@synod/storage-file/log';
+import { firstValueFrom, lastValueFrom } from 'rxjs';
+import { corruptLogError, lockedError, otherStorageError } from './errors.js';
+
+/**
+ * Name of a lock file that is used in addition to LevelDB's own. LevelDB's lock belongs to the whole process, so it is dropped by closing
+ * any descriptor of its file, or by a failed attempt to lock it from a worker thread or another copy of this package. This lock belongs to
+ * the open file instead.
+ */
+export const LOCK = 'owner.lock';
+
+/** Matches the file names that `@synod/storage-file` uses. */
+const FILE_STORAGE_NAMES = /^(IDENTITY|(segment|checkpoint)-\d+)$/;
+
+const isLog = (name: string): boolean => name.endsWith('.log');
+const isTable = (name: string): boolean => /\.(ldb|sst)$/.test(name);
+
+/** A database directory, locked exclusively for as long as the database is open. */
+export class LockedDirectory {
+  /**
+   * LevelDB's manifest, held open and locked. This excludes a process that got a new lock file after the original was deleted, and detects
+   * whether the directory has moved.
+   */
+  #manifest: NodeFile | undefined;
+
+  private constructor(readonly disk: NodeDisk) {}
+
+  /** Locks the directory, creating it if needed. Rejects if it is in use, or if LevelDB would create a new database over existing data. */
+  static async take(directory: string): Promise<LockedDirectory> {
+    const disk = new NodeDisk(directory, LOCK);
+    if (!(await firstValueFrom(disk.lock()))) throw lockedError(disk.directory);
+    const held = new LockedDirectory(disk);
+    try {
+      await held.#refuseRemains();
+      await held.keepManifest();
+      return held;
+    } catch (error) {
+      await held.release();
+      throw error;
+    }
+  }
+
+  /** Locks LevelDB's current manifest. LevelDB starts a new manifest each time it is opened, and never in between. */
+  async keepManifest(): Promise<void> {
+    // On Windows, an open file cannot be deleted, and LevelDB's files cannot be opened a second time.
+    if (process.platform === 'win32') return;
+    const current = await readFile(join(this.disk.directory, 'CURRENT'), 'latin1').catch(() => '');
+    const [, name] = /^(MANIFEST-\d+)\n$/.exec(current) ?? [];
+    // Leave it to LevelDB to report a corrupt or missing manifest.
+    if (name === undefined || this.#manifest?.path.endsWith(name) || !(await readdir(this.disk.directory)).includes(name)) return;
+    const older = this.#manifest;
+    this.#manifest = await firstValueFrom(this.disk.open(name, 'existing'));
+    if (older) await lastValueFrom(older.close());
+  }
+
+  /**
+   * Resolves to an error if the database's files have been moved or removed. Returns undefined synchronously if the last check is recent
+   * enough.
+   */
+  check(): Promise<Error | undefined> | undefined {
+    return (
+      this.#manifest?.place
+        .lookAgain()
+        ?.then(async (moved) => moved ?? this.#missingLog(await firstValueFrom(this.disk.list())))
+        // Skip this check if the process is out of file descriptors.
+        .catch((error) => (hasTooManyFiles(error) ? undefined : errorFrom(error)))
+    );
+  }
+
+  async release(): Promise<void> {
+    try {
+      if (this.#manifest) await lastValueFrom(this.#manifest.close());
+    } finally {
+      await lastValueFrom(this.disk.unlock());
+    }
+  }
+
+  /**
+   * Rejects a directory in which LevelDB would silently lose data. Without `CURRENT`, which is written before any data, LevelDB would
+   * create a new database: it would delete its own old files, and the node would ignore data that another storage keeps there. Without a
+   * log file, LevelDB would continue without the log's records.
+   */
+  async #refuseRemains(): Promise<void> {
+    const { directory } = this.disk;
+    const names = await readdir(directory);
+    if (names.includes('CURRENT')) {
+      const missing = names.some(isTable) ? this.#missingLog(names) : undefined;
+      if (missing) throw missing;
+      return;
+    }
+    if (names.some((name) => isLog(name) || isTable(name))) throw corruptLogError(directory, 'the file CURRENT is missing');
+    const other = names.find((name) => FILE_STORAGE_NAMES.test(name));
+    if (other !== undefined) throw otherStorageError(directory, other);
+  }
+
+  /** Returns an error if there is no log file. LevelDB always has one, because it creates the next before removing the previous. */
+  #missingLog(names: readonly string[]): Error | undefined {
+    return names.some(isLog)
+      ? undefined
+      : corruptLogError(this.disk.directory, 'its *.log are missing, which hold the newest records, and no messages');
+  }
+}

@@ -1,0 +1,106 @@
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { createServer as createSecureServer, type TLSSocket } from 'node:tls';
+import { SynodError } from '@synod/core';
+import { type Endpoint, formatEndpoint } from './endpoint.js';
+import type { Certificates } from './tls.js';
+import { describeTlsError, isPlaintextPeerError, TLS_MISMATCH_ADVICE } from './tls-errors.js';
+
+const REMEDIES: Readonly<Record<string, string>> = {
+  EADDRINUSE: 'the port is in use; stop the other process (is this node running already?)',
+  EADDRNOTAVAIL: 'this machine has no such address; use one of its own, or 0.0.0.0',
+  EACCES: 'permission denied; choose a port above 1023',
+};
+
+export interface ListenerOptions {
+  readonly maxConnections: number;
+  readonly certificates: Certificates | undefined;
+  /** TLS handshake timeout in ms. */
+  readonly patience: number;
+  readonly accept: (socket: Socket) => void;
+  /** Called with the reason whenever a connection is refused. */
+  readonly refused: (reason: string) => void;
+}
+
+/** A node's listening socket. */
+export class Listener {
+  /** All inbound sockets, including any that are still in the TLS handshake. */
+  readonly #sockets = new Set<Socket>();
+
+  private constructor(readonly server: Server) {
+    server.on('connection', (socket: Socket) => {
+      this.#sockets.add(socket);
+      socket.on('close', () => this.#sockets.delete(socket));
+    });
+  }
+
+  get number(): number {
+    return (this.server.address() as AddressInfo).port;
+  }
+
+  /** Starts listening. On failure, rejects with `SynodError` `BIND_FAILED` and leaves nothing open. */
+  static async open(endpoint: Endpoint, options: ListenerOptions): Promise<Listener> {
+    const { maxConnections, certificates, accept, refused } = options;
+    const server = certificates === undefined ? createServer({ noDelay: true }, accept) : secureServer(certificates, options);
+    server.maxConnections = maxConnections;
+    server.on('drop', () => refused(`a connection beyond the ${maxConnections} of maxConnections`));
+    const port = new Listener(server);
+    const { host, port: number } = endpoint;
+    await new Promise<void>((bound, failed) => {
+      server.once('error', (cause: NodeJS.ErrnoException) => {
+        const why = REMEDIES[cause.code ?? ''] ?? cause.message;
+        failed(new SynodError('BIND_FAILED', `listen: cannot listen at ${formatEndpoint(endpoint)}: ${why}`, { cause }));
+      });
+      // For `*`, omit the host to listen on both IPv4 and IPv6.
+      server.listen({ port: number, exclusive: true, ...(host !== '*' && { host }) }, bound);
+    });
+    // Later errors concern a single connection, such as too many open files.
+    server.on('error', (error) => refused(`a connection: ${error.message}`));
+    return port;
+  }
+
+  async close(): Promise<void> {
+    const closed = new Promise((done) => this.server.close(done));
+    for (const socket of this.#sockets) socket.destroy();
+    await closed;
+  }
+}
+
+const whyNoHandshake = (error: Error): string =>
+  isPlaintextPeerError(error)
+    ? `it does not use TLS, and this node does: ${TLS_MISMATCH_ADVICE}`
+    : `TLS does not come about: ${describeTlsError(error)}`;
+
+const secureServer = (certificates: Certificates, { patience, accept, refused }: ListenerOptions): Server => {
+  /** Remote addresses with a TLS handshake in progress. They are tracked here because a closed TLS socket does not report its address. */
+  const awaited = new Set<string>();
+  const placeOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
+  const refuse = (socket: TLSSocket, why: string): void => {
+    refused(`from ${socket.remoteAddress}: ${why}`);
+    socket.destroy();
+  };
+  let shown = certificates.current();
+  const server = createSecureServer(
+    // Check authorization here, because Node would reject unauthorized clients without reporting their address.
+    { ...shown, noDelay: true, requestCert: true, rejectUnauthorized: false, minVersion: 'TLSv1.3', handshakeTimeout: patience },
+    (socket) => {
+      awaited.delete(placeOf(socket));
+      if (socket.authorized) accept(socket);
+      else refuse(socket, `no certificate that this node believes: ${socket.authorizationError}`);
+    },
+  );
+  // Prepend the listener, so that it runs before the TLS server handles the connection.
+  server.prependListener('connection', (socket: Socket) => {
+    const current = certificates.current();
+    if (current !== shown) server.setSecureContext({ ...current, minVersion: 'TLSv1.3' });
+    shown = current;
+    const [place, { remoteAddress = 'somebody' }] = [placeOf(socket), socket];
+    awaited.add(place);
+    socket.once('close', () => {
+      if (awaited.delete(place) && server.listening) refused(`from ${remoteAddress}: it ended the connection before it was let in`);
+    });
+  });
+  server.on('tlsClientError', (error, socket) => {
+    if (awaited.delete(placeOf(socket))) refuse(socket, whyNoHandshake(error));
+  });
+  return server;
+};

@@ -1,0 +1,70 @@
+import { isPlainName, type Tally } from '@synod/core/transport';
+import type { Router } from 'zeromq';
+
+/**
+ * Routes frames to the clients connected to this server's `door` endpoint. It learns of clients from their frames, the first of which is
+ * empty, and keeps them in least-recently-seen order.
+ */
+export class ClientRouter {
+  readonly #clients = new Map<string, Buffer>();
+  readonly #socket: Router;
+  readonly #maxClients: number;
+  /** True for the name of a node. Nodes connect to `bind`, so a client that uses such a name is refused. */
+  readonly #isNode: (name: string) => boolean;
+  readonly #tally: Tally;
+
+  constructor(socket: Router, maxClients: number, isNode: (name: string) => boolean, tally: Tally) {
+    this.#socket = socket;
+    this.#maxClients = maxClients;
+    this.#isNode = isNode;
+    this.#tally = tally;
+  }
+
+  /**
+   * Registers the sender of a message and returns its frame. Returns undefined if the message is refused, or is the empty frame with which
+   * a client announces itself.
+   */
+  admit([id, frame, ...more]: readonly Buffer[]): Uint8Array | undefined {
+    const client = id!.toString('latin1');
+    if (frame === undefined || more.length > 0 || !isPlainName(client)) this.#tally.refused('at the door: not a frame of a client');
+    else if (this.#isNode(client)) this.#tally.refused(`at the door: a client under the name of the listed node ${client}`);
+    else {
+      this.#clients.delete(client);
+      this.#clients.set(client, id!);
+      if (this.#clients.size > this.#maxClients) this.#clients.delete(this.#clients.keys().next().value!);
+      if (frame.length > 0) return frame;
+    }
+    return undefined;
+  }
+
+  knows(client: string): boolean {
+    return this.#clients.has(client);
+  }
+
+  /** Sends a frame to a client. Returns false if the client is unknown or the send throws. */
+  send(client: string, frame: Uint8Array): boolean {
+    const id = this.#clients.get(client);
+    if (id === undefined) {
+      this.#tally.dropped(client, 'unknown node');
+      return false;
+    }
+    try {
+      this.#socket.send([id, frame]).catch((error: { code?: string }) => this.#failed(client, error.code));
+      return true;
+    } catch (error) {
+      this.#failed(client, (error as { code?: string }).code);
+      return false;
+    }
+  }
+
+  close(): void {
+    this.#clients.clear();
+    this.#socket.close();
+  }
+
+  #failed(client: string, code: string | undefined): void {
+    if (code === 'EAGAIN') return this.#tally.dropped(client, 'queue full');
+    this.#clients.delete(client);
+    this.#tally.dropped(client, code === 'EHOSTUNREACH' ? 'client gone' : `the socket failed: ${code}`);
+  }
+}

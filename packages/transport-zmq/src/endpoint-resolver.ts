@@ -1,0 +1,79 @@
+import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { HostNames, whyNoAddress } from '@synod/core/transport';
+import { hostAndPort } from './endpoint.js';
+
+/**
+ * Host names are resolved here, because ZeroMQ would resolve them on the I/O thread, where an unresponsive name server would stall all
+ * connections.
+ */
+const hostNames = new HostNames(async (host) => (await lookup(host, { family: 4, all: true })).map(({ address }) => address));
+
+/** Delay in ms between lookups of a host name. */
+const LOOKUP_INTERVAL_MS = 1_000;
+
+export interface ResolverEvents {
+  /** Called with the resolved endpoint to connect to, and again with a new one if the node has moved. */
+  readonly found: (endpoint: string) => void;
+  /** Called when the host name cannot be resolved. The lookup is retried. */
+  readonly lost: (why: string) => void;
+}
+
+/**
+ * Resolves a node's endpoint. Its host name is looked up before the first connection, and again while attempts fail, because the node may
+ * have moved.
+ */
+export class EndpointResolver {
+  readonly #endpoint: string;
+  readonly #events: ResolverEvents;
+  /** The host name and port; undefined if the endpoint has no name to resolve. */
+  readonly #name: { readonly host: string; readonly port: string } | undefined;
+  #address: string | undefined;
+  #state: 'known' | 'waiting' | 'looking' = 'known';
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(endpoint: string, events: ResolverEvents) {
+    this.#endpoint = endpoint;
+    this.#events = events;
+    const at = hostAndPort(endpoint);
+    this.#name = at === undefined || isIP(at.host) !== 0 ? undefined : at;
+  }
+
+  /** Starts resolving. Call it once, before any other method. */
+  open(): void {
+    if (this.#name === undefined) this.#events.found(this.#endpoint);
+    else void this.#look(this.#name);
+  }
+
+  /** Schedules another lookup after a failed connection attempt. */
+  failed(): void {
+    const name = this.#name;
+    if (name === undefined || this.#state !== 'known') return;
+    this.#state = 'waiting';
+    this.#timer = setTimeout(() => void this.#look(name), LOOKUP_INTERVAL_MS).unref();
+  }
+
+  /** Cancels pending lookups, because the node is connected or the connection was closed. */
+  settled(): void {
+    clearTimeout(this.#timer);
+    this.#state = 'known';
+  }
+
+  async #look({ host, port }: { readonly host: string; readonly port: string }): Promise<void> {
+    this.#state = 'looking';
+    const found = await hostNames.addresses(host).catch(errorOf);
+    if (this.#state !== 'looking') return;
+    this.#state = 'known';
+    if (found instanceof Error) {
+      this.#events.lost(`the host name ${JSON.stringify(host)} of ${this.#endpoint} ${whyNoAddress(found)}`);
+      return this.failed();
+    }
+    // If there are several addresses, try the one after the address that failed.
+    const address = found[(found.indexOf(this.#address ?? '') + 1) % found.length]!;
+    if (address === this.#address) return;
+    this.#address = address;
+    this.#events.found(`tcp://${address}:${port}`);
+  }
+}
+
+const errorOf = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)));

@@ -1,0 +1,82 @@
+import type { Logger } from '@synod/core';
+import type { Tally } from '@synod/core/transport';
+import type { Pull, Router } from 'zeromq';
+import type { BoundEndpoints } from './address.js';
+import { ClientRouter } from './client-router.js';
+import { EVENTS_REPORTED_ELSEWHERE, handshakeFailureReason } from './handshakes.js';
+import type { OpenSockets } from './open-sockets.js';
+import type { ZmqServerOptions } from './options.js';
+import { frameOf, receive } from './receive.js';
+import type { Refusals } from './refusals.js';
+import { bindSocket, pullSocket, routerSocket, type SocketSettings } from './sockets.js';
+import { Zap, type ZapDomain } from './zap.js';
+
+export interface ListenerDependencies {
+  readonly options: ZmqServerOptions;
+  readonly shared: SocketSettings;
+  readonly sockets: OpenSockets;
+  readonly tally: Tally;
+  readonly refusals: Refusals;
+  readonly logger: Logger;
+  /** True if the name belongs to a node, which connects to `bind`. No client may use such a name. */
+  readonly isNode: (name: string) => boolean;
+  readonly listening: (at: string) => void;
+}
+
+/** A node's listening sockets: `bind` for nodes, `door` for clients and, with CURVE, the ZAP handler that checks their keys. */
+export class Listeners {
+  pull: Pull | undefined;
+  router: Router | undefined;
+  zap: Router | undefined;
+  door: ClientRouter | undefined;
+  readonly #parts: ListenerDependencies;
+
+  constructor(parts: ListenerDependencies) {
+    this.#parts = parts;
+  }
+
+  get bound(): BoundEndpoints {
+    return { bind: this.pull?.lastEndpoint, door: this.router?.lastEndpoint };
+  }
+
+  /** Binds the sockets. Rejects with `SynodError` `BIND_FAILED`. */
+  async open(): Promise<void> {
+    const { options, shared, sockets, tally, refusals, logger, isNode } = this.#parts;
+    if (shared.curve !== undefined) {
+      this.zap = await new Zap(shared.curve, refusals, logger).open(shared.context);
+      sockets.watch(this.zap, () => {});
+    }
+    this.pull = pullSocket(shared, options.bind);
+    await this.#listen('bind', this.pull, options.bind);
+    if (options.door === undefined) return;
+    this.router = routerSocket(shared, options.door);
+    this.door = new ClientRouter(this.router, shared.limits.maxClients, isNode, tally);
+    await this.#listen('door', this.router, options.door);
+  }
+
+  /** Starts receiving frames. */
+  read(deliver: (frame: Uint8Array) => void): void {
+    const { tally, logger } = this.#parts;
+    const { pull, router, door } = this;
+    if (pull !== undefined) void receive(pull, frameOf(tally), deliver, logger);
+    if (router !== undefined && door !== undefined) void receive(router, (parts) => door.admit(parts), deliver, logger);
+  }
+
+  close(): void {
+    this.door?.close();
+    this.pull?.close();
+    this.zap?.close();
+  }
+
+  async #listen(at: ZapDomain, socket: Pull | Router, endpoint: string): Promise<void> {
+    const { shared, sockets, refusals, tally, listening } = this.#parts;
+    sockets.watch(socket, (event) => {
+      const why = handshakeFailureReason(event, shared.curve);
+      if (why !== undefined) refusals.tell(`at ${at}: ${why}`);
+      else if ('error' in event && !EVENTS_REPORTED_ELSEWHERE.has(event.type))
+        tally.refused(`at ${at}: ${event.type}: ${event.error.message}`);
+    });
+    await bindSocket(at, socket, endpoint);
+    listening(socket.lastEndpoint ?? endpoint);
+  }
+}
