@@ -26,8 +26,8 @@ What callers have written is not in it, unless the nodes were told to record tha
   run: async ({ places, token, words: [given], values, say }) => {
     const answers = await fetchStatuses(places);
     const folder = given ?? `traces-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}Z`;
-    const { Moments } = await import('./traces/incident-files.js');
-    const moments = new Moments(folder);
+    const { IncidentFiles } = await import('./traces/incident-files.js');
+    const moments = new IncidentFiles(folder);
     const missing: FailedDownload[] = [];
     for (const answer of answers) {
       if ('problem' in answer) continue;

@@ -50,9 +50,9 @@ const SCRIPT = ['noscript', 'movablekeys'];
 const VERSION_1: readonly StoreCommand[] = [
   // These opcodes keep the behaviour of the first release. New calls use them whenever the result equals that of the current command
   // (`oldOp`).
-  string(2, 'SET', -3, 'write', ONE_KEY, strings.releasedSet, 'sets a value, and when it expires'),
-  generic(16, 'EXPIRE', -3, 'write', ONE_KEY, expiry.releasedExpire, 'sets when it expires, in seconds'),
-  generic(17, 'PEXPIRE', -3, 'write', ONE_KEY, expiry.releasedPexpire, 'sets when it expires, in milliseconds'),
+  string(2, 'SET', -3, 'write', ONE_KEY, strings.legacySet, 'sets a value, and when it expires'),
+  generic(16, 'EXPIRE', -3, 'write', ONE_KEY, expiry.legacyExpire, 'sets when it expires, in seconds'),
+  generic(17, 'PEXPIRE', -3, 'write', ONE_KEY, expiry.legacyPexpire, 'sets when it expires, in milliseconds'),
   generic(20, 'SCAN', -2, 'read', NO_KEYS, keys.scan, 'keys, page by page'),
   // These opcodes keep the scripts of the second release, and are used until the log has a format that it lacks (`SCRIPTS_FORMAT`).
   scripting(54, 'EVAL', -3, 'write', NO_KEYS, first.evaluate, 'runs a script', SCRIPT),
