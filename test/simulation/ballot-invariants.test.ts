@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { quorumValid } from '../../packages/core/src/consensus/invariants/quorum-valid.js';
 import { majority } from '../../packages/core/src/consensus/quorums/majority.js';
+import { quorumValid } from '../../packages/core/src/simulation/invariants/ballots/quorum-valid.js';
 import { forgottenBelow, promiseOf, voteOf, watching } from './watching.js';
 
 describe('QuorumValid', () => {

@@ -11,7 +11,7 @@ import {
   snapshotSpecification,
 } from '@synod/core/specification';
 import { expect, test } from 'vitest';
-import { skipSpecification } from '../../../packages/core/src/consensus/multi-paxos/specification/skip-specification.js';
+import { skipSpecification } from '../../../packages/core/src/specification/multi-paxos/skip-specification.js';
 
 const PACKAGES = fileURLToPath(new URL('../../../packages/', import.meta.url));
 

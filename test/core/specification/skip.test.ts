@@ -1,6 +1,6 @@
 import { explore, rulesOf, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
-import { skipSpecification, skipWorld } from '../../../packages/core/src/consensus/multi-paxos/specification/skip-specification.js';
+import { skipSpecification, skipWorld } from '../../../packages/core/src/specification/multi-paxos/skip-specification.js';
 
 const THREE = ['a', 'b', 'c'];
 

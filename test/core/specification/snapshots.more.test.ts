@@ -1,7 +1,7 @@
 import { explore, rulesOf, snapshotSpecification, snapshotWorld, type Value, without } from '@synod/core/specification';
 import { expect, test } from 'vitest';
 import type { Ballot } from '../../../packages/core/src/consensus/ballot.js';
-import type { AppliedState } from '../../../packages/core/src/consensus/multi-paxos/specification/snapshot-specification.js';
+import type { AppliedState } from '../../../packages/core/src/specification/multi-paxos/snapshot-specification.js';
 import { isLong } from '../../support/histories.js';
 
 const [first, second] = [1, 2].map((round) => Object.freeze({ round, node: `leader ${round}` })) as [Ballot, Ballot];

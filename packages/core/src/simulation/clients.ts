@@ -1,5 +1,5 @@
 import { defer, type Observable, type Subscription, switchMap, timer } from 'rxjs';
-import type { Operation } from '../consensus/invariants/observer.js';
+import type { Operation } from '../consensus/observer.js';
 import { digestText } from '../encoding/digest.js';
 import { errorFrom, RefusedError, StoppedError, type SynodError } from '../errors.js';
 import { UnknownOutcomeError } from '../replication/client.js';

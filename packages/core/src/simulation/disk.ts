@@ -1,4 +1,4 @@
-import type { Crash } from '../consensus/invariants/observer.js';
+import type { Crash } from '../consensus/observer.js';
 import { between } from './delay.js';
 import type { Damage, DiskContents } from './disk-contents.js';
 import type { DiskFault, DiskLatency, DiskOperation, Impairment, InFlight, Medium, NameChange, Process } from './disk-medium.js';

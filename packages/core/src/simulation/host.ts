@@ -3,7 +3,7 @@ import type { RecoveredRole } from '../actor/actor.js';
 import type { Address } from '../actor/address.js';
 import type { Envelope } from '../actor/envelope.js';
 import { isMessageEvent, type Tracing } from '../actor/tracer.js';
-import type { Clocks, Crash, LogLevel, Observer } from '../consensus/invariants/observer.js';
+import type { Clocks, Crash, LogLevel, Observer } from '../consensus/observer.js';
 import { digestBytes, digestText, extendDigest } from '../encoding/digest.js';
 import { errorFrom } from '../errors.js';
 import type { Node } from '../node/node.js';

@@ -1,20 +1,4 @@
 export type {
-  AcceptorEvidence,
-  /** @deprecated Use `AcceptorEvidence`. */
-  AcceptorEvidence as Testimony,
-  Memory,
-  Told,
-} from '../consensus/invariants/acceptor-evidence.js';
-export { AcceptorSets } from '../consensus/invariants/acceptor-sets.js';
-export { agreement } from '../consensus/invariants/agreement.js';
-export { ballotUnique } from '../consensus/invariants/ballot-unique.js';
-export { ballotInvariants } from '../consensus/invariants/ballots.js';
-export { type ChangingMembers, following, MembersInLog } from '../consensus/invariants/changing-members.js';
-export { durableReply } from '../consensus/invariants/durable-reply.js';
-export { describeEntry, digestOf, digestOnce, digestsOf } from '../consensus/invariants/entries.js';
-export { eventCoverage } from '../consensus/invariants/event-coverage.js';
-export { learnSound } from '../consensus/invariants/learn-sound.js';
-export type {
   Applied,
   Coverage,
   Crash,
@@ -24,33 +8,7 @@ export type {
   Outcome,
   Report,
   Restored,
-} from '../consensus/invariants/observer.js';
-export { oneValuePerBallot } from '../consensus/invariants/one-value-per-ballot.js';
-export { oneVote } from '../consensus/invariants/one-vote.js';
-export { BY_NAME, type Owners } from '../consensus/invariants/owners.js';
-export { promiseMonotone } from '../consensus/invariants/promise-monotone.js';
-export { quorumValid } from '../consensus/invariants/quorum-valid.js';
-export { safeAt } from '../consensus/invariants/safe-at.js';
-export { voteGuard } from '../consensus/invariants/vote-guard.js';
-export { type Proposal, VoteHistory } from '../consensus/invariants/vote-history.js';
-export { asSpecified, type Specified } from '../consensus/multi-paxos/invariants/as-specified.js';
-export {
-  logInvariants,
-  multiPaxosCoverage,
-  multiPaxosEvidence,
-  /** @deprecated Use `multiPaxosEvidence`. */
-  multiPaxosEvidence as multiPaxosTestimony,
-  multiPaxosInvariants,
-} from '../consensus/multi-paxos/invariants/index.js';
-export { type RegisterInvariantsOptions, registerCoverage, registerInvariants } from '../consensus/register/invariants/index.js';
-export {
-  evidence as synodEvidence,
-  /** @deprecated Use `synodEvidence`. */
-  evidence as synodTestimony,
-} from '../consensus/synod/invariants/evidence.js';
-export { type SynodInvariantsOptions, synodCoverage, synodInvariants } from '../consensus/synod/invariants/index.js';
-export { oneDecision } from '../consensus/synod/invariants/one-decision.js';
-export { validity } from '../consensus/synod/invariants/validity.js';
+} from '../consensus/observer.js';
 export { appliedTwice } from './applied-twice.js';
 export { ChangingPrograms } from './changing-programs.js';
 export { type Asking, Clients, type ClientsOptions } from './clients.js';
@@ -104,14 +62,56 @@ export {
   wipedDisks,
 } from './faults/index.js';
 export { Host, type NodeFactory, type NodeParts, type ReplicaState } from './host.js';
+export type {
+  AcceptorEvidence,
+  /** @deprecated Use `AcceptorEvidence`. */
+  AcceptorEvidence as Testimony,
+  Memory,
+  Told,
+} from './invariants/ballots/acceptor-evidence.js';
+export { AcceptorSets } from './invariants/ballots/acceptor-sets.js';
+export { agreement } from './invariants/ballots/agreement.js';
+export { ballotUnique } from './invariants/ballots/ballot-unique.js';
+export { ballotInvariants } from './invariants/ballots/ballots.js';
+export { type ChangingMembers, following, MembersInLog } from './invariants/ballots/changing-members.js';
+export { durableReply } from './invariants/ballots/durable-reply.js';
+export { describeEntry, digestOf, digestOnce, digestsOf } from './invariants/ballots/entries.js';
+export { eventCoverage } from './invariants/ballots/event-coverage.js';
+export { learnSound } from './invariants/ballots/learn-sound.js';
+export { oneValuePerBallot } from './invariants/ballots/one-value-per-ballot.js';
+export { oneVote } from './invariants/ballots/one-vote.js';
+export { BY_NAME, type Owners } from './invariants/ballots/owners.js';
+export { promiseMonotone } from './invariants/ballots/promise-monotone.js';
+export { quorumValid } from './invariants/ballots/quorum-valid.js';
+export { safeAt } from './invariants/ballots/safe-at.js';
+export { voteGuard } from './invariants/ballots/vote-guard.js';
+export { type Proposal, VoteHistory } from './invariants/ballots/vote-history.js';
 export { boundedQueues } from './invariants/bounded-queues.js';
 export { describeProgress, type Onlooked } from './invariants/eventual-progress.js';
 export { exactlyOnce } from './invariants/exactly-once.js';
 export { linearizableList } from './invariants/linearizable-list.js';
 export { logTime } from './invariants/log-time.js';
+export { asSpecified, type Specified } from './invariants/multi-paxos/as-specified.js';
+export {
+  logInvariants,
+  multiPaxosCoverage,
+  multiPaxosEvidence,
+  /** @deprecated Use `multiPaxosEvidence`. */
+  multiPaxosEvidence as multiPaxosTestimony,
+  multiPaxosInvariants,
+} from './invariants/multi-paxos/index.js';
 export { noLateEffect } from './invariants/no-late-effect.js';
 export { prefixExec } from './invariants/prefix-exec.js';
+export { type RegisterInvariantsOptions, registerCoverage, registerInvariants } from './invariants/register/index.js';
 export { slotAgreement } from './invariants/slot-agreement.js';
+export {
+  evidence as synodEvidence,
+  /** @deprecated Use `synodEvidence`. */
+  evidence as synodTestimony,
+} from './invariants/synod/evidence.js';
+export { type SynodInvariantsOptions, synodCoverage, synodInvariants } from './invariants/synod/index.js';
+export { oneDecision } from './invariants/synod/one-decision.js';
+export { validity } from './invariants/synod/validity.js';
 export { type CheckOptions, checkLinearizability } from './linearizability/check.js';
 export {
   HistoryError,

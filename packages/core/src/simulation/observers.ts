@@ -2,7 +2,7 @@ import type { RecoveredRole } from '../actor/actor.js';
 import type { Address } from '../actor/address.js';
 import type { TraceEvent } from '../actor/effect.js';
 import type { Envelope } from '../actor/envelope.js';
-import type { Applied, Crash, LogLevel, Observer, Operation, Restored, Sample } from '../consensus/invariants/observer.js';
+import type { Applied, Crash, LogLevel, Observer, Operation, Restored, Sample } from '../consensus/observer.js';
 
 type ObserversWith<Method extends keyof Observer> = readonly Required<Pick<Observer, Method>>[];
 

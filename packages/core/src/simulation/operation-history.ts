@@ -1,4 +1,4 @@
-import type { Operation } from '../consensus/invariants/observer.js';
+import type { Operation } from '../consensus/observer.js';
 import type { HistoryOperation } from './linearizability/history.js';
 
 /**

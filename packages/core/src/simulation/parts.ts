@@ -1,7 +1,7 @@
 import { ContainerModule } from 'inversify';
 import { tap } from 'rxjs';
 import type { Message } from '../actor/envelope.js';
-import type { Invariant } from '../consensus/invariants/observer.js';
+import type { Invariant } from '../consensus/observer.js';
 import { OverloadedError } from '../errors.js';
 import { decorate } from '../wiring/decorate.js';
 import { Group } from '../wiring/group.js';

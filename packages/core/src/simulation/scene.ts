@@ -1,5 +1,5 @@
 import type { TracedEvent } from '../actor/tracer.js';
-import type { Invariant, Operation } from '../consensus/invariants/observer.js';
+import type { Invariant, Operation } from '../consensus/observer.js';
 import { ConfigurationError } from '../errors.js';
 import { createNode } from '../node/create-node.js';
 import type { Node } from '../node/node.js';

@@ -1,6 +1,6 @@
 import type { ContainerModule } from 'inversify';
 import type { TracedEvent } from '../actor/tracer.js';
-import type { Coverage, Invariant, Operation } from '../consensus/invariants/observer.js';
+import type { Coverage, Invariant, Operation } from '../consensus/observer.js';
 import type { Quorums } from '../consensus/quorum.js';
 import type { ActorWithClient } from '../node/user-actors/actor-part.js';
 import type { Phrasebook } from '../tracing/phrases.js';

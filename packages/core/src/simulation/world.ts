@@ -1,4 +1,4 @@
-import type { Crash, Invariant } from '../consensus/invariants/observer.js';
+import type { Crash, Invariant } from '../consensus/observer.js';
 import { StorageError, SynodError } from '../errors.js';
 import { colocated, type Topology } from '../wiring/topology.js';
 import type { Clients } from './clients.js';

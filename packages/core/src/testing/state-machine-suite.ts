@@ -1,7 +1,7 @@
 import { from, lastValueFrom } from 'rxjs';
 import { randomBelow } from '../actor/random.js';
 import { Sfc32 } from '../actor/sfc32.js';
-import type { Crash } from '../consensus/invariants/observer.js';
+import type { Crash } from '../consensus/observer.js';
 import type { At, StateMachine } from '../replication/state-machine.js';
 import { check } from './check.js';
 import type { TestRunner } from './runner.js';

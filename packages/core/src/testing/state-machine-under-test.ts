@@ -1,4 +1,4 @@
-import type { Crash } from '../consensus/invariants/observer.js';
+import type { Crash } from '../consensus/observer.js';
 import type { StateMachine } from '../replication/state-machine.js';
 
 /** The location where one node's state machine keeps its state, such as a directory. */

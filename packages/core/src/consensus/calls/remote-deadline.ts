@@ -20,7 +20,7 @@ export const clockNow = ({ now }: { now(): number }): number =>
 
 /**
  * Translates a caller's `deadline` into the latest time, on the remote node's clock, at which that node may start the work. The remote node
- * cannot know how long the request was in transit. (`late-work-specification.ts`)
+ * cannot know how long the request was in transit. (`../../specification/calls/late-work-specification.ts`)
  */
 export const lastMoment = ({ clock, at }: ToldClock, deadline: number): number =>
   // send: for no longer than its caller waits

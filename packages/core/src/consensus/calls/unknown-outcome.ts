@@ -32,7 +32,7 @@ export const unknownOutcome = <Result>(
 
 /**
  * Resolves the outcome of an in-doubt operation across all retries. Only an answer settles it, and then permanently. A refused retry, for
- * example because of a full queue, reveals nothing about the operation. (`outcome-specification.ts`)
+ * example because of a full queue, reveals nothing about the operation. (`../../specification/calls/outcome-specification.ts`)
  */
 class OutcomeResolver<Result> {
   /** Settles a caller with the final outcome. Set once that is known. */

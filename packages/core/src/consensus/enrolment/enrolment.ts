@@ -10,7 +10,7 @@ const MAX_RETRY_INTERVAL_MS = 10_000;
 
 /**
  * How many acceptors must have recorded a node. 'a majority' requires a majority of formed acceptors. 'either' also accepts a record at all
- * acceptors, and applies to an acceptor that was never formed and to a ballot owner. (`form` in `./specification.ts`)
+ * acceptors, and applies to an acceptor that was never formed and to a ballot owner. (`form` in `../../specification/enrolment/specification.ts`)
  */
 export type EnrolmentQuorum = 'a majority' | 'either';
 

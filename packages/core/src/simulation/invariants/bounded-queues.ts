@@ -1,4 +1,4 @@
-import type { Invariant } from '../../consensus/invariants/observer.js';
+import type { Invariant } from '../../consensus/observer.js';
 
 /** Default max number of queued messages: the most that a node accepts from outside, plus as many from its own actors. */
 const MAX_QUEUED_MESSAGES = 2 * 262_144;

@@ -1,4 +1,4 @@
-import type { Applied, Invariant, Observer, Operation, Report, Restored } from '../../consensus/invariants/observer.js';
+import type { Applied, Invariant, Observer, Operation, Report, Restored } from '../../consensus/observer.js';
 
 /**
  * ExactlyOnce (Ongaro, Consensus: Bridging Theory and Practice, §6.3): a client's command changes the state at most once, however often it

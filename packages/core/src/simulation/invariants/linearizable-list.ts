@@ -1,4 +1,4 @@
-import type { Applied, Invariant, Observer, Operation, Report } from '../../consensus/invariants/observer.js';
+import type { Applied, Invariant, Observer, Operation, Report } from '../../consensus/observer.js';
 
 /**
  * Linearizable (Herlihy and Wing, 1990), for the list that simulations replicate. The replicas reveal the order, so no search is needed:

@@ -1,4 +1,4 @@
-import type { Applied, Invariant, Observer, Report } from '../../consensus/invariants/observer.js';
+import type { Applied, Invariant, Observer, Report } from '../../consensus/observer.js';
 
 /**
  * LogTime: the log time that the state machine receives with its commands never decreases, despite leader changes, clock skew and snapshot

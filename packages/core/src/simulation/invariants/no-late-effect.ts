@@ -1,5 +1,5 @@
 import type { TraceEvent } from '../../actor/effect.js';
-import type { Applied, Invariant, Observer, Operation, Report } from '../../consensus/invariants/observer.js';
+import type { Applied, Invariant, Observer, Operation, Report } from '../../consensus/observer.js';
 import type { ApplyEvent } from '../../consensus/trace-events.js';
 import { settledTimeOf } from '../operation-history.js';
 

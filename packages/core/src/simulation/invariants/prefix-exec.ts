@@ -1,4 +1,4 @@
-import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/invariants/observer.js';
+import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/observer.js';
 
 /**
  * PrefixExec (van Renesse and Altinbuken, Paxos Made Moderately Complex, §2: replicas execute slots in order): the commands that a replica

@@ -1,4 +1,4 @@
-import type { Invariant, Observer, Report } from '../../consensus/invariants/observer.js';
+import type { Invariant, Observer, Report } from '../../consensus/observer.js';
 
 /** Records the results of one incarnation of a replica. */
 export interface ResultRecorder {

@@ -1,4 +1,4 @@
-import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/invariants/observer.js';
+import type { Applied, Invariant, Observer, Report, Restored } from '../../consensus/observer.js';
 
 /**
  * SlotAgreement: Agreement (Lamport, The Part-Time Parliament) as observable in any replicated log, regardless of the protocol. A slot has

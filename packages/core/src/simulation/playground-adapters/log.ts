@@ -1,9 +1,9 @@
 import { map, type Observable } from 'rxjs';
-import { multiPaxosInvariants } from '../../consensus/multi-paxos/invariants/index.js';
 import { multiPaxosPhrases } from '../../consensus/multi-paxos/messages/phrases.js';
 import { multiPaxos } from '../../consensus/multi-paxos/protocol.js';
 import { quorums } from '../../consensus/quorums/part.js';
 import { type Group, group, type ProtocolPart, type ReplicatesStateMachine, state } from '../../wiring/group.js';
+import { multiPaxosInvariants } from '../invariants/multi-paxos/index.js';
 import { slotsIn } from './entries.js';
 import type { Stage, Staged } from './stage.js';
 

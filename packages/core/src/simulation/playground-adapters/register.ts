@@ -1,11 +1,11 @@
 import { map } from 'rxjs';
 import { quorums } from '../../consensus/quorums/part.js';
-import { registerInvariants } from '../../consensus/register/invariants/index.js';
 import { registerPhrases } from '../../consensus/register/phrases.js';
 import { register } from '../../consensus/register/protocol.js';
 import { decodeState } from '../../consensus/register/state.js';
 import { msgpack } from '../../replication/codec.js';
 import { group } from '../../wiring/group.js';
+import { registerInvariants } from '../invariants/register/index.js';
 import type { Stage } from './stage.js';
 
 const texts = msgpack<string>();

@@ -1,6 +1,6 @@
 import type { Observable } from 'rxjs';
 import type { TracedEvent } from '../../actor/tracer.js';
-import type { Invariant } from '../../consensus/invariants/observer.js';
+import type { Invariant } from '../../consensus/observer.js';
 import type { Quorums } from '../../consensus/quorum.js';
 import type { Node } from '../../node/node.js';
 import type { Phrasebook } from '../../tracing/phrases.js';

@@ -1,10 +1,10 @@
 import { map } from 'rxjs';
 import { quorums } from '../../consensus/quorums/part.js';
-import { synodInvariants } from '../../consensus/synod/invariants/index.js';
 import { synodPhrases, tellValue } from '../../consensus/synod/phrases.js';
 import { synod } from '../../consensus/synod/protocol.js';
 import { msgpack } from '../../replication/codec.js';
 import { group } from '../../wiring/group.js';
+import { synodInvariants } from '../invariants/synod/index.js';
 import { slotsIn } from './entries.js';
 import type { Stage } from './stage.js';
 

@@ -1,0 +1,82 @@
+import type { TraceEvent } from '../../../actor/effect.js';
+import type { Envelope } from '../../../actor/envelope.js';
+import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
+import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { ConsensusEvent } from '../../../consensus/trace-events.js';
+import type { Entry } from '../../../replication/log/entry.js';
+import type { AcceptorEvidence } from './acceptor-evidence.js';
+import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
+import { describeEntry, digestOnce, digestsOf } from './entries.js';
+import { VoteHistory } from './vote-history.js';
+
+/**
+ * Agreement (Lamport, Paxos Made Simple, §2.1: only a single value is chosen): over the whole history, a slot has one entry, which may be a
+ * no-op. The entry for which a phase-2 quorum's votes at one ballot were received, the entry that a leader considers chosen, and the entry
+ * that a learner executes are all the same.
+ */
+export const agreement = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
+  name: 'Agreement',
+  overhears: evidence.hearers,
+  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new Agreement(new VoteHistory(acceptors), evidence, report)),
+});
+
+interface ChosenEntry {
+  readonly digest: number;
+  readonly entry: Entry;
+  readonly where: string;
+}
+
+class Agreement implements Observer {
+  readonly traces = ['vote', 'choose', 'apply', 'truncate'];
+  readonly hears: readonly string[];
+  readonly #chosen = new Map<number, ChosenEntry>();
+  #below = 0;
+
+  constructor(
+    private readonly history: VoteHistory,
+    private readonly evidence: AcceptorEvidence,
+    private readonly report: Report,
+  ) {
+    this.hears = evidence.kinds;
+  }
+
+  received({ from, message }: Envelope): void {
+    this.history.hearChosen(from.node, this.evidence.told(message), (slot, { entry, digest }) =>
+      this.#see(slot, entry, digest, 'a quorum voted for'),
+    );
+  }
+
+  traced(node: string, traced: TraceEvent): void {
+    const event = traced as ConsensusEvent;
+    switch (event.event) {
+      case 'truncate':
+        this.#truncate(node, event.below);
+        break;
+      case 'vote':
+        this.history.recast(node, event);
+        break;
+      case 'choose': {
+        const { first, entries } = event;
+        const digests = digestsOf(entries);
+        for (const [i, entry] of entries.entries()) this.#see(first + i, entry, digests[i] as number, `${node} took for chosen`);
+        break;
+      }
+      case 'apply':
+        this.#see(event.slot, event.entry, digestOnce(event.entry), `${node} executed`);
+        break;
+    }
+  }
+
+  #see(slot: number, entry: Entry, digest: number, where: string): void {
+    if (slot < this.#below) return;
+    const known = this.#chosen.get(slot);
+    if (known === undefined) this.#chosen.set(slot, { digest, entry, where });
+    else if (known.digest !== digest)
+      this.report(`slot ${slot}: ${known.where} ${describeEntry(known.entry)}, ${where} ${describeEntry(entry)}`);
+  }
+
+  #truncate(node: string, below: number): void {
+    this.history.truncated(node, below);
+    for (; this.#below < this.history.below; this.#below++) this.#chosen.delete(this.#below);
+  }
+}

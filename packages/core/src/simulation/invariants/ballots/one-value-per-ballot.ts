@@ -1,0 +1,46 @@
+import type { TraceEvent } from '../../../actor/effect.js';
+import { formatBallot, sameStep } from '../../../consensus/ballot.js';
+import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
+import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { ConsensusEvent } from '../../../consensus/trace-events.js';
+import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
+import { describeEntry, digestsOf } from './entries.js';
+import { type Proposal, VoteHistory } from './vote-history.js';
+
+/**
+ * OneValuePerBallot (Lamport, Paxos Made Simple, §2.2): over the whole history, a ballot proposes at most one value for a slot, and
+ * acceptors vote only for that value at that ballot. Steps before the owner's own step may have several values.
+ */
+export const oneValuePerBallot = (quorum: QuorumSystem, changes?: ChangingMembers): Invariant => ({
+  name: 'OneValuePerBallot',
+  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new OneValuePerBallot(new VoteHistory(acceptors), report)),
+});
+
+class OneValuePerBallot implements Observer {
+  readonly traces = ['propose', 'vote', 'truncate'];
+  constructor(
+    private readonly history: VoteHistory,
+    private readonly report: Report,
+  ) {}
+
+  traced(node: string, traced: TraceEvent): void {
+    const event = traced as ConsensusEvent;
+    if (event.event === 'truncate') return this.history.truncated(node, event.below);
+    if (event.event !== 'propose' && event.event !== 'vote') return;
+    const { ballot, first, entries } = event;
+    if ((ballot.step ?? 0) < 0) return;
+    const digests = digestsOf(entries);
+    for (const [i, entry] of entries.entries()) {
+      const [slot, digest] = [first + i, digests[i] as number];
+      if (this.history.find(ballot, slot, entry, digest) !== undefined) continue;
+      const one = this.history.add(node, ballot, slot, entry, digest);
+      for (const other of this.history.in(slot)) if (other !== one && sameStep(other.ballot, ballot)) this.#contradicts(slot, other, one);
+    }
+  }
+
+  #contradicts(slot: number, one: Proposal, other: Proposal): void {
+    this.report(
+      `ballot ${formatBallot(one.ballot)}, slot ${slot}: ${one.node} has ${describeEntry(one.entry)}, ${other.node} ${describeEntry(other.entry)}`,
+    );
+  }
+}

@@ -1,0 +1,60 @@
+import type { RecoveredRole } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { TraceEvent } from '../../../actor/effect.js';
+import type { Envelope } from '../../../actor/envelope.js';
+import { formatBallot, sameStep } from '../../../consensus/ballot.js';
+import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
+import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { ConsensusEvent } from '../../../consensus/trace-events.js';
+import type { AcceptorEvidence } from './acceptor-evidence.js';
+import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
+import { describeEntry } from './entries.js';
+import { VoteHistory } from './vote-history.js';
+
+/**
+ * OneVote (Lamport, The Part-Time Parliament, §2.1): across all its incarnations, an acceptor votes for at most one value per slot and
+ * ballot. A vote that was lost in a crash before it was received does not count.
+ */
+export const oneVote = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
+  name: 'OneVote',
+  overhears: evidence.hearers,
+  recalls: [evidence.acceptor],
+  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new OneVote(new VoteHistory(acceptors), evidence, report)),
+});
+
+class OneVote implements Observer {
+  readonly traces = ['vote', 'truncate'];
+  readonly hears: readonly string[];
+  constructor(
+    private readonly history: VoteHistory,
+    private readonly evidence: AcceptorEvidence,
+    private readonly report: Report,
+  ) {
+    this.hears = evidence.kinds;
+  }
+
+  received({ from, message }: Envelope): void {
+    this.history.hear(from.node, this.evidence.told(message));
+  }
+
+  recovered({ node, role }: Address, recovered: RecoveredRole): void {
+    if (role === this.evidence.acceptor) this.history.began(node, this.evidence.began(recovered));
+  }
+
+  traced(node: string, traced: TraceEvent): void {
+    const event = traced as ConsensusEvent;
+    if (event.event === 'truncate') return this.history.truncated(node, event.below);
+    if (event.event !== 'vote') return;
+    const { ballot } = event;
+    const voter = this.history.acceptors.only(node);
+    this.history.vote(node, event, (slot, vote) => {
+      const proposals = this.history.in(slot);
+      if (proposals.length === 1) return;
+      for (const other of proposals)
+        if (other !== vote && (other.votes & voter) !== 0 && sameStep(other.ballot, ballot))
+          this.report(
+            `${node} voted in slot ${slot} at ballot ${formatBallot(ballot)} for ${describeEntry(other.entry)}, and then for ${describeEntry(vote.entry)}`,
+          );
+    });
+  }
+}

@@ -1,0 +1,45 @@
+import { compareBallots, formatBallot } from '../../../consensus/ballot.js';
+import { PromiseTracker } from '../../../consensus/invariants/promise-tracker.js';
+import type { Invariant } from '../../../consensus/observer.js';
+import type { PromiseEvent, VoteEvent } from '../../../consensus/trace-events.js';
+import type { AcceptorEvidence } from './acceptor-evidence.js';
+import { type ChangingMembers, promiseOwnerObserver } from './changing-members.js';
+
+/**
+ * PromiseMonotone (Lamport, Paxos Made Simple, §2.2, P1a): an acceptor's promise never decreases, across all its incarnations; a vote is
+ * also a promise. A promise that was never received may be lost in a crash. An acceptor must promise nothing if it restarts with a lower
+ * promise than others have received, because its data is a stale copy, or if it lost its disk after others had received a promise or vote
+ * (`RULES.md` §10).
+ */
+export const promiseMonotone = (evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
+  name: 'PromiseMonotone',
+  overhears: evidence.hearers,
+  recalls: [evidence.acceptor],
+  watch: (report) =>
+    promiseOwnerObserver(changes, (owners) => {
+      const promiseTracker = new PromiseTracker(evidence, owners);
+      /** For each acceptor that restarted with a lower promise than others have received, a description of its recovered state. */
+      const less = new Map<string, string>();
+      return {
+        ...promiseTracker.observer,
+        traces: ['promise', 'vote'],
+        recovered: (actor, recovered) => {
+          const memory = promiseTracker.begin(actor, recovered);
+          if (memory === undefined) return;
+          less.delete(actor.node);
+          const { told, lost } = promiseTracker.of(actor.node);
+          if (lost || compareBallots(memory.promised, told) >= 0) return;
+          const began = `begins again having promised ${formatBallot(memory.promised)}`;
+          less.set(actor.node, `${actor.node} told of ballot ${formatBallot(told)}, and ${began}`);
+        },
+        traced: (node, traced) => {
+          const { event, ballot } = traced as PromiseEvent | VoteEvent;
+          const began = less.get(node);
+          if (began !== undefined) report(`${began}; yet it ${event}s at ${formatBallot(ballot)}`);
+          const reason = promiseTracker.against(node, ballot);
+          if (event === 'promise' && reason !== undefined) report(`${node} promises ${formatBallot(ballot)}, ${reason}`);
+          promiseTracker.raise(node, ballot);
+        },
+      };
+    }),
+});

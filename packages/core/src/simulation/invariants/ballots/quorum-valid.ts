@@ -1,0 +1,22 @@
+import type { Invariant } from '../../../consensus/observer.js';
+import type { QuorumSystem } from '../../../consensus/quorum.js';
+import { findDisjointQuorums } from '../../../consensus/quorums/intersection.js';
+import { describeGap } from '../../../consensus/quorums/refuse.js';
+import { type ChangingMembers, following, MembersInLog } from './changing-members.js';
+
+/**
+ * QuorumValid (Howard, Malkhi and Spiegelman, Flexible Paxos, §3): every phase-1 quorum intersects every phase-2 quorum. All other
+ * invariants depend on this, so it is checked before anything runs. The check is skipped for very large numbers of acceptors.
+ */
+export const quorumValid = (quorum: QuorumSystem, changes?: ChangingMembers): Invariant => ({
+  name: 'QuorumValid',
+  watch: (report) => {
+    const check = (one: QuorumSystem): void => {
+      const gap = findDisjointQuorums(one);
+      if (gap !== undefined) report(describeGap(gap));
+    };
+    if (changes !== undefined) return following(new MembersInLog(changes, check), { traces: [] });
+    check(quorum);
+    return {};
+  },
+});

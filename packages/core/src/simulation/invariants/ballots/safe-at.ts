@@ -1,0 +1,119 @@
+import type { RecoveredRole } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { TraceEvent } from '../../../actor/effect.js';
+import type { Envelope } from '../../../actor/envelope.js';
+import { compareBallots, compareSteps, formatBallot, higherBallot } from '../../../consensus/ballot.js';
+import { PromiseTracker } from '../../../consensus/invariants/promise-tracker.js';
+import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
+import type { QuorumSystem } from '../../../consensus/quorum.js';
+import type { ConsensusEvent, ProposeEvent, VoteEvent } from '../../../consensus/trace-events.js';
+import type { AcceptorEvidence } from './acceptor-evidence.js';
+import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
+import { describeEntry, digestsOf } from './entries.js';
+import { type Proposal, VoteHistory } from './vote-history.js';
+
+/**
+ * SafeAt (Lamport, Paxos Made Simple, §2.2, P2c; "SafeAt" in his TLA+ specification of the Voting algorithm): when a ballot proposes a
+ * value for a slot, no other value has been or can still be chosen there at a lower ballot.
+ *
+ * A value can still be chosen at ballot c if there is a phase-2 quorum in which each acceptor either voted for it at c, or has not voted at
+ * c and still may, because it has no durable or received promise above c. An acceptor that lost its disk may not vote again, but its votes
+ * remain. The set of acceptors that have voted or may vote only shrinks: one that loses its vote in a crash may vote again.
+ */
+export const safeAt = (quorum: QuorumSystem, evidence: AcceptorEvidence, changes?: ChangingMembers): Invariant => ({
+  name: 'SafeAt',
+  overhears: evidence.hearers,
+  recalls: [evidence.acceptor],
+  watch: (report) => voteCountingObserver(quorum, changes, (acceptors) => new SafeAt(new VoteHistory(acceptors), evidence, report)),
+});
+
+class SafeAt implements Observer {
+  readonly traces = ['propose', 'vote', 'truncate'];
+  readonly hears: readonly string[];
+  readonly #promiseTracker: PromiseTracker;
+
+  constructor(
+    private readonly history: VoteHistory,
+    private readonly evidence: AcceptorEvidence,
+    private readonly report: Report,
+  ) {
+    this.hears = evidence.kinds;
+    this.#promiseTracker = new PromiseTracker(evidence, history.acceptors.owners);
+  }
+
+  received(envelope: Envelope): void {
+    this.#promiseTracker.hear(envelope);
+    this.history.hear(envelope.from.node, this.evidence.told(envelope.message));
+  }
+
+  wiped(node: string): void {
+    this.#promiseTracker.wipe(node);
+  }
+
+  recovered(actor: Address, recovered: RecoveredRole): void {
+    const memory = this.#promiseTracker.begin(actor, recovered);
+    const bound = this.#promiseTracker.of(actor.node);
+    if (memory === undefined || bound.lost) return;
+    // A recovered promise is durable, so it is binding whether or not it was received.
+    bound.told = higherBallot(bound.told, memory.promised);
+    this.history.began(actor.node, memory);
+  }
+
+  traced(node: string, traced: TraceEvent): void {
+    const event = traced as ConsensusEvent;
+    switch (event.event) {
+      case 'truncate':
+        this.history.truncated(node, event.below);
+        break;
+      case 'propose':
+        this.#check(node, event);
+        break;
+      case 'vote':
+        // In a protocol whose acceptors choose the value, a vote may be the first sign of a proposal.
+        this.#check(node, event);
+        this.history.vote(node, event);
+        break;
+    }
+  }
+
+  #check(node: string, { event, ballot, first, entries }: ProposeEvent | VoteEvent): void {
+    const digests = digestsOf(entries);
+    for (const [i, entry] of entries.entries()) {
+      const [slot, digest] = [first + i, digests[i] as number];
+      if (slot < this.history.below || this.history.find(ballot, slot, entry, digest) !== undefined) continue;
+      for (const other of this.history.in(slot)) {
+        if (other.digest === digest || compareSteps(other.ballot, ballot) >= 0) continue;
+        const able = other.votes | this.#freeAt(slot, other);
+        if (this.history.acceptors.isPhase2(able, other.ballot))
+          this.report(
+            `${node} ${event}s ${event === 'vote' ? 'for ' : ''}${describeEntry(entry)} in slot ${slot} at ballot ${formatBallot(ballot)}, where at ballot ${formatBallot(other.ballot)} ${describeEntry(other.entry)} is chosen or may be yet: voted for by ${this.#names(other.votes)}, with ${this.#names(able & ~other.votes)} free to`,
+          );
+      }
+      this.history.add(node, ballot, slot, entry, digest);
+    }
+  }
+
+  /**
+   * Returns the acceptors that have not voted in this slot at the proposal's step and still may, because they have not voted at a later
+   * step of the ballot either.
+   */
+  #freeAt(slot: number, { ballot }: Proposal): number {
+    let voted = 0;
+    for (const one of this.history.in(slot)) {
+      const order = compareSteps(one.ballot, ballot);
+      if (order === 0) voted |= one.votes;
+      else if (order > 0) voted |= one.told;
+    }
+    let free = 0;
+    const { acceptors } = this.history;
+    for (const node of acceptors.votersAt(ballot)) {
+      const bound = this.#promiseTracker.at(node, ballot);
+      if (!bound.lost && compareBallots(bound.told, ballot) <= 0) free |= acceptors.only(node);
+    }
+    return free & ~voted;
+  }
+
+  #names(set: number): string {
+    return this.history.acceptors.members(set).join(', ') || 'nobody';
+  }
+}

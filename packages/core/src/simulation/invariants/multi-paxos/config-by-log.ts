@@ -1,0 +1,32 @@
+import { type Ballot, eraOf, formatBallot } from '../../../consensus/ballot.js';
+import type { Invariant } from '../../../consensus/observer.js';
+import { type ChangingMembers, following, MembersInLog } from '../ballots/changing-members.js';
+
+/**
+ * ConfigByLog (`RULES.md` §4.5): a ballot is used only after the log has decided its acceptors, by an entry that builds on the membership
+ * before it. Its leader counts only their votes, and only one reconfiguration is in progress at a time.
+ */
+export const configByLog = (changes: ChangingMembers): Invariant => ({
+  name: 'ConfigByLog',
+  watch: (report) => {
+    const members = new MembersInLog(changes);
+    return following(members, {
+      traces: ['stand', 'promise', 'vote', 'lead'],
+      traced: (node, traced) => {
+        const { event, ballot, acceptors } = traced as unknown as { event: string; ballot: Ballot; acceptors?: readonly string[] };
+        const decided = members.quorum(eraOf(ballot))?.members;
+        if (event === 'lead' && acceptors !== undefined && decided !== undefined && !areSame(acceptors, decided))
+          report(
+            `${node} leads with ${formatBallot(ballot)} by the votes of ${acceptors.join(', ')}, and those of ${decided.join(', ')} count in that era`,
+          );
+        if (members.newest > members.settled + 1)
+          report(`the log has decided on the members of era ${members.newest}, and only era ${members.settled} is settled`);
+        if (eraOf(ballot) > members.newest)
+          report(`${node} ${event}s at ${formatBallot(ballot)}, and the log has decided on the members of era ${members.newest} at most`);
+      },
+    });
+  },
+});
+
+const areSame = (some: readonly string[], others: readonly string[]): boolean =>
+  some.length === others.length && some.every((one) => others.includes(one));

@@ -1,0 +1,87 @@
+import { type MultiPaxosOptions, type MultiPaxosSettings, withDefaults } from '../../../consensus/multi-paxos/options.js';
+import { type Placement, placementOf } from '../../../consensus/multi-paxos/placement.js';
+import type { Invariant } from '../../../consensus/observer.js';
+import type { Quorums } from '../../../consensus/quorum.js';
+import { groupQuorums } from '../../../consensus/quorums/named.js';
+import { quorumsOf } from '../../../consensus/quorums/part.js';
+import { RULES } from '../../../consensus/quorums/rules.js';
+import type { Topology } from '../../../wiring/topology.js';
+import type { AcceptorEvidence } from '../ballots/acceptor-evidence.js';
+import { ballotInvariants } from '../ballots/ballots.js';
+import type { ChangingMembers } from '../ballots/changing-members.js';
+import { asSpecified } from './as-specified.js';
+import { boundedLog } from './bounded-log.js';
+import { configByLog } from './config-by-log.js';
+import { erasCovered } from './eras-covered.js';
+import { evidence } from './evidence.js';
+import { floorKept } from './floor-kept.js';
+import { gcSound } from './gc-sound.js';
+import { lateCommandsAsSpecified } from './late-commands-as-specified.js';
+import { leaseExclusive } from './lease-exclusive.js';
+import { logTimeAsSpecified } from './log-time-as-specified.js';
+import { newcomersReady } from './newcomers-ready.js';
+import { newestOnRecord } from './newest-on-record.js';
+import { nothingLost } from './nothing-lost.js';
+import { settledTrue } from './settled-true.js';
+import { snapshotSound } from './snapshot-sound.js';
+import { validity } from './validity.js';
+import { voteListed } from './vote-listed.js';
+import { windowRespected } from './window-respected.js';
+
+export { type CoverageOptions, multiPaxosCoverage } from './coverage.js';
+export { evidence as multiPaxosEvidence } from './evidence.js';
+
+export interface MultiPaxosInvariantsOptions {
+  readonly topology: Pick<Topology, 'playing'> & Partial<Pick<Topology, 'nodes' | 'roles'>>;
+  /** The settings given to `multiPaxos`. */
+  readonly settings?: MultiPaxosSettings;
+  /** The quorums given to the group. Default: `majority`. */
+  readonly quorums?: Quorums;
+  /** True if the group is reconfigured. The topology then lists its initial members. */
+  readonly changing?: boolean;
+}
+
+/**
+ * Returns the invariants that must hold in every history of one Multi-Paxos group. Throws `ConfigurationError` (`BAD_OPTION`,
+ * `BAD_QUORUMS`).
+ */
+export const multiPaxosInvariants = ({
+  topology,
+  settings = {},
+  quorums,
+  changing = false,
+}: MultiPaxosInvariantsOptions): readonly Invariant[] => {
+  const options = withDefaults(settings);
+  const placement = placementOf(topology, quorums);
+  const { nodes, roles } = topology;
+  const timely = [lateCommandsAsSpecified(options), logTimeAsSpecified(evidence)];
+  if (!changing || nodes === undefined || roles === undefined)
+    return [...logInvariants(placement, options, evidence), asSpecified(placement.quorum, evidence), ...timely, leaseExclusive];
+  const changes = { topology: { nodes, roles }, quorums: groupQuorums(quorumsOf, RULES, quorums) };
+  const ofMembers = [...logInvariants(placement, options, evidence, changes), asSpecified(placement.quorum, evidence, changes)];
+  return [...ofMembers, ...timely, leaseExclusive];
+};
+
+/**
+ * Returns the invariants of any protocol that replicates a log. `evidence` interprets the messages and data of its acceptors. Pass
+ * `changes` if the log can be reconfigured.
+ */
+export const logInvariants = (
+  placement: Placement,
+  options: MultiPaxosOptions,
+  evidence: AcceptorEvidence,
+  changes?: ChangingMembers,
+): readonly Invariant[] => [
+  ...ballotInvariants(placement.quorum, evidence, changes),
+  validity,
+  gcSound(placement, changes),
+  windowRespected(options.window.slots),
+  boundedLog(options),
+  snapshotSound(options.sessions.sessions),
+  ...(changes === undefined
+    ? []
+    : [
+        ...[configByLog(changes), erasCovered(changes, evidence), voteListed(changes), settledTrue(changes)],
+        ...[floorKept, nothingLost(changes), newestOnRecord(changes), newcomersReady(options.tail, changes)],
+      ]),
+];

@@ -1,0 +1,217 @@
+import type { TraceEvent } from '../../../actor/effect.js';
+import type { Envelope } from '../../../actor/envelope.js';
+import type { TracedEvent } from '../../../actor/tracer.js';
+import { ballotName, ballotNamed } from '../../../consensus/ballot.js';
+import type { MultiPaxosMessage } from '../../../consensus/multi-paxos/messages.js';
+import type { MultiPaxosOptions } from '../../../consensus/multi-paxos/options.js';
+import type { Invariant, Observer, ReadClocks, Report } from '../../../consensus/observer.js';
+import type { ChooseEvent, ConsensusEvent, LeadEvent, NeverEvent, ProposeEvent, SendEvent } from '../../../consensus/trace-events.js';
+import { type Entry, EntryType, isLowerBallot } from '../../../replication/log/entry.js';
+import { Follower } from '../../../specification/follow.js';
+import {
+  lateCommandsSpecification,
+  type ReceivedLeaderClock,
+  type State,
+  type Steps,
+} from '../../../specification/multi-paxos/late-commands-specification.js';
+
+/**
+ * LateCommandsAsSpecified: proposers and leaders handle a batch that may arrive late as the specification allows
+ * (`../../../specification/multi-paxos/late-commands-specification.ts`). Each batch has its own state, with times in ms on its proposer's clock and the
+ * deadline at 0.
+ *
+ * These steps are checked:
+ * - `hear`, when a leader itself reports how long it has led. Other nodes use their own clocks, which may be wrong;
+ * - `send` and `ask`, where a proposer's margin for clock drift must not exceed the allowed one;
+ * - `propose`, against the leader's clock and the requests that the proposer had sent by then. It does not matter which copy reached the
+ *   leader;
+ * - `choose`, insofar as it reports the ballot at which a copy was too late;
+ * - `conclude`.
+ *
+ * Not checked are `pass`, `fail` and `goOn`, which state assumptions about machines; `lead`, which `as-specified.ts` checks; and batches
+ * with a copy whose lateness depends on log time, as in logs of format 1.
+ */
+export const lateCommandsAsSpecified = ({ clockDrift }: Pick<MultiPaxosOptions, 'clockDrift'>): Invariant => ({
+  name: 'LateCommandsAsSpecified',
+  overhears: [PROPOSER],
+  watch: (report, clocksOf) => (clocksOf === undefined ? {} : new LateCommands(Math.min(clockDrift, 0.5), clocksOf, report)),
+});
+
+const specification = lateCommandsSpecification({ deadline: 0, election: 0 });
+
+const PROPOSER = 'proposer';
+
+/** A leader's time in office, with its start on the node's clock (`since`) and on the machine's (`steady`). */
+interface LeaderTenure {
+  readonly node: string;
+  readonly since: number;
+  readonly steady: number;
+  /** The slot after the last one that the leader has proposed. A repeated proposal keeps its original age. */
+  next: number;
+}
+
+class LateCommands implements Observer {
+  readonly traces = ['lead', 'send batch', 'ask outcome', 'propose', 'choose', 'never happened'];
+  readonly hears = ['reignIs', 'lateAt'];
+  readonly #ballots = new BallotNumbers();
+  readonly #reigns = new Map<string, LeaderTenure>();
+  /** By proposer and ballot, the report that implies the longest time in office for that ballot's leader. */
+  readonly #told = new Map<string, Map<string, ReceivedLeaderClock>>();
+  /** The specification's state for each batch, by session and number. Undefined if the batch is not checked. */
+  readonly #batches = new Map<string, Follower<State, Steps> | undefined>();
+  #barrier = 0;
+
+  constructor(
+    private readonly clockDrift: number,
+    private readonly clocksOf: ReadClocks,
+    private readonly report: Report,
+  ) {}
+
+  booted(node: string): void {
+    this.#told.delete(node);
+  }
+
+  received({ from, to: { node, role }, message }: Envelope): void {
+    if (role !== PROPOSER) return;
+    const said = message as MultiPaxosMessage;
+    if (said.kind === 'reignIs') this.#hear(node, from.node, said.ballot, said.time);
+    if (said.kind !== 'lateAt') return;
+    const batch = this.#batches.get(`${said.session} ${said.seq}`);
+    if (batch === undefined) return;
+    const tells = this.#ballots.numberOf(said.ballot);
+    batch.state.barrier = this.#barrier;
+    this.#judge(node, batch.wrong('choose', { tells }));
+    batch.state.late = Math.max(batch.state.late, tells);
+  }
+
+  traced(node: string, traced: TraceEvent): void {
+    const event = traced as ConsensusEvent & TracedEvent;
+    switch (event.event) {
+      case 'lead':
+        return this.#lead(node, event);
+      case 'send batch':
+      case 'ask outcome':
+        return this.#send(node, event);
+      case 'propose':
+        return this.#propose(node, event);
+      case 'choose':
+        return this.#choose(event);
+      case 'never happened': {
+        const { session, seq } = event as NeverEvent;
+        this.#judge(node, this.#batches.get(`${session} ${seq}`)?.wrong('conclude', {}));
+      }
+    }
+  }
+
+  #lead(node: string, { ballot, at }: LeadEvent & TracedEvent): void {
+    this.#reigns.set(ballotName(ballot), { node, since: at, steady: this.clocksOf(node).steady, next: 0 });
+  }
+
+  #hear(node: string, from: string, name: string, age: number): void {
+    const reign = this.#reigns.get(name);
+    const ballot = this.#ballots.numberOf(name);
+    if (reign !== undefined && from === ballotNamed(name).node) {
+      const state = { ...specification.begin(), reign: reignOf(ballot, ageOf(this.clocksOf(reign.node).steady - reign.steady, 'most')) };
+      this.#judge(node, new Follower(specification).wrong('hear', { ballot, age }, state));
+    }
+    const at = this.clocksOf(node).steady;
+    let told = this.#told.get(node);
+    if (told === undefined) this.#told.set(node, (told = new Map()));
+    const known = told.get(name);
+    if (known === undefined || age - at > known.age - known.at) told.set(name, { ballot, age, at, isNew: false });
+  }
+
+  #send(node: string, { event, session, seq, deadline, ballot: name, until, at }: SendEvent & TracedEvent): void {
+    const batch = this.#batchOf(`${session} ${seq}`);
+    if (name === undefined || until === undefined) this.#batches.set(`${session} ${seq}`, undefined);
+    if (batch === undefined || name === undefined || until === undefined) return;
+    const ballot = this.#ballots.numberOf(name);
+    const past = at - deadline;
+    const told = this.#told.get(node)?.get(name);
+    // A caller whose deadline is right now counts as no longer waiting.
+    batch.state.now = past < 0 ? past : past + 1;
+    batch.state.told = told && { ...told, at: told.at - this.clocksOf(node).steady + past };
+    if (event === 'ask outcome') return this.#judge(node, batch.take('ask', { ballot, until }));
+    this.#judge(node, batch.wrong('send', { ballot, until: this.#withDrift(until, batch.state.told) }));
+    specification.actions.send.does(batch.state, { ballot, until });
+  }
+
+  /** Returns the time that `until` would be without clock drift. A proposer names an earlier time as a margin. */
+  #withDrift(until: number, told: ReceivedLeaderClock | undefined): number {
+    if (told === undefined) return until;
+    const most = until - 2 * this.clockDrift * told.at + 2;
+    return near(told.age - told.at, until, most);
+  }
+
+  #batchOf(name: string): Follower<State, Steps> | undefined {
+    if (this.#batches.has(name)) return this.#batches.get(name);
+    const batch = new Follower(specification);
+    this.#batches.set(name, batch);
+    return batch;
+  }
+
+  #propose(node: string, { ballot, first, entries, at }: ProposeEvent & TracedEvent): void {
+    const name = ballotName(ballot);
+    const reign = this.#reigns.get(name);
+    if (reign === undefined) return;
+    const number = this.#ballots.numberOf(name);
+    for (let i = Math.max(0, reign.next - first); i < entries.length; i++) {
+      const entry = entries[i] as Entry;
+      if (entry.type !== EntryType.Batch || entry.firstBallot !== name) continue;
+      const batch = this.#batches.get(`${entry.session} ${entry.seq}`);
+      if (batch === undefined) continue;
+      const is = entry.payload.length === 0 ? 'question' : 'command';
+      batch.state.reign = reignOf(number, ageOf(at - reign.since, is === 'command' ? 'least' : 'most'));
+      this.#judge(node, batch.wrong('propose', { is, ...requestIn(batch.state, is, number) }));
+    }
+    reign.next = Math.max(reign.next, first + entries.length);
+  }
+
+  #choose({ entries }: ChooseEvent): void {
+    for (const { type, firstBallot } of entries)
+      if (type === EntryType.Barrier && firstBallot !== undefined)
+        this.#barrier = Math.max(this.#barrier, this.#ballots.numberOf(firstBallot));
+  }
+
+  #judge(node: string, wrong: string | undefined): void {
+    if (wrong !== undefined) this.report(`${node}: ${wrong}`);
+  }
+}
+
+/** Returns the request sent to the leader of a ballot or, if there was none, a placeholder for requests sent to other leaders. */
+const requestIn = ({ sent, asked }: State, is: 'command' | 'question', ballot: number): { ballot: number; until: number } => {
+  if (is === 'question') return asked[ballot] === undefined ? { ballot: 0, until: 0 } : { ballot, until: asked[ballot] };
+  const until = sent[ballot]?.until;
+  return until === undefined ? { ballot: 0, until: 0 } : { ballot, until };
+};
+
+const reignOf = (ballot: number, age: number): State['reign'] => ({ ballot, is: 'up', began: 0, age, wasSuspended: false });
+
+/** Floating-point tolerance in ms. Times are fractional, so their difference may miss a whole number by this much either way. */
+const FLOAT_TOLERANCE_MS = 1e-6;
+
+/** Returns the upper (`most`) or lower (`least`) bound of an age as leaders count it. */
+const ageOf = (ms: number, is: 'most' | 'least'): number =>
+  Math.floor(is === 'most' ? ms + FLOAT_TOLERANCE_MS : ms - FLOAT_TOLERANCE_MS) + 1;
+
+/** Clamps `wanted` to the range from `least` to `most`. */
+const near = (wanted: number, least: number, most: number): number => Math.max(least, Math.min(most, wanted));
+
+/**
+ * Maps ballots to the plain ordered numbers that the specification uses. A ballot that is seen late gets a number between its neighbours.
+ */
+class BallotNumbers {
+  readonly #names: string[] = [];
+  readonly #numbers = new Map<string, number>();
+
+  numberOf(name: string): number {
+    const known = this.#numbers.get(name);
+    if (known !== undefined) return known;
+    const at = this.#names.findLastIndex((one) => isLowerBallot(one, name)) + 1;
+    const [below, above] = [this.#names[at - 1], this.#names[at]].map((one) => (one === undefined ? undefined : this.#numbers.get(one)));
+    const number = above === undefined ? (below ?? 0) + 1 : ((below ?? 0) + above) / 2;
+    this.#names.splice(at, 0, name);
+    this.#numbers.set(name, number);
+    return number;
+  }
+}

@@ -1,0 +1,43 @@
+import type { TraceEvent } from '../../../actor/effect.js';
+import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
+import type { ConsensusEvent } from '../../../consensus/trace-events.js';
+import { EntryType } from '../../../replication/log/entry.js';
+
+/**
+ * WindowRespected (van Renesse and Altinbuken, Paxos Made Moderately Complex, §2.1, WINDOW): a leader proposes client entries only in slots
+ * less than `slots` above its commit index. These entries are exempt:
+ * - entries found by phase 1, which were in the windows of earlier leaders and must be proposed again in their slots;
+ * - no-ops, which only fill the gaps between them;
+ * - ticks, of which only one is in flight at a time, and which must not wait for a full window.
+ */
+export const windowRespected = (slots: number): Invariant => ({
+  name: 'WindowRespected',
+  watch: (report) => new WindowRespected(slots, report),
+});
+
+class WindowRespected implements Observer {
+  readonly traces = ['lead', 'propose'];
+  /** By leader, the end of the slots that its phase 1 found. */
+  readonly #found = new Map<string, number>();
+
+  constructor(
+    private readonly slots: number,
+    private readonly report: Report,
+  ) {}
+
+  traced(node: string, traced: TraceEvent): void {
+    const event = traced as ConsensusEvent;
+    if (event.event === 'lead') this.#found.set(node, event.end);
+    if (event.event !== 'propose') return;
+    const { first, entries, commit } = event;
+    const found = this.#found.get(node) ?? 0;
+    if (first + entries.length <= Math.max(found, commit + this.slots)) return;
+    for (const [i, { type }] of entries.entries()) {
+      const slot = first + i;
+      if (slot >= found && slot >= commit + this.slots && (type === EntryType.Batch || type === EntryType.Open))
+        return this.report(
+          `${node} proposes in slot ${slot} for a client, but knows only what is below ${commit} to be chosen: the window is ${this.slots} slots`,
+        );
+    }
+  }
+}

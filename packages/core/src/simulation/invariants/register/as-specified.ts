@@ -1,0 +1,166 @@
+import type { RecoveredRole } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { TraceEvent } from '../../../actor/effect.js';
+import type { Envelope } from '../../../actor/envelope.js';
+import { type Ballot, ballotName, higherBallot, NO_BALLOT } from '../../../consensus/ballot.js';
+import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../../../consensus/invariants/dependent-group.js';
+import type { Invariant, Report } from '../../../consensus/observer.js';
+import { NO_REGISTER, recoverAcceptor } from '../../../consensus/register/acceptor/acceptor-log.js';
+import type { ChooseEvent, EraseEvent, FenceEvent, ProposeEvent, RegisterEvent, VoteEvent } from '../../../consensus/register/events.js';
+import type { Accepted, Promised } from '../../../consensus/register/messages.js';
+import { decodeState } from '../../../consensus/register/state.js';
+import { FOUNDER_GENERATION } from '../../../replication/log/membership.js';
+import { Follower } from '../../../specification/follow.js';
+import {
+  acceptorOf,
+  EMPTY_VALUE,
+  type EraQuorums,
+  registerSpecification,
+  type State,
+  type Steps,
+  type Value,
+} from '../../../specification/register/specification.js';
+import { authors, BY_NAME, type Owners } from '../ballots/owners.js';
+
+/**
+ * The AsSpecified invariant: every step that the roles take is allowed in that state by the register specification (`../../../specification/register/specification.ts`).
+ */
+export const asSpecified = (members: EraQuorums | DependentGroupOptions): Invariant => ({
+  name: 'AsSpecified',
+  overhears: ['proposer'],
+  recalls: ['acceptor'],
+  watch: (report) =>
+    'log' in members
+      ? dependentGroupObserver(members, (inLog, owners) => new AsSpecified((era) => inLog.electorate(era), owners, report))
+      : new AsSpecified(() => members, BY_NAME, report),
+});
+
+/** The checker's state for one key. */
+interface Key {
+  readonly follower: Follower<State, Steps>;
+  /** The key's values, by version. */
+  readonly values: Map<number, Value>;
+  /** By acceptor, the highest promise that other nodes have received. A crash cannot roll that back. */
+  readonly told: Map<string, Ballot>;
+  /** By proposer and age, the ballot up to which the proposer had to forget the key at that age. */
+  readonly forgotten: Map<string, Ballot>;
+}
+
+class AsSpecified implements TermObserver {
+  readonly traces = ['promise', 'propose', 'vote', 'choose', 'fence', 'erase', 'end'];
+  readonly hears = ['promise', 'accepted'];
+  readonly #keys = new Map<string, Key>();
+  /** The latest term that has started. `#ended` holds, by acceptor, the term before which it has ended all others. */
+  #term = 0;
+  readonly #ended = new Map<string, number>();
+
+  constructor(
+    private readonly electorate: (era: number) => EraQuorums,
+    private readonly owners: Owners,
+    private readonly report: Report,
+  ) {}
+
+  received({ from: { node }, message }: Envelope): void {
+    const said = message as Promised | Accepted;
+    const { told } = this.#key(said.key);
+    const at =
+      said.kind === 'promise'
+        ? this.owners.author(node, { ...said, by: said.by ?? FOUNDER_GENERATION })
+        : this.owners.listed(node, said.ballot);
+    const ballot = said.kind === 'accepted' ? higherBallot(said.ballot, said.next) : said.ballot;
+    told.set(at, higherBallot(ballot, told.get(at) ?? NO_BALLOT));
+  }
+
+  recovered({ node, role }: Address, recovered: RecoveredRole): void {
+    if (role !== 'acceptor') return;
+    const at = this.owners.present(node);
+    const { registers, members } = recoverAcceptor(recovered);
+    const term = members?.least ?? 0;
+    this.#ended.set(at, term);
+    for (const [name, { follower, values, told }] of this.#keys) {
+      const { promised, accepted, state } = registers.get(name) ?? NO_REGISTER;
+      const value = values.get(decodeState(state).version) ?? EMPTY_VALUE;
+      follower.state.acceptors[at] = {
+        ...acceptorOf(follower.state, at),
+        promised: higherBallot(promised, told.get(at) ?? NO_BALLOT),
+        voted: { ballot: accepted, value },
+        term,
+      };
+    }
+  }
+
+  begun(term: number): void {
+    this.#term = term;
+    for (const key of this.#keys.keys()) this.#take('the log', key, 'begin', { term });
+  }
+
+  traced(node: string, traced: TraceEvent): void {
+    const event = traced as RegisterEvent;
+    const at = this.owners.present(node);
+    switch (event.event) {
+      case 'promise':
+        return this.#take(node, event.key, 'promise', { at, ballot: event.ballot });
+      case 'propose':
+        return this.#propose(node, event);
+      case 'vote':
+        return this.#take(node, event.key, 'vote', { at, ballot: event.ballot, value: this.#valueIn(event) });
+      case 'choose':
+        return this.#take(node, event.key, 'choose', { ballot: event.ballot, value: this.#valueIn(event) });
+      case 'fence':
+        return this.#forget(node, event);
+      case 'erase':
+        return this.#erase(node, at, event);
+      case 'end':
+        this.#ended.set(at, event.term);
+        for (const key of this.#keys.keys()) this.#take(node, key, 'end', { at, term: event.term });
+    }
+  }
+
+  #propose(node: string, event: ProposeEvent): void {
+    const { key, ballot, next, from, state } = event;
+    const { values } = this.#key(key);
+    const { version, value: content } = decodeState(state);
+    if (version !== from) {
+      const { id, isEmpty } = values.get(from) ?? EMPTY_VALUE;
+      values.set(version, { id: ballotName(ballot), of: { id, isEmpty }, isEmpty: content === undefined });
+    }
+    const value = values.get(version) ?? EMPTY_VALUE;
+    this.#take(node, key, 'propose', { ballot, by: authors(this.owners, event), value, next: next.round === 0 ? undefined : next });
+  }
+
+  #valueIn({ key, state }: VoteEvent | ChooseEvent): Value {
+    return this.#key(key).values.get(decodeState(state).version) ?? EMPTY_VALUE;
+  }
+
+  #forget(node: string, { key, ballot, age }: FenceEvent): void {
+    const upTo = { round: ballot.round, node };
+    this.#key(key).forgotten.set(`${node} ${age}`, upTo);
+    this.#take(node, key, 'forget', { at: node, upTo });
+  }
+
+  #erase(node: string, at: string, { key, ballot, ages }: EraseEvent): void {
+    const known = this.#key(key);
+    const forgotten = ages.flatMap(({ node, age }) => {
+      const upTo = known.forgotten.get(`${node} ${age}`);
+      return upTo === undefined ? [] : [[node, upTo] as const];
+    });
+    known.told.delete(at);
+    this.#take(node, key, 'erase', { at, ballot, forgotten: Object.fromEntries(forgotten) });
+  }
+
+  #take<Kind extends keyof Steps>(node: string, key: string, action: Kind, step: Steps[Kind]): void {
+    const wrong = this.#key(key).follower.take(action, step);
+    if (wrong !== undefined) this.report(`${node}, ${JSON.stringify(key)}: ${wrong}`);
+  }
+
+  #key(name: string): Key {
+    let key = this.#keys.get(name);
+    if (key === undefined) {
+      const follower = new Follower(registerSpecification(this.electorate));
+      follower.state.term = this.#term;
+      for (const [at, term] of this.#ended) follower.take('end', { at, term });
+      this.#keys.set(name, (key = { follower, values: new Map(), told: new Map(), forgotten: new Map() }));
+    }
+    return key;
+  }
+}

@@ -1,0 +1,54 @@
+import { type DependentGroupOptions, restrictToGroup } from '../../../consensus/invariants/dependent-group.js';
+import type { Coverage, Invariant } from '../../../consensus/observer.js';
+import type { Quorums } from '../../../consensus/quorum.js';
+import { quorumsOf } from '../../../consensus/quorums/part.js';
+import type { RegisterEvent } from '../../../consensus/register/events.js';
+import type { EraQuorums } from '../../../specification/register/specification.js';
+import type { Topology } from '../../../wiring/topology.js';
+import { asSpecified } from './as-specified.js';
+import { inTerm } from './in-term.js';
+import { lineage } from './lineage.js';
+import { oneProposal } from './one-proposal.js';
+
+/** The group configuration that the register invariants need. */
+export interface RegisterInvariantsOptions {
+  readonly topology: Pick<Topology, 'playing'>;
+  /** The quorum rule that the group was given; `majority` by default. */
+  readonly quorums?: Quorums;
+}
+
+/**
+ * Returns the invariants that every history of a register group must satisfy, whether or not the group follows a log. Without options,
+ * steps are not checked against the specification, since that requires the membership. Throws `ConfigurationError` (`BAD_QUORUMS`).
+ */
+export const registerInvariants = (options?: RegisterInvariantsOptions | DependentGroupOptions): readonly Invariant[] => {
+  if (options === undefined) return [lineage, oneProposal, inTerm];
+  if ('log' in options) return [...[lineage, oneProposal, inTerm].map((one) => restrictToGroup(options.group, one)), asSpecified(options)];
+  const { topology, quorums } = options;
+  const quorum = quorumsOf(topology.playing('acceptor'), quorums);
+  const members: EraQuorums = {
+    members: quorum.members,
+    proposers: topology.playing('proposer'),
+    isPhase1: (acceptors) => quorum.isPhase1(acceptors),
+    isPhase2: (acceptors) => quorum.isPhase2(acceptors),
+  };
+  return [lineage, oneProposal, inTerm, asSpecified(members)];
+};
+
+const onEvent = (name: string, event: RegisterEvent['event'], when: (event: RegisterEvent) => boolean = () => true): Coverage => ({
+  name,
+  watch: (seen) => ({
+    traces: [event],
+    traced: (_node, traced) => {
+      if (when(traced as RegisterEvent)) seen();
+    },
+  }),
+});
+
+/** Returns the coverage goals: situations that simulated register histories should contain. */
+export const registerCoverage = (): readonly Coverage[] => [
+  onEvent('next ballot promised with a vote', 'vote', (event) => event.event === 'vote' && event.next.round > 0),
+  onEvent('proposer made to forget a key', 'fence'),
+  onEvent('tombstone erased', 'erase'),
+  onEvent('vote not admitted, or outdated', 'ignore'),
+];

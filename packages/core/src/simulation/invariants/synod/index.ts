@@ -1,0 +1,31 @@
+import { type DependentGroupOptions, restrictToGroup } from '../../../consensus/invariants/dependent-group.js';
+import type { Invariant } from '../../../consensus/observer.js';
+import type { Quorums } from '../../../consensus/quorum.js';
+import { quorumsOf } from '../../../consensus/quorums/part.js';
+import type { Topology } from '../../../wiring/topology.js';
+import { ballotInvariants } from '../ballots/ballots.js';
+import { asSpecified } from './as-specified.js';
+import { evidence } from './evidence.js';
+import { oneDecision } from './one-decision.js';
+import { validity } from './validity.js';
+
+export { synodCoverage } from './coverage.js';
+
+/** Options of `synodInvariants`. */
+export interface SynodInvariantsOptions {
+  readonly topology: Pick<Topology, 'playing'>;
+  /** The quorum rule that the group was configured with. Defaults to `majority`. */
+  readonly quorums?: Quorums;
+}
+
+/**
+ * Returns the invariants for every history of one single-decree group, whether or not it follows a log's membership. Operations must record
+ * the value that they propose as `arg`. Throws `ConfigurationError` (`BAD_QUORUMS`).
+ */
+export const synodInvariants = (options: SynodInvariantsOptions | DependentGroupOptions): readonly Invariant[] => {
+  if ('log' in options)
+    return [asSpecified(options), restrictToGroup(options.group, oneDecision), restrictToGroup(options.group, validity)];
+  const { topology, quorums } = options;
+  const quorum = quorumsOf(topology.playing('acceptor'), quorums);
+  return [...ballotInvariants(quorum, evidence), asSpecified(quorum), oneDecision, validity];
+};

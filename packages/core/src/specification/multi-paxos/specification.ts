@@ -1,0 +1,514 @@
+import {
+  type Ballot,
+  ballotName,
+  ballotNamed,
+  ballotOf,
+  compareBallots,
+  compareSteps,
+  eraOf,
+  higherBallot,
+  NO_BALLOT,
+  type Step,
+  sameBallot,
+  sameStep,
+} from '../../consensus/ballot.js';
+import type { Specification } from '../specification.js';
+
+/** A value that may occupy a log slot. */
+export interface Value {
+  /** The value's identity: two values are equal if their ids are. */
+  readonly id: string;
+  readonly is: 'nothing' | 'barrier' | 'command' | 'members' | 'settled';
+  /** The ballot at which the value was first proposed; undefined if that is irrelevant. */
+  readonly first?: Ballot | undefined;
+  /** The client's command. A later leader may propose it again as a different value, until the client times out. */
+  readonly command?: string;
+  /** For a `settled` value: all slots chosen before its era are below this slot. */
+  readonly floor?: number;
+}
+
+/** The value that a ballot, or one step of a ballot, proposes for a slot, and all acceptors that have ever voted for it. */
+export interface Proposal {
+  readonly ballot: Step;
+  readonly value: Value;
+  readonly by: readonly string[];
+  /** True if a phase-2 quorum has voted for the proposal, or its leader considers it chosen. */
+  readonly isChosen: boolean;
+}
+
+export interface Acceptor {
+  readonly promised: Ballot;
+  /** The acceptor has truncated its votes below this slot. */
+  readonly forgotten: number;
+  /**
+   * The ballot whose leader holds a lease. While it does, the acceptor promises no ballot of another node, but still votes for any
+   * established leader.
+   */
+  readonly lease?: Ballot | undefined;
+}
+
+/** A ballot that has completed phase 1. */
+export interface Leader {
+  readonly ballot: Ballot;
+  /** All slots below this one are chosen, so the leader proposes nothing for them. */
+  readonly from: number;
+  /** The slot of the leader's barrier. */
+  readonly barrier?: number;
+}
+
+/** The state of the Multi-Paxos model. All objects in it are frozen, except the records keyed by name or slot. */
+export interface State {
+  readonly acceptors: Record<string, Acceptor>;
+  /** By ballot, the acceptors that promised it, each with the slot below which it had truncated its votes at the time. */
+  readonly promises: Record<string, Readonly<Record<string, number>>>;
+  readonly leaders: Record<string, Leader>;
+  /** The full history of proposals and votes. It is kept because a value stays chosen even if the votes for it are overwritten. */
+  readonly slots: Record<number, readonly Proposal[]>;
+  /** The last settled era, whose acceptors suffice without the previous era's. All slots chosen before that era are below `floor`. */
+  settled: { readonly era: number; readonly floor: number };
+
+  // The fields from here on describe the log, as far as any replica has executed it.
+  executed: number;
+  /** The highest ballot whose barrier is executed. */
+  leader: Ballot;
+  /** The commands that took effect. */
+  effects: readonly string[];
+  /** The last era that the log has decided, and (`eraSince`) the slot after the entry that decided it. */
+  era: number;
+  eraSince: number;
+
+  // The fields from here on describe the responses that clients received.
+  /** Commands that had timed out without effect when a newer request was answered. */
+  never: readonly string[];
+  /** True if a read was answered, or a cluster was restored, without some entry that was already chosen. */
+  isStale: boolean;
+}
+
+type At = { readonly at: string; readonly ballot: Ballot };
+
+/** The steps of the Multi-Paxos specification, with their parameters. */
+export interface Steps {
+  /** Phase 1b. */
+  readonly promise: At;
+  /** Phase 1 completes: the acceptors `by` have promised and reported their votes from slot `from` on. */
+  readonly lead: {
+    readonly ballot: Ballot;
+    readonly by: readonly string[];
+    readonly from: number;
+    /** The last era that the leader knows to be settled, if reported. */
+    readonly settled?: number | undefined;
+  };
+  /** Phase 2a. */
+  readonly propose: { readonly ballot: Ballot; readonly slot: number; readonly value: Value };
+  /** Phase 2b. */
+  readonly vote: { readonly at: string; readonly ballot: Step; readonly slot: number; readonly value: Value };
+  /** The leader considers its proposal for a slot chosen. */
+  readonly choose: { readonly ballot: Ballot; readonly slot: number };
+  /** An acceptor truncates its votes below a slot, as instructed by a leader. */
+  readonly forget: At & { readonly below: number };
+  /** The next slot is executed. `effect` is true if its value takes effect. */
+  readonly execute: { readonly slot: number; readonly value: Value; readonly effect: boolean };
+  /**
+   * A leader serves a read after a quorum has confirmed its leadership. The quorum is taken from `by` if given, otherwise from all
+   * acceptors.
+   */
+  readonly read: { readonly ballot: Ballot; readonly by?: readonly string[] | undefined };
+  readonly grantLease: At;
+  /** A lease expires. The clock assumption is that this does not happen before the leader stops relying on it. */
+  readonly endLease: { readonly at: string };
+  readonly readByLease: { readonly ballot: Ballot };
+  /**
+   * A quorum read: the acceptors `by` report to a reader where their votes end, without involving a leader. A learner answers after
+   * executing all slots below `next`. At that position, `era` is the latest era and `leader` is the ballot of the highest barrier, if
+   * barriers carry ballots.
+   */
+  readonly readByQuorum: {
+    readonly by: readonly string[];
+    readonly next: number;
+    readonly era: number;
+    readonly leader?: Ballot | undefined;
+  };
+  /** A new cluster is restored from copies of these acceptors' data, which are claimed to contain all chosen entries. */
+  readonly restore: { readonly by: readonly string[] };
+}
+
+/** The acceptors that vote in an era, and their quorums. */
+export interface Electorate {
+  readonly members: readonly string[];
+  isPhase1(acceptors: ReadonlySet<string>): boolean;
+  isPhase2(acceptors: ReadonlySet<string>, step?: number): boolean;
+}
+
+const { freeze } = Object;
+
+/** The no-op that fills a slot for which phase 1 found no vote. */
+export const NOOP_VALUE: Value = freeze({ id: 'nothing', is: 'nothing' });
+const NEW_ACCEPTOR: Acceptor = freeze({ promised: NO_BALLOT, forgotten: 0 });
+
+export const acceptorOf = ({ acceptors }: State, at: string): Acceptor => acceptors[at] ?? NEW_ACCEPTOR;
+/** Returns the leader of `ballot`, if it has completed phase 1. */
+export const leaderOf = ({ leaders }: State, ballot: Ballot): Leader | undefined => leaders[ballotName(ballot)];
+/** Returns the proposals for a slot at a step. */
+export const proposalsOf = ({ slots }: State, at: Step, slot: number): readonly Proposal[] =>
+  (slots[slot] ?? []).filter(({ ballot }) => sameStep(ballot, at));
+
+/** Returns the slot after the last one that the acceptor has ever voted for or truncated. */
+const endOf = (state: State, at: string): number =>
+  Object.entries(state.slots).reduce(
+    (end, [slot, proposals]) => (proposals.some(({ by }) => by.includes(at)) ? Math.max(end, Number(slot) + 1) : end),
+    acceptorOf(state, at).forgotten,
+  );
+
+const isAtLeast = (ballot: Ballot, other: Ballot): boolean => compareBallots(ballot, other) >= 0;
+
+/** True if `ballot` has proposed `value` for `slot`. In a correct run, a ballot proposes only one value per slot. */
+export const isProposed = (state: State, { ballot, slot, value }: Steps['propose']): boolean =>
+  proposalsOf(state, ballot, slot).some((one) => one.value.id === value.id);
+
+const isChosenAt = ({ slots }: State, ballot: Ballot, slot: number): boolean =>
+  slots[slot]?.some((one) => one.isChosen && sameBallot(one.ballot, ballot)) === true;
+
+/** Updates a proposal, adding it first if it is new. */
+export const put = (
+  { slots }: State,
+  { ballot, slot, value }: Omit<Steps['vote'], 'at'>,
+  change: (proposal: Proposal) => Partial<Proposal> = () => ({}),
+): void => {
+  const is = (one: Proposal): boolean => sameStep(one.ballot, ballot) && one.value.id === value.id;
+  const all = slots[slot] ?? [];
+  const proposal = all.find(is) ?? { ballot, value, by: [], isChosen: false };
+  const changed = freeze({ ...proposal, ...change(proposal) });
+  slots[slot] = freeze([...all.filter((one) => !is(one)), changed].sort((one, other) => compareSteps(one.ballot, other.ballot)));
+};
+
+/** Returns the value of the highest vote below `ballot` that its phase-1 quorum reported for `slot` (P2c of Paxos Made Simple). */
+const found = ({ slots, promises }: State, { ballot, by }: Steps['lead'], slot: number): Value | undefined => {
+  const forgotten = promises[ballotName(ballot)];
+  const told = by.filter((at) => (forgotten?.[at] ?? 0) <= slot);
+  return slots[slot]?.findLast((vote) => !isAtLeast(vote.ballot, ballot) && vote.by.some((at) => told.includes(at)))?.value;
+};
+
+/**
+ * True if a value takes effect after the barrier of `leader`, the highest barrier so far. That requires that `leader` was the first to
+ * propose it. An earlier leader's proposal was not chosen when `leader` took over, and no client was informed of it.
+ */
+export const hasEffect = ({ is, first }: Value, leader: Ballot): boolean =>
+  is !== 'nothing' && is !== 'barrier' && (first === undefined || sameBallot(first, leader));
+
+/**
+ * Executable specification of Multi-Paxos: one promise for the whole log, reconfiguration, leases, and abandoned commands. (Lamport, Paxos
+ * Made Simple, §2.2 and §3; van Renesse and Altinbuken, Paxos Made Moderately Complex; for the rest `RULES.md` §4)
+ *
+ * The roles cite each rule in a comment where they enforce it; for example, search for `lead: from the floor on`.
+ */
+export const multiPaxosSpecification = (electorate: (era: number) => Electorate): Specification<State, Steps> => {
+  const isQuorum = ({ acceptors }: State, ballot: Ballot, are: (acceptor: Acceptor, at: string) => boolean): boolean =>
+    electorate(eraOf(ballot)).isPhase2(new Set(Object.keys(acceptors).filter((at) => are(acceptors[at] as Acceptor, at))));
+
+  /** Returns the eras whose acceptors a leader needs. Until its own era is settled, the previous era may still choose values. */
+  const erasOf = ({ settled }: State, ballot: Ballot): readonly number[] => {
+    const era = eraOf(ballot);
+    return settled.era < era ? [era, era - 1] : [era];
+  };
+
+  const isListed = (at: string, eras: readonly number[]): boolean => eras.some((era) => electorate(era).members.includes(at));
+
+  const isPhase1In = (era: number, by: readonly string[]): boolean =>
+    electorate(era).isPhase1(new Set(by.filter((at) => isListed(at, [era]))));
+
+  /**
+   * True if the acceptors `by` are a phase-1 quorum of every era that `ballot` needs. A leader may then rely on their promises, or on their
+   * data if they can no longer promise.
+   */
+  const isCounted = (state: State, ballot: Ballot, by: readonly string[]): boolean =>
+    erasOf(state, ballot).every((era) => isPhase1In(era, by));
+
+  /** True if the leader knows that all slots up to `upTo` are chosen. */
+  const knows = (state: State, ballot: Ballot, upTo: number, from = leaderOf(state, ballot)?.from ?? 0): boolean => {
+    for (let slot = from; slot <= upTo; slot++) if (!isChosenAt(state, ballot, slot)) return false;
+    return true;
+  };
+
+  /** True if the leader knows that all slots up to its barrier are chosen, and so knows every value chosen before it led. */
+  const knowsAll = (state: State, { ballot }: { readonly ballot: Ballot }): boolean =>
+    knows(state, ballot, leaderOf(state, ballot)?.barrier ?? Number.POSITIVE_INFINITY);
+
+  /**
+   * Records a read served by the leader of `ballot`. The reader must not have missed any chosen value, and must never see a command take
+   * effect that was abandoned by now.
+   */
+  const answer = (state: State, { ballot }: { readonly ballot: Ballot }): void => {
+    const { from = 0 } = leaderOf(state, ballot) ?? {};
+    const commands = new Set(state.never);
+    let isOpen = false;
+    for (const [slot, proposals] of Object.entries(state.slots)) {
+      const isKnown = Number(slot) < from || isChosenAt(state, ballot, Number(slot));
+      if (!isKnown && proposals.some(({ isChosen }) => isChosen)) state.isStale = true;
+      if (!isKnown && proposals.some((one) => sameBallot(one.ballot, ballot))) isOpen = true;
+      for (const { value } of proposals) if (value.command !== undefined) commands.add(value.command);
+    }
+    // Proposals that this leader has in flight are not abandoned yet.
+    if (!isOpen) state.never = freeze([...commands].filter((one) => !state.effects.includes(one)).sort());
+  };
+
+  return {
+    name: 'multi-paxos',
+    begin: () => ({
+      ...{ acceptors: {}, promises: {}, leaders: {}, slots: {} },
+      ...{ executed: 0, leader: NO_BALLOT, effects: [], era: 0, eraSince: 0, settled: freeze({ era: 0, floor: 0 }) },
+      ...{ never: [], isStale: false },
+    }),
+
+    actions: {
+      promise: {
+        when: {
+          'the log has decided on its acceptors': (state, { ballot }) => eraOf(ballot) <= state.era,
+          'it has promised no higher ballot': (state, { at, ballot }) => isAtLeast(ballot, acceptorOf(state, at).promised),
+          'no other leader has its lease': (state, { at, ballot }) => (acceptorOf(state, at).lease?.node ?? ballot.node) === ballot.node,
+        },
+        does: (state, { at, ballot }) => {
+          const acceptor = acceptorOf(state, at);
+          state.acceptors[at] = freeze({ ...acceptor, promised: ballot });
+          state.promises[ballotName(ballot)] = freeze({ ...state.promises[ballotName(ballot)], [at]: acceptor.forgotten });
+        },
+      },
+
+      lead: {
+        when: {
+          'all of them have promised': ({ promises }, { ballot, by }) => by.every((at) => promises[ballotName(ballot)]?.[at] !== undefined),
+          'they are a phase-1 quorum of each era that counts': (state, { ballot, by }) => isCounted(state, ballot, by),
+          'they had forgotten nothing from there on': ({ promises }, { ballot, by, from }) =>
+            by.every((at) => (promises[ballotName(ballot)]?.[at] ?? 0) <= from),
+          'all below is chosen': ({ executed, slots }, { from }) => {
+            for (let slot = executed; slot < from; slot++) if (slots[slot]?.some(({ isChosen }) => isChosen) !== true) return false;
+            return true;
+          },
+          // Delayed promises may elect a leader in an era that has ended. Nothing is chosen at its ballot, because a quorum of that era has
+          // promised a later one. But once the leader learns that the era has ended, it may no longer know that era's voters.
+          'in no era that it knows to be over': (_, { ballot, settled = 0 }) => eraOf(ballot) >= settled,
+          // Until the leader learns that its own era is settled, it also asks the previous era's acceptors, and so finds the slots below
+          // the floor.
+          'from the floor on': (state, { ballot, by, from, settled = 0 }) =>
+            eraOf(ballot) !== state.settled.era ||
+            from >= state.settled.floor ||
+            (settled < state.settled.era && !haveHeard(state, ballot, by) && isPhase1In(eraOf(ballot) - 1, by)),
+        },
+        does: (state, step) => {
+          const { ballot, from } = step;
+          state.leaders[ballotName(ballot)] = freeze({ ballot, from });
+          const voted = Object.keys(state.slots).filter((slot) => found(state, step, Number(slot)) !== undefined);
+          for (let slot = from; slot <= Number(voted.at(-1) ?? -1); slot++)
+            put(state, { ballot, slot, value: found(state, step, slot) ?? NOOP_VALUE });
+        },
+      },
+
+      propose: {
+        when: {
+          'it leads': (state, { ballot, slot }) => slot >= (leaderOf(state, ballot)?.from ?? Number.POSITIVE_INFINITY),
+          'what phase 1 has found, and one value for a slot': (state, step) =>
+            isProposed(state, step) || proposalsOf(state, step.ballot, step.slot).length === 0,
+          'nothing that was given up': ({ never }, { ballot, value: { command = '', first = ballot } }) =>
+            !sameBallot(first, ballot) || !never.includes(command),
+          'the end of an era once all that was chosen before it is known, and below its floor': (state, { ballot, value }) =>
+            value.is !== 'settled' ||
+            value.first === undefined ||
+            !sameBallot(value.first, ballot) ||
+            (knowsAll(state, { ballot }) && value.floor === leaderOf(state, ballot)?.barrier),
+        },
+        does: (state, step) => {
+          const { ballot, slot, value } = step;
+          put(state, step);
+          const leader = leaderOf(state, ballot) ?? { ballot, from: 0 };
+          const isBarrier = value.is === 'barrier' && sameBallot(value.first ?? NO_BALLOT, ballot);
+          state.leaders[ballotName(ballot)] = freeze({ ...leader, ...(isBarrier && { barrier: leader.barrier ?? slot }) });
+        },
+      },
+
+      vote: {
+        when: {
+          'it is an acceptor of that era': (_, { at, ballot }) => isListed(at, [eraOf(ballot)]),
+          'it has promised no higher ballot': (state, { at, ballot }) => isAtLeast(ballot, acceptorOf(state, at).promised),
+          'for what the ballot proposes': isProposed,
+        },
+        does: (state, step) => {
+          const { at, ballot, value } = step;
+          state.acceptors[at] = freeze({ ...acceptorOf(state, at), promised: ballotOf(ballot) });
+          // The era was already settled when the entry was proposed, so any node that sees the entry may rely on it.
+          const era = eraOf(value.first ?? NO_BALLOT);
+          if (value.is === 'settled' && era > state.settled.era) state.settled = freeze({ era, floor: value.floor ?? 0 });
+          put(state, step, ({ by: before, isChosen }) => {
+            const by = before.includes(at) ? before : freeze([...before, at].sort());
+            return { by, isChosen: isChosen || electorate(eraOf(ballot)).isPhase2(new Set(by), ballot.step) };
+          });
+        },
+      },
+
+      choose: {
+        when: {
+          'a phase-2 quorum has voted for it, or an acceptor that follows this leader has let go of it': (state, { ballot, slot }) =>
+            isChosenAt(state, ballot, slot) ||
+            Object.values(state.acceptors).some(({ promised, forgotten }) => isAtLeast(ballot, promised) && forgotten > slot),
+        },
+        does: (state, { ballot, slot }) => {
+          for (const { value } of proposalsOf(state, ballot, slot)) put(state, { ballot, slot, value }, () => ({ isChosen: true }));
+        },
+      },
+
+      forget: {
+        when: {
+          'it has promised that ballot': (state, { at, ballot }) => sameBallot(ballot, acceptorOf(state, at).promised),
+          'the leader knows all that was chosen before it led': knowsAll,
+          'the leader knows that all below is chosen': (state, { at, ballot, below }) =>
+            knows(state, ballot, below - 1, Math.max(leaderOf(state, ballot)?.from ?? 0, acceptorOf(state, at).forgotten)),
+        },
+        does: (state, { at, below }) => {
+          state.acceptors[at] = freeze({ ...acceptorOf(state, at), forgotten: below });
+        },
+      },
+
+      execute: {
+        when: {
+          'one slot after the other': ({ executed }, { slot }) => slot === executed,
+          'what is chosen': ({ slots }, { slot, value }) => slots[slot]?.some((one) => one.isChosen && one.value.id === value.id) === true,
+          'without an effect if it was given up': ({ leader }, { value, effect }) => !effect || hasEffect(value, leader),
+        },
+        does: (state, { value, effect }) => {
+          state.executed++;
+          if (value.is === 'barrier') state.leader = higherBallot(state.leader, value.first ?? NO_BALLOT);
+          if (!effect) return;
+          if (value.is === 'command') state.effects = freeze([...new Set([...state.effects, value.command ?? value.id])]);
+          if (value.is !== 'members' || state.settled.era !== state.era) return;
+          state.era++;
+          state.eraSince = state.executed;
+        },
+      },
+
+      read: {
+        when: {
+          'it knows all that was chosen before it led': knowsAll,
+          'a phase-2 quorum has promised no higher ballot': (state, { ballot, by }) =>
+            isQuorum(state, ballot, ({ promised }, at) => isAtLeast(ballot, promised) && by?.includes(at) !== false),
+        },
+        does: answer,
+      },
+
+      grantLease: {
+        when: { 'it has promised that ballot': (state, { at, ballot }) => sameBallot(ballot, acceptorOf(state, at).promised) },
+        does: (state, { at, ballot }) => {
+          state.acceptors[at] = freeze({ ...acceptorOf(state, at), lease: ballot });
+        },
+      },
+
+      endLease: {
+        when: {},
+        does: (state, { at }) => {
+          const { lease, ...acceptor } = acceptorOf(state, at);
+          state.acceptors[at] = freeze(acceptor);
+        },
+      },
+
+      readByLease: {
+        when: {
+          'it knows all that was chosen before it led': knowsAll,
+          'it has the leases of a phase-2 quorum': (state, { ballot }) =>
+            isQuorum(state, ballot, ({ lease }) => lease !== undefined && sameBallot(lease, ballot)),
+        },
+        does: answer,
+      },
+
+      readByQuorum: {
+        when: {
+          'they are a phase-1 quorum of that era': (_, { by, era }) => isPhase1In(era, by),
+          'that era is settled': ({ settled }, { era }) => settled.era >= era,
+          'no later era is decided below that slot': (state, { era, next }) => era === state.era || next < state.eraSince,
+          'they have voted for nothing from that slot on': (state, { by, next }) => by.every((at) => endOf(state, at) <= next),
+          'the leader that they follow has its barrier below': (state, { by, leader }) =>
+            leader === undefined || by.every((at) => isAtLeast(leader, acceptorOf(state, at).promised)),
+        },
+        does: (state, { by, next }) => {
+          const isMissed = ([slot, proposals]: [string, readonly Proposal[]]) =>
+            Number(slot) >= next && proposals.some(({ isChosen }) => isChosen);
+          if (Object.entries(state.slots).some(isMissed)) state.isStale = true;
+          // Until the log is executed up to `next`, any command may still take effect.
+          if (next > state.executed) return;
+          // In-flight proposals of leaders earlier than the one that these acceptors follow are abandoned.
+          const isOver = ({ first = NO_BALLOT }: Value): boolean => by.some((at) => !isAtLeast(first, acceptorOf(state, at).promised));
+          const values = Object.values(state.slots).flatMap((proposals) => proposals.map(({ value }) => value));
+          const open = [...state.effects, ...values.flatMap((value) => (isOver(value) ? [] : (value.command ?? [])))];
+          const over = values.flatMap(({ command = [] }) => command).filter((command) => !open.includes(command));
+          state.never = freeze([...new Set([...state.never, ...over])].sort());
+        },
+      },
+
+      restore: {
+        when: {
+          'they are a phase-1 quorum of each era that counts by now': (state, { by }) => isCounted(state, highestOf(state), by),
+        },
+        does: (state, { by }) => {
+          const begin = Math.max(state.settled.floor, ...by.map((at) => acceptorOf(state, at).forgotten));
+          for (const [slot, proposals] of Object.entries(state.slots)) {
+            const chosen = proposals.filter(({ isChosen }) => isChosen);
+            if (Number(slot) >= begin && chosen.length > 0 && !chosen.some((one) => by.some((at) => one.by.includes(at))))
+              state.isStale = true;
+          }
+        },
+      },
+    },
+
+    invariants: {
+      'one value is chosen for a slot': ({ slots }) =>
+        Object.values(slots).every((proposals) => {
+          const chosen = proposals.filter(({ isChosen }) => isChosen);
+          return chosen.every(({ value }) => value.id === chosen[0]?.value.id);
+        }),
+      'nobody is answered, and no cluster begun, without what was chosen before': ({ isStale }) => !isStale,
+      'what was given up never happens': ({ effects, never }) => !never.some((id) => effects.includes(id)),
+    },
+
+    dangers: {
+      'votes of a minority that a later leader did not find': (state) =>
+        open(state).some(({ ballot, by }) => by.length > 0 && isPast(state, ballot)),
+      'a leader that another has replaced, with something open': (state) =>
+        open(state).some(({ ballot }) => isPast(state, ballot) && !isPast(state, ballot, 1)),
+      'a candidate whose era is over': ({ promises, leaders, settled }) =>
+        Object.keys(promises).some((name) => leaders[name] === undefined && eraOf(ballotNamed(name)) < settled.era),
+      'a candidate between two eras': ({ promises, leaders, settled }) =>
+        Object.keys(promises).some((name) => leaders[name] === undefined && eraOf(ballotNamed(name)) > settled.era),
+      'an acceptor that has let go of votes, and one that follows an older leader': ({ acceptors }) => {
+        const all = Object.values(acceptors);
+        return all.some((one) => one.forgotten > 0 && all.some(({ promised }) => compareBallots(promised, one.promised) < 0));
+      },
+    },
+  };
+};
+
+/**
+ * True if one of `acceptors`, when it promised `ballot`, had already voted for the entry that settles the last era. After the promise it
+ * casts no votes at lower ballots.
+ */
+const haveHeard = ({ slots, settled }: State, ballot: Ballot, acceptors: readonly string[]): boolean =>
+  Object.values(slots).some((proposals) =>
+    proposals.some(
+      ({ value, by, ballot: at }) =>
+        value.is === 'settled' &&
+        eraOf(value.first ?? NO_BALLOT) === settled.era &&
+        !isAtLeast(at, ballot) &&
+        by.some((one) => acceptors.includes(one)),
+    ),
+  );
+
+/** Returns the highest ballot that has ever led. */
+const highestOf = ({ leaders }: State): Ballot =>
+  Object.values(leaders).reduce((highest, { ballot }) => higherBallot(highest, ballot), NO_BALLOT);
+
+/** Returns the proposals that are neither executed nor chosen. */
+const open = ({ slots, executed }: State): readonly Proposal[] => {
+  const found: Proposal[] = [];
+  for (let slot = executed; slots[slot] !== undefined; slot++)
+    found.push(...(slots[slot] as readonly Proposal[]).filter(({ isChosen }) => !isChosen));
+  return found;
+};
+
+/** True if more than `than` leaders have a higher ballot. */
+const isPast = ({ leaders }: State, ballot: Ballot, than = 0): boolean =>
+  Object.values(leaders).filter((leader) => compareBallots(leader.ballot, ballot) > 0).length > than;
