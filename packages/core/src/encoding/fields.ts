@@ -112,7 +112,7 @@ export const structure = <T extends object>(fields: FieldsOf<T>, begun: () => ob
 
 /**
  * Returns the codec for one message kind, encoded field by field. The order of `fields` is the wire format. Add new fields after all of
- * these (`withTrailingFields`), never inside a nested structure, because decoders skip only the trailing bytes of a message.
+ * these (`withLater`), never inside a nested structure, because decoders skip only the trailing bytes of a message.
  */
 export const message = <M extends Message>(kind: M['kind'], fields: FieldsOf<M>): MessageCodec<M> => structure<M>(fields, () => ({ kind }));
 
@@ -124,7 +124,7 @@ export const message = <M extends Message>(kind: M['kind'], fields: FieldsOf<M>)
  * Nodes of releases before 402fed79 lose the rest of the frame after such a field. While they may run alongside newer nodes, send the
  * information in a new message (`since`).
  */
-export const withTrailingFields = <M extends Message, Later extends object>(
+export const withLater = <M extends Message, Later extends object>(
   codec: MessageCodec<M>,
   fields: FieldsOf<Later>,
 ): MessageCodec<M & Partial<Later>> => {

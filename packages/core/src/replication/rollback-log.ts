@@ -141,7 +141,7 @@ export class RollbackLog implements Pick<StateMachine, 'snapshot' | 'restore'> {
   }
 
   /**
-   * Drops the calls of the current slot, which will be executed again later. The next `rollBackAfterThrow` then restores the state before that slot.
+   * Drops the calls of the current slot, which will be executed again later. The next `goBack` then restores the state before that slot.
    */
   leaveSlot(): void {
     this.#drop(this.#slot - this.#first, this.#calls.length);

@@ -39,7 +39,7 @@ export class ChangeLog {
   /** One-shot callback, invoked when the next batch is added. */
   #waiting: (() => void) | undefined;
 
-  /** If `isRepeatingStatus` is true, the change log is included in snapshots. */
+  /** If `isLasting` is true, the change log is included in snapshots. */
   constructor(
     private readonly limits: ChangeLimits = DEFAULT_CHANGE_LIMITS,
     private readonly isLasting = false,

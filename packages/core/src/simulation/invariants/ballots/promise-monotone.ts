@@ -1,9 +1,9 @@
 import { compareBallots, formatBallot } from '../../../consensus/ballot.js';
-import { PromiseTracker } from '../../../consensus/invariants/promise-tracker.js';
 import type { Invariant } from '../../../consensus/observer.js';
 import type { PromiseEvent, VoteEvent } from '../../../consensus/trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
 import { type ChangingMembers, promiseOwnerObserver } from './changing-members.js';
+import { PromiseTracker } from './promise-tracker.js';
 
 /**
  * PromiseMonotone (Lamport, Paxos Made Simple, §2.2, P1a): an acceptor's promise never decreases, across all its incarnations; a vote is

@@ -3,13 +3,13 @@ import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { compareBallots, compareSteps, formatBallot, higherBallot } from '../../../consensus/ballot.js';
-import { PromiseTracker } from '../../../consensus/invariants/promise-tracker.js';
 import type { Invariant, Observer, Report } from '../../../consensus/observer.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
 import type { ConsensusEvent, ProposeEvent, VoteEvent } from '../../../consensus/trace-events.js';
 import type { AcceptorEvidence } from './acceptor-evidence.js';
 import { type ChangingMembers, voteCountingObserver } from './changing-members.js';
 import { describeEntry, digestsOf } from './entries.js';
+import { PromiseTracker } from './promise-tracker.js';
 import { type Proposal, VoteHistory } from './vote-history.js';
 
 /**

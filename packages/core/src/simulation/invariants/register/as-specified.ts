@@ -3,7 +3,6 @@ import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, ballotName, higherBallot, NO_BALLOT } from '../../../consensus/ballot.js';
-import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../../../consensus/invariants/dependent-group.js';
 import type { Invariant, Report } from '../../../consensus/observer.js';
 import { NO_REGISTER, recoverAcceptor } from '../../../consensus/register/acceptor/acceptor-log.js';
 import type { ChooseEvent, EraseEvent, FenceEvent, ProposeEvent, RegisterEvent, VoteEvent } from '../../../consensus/register/events.js';
@@ -20,6 +19,7 @@ import {
   type Steps,
   type Value,
 } from '../../../specification/register/specification.js';
+import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../ballots/dependent-group.js';
 import { authors, BY_NAME, type Owners } from '../ballots/owners.js';
 
 /**

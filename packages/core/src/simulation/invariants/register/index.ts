@@ -1,10 +1,10 @@
-import { type DependentGroupOptions, restrictToGroup } from '../../../consensus/invariants/dependent-group.js';
 import type { Coverage, Invariant } from '../../../consensus/observer.js';
 import type { Quorums } from '../../../consensus/quorum.js';
 import { quorumsOf } from '../../../consensus/quorums/part.js';
 import type { RegisterEvent } from '../../../consensus/register/events.js';
 import type { EraQuorums } from '../../../specification/register/specification.js';
 import type { Topology } from '../../../wiring/topology.js';
+import { type DependentGroupOptions, restrictToGroup } from '../ballots/dependent-group.js';
 import { asSpecified } from './as-specified.js';
 import { inTerm } from './in-term.js';
 import { lineage } from './lineage.js';

@@ -3,7 +3,6 @@ import type { Address } from '../../../actor/address.js';
 import type { TraceEvent } from '../../../actor/effect.js';
 import type { Envelope } from '../../../actor/envelope.js';
 import { type Ballot, NO_BALLOT, sameBallot } from '../../../consensus/ballot.js';
-import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../../../consensus/invariants/dependent-group.js';
 import type { Invariant, Report } from '../../../consensus/observer.js';
 import type { QuorumSystem } from '../../../consensus/quorum.js';
 import { recoverAcceptor } from '../../../consensus/synod/acceptor/acceptor-log.js';
@@ -15,6 +14,7 @@ import { Follower } from '../../../specification/follow.js';
 import type { Specification } from '../../../specification/specification.js';
 import { changingSynodSpecification, type Quorum, type State, type Steps } from '../../../specification/synod/changing-specification.js';
 import { acceptorOf, type Proposal } from '../../../specification/synod/specification.js';
+import { type DependentGroupOptions, dependentGroupObserver, type TermObserver } from '../ballots/dependent-group.js';
 import { authors, BY_NAME, type Owners } from '../ballots/owners.js';
 import { evidence } from './evidence.js';
 

@@ -1,9 +1,9 @@
-import { type DependentGroupOptions, restrictToGroup } from '../../../consensus/invariants/dependent-group.js';
 import type { Invariant } from '../../../consensus/observer.js';
 import type { Quorums } from '../../../consensus/quorum.js';
 import { quorumsOf } from '../../../consensus/quorums/part.js';
 import type { Topology } from '../../../wiring/topology.js';
 import { ballotInvariants } from '../ballots/ballots.js';
+import { type DependentGroupOptions, restrictToGroup } from '../ballots/dependent-group.js';
 import { asSpecified } from './as-specified.js';
 import { evidence } from './evidence.js';
 import { oneDecision } from './one-decision.js';

@@ -1,10 +1,10 @@
-import type { RecoveredRole } from '../../actor/actor.js';
-import type { Address } from '../../actor/address.js';
-import type { Envelope } from '../../actor/envelope.js';
-import type { AcceptorEvidence, Memory } from '../../simulation/invariants/ballots/acceptor-evidence.js';
-import { BY_NAME, type Owners } from '../../simulation/invariants/ballots/owners.js';
-import { type Ballot, compareBallots, formatBallot, higherBallot, NO_BALLOT } from '../ballot.js';
-import type { Observer } from '../observer.js';
+import type { RecoveredRole } from '../../../actor/actor.js';
+import type { Address } from '../../../actor/address.js';
+import type { Envelope } from '../../../actor/envelope.js';
+import { type Ballot, compareBallots, formatBallot, higherBallot, NO_BALLOT } from '../../../consensus/ballot.js';
+import type { Observer } from '../../../consensus/observer.js';
+import type { AcceptorEvidence, Memory } from './acceptor-evidence.js';
+import { BY_NAME, type Owners } from './owners.js';
 
 /** The promises that bind an acceptor. */
 export interface BindingPromises {

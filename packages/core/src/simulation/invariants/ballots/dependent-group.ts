@@ -1,15 +1,15 @@
-import type { TraceEvent } from '../../actor/effect.js';
-import { EntryType } from '../../replication/log/entry.js';
-import { settledIn } from '../../replication/log/member-entries.js';
-import { MembersInLog } from '../../simulation/invariants/ballots/changing-members.js';
-import type { Owners } from '../../simulation/invariants/ballots/owners.js';
-import type { Topology } from '../../wiring/topology.js';
-import type { Ballot } from '../ballot.js';
-import { configPhaseOf, eraOfPhase, jointPhaseOf, stablePhaseOf } from '../membership/config-phase.js';
-import { type Invariant, type Observer, overrideObserver } from '../observer.js';
-import type { Quorums } from '../quorum.js';
-import { quorumsOf } from '../quorums/part.js';
-import type { ApplyEvent, ProposeEvent } from '../trace-events.js';
+import type { TraceEvent } from '../../../actor/effect.js';
+import type { Ballot } from '../../../consensus/ballot.js';
+import { configPhaseOf, eraOfPhase, jointPhaseOf, stablePhaseOf } from '../../../consensus/membership/config-phase.js';
+import { type Invariant, type Observer, overrideObserver } from '../../../consensus/observer.js';
+import type { Quorums } from '../../../consensus/quorum.js';
+import { quorumsOf } from '../../../consensus/quorums/part.js';
+import type { ApplyEvent, ProposeEvent } from '../../../consensus/trace-events.js';
+import { EntryType } from '../../../replication/log/entry.js';
+import { settledIn } from '../../../replication/log/member-entries.js';
+import type { Topology } from '../../../wiring/topology.js';
+import { MembersInLog } from './changing-members.js';
+import type { Owners } from './owners.js';
 
 /** Describes a group that inherits its membership from a log on the same nodes. */
 export interface DependentGroupOptions {
