@@ -184,7 +184,7 @@ export class FastPhase2 implements Coordinator {
     const time = this.leader.stamp();
     if (time - this.#time < this.leader.options.election.most) return;
     this.#time = time;
-    this.propose([emptyEntry(EntryType.Tick, time)]);
+    this.propose([this.leader.tick?.(time) ?? emptyEntry(EntryType.Tick, time)]);
   }
 
   /** Handles slots that were not decided in time: asks all acceptors to vote in them, and later decides them from these votes. */
@@ -294,10 +294,12 @@ export class FastPhase2 implements Coordinator {
 
   #chosen(first: number, entries: readonly Entry[]): void {
     let answer = false;
+    const now = this.leader.stamp();
     for (const [i, entry] of entries.entries()) {
       const slot = first + i;
       if (!this.#chosenFast.delete(slot)) answer = true;
-      this.#time = Math.max(this.#time, entry.time);
+      // A superseded entry may carry a later time than this leader's, and does not advance the replicas' time.
+      this.#time = Math.max(this.#time, Math.min(entry.time, now));
       if (slot >= (this.#opening.from ?? Number.POSITIVE_INFINITY)) this.leader.truncation.proposed(slot, sizeOfEntry(entry));
     }
     this.leader.chosen(first, entries, answer);

@@ -11,10 +11,10 @@ import type { LeaderContext, LeaderPart, LeaderPartClass } from '../parts.js';
 import type { Placement } from '../placement.js';
 import { LinearizableReads } from '../reads/linearizable-reads.js';
 import type { Truncation } from '../snapshots/truncation.js';
+import { timeAfter } from '../time/found-time.js';
 import { LeaderAge } from '../time/leader-age.js';
 import { LeaderTime } from '../time/log-time.js';
 import { LogTimeResync } from '../time/log-time-resync.js';
-import { timeAfter } from '../time/start-time.js';
 import { TickScheduler } from '../time/tick-scheduler.js';
 import { CheckQuorum, type UnresponsiveDependency } from './election/check-quorum.js';
 import { Quiescence } from './election/quiescence.js';
@@ -93,6 +93,7 @@ export class ActiveLeader implements LeaderContext {
       chosen: (first, entries, answer) => this.decisions.chosen(first, entries, answer),
       request: (request) => this.request(request),
       stamp: () => this.logTime.stamp(),
+      tick: (time) => this.#tick(time),
     };
     this.backlog = new Backlog(context.self, effects, options.window);
     this.phase2 = phase2(leader);
@@ -105,8 +106,7 @@ export class ActiveLeader implements LeaderContext {
     this.#parts = [...parts.map((Part) => new Part(this)), guard(leader)];
     this.#idle = new Quiescence(context, placement, options);
     this.#reconfigurationReporter = new ReconfigurationReporter(context, effects);
-    const inOrder = [...phase1.votes].sort(([a], [b]) => a - b).map(([, entry]) => entry);
-    const last = timeAfter(learner, inOrder, phase1.earlierBallot);
+    const last = timeAfter(learner, phase1);
     this.logTime = new LeaderTime(context, effects, clocks, last, phase1.time ?? clocks.time);
     this.ticks = new TickScheduler(effects, () => this.logTime.stamp());
     this.#logTimeResync = new LogTimeResync(context, effects, known, this.logTime, this.phase2, () => this.#writeTime());
@@ -330,7 +330,7 @@ export class ActiveLeader implements LeaderContext {
     const time = this.ticks.due();
     if (time === undefined) return;
     this.wake();
-    this.phase2.propose([emptyEntry(EntryType.Tick, time)]);
+    this.phase2.propose([this.#tick(time)]);
   }
 
   /** Steps log time forward to the wall clocks, which an operator has confirmed as correct. */
@@ -339,10 +339,15 @@ export class ActiveLeader implements LeaderContext {
     this.#logTimeResync.ask();
   }
 
-  /** Proposes a tick after log time was stepped forward. Acceptors learn log time only from entries that name their first ballot. */
+  /** Proposes a tick after log time was stepped forward. */
   #writeTime(): void {
     const time = this.ticks.due() ?? this.logTime.stamp();
-    this.phase2.propose([{ ...emptyEntry(EntryType.Tick, time), firstBallot: this.barrier.firstBallot }]);
+    this.phase2.propose([this.#tick(time)]);
+  }
+
+  /** A tick names its ballot, so that acceptors learn its time, and replicas ignore that time once the tick is superseded. */
+  #tick(time: number): Entry {
+    return { ...emptyEntry(EntryType.Tick, time), firstBallot: this.barrier.firstBallot };
   }
 
   end(): void {

@@ -1,7 +1,6 @@
-import { type Entry, EntryType, isSuperseded } from '../../../replication/log/entry.js';
 import { ballotName, compareBallots } from '../../ballot.js';
 import { lowerMedian } from '../../log-clock.js';
-import type { LearnerState, TimeSource } from '../messages/leader.js';
+import type { TimeSource } from '../messages/leader.js';
 
 /** One acceptor's estimate of log time, and the vote that it is based on, if known. */
 export interface TimeEstimate {
@@ -37,19 +36,4 @@ export const ballotBelow = (first: number, estimates: readonly TimeEstimate[]): 
   const below = estimates.flatMap(({ source }) => (source !== undefined && source.end > 0 && source.end <= first ? [source] : []));
   const newest = below.sort(compareSources).at(-1);
   return newest && ballotName(newest.ballot);
-};
-
-/**
- * Returns the log time after the learner's state and the entries that phase 1 found, in slot order. `earlierBallot` stands in for a barrier in a
- * truncated part of the log, which this node's learner has not executed.
- */
-export const timeAfter = (learner: Pick<LearnerState, 'time' | 'ballot'>, found: readonly Entry[], earlierBallot?: string): number => {
-  let { time, ballot } = learner;
-  for (const entry of found) {
-    // lead: superseded entries carry no log time
-    if (isSuperseded(entry, ballot) || isSuperseded(entry, earlierBallot)) continue;
-    if (entry.type === EntryType.Barrier) ballot = entry.firstBallot;
-    time = Math.max(time, entry.time);
-  }
-  return time;
 };

@@ -70,6 +70,8 @@ export interface Phase2Context {
   request(request: Request): void;
   /** Returns the current log time. */
   stamp(): number;
+  /** Creates a tick entry of this leader. Always provided by a real leader; optional so that tests can build a partial context. */
+  tick?(time: number): Entry;
 }
 
 /** The standard phase 2: sends Accepts in slot order, pipelined. (Paxos Made Simple §3) */
