@@ -14,7 +14,7 @@ const QUICK = [
 describe('under every fault, in all cluster sizes', () => {
   const all = emptyTotals();
 
-  /** Histories in `npm run test:deep`. `npm run test:long` runs a quarter of them. */
+  /** Histories in `npm run test:deep`. `npm run test:long` runs an eighth of them, and at least two. */
   const deepRuns: readonly [protocol: string, runs: number][] = [
     ['multi-paxos', 40],
     ['multi-paxos-apart', 8],
@@ -58,7 +58,7 @@ describe('under every fault, in all cluster sizes', () => {
     ['register-members-flexible', 6],
   ];
 
-  const shares = deepRuns.map(([protocol, runs]) => [protocol, histories(1, Math.max(2, Math.ceil(runs / 4)), runs)] as const);
+  const shares = deepRuns.map(([protocol, runs]) => [protocol, histories(1, Math.max(2, Math.ceil(runs / 8)), runs)] as const);
 
   test.each(shares.filter(([protocol]) => isLong || QUICK.includes(protocol)))(
     '%s holds every invariant and serves again, in %i histories',

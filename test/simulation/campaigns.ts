@@ -2,7 +2,8 @@ import { Campaign } from '../simulator/src/campaign.js';
 import { FAULT_KINDS } from '../simulator/src/options.js';
 import { turn } from '../simulator/src/turn.js';
 
-const SIZES = [1, 2, 3, 4, 5, 7, 3, 5];
+/** The usual sizes come first, since a short campaign reaches only these. */
+const SIZES = [3, 5, 2, 4, 1, 7, 3, 5];
 
 /** Runs histories one after another: what they came to, and each that did not pass. */
 export const live = async (
