@@ -8,7 +8,10 @@ import { Container } from 'inversify';
 const load = (path) => import(pathToFileURL(resolve(process.argv[2] ?? '.', 'packages/core/dist', path)).href);
 const core = await load('index.js');
 const { Replica } = await load('replication/replica.js');
-const { barrierEntry, emptyEntry, EntryType, NEWEST_FORMAT } = await load('replication/entry.js');
+const { barrierEntry, emptyEntry, EntryType, NEWEST_FORMAT } = await load('replication/log/entry.js').catch(() =>
+  // Its place in earlier releases.
+  load('replication/entry.js'),
+);
 
 /** Of the main thread: the garbage collector's own threads do not hold up a node. */
 const cpuMicroseconds = () => Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'utf8'), 10) / 1000;

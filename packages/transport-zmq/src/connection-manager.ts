@@ -97,7 +97,7 @@ export class ConnectionManager {
     return true;
   }
 
-  /** Runs the connections' liveness checks. Call it every `PULSE_HEARTBEATS` heartbeat intervals. */
+  /** Runs the connections' liveness checks. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
   beat(): void {
     this.peers.beat();
     this.#connectionServices?.callers.beat();

@@ -98,7 +98,7 @@ export class Connection {
     return this.outbox.close();
   }
 
-  /** Pings the node, or reconnects if it has stopped answering. Call it every `PULSE_HEARTBEATS` heartbeat intervals. */
+  /** Pings the node, or reconnects if it has stopped answering. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
   beat(): void {
     if (this.#phase !== 'connected') return;
     if (this.#parts.pulse.beat(this.outbox.sent)) this.#greet();

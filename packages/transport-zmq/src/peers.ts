@@ -61,7 +61,7 @@ export class Peers {
     this.#connections.delete(node);
   }
 
-  /** Retries delayed connections and checks liveness. Call it every `PULSE_HEARTBEATS` heartbeat intervals. */
+  /** Retries delayed connections and checks liveness. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
   beat(): void {
     for (const node of [...this.#delayed]) this.#open(node, this.#endpoints.get(node));
     for (const connection of this.#connections.values()) connection.beat();

@@ -57,7 +57,7 @@ export class UnknownPeers {
     return waiting;
   }
 
-  /** Checks liveness and closes idle connections. Call it every `PULSE_HEARTBEATS` heartbeat intervals. */
+  /** Checks liveness and closes idle connections. Call it every `PING_INTERVAL_HEARTBEATS` heartbeat intervals. */
   beat(): void {
     for (const caller of this.#callers.values()) {
       if (caller.idle++ < IDLE_TIMEOUT_BEATS) caller.connection?.beat();

@@ -61,11 +61,11 @@ const HOMES: Readonly<Record<string, Home>> = {
   'skipping a batch': { rules: rulesOf(skipSpecification([])), in: [`${MULTI_PAXOS}/quarantine`] },
   'work that registers do for other nodes': {
     rules: rulesOf(lateWorkSpecification(0)),
-    in: [`${CALLS}/last-moment.ts`, 'core/src/consensus/register/proposer'],
+    in: [`${CALLS}/remote-deadline.ts`, 'core/src/consensus/register/proposer'],
   },
   'work that Egalitarian Paxos does for other nodes': {
     rules: rulesOf(lateWorkSpecification(0)),
-    in: [`${CALLS}/last-moment.ts`, 'epaxos/src/leader/guests.ts'],
+    in: [`${CALLS}/remote-deadline.ts`, 'epaxos/src/leader/forwarded-commands.ts'],
   },
   'what callers are told': {
     rules: rulesOf(outcomeSpecification),

@@ -12,7 +12,7 @@ export interface AdminAddress {
 
 const DEFAULT_ADDRESS = '127.0.0.1:7300';
 
-/** Parses the comma-separated addresses from `--at` or `SYNOD_AT`, or returns the default address. Throws `Problem` if one is malformed. */
+/** Parses the comma-separated addresses from `--at` or `SYNOD_AT`, or returns the default address. Throws `CliError` if one is malformed. */
 export const parseAddresses = (given: string | undefined, { SYNOD_AT }: NodeJS.ProcessEnv, forPrograms = false): readonly AdminAddress[] =>
   (given ?? (SYNOD_AT || DEFAULT_ADDRESS))
     .split(',')

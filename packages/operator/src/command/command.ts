@@ -8,7 +8,7 @@ export interface Invocation extends ParsedArgs {
   readonly token: string | undefined;
   /** Prints a line of output. */
   say(line: string): void;
-  /** Prompts the user at the terminal. Throws `Problem` unless the answer is yes. */
+  /** Prompts the user at the terminal. Throws `CliError` unless the answer is yes. */
   confirm(question: string): Promise<void>;
 }
 

@@ -2,7 +2,7 @@ import { usageError } from './cli-error.js';
 import type { ClusterView } from './cluster/cluster-view.js';
 import { formatList } from './format.js';
 
-/** Returns the groups that --group names, or all groups by default. Throws `Problem` for an unknown group. */
+/** Returns the groups that --group names, or all groups by default. Throws `CliError` for an unknown group. */
 export const groupsIn = ({ groups }: ClusterView, names: readonly string[] | undefined): ClusterView['groups'] => {
   const unknown = names?.find((name) => !groups.some((group) => group.name === name));
   if (unknown === undefined) return groups.filter(({ name }) => names?.includes(name) ?? true);

@@ -36,7 +36,7 @@ export interface ParsedArgs {
 }
 
 /**
- * Parses the command line. Options may come before or after positional arguments. Throws `Problem` for an unknown option or a missing
+ * Parses the command line. Options may come before or after positional arguments. Throws `CliError` for an unknown option or a missing
  * value.
  */
 export const parseCommandLine = (args: readonly string[]): ParsedArgs => {
@@ -65,7 +65,7 @@ const noOption = (name: string, rawName: string): string => {
 };
 
 /**
- * Throws `Problem` if an option was given that the command does not accept. Options in `silently` are accepted but not listed in the error.
+ * Throws `CliError` if an option was given that the command does not accept. Options in `silently` are accepted but not listed in the error.
  */
 export const allowOnly = (
   command: string,

@@ -4,7 +4,7 @@ import { usageError } from './cli-error.js';
 const TOKEN = 'SYNOD_TOKEN';
 
 /**
- * Returns the admin token, if any: from `--token`, or from the environment in the same way as the nodes read it. Throws `Problem` if the
+ * Returns the admin token, if any: from `--token`, or from the environment in the same way as the nodes read it. Throws `CliError` if the
  * token is invalid, without revealing it.
  */
 export const tokenFrom = (given: string | undefined, env: NodeJS.ProcessEnv): string | undefined => {
