@@ -298,8 +298,8 @@ export class FastPhase2 implements Coordinator {
     for (const [i, entry] of entries.entries()) {
       const slot = first + i;
       if (!this.#chosenFast.delete(slot)) answer = true;
-      // A superseded entry may carry a later time than this leader's, and does not advance the replicas' time.
-      this.#time = Math.max(this.#time, Math.min(entry.time, now));
+      // Replicas ignore the time of no-ops, and of superseded entries, which may be later than this leader's.
+      this.#time = Math.max(this.#time, entry.type === EntryType.Noop ? 0 : Math.min(entry.time, now));
       if (slot >= (this.#opening.from ?? Number.POSITIVE_INFINITY)) this.leader.truncation.proposed(slot, sizeOfEntry(entry));
     }
     this.leader.chosen(first, entries, answer);

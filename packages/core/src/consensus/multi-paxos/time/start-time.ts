@@ -31,9 +31,9 @@ export const startTime = (estimates: readonly TimeEstimate[]): number | undefine
   return Math.min(median, lowerMedian(voters.map(({ time }) => time)) ?? median, ...unknown.map(({ time }) => time));
 };
 
-/** Returns the ballot of the newest vote below slot `first` from which an acceptor counts log time. */
-export const ballotBelow = (first: number, estimates: readonly TimeEstimate[]): string | undefined => {
-  const below = estimates.flatMap(({ source }) => (source !== undefined && source.end > 0 && source.end <= first ? [source] : []));
-  const newest = below.sort(compareSources).at(-1);
+/** Returns the ballot of the newest vote from which an acceptor counts log time. */
+export const newestBallotOf = (estimates: readonly TimeEstimate[]): string | undefined => {
+  const sources = estimates.flatMap(({ source }) => (source !== undefined && source.end > 0 ? [source] : []));
+  const newest = sources.sort(compareSources).at(-1);
   return newest && ballotName(newest.ballot);
 };
