@@ -16,7 +16,7 @@ type ReadsOf<Calls> = {
     : never;
 }[keyof Calls];
 
-/** The `[name, argument]` tuples that represent the calls in `SymbolTable`. */
+/** The `[name, argument]` tuples that represent the calls in `Names`. */
 type CallTuple<Calls, Names extends keyof Calls> = {
   [Name in Names & string]: Calls[Name] extends (...given: infer Given) => unknown
     ? undefined extends Given[0]

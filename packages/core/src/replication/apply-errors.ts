@@ -128,10 +128,7 @@ export const reportCommandFailures = (
   }
 };
 
-/**
- * Formats a value thrown by user code as a one-line sentence. JavaScript's own error messages end with a full stop and others do not, so
- * one is added if missing.
- */
+/** Formats a value thrown by user code as a one-line sentence, adding a full stop if it has none. */
 export const formatThrown = (thrown: unknown): string => {
   const text = textOf(thrown);
   const told = oneLine(text.length > MAX_THROWN_CHARACTERS ? `${text.slice(0, MAX_THROWN_CHARACTERS)}…` : text);

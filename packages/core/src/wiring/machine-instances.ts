@@ -5,7 +5,7 @@ import { claimMachine, sharedMachineError } from './exclusive-machines.js';
 import { instantiate, type MachineSource } from './machine-source.js';
 import type { Cleanup, Scope } from './scope.js';
 
-/** The group that state machines are created for. */
+/** The owner of a set of state machine instances: the group that they are created for. */
 export interface MachineOwner {
   readonly name: string;
   readonly scope: Scope | undefined;

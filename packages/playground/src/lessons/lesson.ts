@@ -2,7 +2,7 @@ import type { CellView, NodeView } from '../history/picture.js';
 import type { Recording } from '../history/recording.js';
 import type { Scene } from '../history/scene.js';
 
-/** A deep partial of `Atomic`, used as a pattern. An explicit `undefined` requires the field to be absent. */
+/** A deep partial of `Whole`, used as a pattern. An explicit `undefined` requires the field to be absent. */
 type Part<Whole> = { readonly [Key in keyof Whole]?: (Whole[Key] extends object | undefined ? Part<Whole[Key]> : Whole[Key]) | undefined };
 
 /** A pattern that a node's view must match. Each listed cell must be present; other cells are ignored. */

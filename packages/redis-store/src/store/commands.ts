@@ -203,8 +203,8 @@ export const FIRST_SCRIPTS = scriptsFrom(54);
 export const SECOND_SCRIPTS = scriptsFrom(78);
 
 /**
- * Returns the newest version of a command that every node of a log with this format executes, or undefined if some nodes may not support
- * it.
+ * Returns the newest version of `command` that is safe to write to a log of `format`. Returns undefined if that format allows nodes that do
+ * not know the command.
  */
 export const commandForFormat = (command: StoreCommand, format: number): StoreCommand | undefined => {
   if (format >= RULES_2_FORMAT) return command;

@@ -111,7 +111,7 @@ export interface PlainError {
   readonly cause?: PlainError | undefined;
 }
 
-/** A worker's reply to a `AdminRequest`. */
+/** A worker's reply to an `AdminRequest`. */
 export interface AdminResponse {
   readonly id: number;
   readonly value?: unknown;

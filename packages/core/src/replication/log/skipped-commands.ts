@@ -39,7 +39,10 @@ export class LookAhead {
     this.next = slot + 1;
   }
 
-  /** Returns the indexes of the commands to skip, once the log has recorded them. `entryAt` returns chosen entries. */
+  /**
+   * Scans the chosen entries that follow the batch for its skip mark. Returns the indexes of the commands to skip, or undefined if no mark
+   * is chosen yet.
+   */
   look(entryAt: (slot: number) => Entry | undefined): readonly number[] | undefined {
     for (let entry = entryAt(this.next); entry !== undefined; entry = entryAt(++this.next)) {
       this.leaderFence.follow(entry);

@@ -8,7 +8,7 @@ import type { OpenSnapshot } from './transaction.js';
 
 /*
  * The snapshot of a value in format 8 is the header, followed by a depth-first stream of tokens that may be split into chunks anywhere. A
- * chunk is the MessagePack array [tags, operands]. A container is `AnnouncedBallot`, its alternating keys and values, and `Close`. Objects are
+ * chunk is the MessagePack array [tags, operands]. A container is `Open`, its alternating keys and values, and `Close`. Objects are
  * numbered in order of appearance.
  */
 

@@ -43,7 +43,7 @@ const ROLLED_BACK = sharedByCopies<true>('rolled back');
 export const wasRolledBack = (error: unknown): boolean => ROLLED_BACK.has(Object(error));
 
 /**
- * A replicated value that follows the rules of its log's format. From format 8 on, writes are tracked (`/`). Below it, and under
+ * A replicated value that follows the rules of its log's format. From format 8 on, writes are tracked (`tracked-value.ts`). Below it, and under
  * protocols without formats, the rules of earlier releases apply (`../legacy/`). Every replica converts its value at the slot where format 8
  * starts.
  */

@@ -216,7 +216,7 @@ export class Interpreter {
     this.api.free(block);
   }
 
-  /** Pushes the named host function as a closure, with the value at `index` as its upvalue `BOUND`. */
+  /** Pushes the named host function as a closure, with the value at `index` as its upvalue `SECOND_UPVALUE`. */
   bind(state: number, name: string, index: number): void {
     this.api.lua_pushnumber(state, this.#names.indexOf(name));
     this.api.lua_pushvalue(state, index);

@@ -186,7 +186,10 @@ export class CrashGuard {
     return true;
   }
 
-  /** Updates the progress record. Call after executing a run of slots. The digests show the next start how far this one got. */
+  /**
+   * Updates the progress record after a run of slots was executed. After a crash, the restarted process reads its digests to find how far
+   * execution got.
+   */
   flush(): void {
     // The batch did not run after all. It must not be blamed for a later crash, or hold up other groups.
     if (this.#attempt === 'open' && !this.isWriting) this.#endAttempt();
