@@ -6,7 +6,7 @@ const PAGE = 'docs/metrics.md';
 test('the page names every metric that a node counts, and no other', () => {
   const [refusals = ''] = namesInSources(/type FrameRefusal = (.*);/g);
   const reasons = [...refusals.matchAll(/'(\w+)'/g)].map(([, reason]) => `frames.refused.${reason}`);
-  const counted = namesInSources(/[cC]ounters\.count\('([^']+)'/g);
+  const counted = namesInSources(/(?:[cC]ounters|metricsRegistry)\.count\('([^']+)'/g);
   expect(namesInTable(PAGE, 'name')).toEqual(listed(...counted, ...reasons));
 });
 
@@ -16,7 +16,10 @@ test('the page names every gauge that metrics are told of, and no other', () => 
 
 test('the page names every event that a node or a role tells, and no other', () => {
   const ofRoles = namesInSources(/(?<!Atomics)\.notify\((?:\{ event: '([^']+)')?/g);
-  const ofNodes = [...namesInSources(/\bevent: '([^']+)'/g, 'core/src/node/'), ...namesInSources(/reports\.once\(\s*'([^']+)'/g)];
+  const ofNodes = [
+    ...namesInSources(/\bevent: '([^']+)'/g, 'core/src/node/'),
+    ...namesInSources(/(?:reports|eventReporter)\.once\(\s*'([^']+)'/g),
+  ];
   expect(ofRoles).not.toContain('?');
   expect(namesInTable(PAGE, '`event`')).toEqual(listed(...ofRoles, ...ofNodes));
 });
