@@ -17,6 +17,28 @@ const ALL = ['test/**/*.test.ts'];
 const APART = ['test/**/*.apart.test.ts', 'test/**/*.apart.more.test.ts'];
 const LONG = ['test/long/**/*.test.ts', 'test/**/*.long.test.ts'];
 const AGAIN = ['test/**/*.more.test.ts'];
+/**
+ * Long tests that only `npm run test:deep` runs, so that CI stays within its time limit on two cores. They cover parts that rarely change. `npm test`
+ * still runs the short form of each `.more` file.
+ */
+const DEEP = [
+  // Explorations of specifications, which run no production code.
+  'test/core/specification/*.more.test.ts',
+  'test/core/specification/formation.long.test.ts',
+  'test/*/specification.more.test.ts',
+  // Other package managers, benchmarks, and the figures in the manual.
+  'test/long/package-managers.test.ts',
+  'test/bench/bench.long.test.ts',
+  'test/docs/choose-a-protocol.long.test.ts',
+  'test/epaxos/load.long.test.ts',
+  'test/examples/scale.long.test.ts',
+  // Longer forms of what other tests cover.
+  'test/conformance/swapping.apart.more.test.ts',
+  'test/docs/simulation.apart.more.test.ts',
+  'test/epaxos/wander.more.test.ts',
+  'test/examples/topologies.apart.more.test.ts',
+  'test/long/recipes.test.ts',
+];
 const SETUP = ['test/support/nats-setup.ts', 'test/support/programs-setup.ts'];
 /** What needs a browser: `npm run test:browser`. */
 const BROWSER = ['test/browser/**/*.test.ts'];
@@ -88,7 +110,7 @@ export default defineConfig(({ mode }) => ({
           name: 'long',
           include: [...LONG, ...AGAIN],
           env: { SYNOD_TESTS: process.env.SYNOD_TESTS ?? 'long' },
-          exclude: NEVER,
+          exclude: process.env.SYNOD_TESTS === 'deep' ? NEVER : [...DEEP, ...NEVER],
           globalSetup: [...SETUP, 'test/support/servers-setup.ts'],
           testTimeout: 10 * MINUTE,
           hookTimeout: 10 * MINUTE,

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { NATS_FRAME_BYTES } from '../../packages/redis-store/src/parts.js';
 import { built } from '../redis-store/support/program.js';
+import { isDeep } from '../support/histories.js';
 import { runningNatsServer } from '../support/nats-server.js';
 import { IDS, MixedCluster, type Setting } from './support/mixed-cluster.js';
 import { ReleasedBuild } from './support/released-build.js';
@@ -52,27 +53,30 @@ test.each(RELEASES)('a cluster of release %s is upgraded node by node under load
   await upgrade(release, { protocol: 'multi-paxos', storage: 'file' });
 });
 
-test('so is one by Fast Paxos, over NATS, on LevelDB', async () => {
+test.runIf(isDeep)('so is one by Fast Paxos, over NATS, on LevelDB', async () => {
   const { url } = await runningNatsServer(`max_payload: ${NATS_FRAME_BYTES}`);
   await upgrade(FIRST, { protocol: 'fast-paxos', storage: 'level', servers: [url] });
 });
 
-test('two of three nodes that were upgraded have leases, and the third, of the released version, serves beside them', async () => {
-  const released = ReleasedBuild.of(FIRST);
-  const cluster = await MixedCluster.open({ protocol: 'multi-paxos', storage: 'file', reads: 'lease' });
-  onTestFinished(() => cluster.close());
-  await cluster.run(released.main, ...IDS);
-  const old = await cluster.leader();
-  const upgraded = IDS.filter((id) => id !== old);
-  const steps = [
-    ...upgraded.map((id) => () => cluster.run(MAIN, id)),
-    // Another leads then.
-    () => cluster.run(released.main, old),
-    async () => {
-      const leader = await cluster.leader();
-      expect(upgraded).toContain(leader);
-      await vi.waitFor(async () => expect(await cluster.ask(leader, 'INFO', 'synod')).toContain('synod_lease:yes'), 30_000);
-    },
-  ];
-  for (const change of steps) expect((await cluster.under(change)).filter(({ ok }) => !ok)).toEqual([]);
-});
+test.runIf(isDeep)(
+  'two of three nodes that were upgraded have leases, and the third, of the released version, serves beside them',
+  async () => {
+    const released = ReleasedBuild.of(FIRST);
+    const cluster = await MixedCluster.open({ protocol: 'multi-paxos', storage: 'file', reads: 'lease' });
+    onTestFinished(() => cluster.close());
+    await cluster.run(released.main, ...IDS);
+    const old = await cluster.leader();
+    const upgraded = IDS.filter((id) => id !== old);
+    const steps = [
+      ...upgraded.map((id) => () => cluster.run(MAIN, id)),
+      // Another leads then.
+      () => cluster.run(released.main, old),
+      async () => {
+        const leader = await cluster.leader();
+        expect(upgraded).toContain(leader);
+        await vi.waitFor(async () => expect(await cluster.ask(leader, 'INFO', 'synod')).toContain('synod_lease:yes'), 30_000);
+      },
+    ];
+    for (const change of steps) expect((await cluster.under(change)).filter(({ ok }) => !ok)).toEqual([]);
+  },
+);

@@ -139,7 +139,13 @@ describe('under every fault, in all cluster sizes', () => {
     },
   );
 
-  test.runIf(isLong)('every fault was injected, and the common situations occurred', () => {
+  test.runIf(isLong)('every fault was injected, and the common situations occurred', async () => {
+    // Faults are drawn at random, and some need five nodes. Further histories run until each has been drawn.
+    for (let seed = 101; seed <= 140 && Object.keys(all.faults).length < allFaults.length; seed++) {
+      const { totals, failures } = await live('multi-paxos', 1, 4000, { seed, sizes: [5] });
+      expect(failures).toEqual([]);
+      addTo(all, totals);
+    }
     expect(Object.keys(all.faults).toSorted()).toEqual(allFaults.map(({ name }) => name).toSorted());
     const common = ['leader change', 'torn tail', 'snapshot install', 'gap fill', 'session retry executed once'];
     expect(common.filter((situation) => !all.coverage[situation])).toEqual([]);
