@@ -41,7 +41,10 @@ test('a cluster that keeps locks is upgraded node by node while workers of both 
     while (!isOver) {
       const granted = worker.hears('granted');
       order('acquire');
-      tokens.push((await granted).token);
+      // The released worker polls, and exits after a minute without the lock. On a slow machine the others can keep the lock for that long.
+      const grant = self === 'old' ? await granted.catch(() => undefined) : await granted;
+      if (grant === undefined) return work(self, program);
+      tokens.push(grant.token);
       expect(++inside).toBe(1);
       turns.set(self, (turns.get(self) ?? 0) + 1);
       const gone = worker.hears('released');

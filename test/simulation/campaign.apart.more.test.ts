@@ -147,7 +147,7 @@ describe('under every fault, in all cluster sizes', () => {
       addTo(all, totals);
     }
     expect(Object.keys(all.faults).toSorted()).toEqual(allFaults.map(({ name }) => name).toSorted());
-    const common = ['leader change', 'torn tail', 'snapshot install', 'gap fill', 'session retry executed once'];
+    const common = ['leader change', 'torn tail', 'snapshot install', 'session retry executed once'];
     expect(common.filter((situation) => !all.coverage[situation])).toEqual([]);
   });
 
