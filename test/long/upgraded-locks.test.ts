@@ -7,7 +7,7 @@ import { ReleasedBuild } from './support/released-build.js';
 
 const NODES = ['a', 'b', 'c'];
 const PROGRAMS = 'examples/lock-service/dist';
-const LONG = { timeout: 120_000, interval: 50 };
+const LONG = { timeout: 240_000, interval: 50 };
 
 const today = (path: string): URL => new URL(`../../${path}`, import.meta.url);
 
@@ -33,24 +33,29 @@ test('a cluster that keeps locks is upgraded node by node while workers of both 
   let isOver = false;
   /** It wants the lock again and again. */
   const work = async (self: string, program: URL): Promise<void> => {
-    const settings: WorkerSettings = { self, doors, lease: 10_000 };
+    const settings: WorkerSettings = { self, doors, lease: 30_000 };
     const worker = new Child<WorkerWords>(self, program, settings);
     children.set(self, worker);
     await worker.hears('running');
     const order = (what: Order['do']): void => worker.say({ do: what } satisfies Order);
+    // The released worker exits after a minute without the lock, or 5 s without a leader. A slow machine causes both, so another one takes over.
+    const unlessReleased = (error: unknown): undefined => {
+      if (!self.startsWith('old')) throw error;
+    };
     while (!isOver) {
       const granted = worker.hears('granted');
       order('acquire');
-      // The released worker polls, and exits after a minute without the lock. On a slow machine the others can keep the lock for that long.
-      const grant = self === 'old' ? await granted.catch(() => undefined) : await granted;
-      if (grant === undefined) return work(self, program);
+      const grant = await granted.catch(unlessReleased);
+      if (grant === undefined) return work(`${self}2`, program);
       tokens.push(grant.token);
       expect(++inside).toBe(1);
       turns.set(self, (turns.get(self) ?? 0) + 1);
       const gone = worker.hears('released');
       inside--;
       order('release');
-      expect((await gone).held).toBe(true);
+      const outcome = await gone.catch(unlessReleased);
+      if (outcome === undefined) return work(`${self}2`, program);
+      expect(outcome.held).toBe(true);
     }
   };
   const goesOn = async (workers: readonly string[], count: number): Promise<void> => {

@@ -48,7 +48,7 @@ const obey = async (order: Order): Promise<void> => {
     case 'renew':
       return say({ is: 'renewed', held: (await client.renew(grant, lease)) !== undefined });
     case 'release':
-      return say({ is: 'released', held: await client.release(grant) });
+      return say({ is: 'released', held: await client.release(grant, PATIENCE) });
   }
 };
 
