@@ -17,8 +17,8 @@ test('tasks of node-cron run on one of three instances each time', async () => {
   });
   for (const task of tasks) task.start();
   await vi.waitFor(() => expect(skipped.length).toBeGreaterThanOrEqual(4), { timeout: 60_000 });
+  await expect.poll(() => runs.length).toBeGreaterThanOrEqual(2);
   for (const task of tasks) task.destroy();
-  expect(runs.length).toBeGreaterThanOrEqual(2);
   expect(new Set(runs).size).toBe(runs.length);
   expect(new Set(skipped)).toEqual(new Set(['not-elected']));
 });

@@ -153,12 +153,13 @@ test.each([
   const failure = firstValueFrom((nodes[2] as RunningNode).failure$);
   await sortAt(at(2));
   await at(0).first();
+  // A periodic comparison may find the difference one slot before that command does.
   const last = size - 1;
   await expect(failure).resolves.toMatchObject({
     code: 'ANSWERED_ALONE',
     message: expect.stringMatching(
       new RegExp(
-        `"first".* first at value\\.scores\\[0\\]\\.who: it is "player ${last}" here, and "player 0" at [ab]\\. No command did that.*query.*\\(the last queries here were best, added\\)`,
+        `first at value\\.scores\\[0\\]\\.who: it is "player ${last}" here, and "player 0" at [ab]\\. No command did that.*query.*\\(the last queries here were best, added\\)`,
       ),
     ),
   });
