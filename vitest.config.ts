@@ -37,6 +37,7 @@ const DEEP = [
   'test/docs/simulation.apart.more.test.ts',
   'test/epaxos/wander.more.test.ts',
   'test/examples/topologies.apart.more.test.ts',
+  // The client settings in the store's README, under node failures. No other test covers them.
   'test/long/recipes.test.ts',
 ];
 const SETUP = ['test/support/nats-setup.ts', 'test/support/programs-setup.ts'];
