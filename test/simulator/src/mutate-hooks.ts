@@ -27,6 +27,8 @@ export const resolve: ResolveHook = async (specifier, context, nextResolve) => {
 /** Changes what is replaced on its way into the module graph, and notes that there: `checkPlanted` looks for it. */
 export const load: LoadHook = async (url, context, nextLoad) => {
   const loaded = await nextLoad(url, context);
+  // An assertion would stop the node first, and the purpose of a planted bug is to test the checkers.
+  if (url.endsWith('/core/dist/assertion.js')) return { ...loaded, source: 'export const assertionFailed = () => {};' };
   const struck = replacements.filter((one) => one.url === url);
   if (struck.length === 0) return loaded;
   const source = struck.reduce(

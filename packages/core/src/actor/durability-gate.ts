@@ -1,3 +1,4 @@
+import { assertionFailed } from '../assertion.js';
 import { concat, defer, from, type ObservableInput } from 'rxjs';
 import { errorFrom, StorageError } from '../errors.js';
 import type { Address } from './address.js';
@@ -78,6 +79,8 @@ export class DurabilityGate {
   readonly #lazy: { readonly owner: PendingWrites; readonly record: Uint8Array }[] = [];
   readonly #start: number;
   #position: number;
+  /** All records below this position are durable. */
+  #durableBelow: number;
 
   /**
    * - `position` is the position of the next record.
@@ -95,6 +98,7 @@ export class DurabilityGate {
   ) {
     this.#start = position;
     this.#position = position;
+    this.#durableBelow = position;
   }
 
   /** Number of records that are not durable yet. */
@@ -136,7 +140,12 @@ export class DurabilityGate {
 
   send(owner: PendingWrites, envelope: Envelope): void {
     if (this.holds(owner)) owner.batch?.sends.push(envelope);
-    else this.release(envelope);
+    else this.#sendNow(owner, envelope);
+  }
+
+  #sendNow({ end }: PendingWrites, envelope: Envelope): void {
+    if (end > this.#durableBelow) assertionFailed('a message never precedes its durable record', { end, durableBelow: this.#durableBelow });
+    this.release(envelope);
   }
 
   checkpoint(
@@ -183,6 +192,7 @@ export class DurabilityGate {
   }
 
   #durable(batch: Batch): void {
+    this.#durableBelow = batch.end;
     batch.durable = true;
     this.#inFlight = undefined;
     this.durable?.(batch.end, batch.records.length);

@@ -11,6 +11,7 @@ export { type AgentOptions, agent } from '../actor/agent.js';
 export { type Effect, Effects, type Notice, type TraceEvent } from '../actor/effect.js';
 export type { Envelope, Message } from '../actor/envelope.js';
 export { extended, type Role, react } from '../actor/react.js';
+export { assertionFailed } from '../assertion.js';
 export { ByteReader, ByteWriter, MalformedError } from '../encoding/bytes.js';
 /** Codecs for message fields. */
 export * as fields from '../encoding/fields.js';

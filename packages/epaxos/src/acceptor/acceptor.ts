@@ -1,3 +1,4 @@
+import { assertionFailed } from '@synod/core/consensus';
 import {
   type ActorContext,
   type Address,
@@ -285,6 +286,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   #promise(instance: number, ballot: number): void {
+    const { promised } = this.#table.get(instance);
+    if (ballot < promised) assertionFailed('a promise never decreases', { instance, promised, ballot });
     this.#table.promise(instance, ballot);
     this.#recoveryTimers.news(instance, this.context.now());
     this.#persist(promiseRecord(instance, ballot));
@@ -293,6 +296,9 @@ export class Acceptor implements Admitting<AcceptorMessage> {
   }
 
   #vote(instance: number, vote: InstanceState): void {
+    const { promised, status } = this.#table.get(instance);
+    if (vote.promised < promised) assertionFailed('a promise never decreases', { instance, promised, ballot: vote.promised });
+    if (status === 'committed') assertionFailed('a committed instance never changes', { instance, ballot: vote.voted });
     this.#table.set(instance, vote);
     this.#recoveryTimers.news(instance, this.context.now());
     this.#persist(voteRecord(instance, vote));

@@ -1,3 +1,4 @@
+import { assertionFailed } from '@synod/core/consensus';
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
 import { type ActorContext, type CallOutcome, type Effects, ExecutionDigests, type FrozenLog, placeOfLog } from '@synod/core/consensus';
 import { type Command, sizeOf, withCopiedPayloads } from '../command.js';
@@ -130,6 +131,8 @@ export class Log {
   }
 
   promise(view: number): void {
+    const { promised } = this.place;
+    if (view < promised) assertionFailed('a promise never decreases', { promised, view });
     this.#durableState.place = { ...this.place, promised: view };
     this.#persist(promiseRecord(view));
   }
@@ -155,6 +158,7 @@ export class Log {
     let same = 0;
     while (same < commands.length && history.hashAt(first + same + 1) === hashes[same + 1]) same++;
     const keep = first + same;
+    if (keep < this.#chosen) assertionFailed('a chosen command is never rolled back', { chosen: this.#chosen, keep });
     const later = commands.slice(same).map(withCopiedPayloads);
     if (keep < history.length) {
       this.#takenBack += history.length - keep;

@@ -62,7 +62,7 @@ export const acceptorMutants: readonly Mutant[] = [
   {
     name: 'promise-not-kept',
     file: voting,
-    find: 'promise(ballot) {\n        this.rest(true);\n        this.#state.promised = ballot;',
+    find: 'promise(ballot) {\n        this.rest(true);\n        this.#raisePromise(ballot);',
     replace: 'promise(ballot) {',
     breaks: 'a Prepare raises the promise',
   },
@@ -167,7 +167,7 @@ export const acceptorMutants: readonly Mutant[] = [
   {
     name: 'vote-raises-no-promise',
     file: voting,
-    find: 'vote(at, first, entries, commit) {\n        if (!sameBallot(at, this.promised))\n            this.rest(true);\n        this.#state.promised = ballotOf(at);',
+    find: 'vote(at, first, entries, commit) {\n        if (!sameBallot(at, this.promised))\n            this.rest(true);\n        this.#raisePromise(ballotOf(at));',
     replace: 'vote(at, first, entries, commit) {',
     also: UNPROMISED_HEARD,
     breaks: 'a vote is a promise too',

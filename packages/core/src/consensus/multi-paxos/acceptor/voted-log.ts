@@ -1,3 +1,4 @@
+import { assertSameChosen } from '../chosen-entry.js';
 import { type Entry, sameEntry, sizeOfEntry } from '../../../replication/log/entry.js';
 import { type Ballot, ballotOf, compareBallots, compareSteps, NO_BALLOT, type Step, sameBallot, sameStep } from '../../ballot.js';
 import type { Vote } from '../messages.js';
@@ -89,6 +90,12 @@ export class VotedLog {
       else if (!sameEntry(held.entry, entries[i] as Entry)) return 'contradiction';
     }
     return voteComparison;
+  }
+
+  /** Asserts that votes for `entries`, from slot `first` on, would replace no entry that is known to be chosen. */
+  assertKeepsChosen(first: number, entries: readonly Entry[]): void {
+    const end = Math.min(first + entries.length, this.#commit);
+    for (let slot = first; slot < end; slot++) assertSameChosen(slot, this.#proven(slot)?.entry, entries[slot - first] as Entry);
   }
 
   /**

@@ -53,6 +53,16 @@ export class LogTail {
     return this.#first;
   }
 
+  /** The slot after the last executed entry. */
+  get next(): number {
+    return this.#next;
+  }
+
+  /** Returns the executed entry of a slot, if it is still retained. */
+  get(slot: number): Entry | undefined {
+    return this.#entries.get(slot);
+  }
+
   push(entry: Entry): void {
     this.#entries.set(this.#next++, entry);
     this.#bytes += weightOf(entry);

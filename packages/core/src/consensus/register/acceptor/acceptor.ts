@@ -1,3 +1,4 @@
+import { assertionFailed } from '../../../assertion.js';
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
@@ -211,6 +212,8 @@ export class Acceptor implements Admitting<AcceptorMessage> {
 
   #keep(key: string, register: Register): void {
     const before = this.#state.registers.get(key);
+    if (before !== undefined && compareBallots(register.promised, before.promised) < 0)
+      assertionFailed('a promise never decreases', { promised: before.promised, ballot: register.promised });
     if (before !== undefined) this.#bytes -= bytesOf(key, before);
     storeRegister(this.#state, key, register);
     this.#bytes += bytesOf(key, register);

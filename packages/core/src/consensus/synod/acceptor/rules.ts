@@ -1,3 +1,4 @@
+import { assertionFailed } from '../../../assertion.js';
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
@@ -83,6 +84,8 @@ export class AcceptorRules {
 
   /** Records a vote, which also promises its ballot. The caller must have checked that the vote is allowed. */
   vote(at: Step, value: Uint8Array): void {
+    const { promised } = this.state;
+    if (compareBallots(at, promised) < 0) assertionFailed('a promise never decreases', { promised, ballot: at });
     this.state.promised = ballotOf(at);
     this.state.voted = at;
     // Copy the value, because the received bytes are a view into a frame.
