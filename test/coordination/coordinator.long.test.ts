@@ -189,10 +189,10 @@ describe('what stands ready', () => {
     expect(() => untyped.singleton('mailer')).toThrow('singleton: the work of "mailer" is undefined; it must be a function');
     expect(() => untyped.every('0 3 * * *', 'cleanup')).toThrow('every: the work of "cleanup" is undefined; it must be a function');
     expect(() => untyped.singleton('', () => {})).toThrow('singleton: the name is ""; it must be a text of 1 to 200 characters');
-    await expect(untyped.lock('x', () => {}, { patience: '5s' })).rejects.toThrow('lock: patience is "5s"; it must be a number of ms');
+    await expect(untyped.lock('x', () => {}, { patience: '5s' })).rejects.toThrow('lock: timeout is "5s"; it must be a number of ms');
     await expect(untyped.lock('x', () => {}, { signal: 5_000 })).rejects.toThrow('lock: signal is 5000; it must be an AbortSignal');
     await expect(untyped.lock('x')).rejects.toMatchObject({ name: 'ConfigurationError', code: 'BAD_OPTION' });
-    expect(() => coordination({ patience: Number.NaN })).toThrow('coordination: patience is NaN; it must be a number of ms');
+    expect(() => coordination({ patience: Number.NaN })).toThrow('coordination: timeout is NaN; it must be a number of ms');
     expect(() => forNodeCron(undefined as never)).toThrow('give it node.of(jobs)');
   });
 });

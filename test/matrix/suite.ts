@@ -67,12 +67,12 @@ const changes: Step = async (cluster) => {
 };
 
 const leadership: Step = async (cluster) => {
-  if (!hasAllFeatures(cluster)) return expect(await cluster.node('b').handOver({ groups: ['ledger'] })).toEqual(new Map());
+  if (!hasAllFeatures(cluster)) return expect(await cluster.node('b').transferLeadership({ groups: ['ledger'] })).toEqual(new Map());
   // On a busy machine an election may intervene, so the step is repeated until it succeeds.
   for (const to of ['b', 'a', 'b'])
     await eventually(async () => {
       const leader = ledgerStatus(cluster, to)?.leader as string;
-      if (leader !== to) await cluster.node(leader).handOver({ to, groups: ['ledger'] });
+      if (leader !== to) await cluster.node(leader).transferLeadership({ to, groups: ['ledger'] });
       expect([...(await cluster.node(to).believeClocks({ groups: ['ledger'] })).keys()]).toEqual(['ledger']);
     });
 };

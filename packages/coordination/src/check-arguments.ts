@@ -13,18 +13,18 @@ const shown = (value: unknown): string => (typeof value === 'string' ? JSON.stri
  * Validates the arguments of untyped callers up front, so that a mistake does not surface only when the work is due. Throws
  * `ConfigurationError` (`BAD_OPTION`).
  */
-export const checkArguments = (call: string, name: unknown, work: unknown, lease: unknown, patience: unknown = 0): void => {
+export const checkArguments = (call: string, name: unknown, work: unknown, lease: unknown, timeout: unknown = 0): void => {
   if (typeof name !== 'string' || name === '' || name.length > MAX_NAME_CHARS)
     refuse(call, `the name is ${shown(name)}; it must be a text of 1 to ${MAX_NAME_CHARS} characters`);
   if (typeof work !== 'function') refuse(call, `the work of ${shown(name)} is ${typeof work}; it must be a function`);
   if (!Number.isInteger(lease) || (lease as number) < 1 || (lease as number) > MAX_LEASE_MS)
     refuse(call, `the lease is ${shown(lease)} ms; allowed is a whole number from 1 to ${MAX_LEASE_MS}, which is a day`);
-  checkPatience(call, patience);
+  checkTimeout(call, timeout);
 };
 
-/** Throws `ConfigurationError` (`BAD_OPTION`) unless `patience` is a non-negative number. */
-export const checkPatience = (call: string, patience: unknown): void => {
-  if (typeof patience !== 'number' || !(patience >= 0)) refuse(call, `patience is ${shown(patience)}; it must be a number of ms`);
+/** Throws `ConfigurationError` (`BAD_OPTION`) unless `timeout` is a non-negative number. */
+export const checkTimeout = (call: string, timeout: unknown): void => {
+  if (typeof timeout !== 'number' || !(timeout >= 0)) refuse(call, `timeout is ${shown(timeout)}; it must be a number of ms`);
 };
 
 /** Throws `ConfigurationError` (`BAD_OPTION`) unless `signal` is undefined or an `AbortSignal`. */

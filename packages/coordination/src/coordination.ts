@@ -11,7 +11,7 @@ import {
   systemRandom,
 } from '@synod/core';
 import { ContainerModule } from 'inversify';
-import { checkPatience } from './check-arguments.js';
+import { checkTimeout } from './check-arguments.js';
 import { Coordinator } from './coordinator.js';
 import { LockClient } from './lock-client.js';
 import { lockTable } from './lock-table-part.js';
@@ -21,6 +21,8 @@ export interface CoordinationOptions {
   /** The name of the group that stores the locks. Default: `coordination`. */
   readonly name?: string;
   /** Max time in ms that a stopping node waits for its running work to end. Default: 10,000. */
+  readonly timeout?: number;
+  /** @deprecated Use `timeout`. */
   readonly patience?: number;
 }
 
@@ -30,14 +32,14 @@ export class Coordination extends ContainerModule implements OffersClient<Coordi
   readonly #loggers = new WeakMap<Node, Logger>();
   readonly #locks;
 
-  constructor({ name = 'coordination', patience = 10_000 }: CoordinationOptions) {
+  constructor({ name = 'coordination', patience = 10_000, timeout = patience }: CoordinationOptions) {
     const locks = group(name, multiPaxos(), lockTable());
     const end = service((node, logger) => {
       this.#loggers.set(node, logger);
       const coordinator = (): Coordinator | undefined => this.#coordinators.get(node);
       return {
         start: async () => {},
-        leave: async () => coordinator()?.leave(patience),
+        leave: async () => coordinator()?.leave(timeout),
         stop: async () => coordinator()?.end(),
       };
     });
@@ -65,9 +67,10 @@ export class Coordination extends ContainerModule implements OffersClient<Coordi
  * Throws `ConfigurationError` (`BAD_OPTION`).
  */
 export const coordination = (options: CoordinationOptions = {}): Coordination => {
-  const unknown = Object.keys(options).find((name) => name !== 'name' && name !== 'patience');
+  const unknown = Object.keys(options).find((name) => !['name', 'timeout', 'patience'].includes(name));
   if (unknown !== undefined)
-    throw new ConfigurationError('BAD_OPTION', `coordination: there is no option ${unknown}; there are name, patience`);
-  if (options.patience !== undefined) checkPatience('coordination', options.patience);
+    throw new ConfigurationError('BAD_OPTION', `coordination: there is no option ${unknown}; there are name, timeout`);
+  const { patience = 0, timeout = patience } = options;
+  checkTimeout('coordination', timeout);
   return new Coordination(options);
 };

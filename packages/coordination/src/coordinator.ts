@@ -21,6 +21,8 @@ export interface TurnOptions {
 /** Options of `Coordinator.lock`. */
 export interface LockOptions extends TurnOptions {
   /** Max time in ms to wait for the lock. Default: unlimited. */
+  readonly timeout?: number;
+  /** @deprecated Use `timeout`. */
   readonly patience?: number;
   /** Aborts the wait for the lock. */
   readonly signal?: AbortSignal;
@@ -32,7 +34,7 @@ export interface ScheduleOptions extends TurnOptions {
   readonly timezone?: string;
 }
 
-/** The lock did not become free within the caller's `patience` timeout. The work was not started. */
+/** The lock did not become free within the caller's `timeout`. The work was not started. */
 export class LockTakenError extends SynodError {
   static {
     knowCopies(LockTakenError, 'LockTakenError');
@@ -88,8 +90,12 @@ export class Coordinator {
    * they requested it. Rejects with the error that `work` throws, `LockTakenError`, `LeaseLostError`, `ConfigurationError` (`BAD_OPTION`),
    * or the errors of a group's `submit` if the cluster is unavailable.
    */
-  async lock<Result>(name: string, work: Work<Result>, { lease = DEFAULT_LEASE_MS, patience, signal }: LockOptions = {}): Promise<Result> {
-    checkArguments('lock', name, work, lease, patience);
+  async lock<Result>(
+    name: string,
+    work: Work<Result>,
+    { lease = DEFAULT_LEASE_MS, patience, timeout = patience, signal }: LockOptions = {},
+  ): Promise<Result> {
+    checkArguments('lock', name, work, lease, timeout);
     checkSignal('lock', signal);
     const wait = anySignal(this.#ending.signal, signal);
     return this.#counted(async () => {
@@ -97,9 +103,9 @@ export class Coordinator {
       const heldBy = (holder: string): void => {
         by ??= nodeOf(holder);
       };
-      const options = { lease, ...(patience !== undefined && { patience }), signal: wait.signal, heldBy };
+      const options = { lease, ...(timeout !== undefined && { timeout }), signal: wait.signal, heldBy };
       const grant = await this.locks.acquire(`${LOCK_PREFIXES.lock}/${name}`, options).finally(wait.free);
-      if (grant === undefined) throw new LockTakenError(name, patience ?? 0, by);
+      if (grant === undefined) throw new LockTakenError(name, timeout ?? 0, by);
       return this.#turn(name, grant, lease, this.#ending.signal, work);
     });
   }
@@ -149,7 +155,12 @@ export class Coordinator {
         const { due, patience } = run;
         try {
           const superseded = (latest: number): void => timer.superseded(due, latest);
-          const grant = await this.locks.acquireRun(`${LOCK_PREFIXES.every}/${name}`, due, { lease, patience, signal, superseded });
+          const grant = await this.locks.acquireRun(`${LOCK_PREFIXES.every}/${name}`, due, {
+            lease,
+            timeout: patience,
+            signal,
+            superseded,
+          });
           if (grant !== undefined && 'left' in grant) {
             timer.early(due, grant.left);
             continue;
@@ -183,14 +194,14 @@ export class Coordinator {
 
   /** Tries once to acquire a lock that stays held for `lease` ms, even if this process dies. */
   async claim(name: string, lease: number): Promise<boolean> {
-    return (await this.locks.acquire(`claim/${name}`, { lease, patience: 0 })) !== undefined;
+    return (await this.locks.acquire(`claim/${name}`, { lease, timeout: 0 })) !== undefined;
   }
 
-  /** Shuts down with the node: aborts all work, and resolves once its locks are released, or after `patience` ms. */
-  async leave(patience: number): Promise<void> {
+  /** Shuts down with the node: aborts all work, and resolves once its locks are released, or after `timeout` ms. */
+  async leave(timeout: number): Promise<void> {
     this.end();
     const late = new AbortController();
-    const end = pause(Math.min(patience, MAX_TIMER_DELAY_MS), late.signal).catch(() => {});
+    const end = pause(Math.min(timeout, MAX_TIMER_DELAY_MS), late.signal).catch(() => {});
     await Promise.race([Promise.allSettled(this.#underWay).then(() => this.locks.returned()), end]);
     late.abort();
   }

@@ -18,6 +18,8 @@ export interface AcquireOptions {
   /** Time in ms for which the lock is held unless it is renewed. */
   readonly lease: number;
   /** Max time in ms to wait while others hold the lock. Default: unlimited. */
+  readonly timeout?: number;
+  /** @deprecated Use `timeout`. */
   readonly patience?: number;
   /** Aborts the wait for the lock. */
   readonly signal?: AbortSignal | undefined;
@@ -34,7 +36,7 @@ export type Early = Extract<LockResult, { is: 'early' }>;
 export interface LockClientOptions {
   /** Timeout in ms for one attempt, after which its outcome counts as unknown and it is retried. Default: 1,000. */
   readonly deadline?: number;
-  /** Time in ms to wait for the cluster's reply, even if the `patience` for other holders has expired. Default: 5,000. */
+  /** Time in ms to wait for the cluster's reply, even if the `timeout` for other holders has expired. Default: 5,000. */
   readonly answerWithin?: number;
   /** Called with the reason for each wait: the lock's holder, or why the cluster is unavailable. The same reason may be repeated. */
   readonly waiting?: (why: string) => void;
@@ -84,7 +86,7 @@ export class LockClient {
   }
 
   /**
-   * Acquires a lock. Resolves with undefined if others hold it until `patience` expires. Rejects as `submit` does, or with the reason of
+   * Acquires a lock. Resolves with undefined if others hold it until `timeout` expires. Rejects as `submit` does, or with the reason of
    * `signal`. After an `UnknownOutcomeError` the lock may have been granted; it is free again when the lease expires.
    */
   acquire(lock: string, options: AcquireOptions): Promise<Grant | undefined> {
@@ -123,12 +125,12 @@ export class LockClient {
 
   async #acquire(
     command: Acquire,
-    { lease, patience = Number.POSITIVE_INFINITY, signal, heldBy, superseded }: AcquireOptions,
+    { lease, patience = Number.POSITIVE_INFINITY, timeout = patience, signal, heldBy, superseded }: AcquireOptions,
   ): Promise<Grant | Early | undefined> {
     const { lock, run } = command;
-    const end = performance.now() + patience;
+    const end = performance.now() + timeout;
     const lasts = Math.min(Math.max(lease, TICKET_TTL_MS.least), TICKET_TTL_MS.most);
-    const asked: LineCommand = patience > 0 ? { ...command, place: lasts } : command;
+    const asked: LineCommand = timeout > 0 ? { ...command, place: lasts } : command;
     for (let looks = 0; ; ) {
       signal?.throwIfAborted();
       const { result, since } = await this.#unlessAborted(asked, end, signal);

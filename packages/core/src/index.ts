@@ -113,6 +113,7 @@ export { type ActorEffect, type ActorOptions, ActorPart, actor } from './node/us
 
 // ── Choose a group's quorums.
 
+export type { DurationRange, SettingsOf } from './consensus/option-aliases.js';
 export type { QuorumSystem, Quorums } from './consensus/quorum.js';
 export { type Counts, counts } from './consensus/quorums/counts.js';
 export { grid } from './consensus/quorums/grid.js';

@@ -26,7 +26,12 @@ export interface EPaxosOptions {
 }
 
 /** The options of `epaxos()`. All have a default. */
-export type EPaxosSettings = Partial<EPaxosOptions>;
+export interface EPaxosSettings extends Partial<EPaxosOptions> {
+  /** Time in ms after which a node starts to recover another node's undecided command. */
+  readonly timeout?: number;
+  /** @deprecated Use `timeout`. */
+  readonly patience?: number;
+}
 
 const DEFAULTS: EPaxosOptions = {
   retry: 200,

@@ -1,6 +1,6 @@
 export { CollisionRate } from './log/collision-rate.js';
 export type { FastAccepted } from './log/messages.js';
-export type { FastOptions } from './log/options.js';
+export type { FastOptions, FastSettings } from './log/options.js';
 export { FastPhase2 } from './log/phase-2.js';
 export { fastPaxosPhrases } from './log/phrases.js';
 export { type FastPaxosSettings, fastPaxos } from './log/protocol.js';

@@ -35,7 +35,16 @@ export interface SpeculativePaxosOptions {
 }
 
 /** The options of `speculativePaxos()`. All have a default. */
-export type SpeculativePaxosSettings = Partial<SpeculativePaxosOptions>;
+export interface SpeculativePaxosSettings extends Partial<SpeculativePaxosOptions> {
+  /** Timeout in ms for a silent leader, or for a command that is executed but not chosen, after which a view change starts. */
+  readonly timeout?: number;
+  /** Time in ms for which a leader orders the commands after network order has failed. It grows with repeated failures. */
+  readonly cooldown?: number;
+  /** @deprecated Use `timeout`. */
+  readonly patience?: number;
+  /** @deprecated Use `cooldown`. */
+  readonly calm?: number;
+}
 
 const DEFAULTS: SpeculativePaxosOptions = {
   retry: 200,

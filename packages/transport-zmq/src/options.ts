@@ -38,26 +38,32 @@ export interface ZmqServerOptions extends ZmqLimits {
    */
   readonly host?: string;
   /** The endpoint on which this node accepts clients. If omitted, it serves no clients over the network. */
+  readonly clientBind?: string;
+  /** @deprecated Use `clientBind`. */
   readonly door?: string;
   /**
    * Enables CURVE encryption, and accepts only the listed keys. Either all nodes and clients use it, or none. Without it, anyone who can
    * reach the endpoints can send frames.
    */
   readonly curve?: ZmqServerCurve;
+  readonly servers?: never;
   readonly doors?: never;
 }
 
 /** Options for a client: a node that the topology does not list, and that needs no listening port. */
 export interface ZmqClientOptions extends ZmqLimits {
   /**
-   * Maps node ids to their `door` endpoints. Omitted nodes cannot be reached. A client with `join` lists none, because it learns the nodes'
+   * Maps node ids to their `clientBind` endpoints. Omitted nodes cannot be reached. A client with `join` lists none, because it learns the nodes'
    * addresses from the cluster.
    */
+  readonly servers?: Readonly<Record<string, string>>;
+  /** @deprecated Use `servers`. */
   readonly doors?: Readonly<Record<string, string>>;
   /** Enables CURVE encryption. Either all nodes and clients use it, or none. */
   readonly curve?: ZmqCurve;
   readonly bind?: never;
   readonly peers?: never;
+  readonly clientBind?: never;
   readonly door?: never;
   readonly host?: never;
 }
@@ -80,11 +86,14 @@ const eachWithProtocol = (endpoints: unknown): unknown =>
     : endpoints;
 
 /**
- * Normalizes options written in the style of `tcpTransport`: renames `listen` to `bind`, and adds a missing `tcp://` to endpoints. Throws
+ * Normalizes options written in the style of `tcpTransport`: resolves option aliases such as `listen`, and adds a missing `tcp://` to endpoints. Throws
  * `ConfigurationError`.
  */
 export const normalizeOptions = (given: ZmqOptions | ZmqListenOptions): ZmqOptions => {
-  const options = underOwnName<object>(given, 'bind', 'listen', (message) => refuse('BAD_OPTION', message));
+  const options = Object.entries({ bind: 'listen', door: 'clientBind', doors: 'servers' }).reduce<object>(
+    (resolved, [name, alias]) => underOwnName(resolved, name, alias, (message) => refuse('BAD_OPTION', message)),
+    given,
+  );
   const worded = Object.entries(options).map(([name, value]) => {
     if (name === 'bind' || name === 'door') return [name, withProtocol(value)];
     return [name, name === 'peers' || name === 'doors' ? eachWithProtocol(value) : value];

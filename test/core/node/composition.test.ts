@@ -190,7 +190,7 @@ describe('a deployment is refused', () => {
     [{ commandBytes: Number.POSITIVE_INFINITY }, 'commandBytes is Infinity'],
     [{ window: { slots: 0, bytes: 1 } }, 'window.slots is 0'],
     [{ heartbeat: 100, election: { least: 200, most: 400 } }, 'at least three heartbeats, 300 ms'],
-    [{ election: { least: 400, most: 300 } }, 'below election.least'],
+    [{ election: { least: 400, most: 300 } }, 'below election.min'],
     [{ logBytes: 100_000_000 }, 'at least four times snapshot.bytes'],
     [{ hartbeat: 50 }, 'there is no option hartbeat; there are heartbeat, election, commitDelay'],
     [{ window: { slots: 8, byts: 9 } }, 'there is no option window.byts; there are window.slots, window.bytes'],

@@ -57,7 +57,7 @@ describe('a node that lacks much of the log', () => {
 
   test('is not given the lead, and whoever asks for that is told how far it is, while all others are served', async () => {
     const { cluster, leader, late, add } = oneFarBehind();
-    const handed = expect(cluster.node(leader).handOver({ to: late })).rejects.toMatchObject({
+    const handed = expect(cluster.node(leader).transferLeadership({ to: late })).rejects.toMatchObject({
       code: 'NO_SUCCESSOR',
       message: expect.stringMatching(new RegExp(`^node ${leader} goes on leading group counters: ${late} lacks \\d{3} slots of the log`)),
     });
@@ -68,7 +68,7 @@ describe('a node that lacks much of the log', () => {
 
   test('gets the lead that it was to have as soon as it has caught up', async () => {
     const { cluster, leader, late, add, letThrough } = oneFarBehind();
-    const handed = cluster.node(leader).handOver({ to: late });
+    const handed = cluster.node(leader).transferLeadership({ to: late });
     for (let i = 1; i <= 50; i++) expect(add(leader)).toBe(LACKS + i);
     expect(cluster.leader).toBe(leader);
     letThrough();
@@ -79,10 +79,10 @@ describe('a node that lacks much of the log', () => {
 
   test('is passed over when any other node may have the lead', async () => {
     const { cluster, leader, late, current, add } = oneFarBehind();
-    const handed = cluster.node(leader).handOver();
+    const handed = cluster.node(leader).transferLeadership();
     cluster.run(100);
     expect(await handed).toEqual(new Map([['counters', current]]));
-    const back = cluster.node(current).handOver();
+    const back = cluster.node(current).transferLeadership();
     cluster.run(100);
     expect(await back).toEqual(new Map([['counters', leader]]));
     expect(cluster.node(late).status().groups.counters?.leader).toBe(leader);

@@ -21,7 +21,7 @@ describe('a node that leads', () => {
     const cluster = Cluster.of();
     const before = cluster.leader;
     const added = ['a', 'b', 'c'].map((self) => follow(cluster.client(self).submit$({ add: 1 })));
-    const handed = cluster.node(before).handOver();
+    const handed = cluster.node(before).transferLeadership();
     expect(untilAnotherLeads(cluster, before)).toBeLessThan(ELECTION / 2);
     cluster.run(100);
     expect(await handed).toEqual(new Map([['counters', cluster.leader]]));
@@ -32,7 +32,7 @@ describe('a node that leads', () => {
   test('leaves it to the node that is named', async () => {
     const cluster = Cluster.of();
     for (const to of [cluster.follower, cluster.leader]) {
-      const handed = cluster.node(cluster.leader).handOver({ to, groups: ['counters'] });
+      const handed = cluster.node(cluster.leader).transferLeadership({ to, groups: ['counters'] });
       cluster.run(100);
       expect(await handed).toEqual(new Map([['counters', to]]));
       expect(cluster.leader).toBe(to);
@@ -45,9 +45,9 @@ describe('a node that leads', () => {
     follow(cluster.node(first).stop$());
     // Nobody asks for anything, so it takes a little until that is noticed.
     cluster.run(3000);
-    const toNobody = cluster.node(cluster.leader).handOver({ to: first });
-    const toStranger = cluster.node(cluster.leader).handOver({ to: 'x' });
-    const toItself = cluster.node(cluster.leader).handOver({ to: cluster.leader });
+    const toNobody = cluster.node(cluster.leader).transferLeadership({ to: first });
+    const toStranger = cluster.node(cluster.leader).transferLeadership({ to: 'x' });
+    const toItself = cluster.node(cluster.leader).transferLeadership({ to: cluster.leader });
     const refused = Promise.all([
       expect(toNobody).rejects.toMatchObject({
         code: 'NO_SUCCESSOR',
@@ -79,10 +79,10 @@ describe('a node that leads', () => {
         transport.send = (target, frame) => target === to || send.call(transport, target, frame);
       }
     });
-    const handed = expect(cluster.node(leader).handOver({ to })).rejects.toMatchObject({ code: 'ANOTHER_LEADS' });
+    const handed = expect(cluster.node(leader).transferLeadership({ to })).rejects.toMatchObject({ code: 'ANOTHER_LEADS' });
     cluster.run(2000);
     // Elected again, it is asked to leave the lead to the third.
-    const toOther = cluster.node(leader).handOver({ to: other });
+    const toOther = cluster.node(leader).transferLeadership({ to: other });
     cluster.run(1000);
     await Promise.all([handed, toOther]);
     expect(cluster.leader).toBe(other);
@@ -90,13 +90,13 @@ describe('a node that leads', () => {
 
   test('is told if it names a group that it does not have', async () => {
     const cluster = Cluster.of();
-    await expect(cluster.node('a').handOver({ groups: ['orders'] })).rejects.toMatchObject({ code: 'UNKNOWN_GROUP' });
+    await expect(cluster.node('a').transferLeadership({ groups: ['orders'] })).rejects.toMatchObject({ code: 'UNKNOWN_GROUP' });
   });
 });
 
 test('a node that does not lead has nothing to hand over', async () => {
   const cluster = Cluster.of();
-  expect(await cluster.node(cluster.follower).handOver()).toEqual(new Map());
+  expect(await cluster.node(cluster.follower).transferLeadership()).toEqual(new Map());
 });
 
 test('a node that was started by startNode leaves the lead to another when it is stopped, so that nobody waits for an election', async () => {

@@ -198,12 +198,12 @@ describe('a composition that cannot work is refused', () => {
   test.each([
     [{ retry: 0 }, /^synod: retry is 0; it must be a number above 0$/],
     [{ callers: 1.5 }, /^synod: callers is 1.5; it must be a whole number/],
-    [{ backOff: { least: 100, most: 50 } }, /backOff.most is 50 ms, below backOff.least, 100 ms/],
-    [{ patient: 1 }, /there is no option patient; there are retry, backOff, patience, valueBytes, callers, learning, codec/],
+    [{ backOff: { least: 100, most: 50 } }, /backoff.max is 50 ms, below backoff.min, 100 ms/],
+    [{ patient: 1 }, /there is no option patient; there are retry, backoff, timeout, valueBytes, callers, learning, codec/],
     [{ learning: 'some' }, /learning is "some"; it must be 'all', or \{ distinguished/],
     [{ learning: { distinguished: [] } }, /learning is an object; it must be/],
     [{ codec: {} }, /codec is an object; it must have encode and decode/],
-    [null, /what it was given is null/],
+    [null, /the argument is null/],
   ])('options %j', (settings, message) => {
     expect(refusal(() => synod(settings as never))).toMatchObject({ code: 'BAD_OPTION', message: expect.stringMatching(message) });
   });

@@ -38,7 +38,7 @@ const threeNodes = async () => {
   await cluster.settle(a.of(counter).submit(null, { deadline: 30_000 }));
   cluster.runFor(1000);
   const leader = a.status().groups.counter?.leader as string;
-  if (leader !== 'b') await cluster.settle((nodes[leader] as RunningNode).handOver({ to: 'b' }));
+  if (leader !== 'b') await cluster.settle((nodes[leader] as RunningNode).transferLeadership({ to: 'b' }));
   cluster.runFor(5000);
   expect(a.status().groups.counter?.leader).toBe('b');
   return { counter, worker, cluster, a, b };
@@ -83,7 +83,7 @@ describe('a blocked worker', () => {
     worker.block();
     const deadline = 100;
     const calls = [
-      b.handOver({ deadline }),
+      b.transferLeadership({ deadline }),
       b.believeClocks({ deadline }),
       b.skip({ group: 'counter', slot: 1, deadline }),
       b.of(counter).query(null, { consistency: 'local', deadline }),
@@ -99,7 +99,7 @@ describe('a blocked worker', () => {
   test('fails the node after the timeout, which ends the calls that wait for it', async () => {
     const { worker, cluster, node, failures } = await oneNode();
     worker.block();
-    const { ms, outcome } = await cluster.timed(node.handOver({ deadline: Number.POSITIVE_INFINITY }));
+    const { ms, outcome } = await cluster.timed(node.transferLeadership({ deadline: Number.POSITIVE_INFINITY }));
     expect(outcome).toMatchObject({ code: 'STOPPED' });
     expect(ms).toBeGreaterThanOrEqual(TIMEOUT_MS);
     expect(failures).toMatchObject([{ code: 'THREAD_HUNG' }]);

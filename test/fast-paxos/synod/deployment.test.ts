@@ -156,12 +156,12 @@ describe('a composition that cannot work is refused', () => {
 
   test.each([
     [{ retry: 0 }, /^fastSynod: retry is 0; it must be a number above 0$/],
-    [{ backOff: { least: 100, most: 50 } }, /^fastSynod: backOff.most is 50 ms, below backOff.least, 100 ms/],
-    [{ learning: 'all' }, /there is no option learning; there are retry, backOff, patience, valueBytes, callers, recovery, codec/],
+    [{ backOff: { least: 100, most: 50 } }, /^fastSynod: backoff.max is 50 ms, below backoff.min, 100 ms/],
+    [{ learning: 'all' }, /there is no option learning; there are retry, backoff, timeout, valueBytes, callers, recovery, codec/],
     [{ recovery: 'none' }, /recovery is "none"; it must be 'coordinated', or \{ uncoordinated: ... \}/],
     [{ recovery: { uncoordinated: 0 } }, /a whole number of attempts from 1 to 16/],
     [{ codec: {} }, /^fastSynod: codec is an object; it must have encode and decode/],
-    [null, /what it was given is null/],
+    [null, /the argument is null/],
   ])('options %j', (settings, message) => {
     expect(refusal(() => fastSynod(settings as never))).toMatchObject({ code: 'BAD_OPTION', message: expect.stringMatching(message) });
   });

@@ -1,5 +1,5 @@
-import { assertionFailed } from '../assertion.js';
 import { concat, defer, from, type ObservableInput } from 'rxjs';
+import { assertionFailed } from '../assertion.js';
 import { errorFrom, StorageError } from '../errors.js';
 import type { Address } from './address.js';
 import { type BytesOrChunks, lengthOf, withChunks } from './chunks.js';

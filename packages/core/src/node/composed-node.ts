@@ -222,7 +222,11 @@ export class ComposedNode implements Node {
     return this.#own.counters.measures;
   }
 
-  handOver(options: HandOverOptions = {}): Promise<ReadonlyMap<string, string>> {
+  handOver(options?: HandOverOptions): Promise<ReadonlyMap<string, string>> {
+    return this.transferLeadership(options);
+  }
+
+  transferLeadership(options: HandOverOptions = {}): Promise<ReadonlyMap<string, string>> {
     return firstValueFrom(
       defer(() => askEverywhere$(this.#leading(this.#running()), this.#threads, 'handOver', transferLeadership$, options)),
     );

@@ -127,6 +127,8 @@ export interface Node {
    * Rejects with `RefusedError`: `NO_SUCCESSOR` if this node remains the leader, `ANOTHER_LEADS` if the new leader is not the requested
    * node, or `UNAVAILABLE` if no other node takes over in time.
    */
+  transferLeadership(options?: HandOverOptions): Promise<ReadonlyMap<string, string>>;
+  /** @deprecated Use `transferLeadership`. */
   handOver(options?: HandOverOptions): Promise<ReadonlyMap<string, string>>;
   /**
    * Declares the nodes' wall clocks correct, and steps log time forward to their median at once; normally, log time follows them only

@@ -34,6 +34,8 @@ export interface StorageUnderTest {
   /** True if every `StoragePlace` has `fail`. */
   readonly failing?: boolean;
   /** Timeout in ms for any single wait in a test. The default of 20,000 is ample even on a busy machine. */
+  readonly timeout?: number;
+  /** @deprecated Use `timeout`. */
   readonly patience?: number;
   /** Creates an empty location for the data of one node. */
   create(): Promise<StoragePlace>;

@@ -1,8 +1,8 @@
-import { assertionFailed } from '@synod/core/consensus';
 import {
   type ActorContext,
   type Address,
   type Admitting,
+  assertionFailed,
   type Effects,
   type SupportedFormat,
   tracesAt,

@@ -22,6 +22,14 @@ export interface FastOptions {
   readonly steps: number;
 }
 
+/** The Fast Paxos settings as users give them. All have a default. */
+export interface FastSettings extends Partial<FastOptions> {
+  /** Time in ms that a slot may stay undecided before the coordinator intervenes. Doubles after each intervention. */
+  readonly timeout?: number;
+  /** @deprecated Use `timeout`. */
+  readonly patience?: number;
+}
+
 export const FAST_DEFAULTS: FastOptions = { patience: 100, collisions: 0.25, holdOff: 2000, steps: 1 };
 
 const MAX_STEPS = 8;
@@ -29,7 +37,7 @@ const MAX_STEPS = 8;
 const check = new SettingsCheck('fastPaxos.fast', ['patience', 'collisions', 'holdOff']);
 
 /** Validates the options and applies the defaults. Throws `ConfigurationError` (`BAD_OPTION`), naming the invalid option. */
-export const withFastDefaults = (given: Partial<FastOptions>): FastOptions => {
+export const withFastDefaults = (given: FastSettings): FastOptions => {
   const whole = check.merged(given, FAST_DEFAULTS) as FastOptions;
   if (whole.collisions > 1) check.refuse(`collisions is ${whole.collisions}; it must be a part of all, above 0 and up to 1`);
   if (whole.steps > MAX_STEPS) check.refuse(`steps is ${whole.steps}; it must be a whole number from 1 to ${MAX_STEPS}`);

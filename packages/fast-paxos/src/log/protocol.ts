@@ -15,14 +15,14 @@ import { FastAcceptor } from './acceptor.js';
 import { FastValuePicker } from './fast-value-picker.js';
 import { FastLeader } from './leader.js';
 import { FastLearner } from './learner.js';
-import { type FastOptions, withFastDefaults } from './options.js';
+import { type FastSettings, withFastDefaults } from './options.js';
 import { FastProposer } from './proposer.js';
 import { type FastWays, mostVotes } from './strategies.js';
 import { wire } from './wire.js';
 
 /** The settings of a Multi-Paxos log, plus the Fast Paxos settings in `fast`. */
 export interface FastPaxosSettings extends MultiPaxosSettings {
-  readonly fast?: Partial<FastOptions>;
+  readonly fast?: FastSettings;
 }
 
 /**
@@ -38,7 +38,7 @@ export const fastPaxos = ({ fast, ...log }: FastPaxosSettings = {}): ProtocolPar
 const NAME = 'fast-paxos/1';
 
 /** Returns the components that `fastPaxos` is built from. Throws `ConfigurationError` (`BAD_OPTION`). */
-export const fastPaxosLog = (given: Partial<FastOptions> = {}): LogProtocol => {
+export const fastPaxosLog = (given: FastSettings = {}): LogProtocol => {
   const fast = withFastDefaults(given);
   return {
     name: NAME,

@@ -11,7 +11,11 @@ export const transfer: Action = async (node, request, response) => {
   const to = stringField(fields, 'to');
   const groups = stringArrayField(fields, 'groups');
   const deadline = numberField(fields, 'deadline');
-  const leaders = await node.handOver({ ...(to !== undefined && { to }), ...(groups && { groups }), ...(deadline && { deadline }) });
+  const leaders = await node.transferLeadership({
+    ...(to !== undefined && { to }),
+    ...(groups && { groups }),
+    ...(deadline && { deadline }),
+  });
   json(response, 200, { leaders: Object.fromEntries(leaders) });
 };
 

@@ -1,6 +1,13 @@
-import { assertionFailed } from '@synod/core/consensus';
 import type { StateMachine, StateMachineCodecs } from '@synod/core';
-import { type ActorContext, type CallOutcome, type Effects, ExecutionDigests, type FrozenLog, placeOfLog } from '@synod/core/consensus';
+import {
+  type ActorContext,
+  assertionFailed,
+  type CallOutcome,
+  type Effects,
+  ExecutionDigests,
+  type FrozenLog,
+  placeOfLog,
+} from '@synod/core/consensus';
 import { type Command, sizeOf, withCopiedPayloads } from '../command.js';
 import type { SpeculativeEvent } from '../events.js';
 import type { SpeculativeMessage, StartView } from '../messages.js';

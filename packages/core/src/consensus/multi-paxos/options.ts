@@ -1,5 +1,6 @@
 import { NEWEST_FORMAT } from '../../replication/log/entry.js';
 import { DEFAULT_SESSION_LIMITS, type SessionLimits } from '../../replication/log/sessions.js';
+import type { SettingsOf } from '../option-aliases.js';
 import { SettingsCheck } from '../settings.js';
 import { ENVELOPE_BYTES } from './sizes.js';
 
@@ -56,7 +57,7 @@ export interface MultiPaxosOptions {
    * The strategy for linearizable reads. (`docs/calls.md`, Faster linearizable reads)
    *
    * - `index`: the leader has a quorum confirm that it still leads, once for all reads of a turn.
-   * - `lease`: the acceptors let no other node lead for `election.least` after their last response, so the leader needs no confirmation.
+   * - `lease`: the acceptors let no other node lead for `election.min` after their last response, so the leader needs no confirmation.
    *   This is safe only while clock drift stays within `clockDrift` and the leader's virtual machine is not suspended; after a suspension,
    *   a read may miss writes made in the meantime. Set it on all nodes that may lead.
    * - `quorum`: the node that receives the read, if it has a learner, asks the acceptors where their votes end, and falls back to the
@@ -95,11 +96,7 @@ export const DEFAULTS: MultiPaxosOptions = {
 };
 
 /** A deep partial of the options. Omitted options keep their defaults. */
-export type MultiPaxosSettings = {
-  readonly [Name in keyof MultiPaxosOptions]?: MultiPaxosOptions[Name] extends object
-    ? Partial<MultiPaxosOptions[Name]>
-    : MultiPaxosOptions[Name];
-};
+export type MultiPaxosSettings = SettingsOf<MultiPaxosOptions>;
 
 /** The options that may be fractional: durations and `clockDrift`. All others must be integers. */
 const FRACTIONAL_OPTIONS: readonly string[] = ['heartbeat', 'election.least', 'election.most', 'commitDelay', 'retry', 'clockDrift'];
@@ -116,7 +113,7 @@ const MAX_KEEP_BYTES = 256 * 1024 * 1024;
 export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
   const whole = check.merged(given, DEFAULTS);
   if (whole.election.least < 3 * whole.heartbeat)
-    refuse(`election.least is ${whole.election.least} ms; it must be at least three heartbeats, ${3 * whole.heartbeat} ms`);
+    refuse(`election.min is ${whole.election.least} ms; it must be at least three heartbeats, ${3 * whole.heartbeat} ms`);
   if (whole.logBytes < 4 * whole.snapshot.bytes)
     refuse(
       `logBytes is ${whole.logBytes}; it must be at least four times snapshot.bytes, ${4 * whole.snapshot.bytes}, or the log fills up before a snapshot lets it be truncated`,
@@ -133,7 +130,7 @@ export const withDefaults = (given: MultiPaxosSettings): MultiPaxosOptions => {
 };
 
 /**
- * Returns how long a leader may rely on a lease after requesting it, in ms on its own clock. Within that time, `election.least` cannot
+ * Returns how long a leader may rely on a lease after requesting it, in ms on its own clock. Within that time, `election.min` cannot
  * elapse on any clock that drifts by at most `clockDrift`. (`RULES.md` §4.3 c)
  */
 export const leaseTime = ({ election, clockDrift }: Pick<MultiPaxosOptions, 'election' | 'clockDrift'>): number =>

@@ -1,3 +1,4 @@
+import type { SettingsOf } from '../option-aliases.js';
 import { SettingsCheck } from '../settings.js';
 
 /** Register options. Times are in ms and sizes in bytes. The defaults suit a local network. */
@@ -30,9 +31,7 @@ export const DEFAULTS: RegisterOptions = {
 };
 
 /** A deep partial of the options. Omitted options keep their defaults. */
-export type RegisterSettings = {
-  readonly [Name in keyof RegisterOptions]?: RegisterOptions[Name] extends object ? Partial<RegisterOptions[Name]> : RegisterOptions[Name];
-};
+export type RegisterSettings = SettingsOf<RegisterOptions>;
 
 /** Bytes reserved in a frame for the data that accompanies a value: the key, ballots, and the versions in a state. */
 export const ENVELOPE_BYTES = 16 * 1024;
@@ -42,8 +41,8 @@ const check = new SettingsCheck('register', ['retry', 'backoff.least', 'backoff.
 /** Merges the settings with the defaults and validates them. Throws `ConfigurationError` (`BAD_OPTION`), naming the option. */
 export const withDefaults = (settings: RegisterSettings): RegisterOptions => {
   // Unknown keys in `backoff` are ignored rather than rejected, for backward compatibility.
-  const { least, most } = { ...DEFAULTS.backoff, ...settings.backoff };
-  const whole = check.merged({ ...settings, backoff: { least, most } }, DEFAULTS);
+  const backoff = Object.entries(settings.backoff ?? {}).filter(([name]) => ['min', 'max', 'least', 'most'].includes(name));
+  const whole = check.merged({ ...settings, backoff: Object.fromEntries(backoff) }, DEFAULTS);
   check.ordered(whole.backoff, 'backoff');
   return whole;
 };

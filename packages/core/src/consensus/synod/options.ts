@@ -1,5 +1,6 @@
 import type { Codec } from '../../replication/codec.js';
 import { plainData } from '../../replication/values/plain-data.js';
+import type { DurationRange, SettingsOf } from '../option-aliases.js';
 import { SettingsCheck, shown } from '../settings.js';
 
 /**
@@ -39,9 +40,15 @@ export type SynodSettings<Value = unknown> = {
   readonly learning?: Learning;
   /** Codec for values. Defaults to MessagePack. */
   readonly codec?: Codec<Value>;
-} & {
-  readonly [Name in keyof SynodOptions]?: SynodOptions[Name] extends object ? Partial<SynodOptions[Name]> : SynodOptions[Name];
-};
+  /** Backoff in ms before a preempted proposer takes a higher ballot. It is randomized, and doubles each time, up to `max`. */
+  readonly backoff?: DurationRange;
+  /** Time in ms for which `learn` only queries the acceptors, before it falls back to its `lastResort`. */
+  readonly timeout?: number;
+  /** @deprecated Use `backoff`. */
+  readonly backOff?: DurationRange;
+  /** @deprecated Use `timeout`. */
+  readonly patience?: number;
+} & SettingsOf<Omit<SynodOptions, 'backOff' | 'patience'>>;
 
 /** Paths of the options that are durations, and so may be fractional. */
 export const TIMES = ['retry', 'backOff.least', 'backOff.most', 'patience'] as const;
@@ -54,7 +61,7 @@ const check = new SettingsCheck('synod', TIMES, ['learning', 'codec']);
  */
 export const withDefaults = (settings: Omit<SynodSettings, 'codec' | 'learning'>, by = check): SynodOptions => {
   const whole = by.merged(settings, DEFAULTS);
-  by.ordered(whole.backOff, 'backOff');
+  by.ordered(whole.backOff, 'backoff');
   return whole;
 };
 

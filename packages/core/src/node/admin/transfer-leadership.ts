@@ -22,7 +22,7 @@ import type { SaveState, TransferBlockedReason, TransferLeadership } from '../..
 import type { ResolvedGroup } from '../startup/parts.js';
 import { type AdminContext, checkOptions, formatGroupNames, groupsNamed, matchingRoles } from './admin-context.js';
 
-/** Options of `node.handOver`, which transfers leadership. */
+/** Options of `node.transferLeadership`. */
 export interface HandOverOptions {
   /** The node that should become leader. By default, each group picks a node that has executed as much of the log as any other. */
   readonly to?: string;

@@ -115,7 +115,7 @@ export class StorageCases {
 
   /** Registers a test that runs on its own data location. */
   rule(name: string, body: (storageFixture: StorageFixture) => Promise<void>): void {
-    const patience = this.subject.patience ?? DEFAULT_TIMEOUT_MS;
+    const patience = this.subject.timeout ?? this.subject.patience ?? DEFAULT_TIMEOUT_MS;
     this.runner.it(
       name,
       async () => {

@@ -100,7 +100,7 @@ export class TransportCases {
   ) {}
 
   get patience(): number {
-    return this.subject.patience ?? DEFAULT_TIMEOUT_MS;
+    return this.subject.timeout ?? this.subject.patience ?? DEFAULT_TIMEOUT_MS;
   }
 
   /** Registers a test that runs on its own network. */

@@ -1,6 +1,6 @@
-import { assertSameChosen } from '../chosen-entry.js';
 import { type Entry, sameEntry, sizeOfEntry } from '../../../replication/log/entry.js';
 import { type Ballot, ballotOf, compareBallots, compareSteps, NO_BALLOT, type Step, sameBallot, sameStep } from '../../ballot.js';
+import { assertSameChosen } from '../chosen-entry.js';
 import type { Vote } from '../messages.js';
 import { MESSAGE_CHUNK_BYTES } from '../sizes.js';
 

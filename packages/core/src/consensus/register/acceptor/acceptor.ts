@@ -1,7 +1,7 @@
-import { assertionFailed } from '../../../assertion.js';
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
+import { assertionFailed } from '../../../assertion.js';
 import { sameBytes } from '../../../encoding/bytes.js';
 import { type Ballot, compareBallots, formatBallot, NO_BALLOT, sameBallot } from '../../ballot.js';
 import { Admission, type Admitting } from '../../enrolment/admission.js';

@@ -1,7 +1,7 @@
-import { assertionFailed } from '../../../assertion.js';
 import type { ActorContext } from '../../../actor/actor.js';
 import type { Address } from '../../../actor/address.js';
 import type { Effects } from '../../../actor/effect.js';
+import { assertionFailed } from '../../../assertion.js';
 import { sameBytes } from '../../../encoding/bytes.js';
 import { type Ballot, ballotOf, compareBallots, formatBallot, NO_BALLOT, type Step, sameBallot, sameStep } from '../../ballot.js';
 import type { ConsensusEvent } from '../../trace-events.js';
