@@ -38,11 +38,11 @@ describe('what an acceptor persisted', () => {
         case 'prepare':
           return acceptor.prepare(next.ballot, next.from);
         case 'accept':
-          // The value depends on ballot and slot alone, as an honest leader's does.
+          // The payload reveals the ballot. The identifying fields depend only on the slot, because a chosen slot must keep its entry.
           return acceptor.accept(
             next.ballot,
             next.from,
-            Array.from({ length: next.count }, (_, i) => `${next.ballot}@${next.from + i}`),
+            Array.from({ length: next.count }, (_, i) => `slot ${next.from + i} at ${next.ballot}`),
             next,
           );
         case 'heartbeat':
